@@ -174,7 +174,7 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init ensemble source subtree backup restore
+    shell/friendly shell completion bench init member set-up ensemble source subtree backup restore
     files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness

@@ -13,8 +13,10 @@ import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { initCommand } from './init/init-command.ts';
+import { memberCommand } from './member/member-command.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
+import { setUpCommand } from './set-up/set-up-command.ts';
 import { adminCommands } from './status/admin-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 import { undoCommand } from './undo/undo-command.ts';
@@ -61,6 +63,8 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .addCommand(serverCommand())
     .addCommand(ensembleCommand())
     .addCommand(initCommand())
+    .addCommand(setUpCommand())
+    .addCommand(memberCommand())
     .addCommand(shellCommand())
     .addCommand(playgroundCommand())
     .addCommand(benchCommand())

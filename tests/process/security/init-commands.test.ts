@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
@@ -68,4 +71,39 @@ test("step-down works in a member's directory, but not for an ordinary user", as
   }
   const logs = [...ensemble.members.values()].map(({ output }) => output).join('');
   assert.match(logs, /"operator":"x509:CN=admin".*asked this leader to step down/);
+});
+
+test('a member is added in two runs, votes, and is removed', async (t) => {
+  const ports = [await freePort(), await freePort(), await freePort(), await freePort()];
+  const member = (...args: string[]) => runMeerkat(['member', ...args, '-f', ensemble.folder]);
+  const host = ['127.0.0.1', ...ports].join(':');
+  assert.match((await member('add', host, '--wait', '0')).stderr, /4 has not caught up yet/);
+  cpSync(join(ensemble.folder, 'zk4'), ensemble.machine(4), { recursive: true });
+  const server = new RunningProgram(['server', 'zoo.cfg'], ensemble.machine(4));
+  t.after(() => server.close());
+  assert.match((await member('add', host)).stdout, /Member 4 \(127.0.0.1\) is a voter/);
+  assert.match(await meerkat(ensemble.machine(4), 'shell', 'config'), /^server.4=.*participant/m);
+  assert.match((await member('remove', '4')).stdout, /Member 4 is removed/);
+  assert.doesNotMatch(
+    await meerkat(ensemble.machine(1), 'shell', 'config', '-c'),
+    RegExp(`${ports[0]}`),
+  );
+  const unknown = await member('remove', '44');
+  assert.deepEqual([unknown.code, unknown.stdout], [1, '']);
+});
+
+test('init writes observers, a name and a store, which can also be added later', async () => {
+  const read = (name: string): string => readFileSync(join(elsewhere, 'tiers', name), 'utf8');
+  const layout = ['--members', 'a,b,c', '--observers', 'd,e', '--user', 'orders'];
+  await meerkat(elsewhere, 'init', 'tiers', ...layout, '--backup', '/mnt/a b');
+  assert.match(read('clients/orders/client.properties'), /server=d:2281,e:2281\n/);
+  assert.match(read('clients/admin/client.properties'), /server=a:2281,b:2281,c:2281,d:2281,e:/);
+  assert.match(read('zk1/zoo.cfg'), /^server.4=d:2888:3888:observer;.*^admin.clusterName=tiers$/ms);
+  assert.match(read('zk5/zoo.cfg'), /^backup.store=\/mnt\/a b$/m);
+  await meerkat(elsewhere, 'init', 'tiers', '--backup', 's3://backups/zk');
+  assert.deepEqual(read('zk5/zoo.cfg').match(/^backup.*/gm), ['backup.store=s3://backups/zk']);
+  const refusal = async (...args: string[]) => (await runMeerkat(args, { cwd: elsewhere })).stderr;
+  assert.match(await refusal('init', 'tiers', ...layout, '--backup', '/b'), /never overwritten/);
+  assert.match(await refusal('init', '--backup', 'store'), /Expected an absolute path/);
+  assert.match(await refusal('member', 'remove', '1'), /cluster is no folder of meerkat init/);
 });

@@ -30,6 +30,18 @@ export const cliLimits = {
   historyDetailsLengthMax: 120,
 } as const;
 
+/** The limits of `meerkat member` and `meerkat set-up`. */
+export const memberChangeLimits = {
+  /** Pause between two questions while a command waits. */
+  pollIntervalMs: 500,
+  /** Attempts of a reconfiguration that meets an election or another reconfiguration. */
+  reconfigAttemptsMax: 10,
+  /** Time for which a command waits after a reconfiguration, until the members serve again. */
+  settleMsMax: 30_000,
+  /** Transactions that an observer may lack when it counts as caught up. */
+  lagTransactionsMax: 10_000,
+} as const;
+
 /** The limits of the commands that write backups. */
 export const archiverLimits = {
   /** The last of the doubling pauses in which `backup now` waits for the log of its member. */

@@ -46,10 +46,12 @@ export async function prepareEnsemble(
   const folder = new InitFolder(options.folder);
   if (!folder.hasManifest) return withPlainClientFile(await writeMembers(options, port));
   const manifest = await folder.readManifest();
-  const storeDirectories = manifest.members.map(({ id }) => folder.member(id));
+  const voters = manifest.members.filter(({ isObserver }) => !isObserver);
+  const observers = manifest.members.filter(({ isObserver }) => isObserver);
+  const storeDirectories = [...voters, ...observers].map(({ id }) => folder.member(id));
   const local = join(folder.path, 'local');
   const prepared = await writeMembers(
-    { members: storeDirectories.length, observers: 0, folder: local, storeDirectories },
+    { members: voters.length, observers: observers.length, folder: local, storeDirectories },
     port,
   );
   const dataDirectories = prepared.plan.members.map(({ dataDirectory }) => dataDirectory);

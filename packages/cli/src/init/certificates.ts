@@ -52,6 +52,11 @@ export function parseCertificate(pem: string): pki.Certificate {
   return pki.Certificate.fromBER(new Uint8Array(new X509Certificate(pem).raw));
 }
 
+/** The certificates of a PEM text, in order. */
+export function certificatesIn(pem: string): string[] {
+  return pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+}
+
 const oids = {
   commonName: '2.5.4.3',
   serverAuth: '1.3.6.1.5.5.7.3.1',

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { fileLimits, readText } from '@meerkat/protocol/node';
+import { existsSync, readdirSync } from 'node:fs';
+import { normalize } from 'node:path';
+import { fileLimits, readBytes, readText } from '@meerkat/protocol/node';
 import {
   type Authorities,
   createAuthorities,
@@ -11,16 +12,19 @@ import {
 } from './authorities.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
 import { InitError, reasonOf } from './init-error.ts';
-import type { InitFolder } from './init-folder.ts';
+import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { checkNewUsers, type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
 import {
+  commonSettings,
   memberStores,
+  updateMemberLines,
   writeMember,
   writeMemberCertificates,
   writeMemberTrust,
   writeToolProperties,
 } from './member-files.ts';
 import { admitUsers } from './root-acl.ts';
+import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
 import {
   writeInstructions,
   writeUser,
@@ -84,6 +88,14 @@ export async function addUsers(
   await folder.updateManifest({ users: [...manifest.users, ...names] });
 }
 
+/** Puts a line into the zoo.cfg of every member. */
+export async function changeSetting(folder: InitFolder, setting: Setting): Promise<void> {
+  for (const { id } of (await folder.readManifest()).members) {
+    const path = folder.member(id, 'zoo.cfg');
+    await writeSettings(path, withSetting(readSettings(path), setting));
+  }
+}
+
 /**
  * Writes the directories of further members. The zoo.cfg of each lists only the members before it,
  * so new members cannot be a quorum among themselves.
@@ -98,24 +110,55 @@ export async function addMembers(
 ): Promise<Member[]> {
   const manifest = await folder.readManifest();
   const members = [...manifest.members];
-  let firstId = Math.max(...members.map(({ id }) => id)) + 1;
-  // The directory of a removed member may have its data.
-  while (existsSync(folder.member(firstId))) firstId++;
-  const added = parseMembers(text, members, firstId);
-  const authorities = await authoritiesOf(folder, manifest);
-  const expires = expiryAfter(days, authorities);
+  const added = parseMembers(text, members, nextId(folder, members), 'a part of --add-member');
+  const write = await memberWriter(folder, manifest, days);
   for (const member of added) {
     members.push(member);
-    await writeMember(folder, member, members, authorities, expires);
+    await write(member, members);
   }
-  await setMembers(folder, { ...manifest, members });
+  await setMembers(folder, members);
   return added;
 }
 
+/** The id of a new member. The directory of a removed one may have its data, so it is skipped. */
+export function nextId(folder: InitFolder, members: readonly Member[]): number {
+  let id = Math.max(...members.map((member) => member.id)) + 1;
+  while (existsSync(folder.member(id))) id++;
+  return id;
+}
+
 /**
- * Takes a member out of the manifest and of all lists of addresses. Its directory stays.
+ * Returns a function that writes the directory of a further member. It gets the settings of an
+ * existing one, and the files beside its zoo.cfg that these name, such as the key of a backup.
  *
- * @throws InitError when it is unknown, or the only one
+ * @throws InitError when the authorities are missing or outdated
+ */
+export async function memberWriter(
+  folder: InitFolder,
+  manifest: Manifest,
+  days: number,
+): Promise<(member: Member, members: readonly Member[]) => Promise<void>> {
+  const authorities = await authoritiesOf(folder, manifest);
+  const expires = expiryAfter(days, authorities);
+  const model = modelId(folder, manifest);
+  const settings = commonSettings(folder, model);
+  const keyStores = memberStores.map(({ keyStore }) => keyStore);
+  const files = readdirSync(folder.member(model), { withFileTypes: true })
+    .flatMap((entry) => (entry.isFile() && !keyStores.includes(entry.name) ? entry.name : []))
+    .filter((name) => settings.some(({ value }) => normalize(value) === name));
+  return async (member, members) => {
+    for (const name of files) {
+      const bytes = await readBytes(folder.member(model, name), fileLimits.storeBytesMax);
+      await writePrivateFile(folder.member(member.id, name), bytes);
+    }
+    await writeMember(folder, member, members, authorities, expires, settings);
+  };
+}
+
+/**
+ * Takes a member out of the manifest and of all lists. Its directory stays.
+ *
+ * @throws InitError when it is unknown, or the only voter
  */
 export async function removeMember(folder: InitFolder, id: number): Promise<void> {
   const manifest = await folder.readManifest();
@@ -124,18 +167,24 @@ export async function removeMember(folder: InitFolder, id: number): Promise<void
     const ids = members.map((member) => member.id).join(', ');
     throw new InitError(`Cannot remove a member: the id is ${id}, expected one of ${ids}`);
   }
-  if (members.length === 0) {
-    throw new InitError(`Cannot remove member ${id}: it is the only one. Add another one first`);
+  if (members.every(({ isObserver }) => isObserver)) {
+    throw new InitError(`Cannot remove member ${id}: it is the only one that votes`);
   }
-  await setMembers(folder, { ...manifest, members });
+  await setMembers(folder, members);
 }
 
-async function setMembers(folder: InitFolder, { members, users }: Manifest): Promise<void> {
+/**
+ * Writes the members into the files of those in the manifest and of all users, and then into the
+ * manifest. The zoo.cfg of a member that leaves lacks its own line, so no server starts with it.
+ */
+export async function setMembers(folder: InitFolder, members: readonly Member[]): Promise<void> {
+  const before = await folder.readManifest();
+  for (const { id } of before.members) await updateMemberLines(folder, id, members);
   for (const own of members) {
     await updateAddresses(folder.member(own.id, 'client.properties'), addressesOf(members, own));
   }
-  for (const name of [superuser, ...users]) {
-    await updateAddresses(folder.user(name, 'client.properties'), addressesOf(members));
+  for (const name of [superuser, ...before.users]) {
+    await updateAddresses(folder.user(name, 'client.properties'), addressesOf(members, name));
     await writeInstructions(folder, name, members);
   }
   await folder.updateManifest({ members });
@@ -198,7 +247,7 @@ async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Au
   const usesNew = (manifest.rotation?.step ?? 0) >= RotationStep.useNew;
   const authorities = await readAuthorities(folder, usesNew ? 'next' : 'current');
   for (const { trustStore, authority } of memberStores) {
-    const path = folder.member(manifest.members[0]?.id ?? 1, trustStore);
+    const path = folder.member(modelId(folder, manifest), trustStore);
     const text = readText(path, fileLimits.storeBytesMax);
     const newest = new X509Certificate(text.slice(text.lastIndexOf('-----BEGIN')));
     if (authorities[authority].trusted.includes(newest.toString())) continue;
@@ -207,4 +256,9 @@ async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Au
     );
   }
   return authorities;
+}
+
+/** The first member whose directory is complete. */
+function modelId(folder: InitFolder, { members }: Manifest): number {
+  return (members.find(({ id }) => folder.hasMember(id)) ?? members[0])?.id ?? 1;
 }

@@ -6,7 +6,9 @@ import {
   connectStringOf,
   formatAddress,
   isLoopback,
+  listedOf,
   type Member,
+  tierOf,
 } from './manifest.ts';
 
 /** The addresses of an ensemble, each list with commas. */
@@ -15,9 +17,12 @@ export interface Addresses {
   readonly adminUrl: string;
 }
 
-/** The addresses for a user, or for the tools of the member `own`, which then comes first. */
-export function addressesOf(members: readonly Member[], own?: Member): Addresses {
-  const ordered = own === undefined ? members : [own, ...members.filter(({ id }) => id !== own.id)];
+/** The addresses for the user with this name, or for the tools of a member, which comes first. */
+export function addressesOf(members: readonly Member[], own: Member | string): Addresses {
+  const ordered =
+    typeof own === 'string'
+      ? tierOf(own, members)
+      : [own, ...listedOf(members).filter(({ id }) => id !== own.id)];
   const urls = ordered.map((member) => {
     const host = member === own || isLoopback(member.host) ? '127.0.0.1' : member.host;
     return `https://${formatAddress(host, adminPortOf(member, members))}`;

@@ -7,11 +7,13 @@ import { InitFolder, writePrivateFile } from './init-folder.ts';
 import { checkNewUsers, type Manifest, superuser } from './manifest.ts';
 import { writeMember } from './member-files.ts';
 import { writeFirstDatabase } from './root-acl.ts';
+import type { Setting } from './settings-file.ts';
 import { writeUser } from './user-files.ts';
 
 /**
  * Creates the folder of a new ensemble. It gets its name only when it is complete.
  *
+ * @param settings further lines of each zoo.cfg
  * @returns when the certificates expire
  * @throws InitError when the folder exists or a user is invalid; the error of the file system
  */
@@ -19,6 +21,7 @@ export async function createEnsemble(
   folder: InitFolder,
   manifest: Manifest,
   days: number,
+  settings: readonly Setting[] = [],
 ): Promise<Date> {
   checkNewUsers(manifest.users, []);
   const path = resolve(folder.path);
@@ -30,7 +33,7 @@ export async function createEnsemble(
   await mkdir(dirname(path), { recursive: true });
   const draft = new InitFolder(await mkdtemp(`${path}.incomplete-`));
   try {
-    const expires = await writeFiles(draft, manifest, days);
+    const expires = await writeFiles(draft, manifest, days, settings);
     // Fails if another command has put files there in the meantime.
     await rename(draft.path, path);
     return expires;
@@ -39,17 +42,25 @@ export async function createEnsemble(
   }
 }
 
-async function writeFiles(folder: InitFolder, manifest: Manifest, days: number): Promise<Date> {
+async function writeFiles(
+  folder: InitFolder,
+  manifest: Manifest,
+  days: number,
+  settings: readonly Setting[],
+): Promise<Date> {
   const { members, users } = manifest;
   await writePrivateFile(resolve(folder.path, '.gitignore'), '# Contains private keys.\n*\n');
   await createAuthorities(folder, 'current');
   const authorities = await readAuthorities(folder, 'current');
   const expires = expiryAfter(days, authorities);
-  for (const member of members) await writeMember(folder, member, members, authorities, expires);
+  for (const member of members) {
+    await writeMember(folder, member, members, authorities, expires, settings);
+  }
   for (const name of [superuser, ...users]) {
     await writeUser(folder, name, authorities, expires, members);
   }
-  const dataDirectories = members.map(({ id }) => folder.member(id, 'data'));
+  const voters = members.filter(({ isObserver }) => !isObserver);
+  const dataDirectories = voters.map(({ id }) => folder.member(id, 'data'));
   await writeFirstDatabase(folder, manifest, dataDirectories);
   await folder.writeManifest(manifest);
   return expires;

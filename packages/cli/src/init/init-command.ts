@@ -1,4 +1,4 @@
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { parseHosts } from '../connection/dial.ts';
 import type { InitOptions } from './run-init.ts';
@@ -9,29 +9,39 @@ the users can access /, and the audit log is on. The user admin is the superuser
 folder is never overwritten. See docs/security.md.
 
 A member is a host, or host:clientPort:quorumPort:electionPort[:adminPort] (default
-2281:2888:3888:8080). --add-member and --remove-member change only files, and print the command
-that changes the running ensemble.
+2281:2888:3888:8080). With --observers, the files of the applications name only the observers.
+--backup also works on an existing folder. Next, run meerkat set-up on each machine.
+
+meerkat member changes the members. --add-member and --remove-member change only files, and print
+the command that changes the running ensemble.
 
 --new-authority takes three runs: trust both authorities, use the new one, forget the old one.
 Each run waits until all members have loaded their files.
 
 Examples:
   meerkat init --members zk1.example,zk2.example,zk3.example --user orders --folder cluster
+  meerkat init --members zk1,zk2,zk3 --observers zk4,zk5 --backup s3://backups/zk
   meerkat init --add-user billing cluster
-  meerkat init --add-member zk4.example cluster
   meerkat init --renew cluster
   meerkat init --renew --new-authority cluster
 `;
 
 /** `meerkat init`: creates a secure ensemble and maintains its certificates. */
 export function initCommand(): Command {
-  const creation = ['members', 'user'];
+  const layout = ['members', 'observers', 'user', 'name'];
+  const creation = [...layout, 'backup'];
   const notRenewal = [...creation, 'addUser', 'addMember', 'removeMember'];
   return new Command('init')
     .description('Create the files of a secure ensemble, add users and members, renew certificates')
     .argument('[folder]', 'the same as --folder')
     .option('-f, --folder <folder>', 'directory of all files', 'cluster')
     .option('-m, --members <host,...>', 'hosts of the members', '127.0.0.1,127.0.0.1,127.0.0.1')
+    .option(
+      '--observers <host,...>',
+      'hosts of members that serve the applications and do not vote',
+    )
+    .option('--backup <store>', 'back up to this folder of all members, or S3 URL', checkStore)
+    .option('--name <text>', 'name in the console and the shell; default: that of the folder')
     .option('-u, --user <name,...>', 'users of the new ensemble; may be repeated', appendNames)
     .option('--days <count>', 'lifetime of new certificates', wholeNumber(1, 3650), 365)
     .addOption(
@@ -59,14 +69,21 @@ export function initCommand(): Command {
     )
     .option('--wait <seconds>', 'time limit of a step', wholeNumber(0, 86_400), 600)
     .addHelpText('after', help)
-    .action(async (folder: string | undefined, options: InitOptions) => {
+    .action(async (folder: string | undefined, options: InitOptions, command: Command) => {
       const { runInit } = await import('./run-init.ts');
-      process.exitCode = await runInit({ ...options, folder: folder ?? options.folder });
+      const hasLayout = layout.some((name) => command.getOptionValueSource(name) === 'cli');
+      process.exitCode = await runInit({ ...options, folder: folder ?? options.folder, hasLayout });
     });
 }
 
 function appendNames(text: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, ...text.split(',')];
+}
+
+/** A relative path would name another folder on the members. */
+function checkStore(text: string): string {
+  if (/^(\/|s3:\/\/[\w.-]+(\/|$))/.test(text)) return text;
+  throw new InvalidArgumentError('Expected an absolute path, or s3://bucket/folder.');
 }
 
 function checkHosts(text: string): string {

@@ -33,6 +33,11 @@ export class InitFolder {
     return join(this.path, `zk${id}`, file);
   }
 
+  /** Whether the directory of a member has been written up to its last file. */
+  hasMember(id: number): boolean {
+    return existsSync(this.member(id, 'client.properties'));
+  }
+
   /** The directory of a user, or a file in it. */
   user(name: string, file = ''): string {
     return join(this.path, 'clients', name, file);

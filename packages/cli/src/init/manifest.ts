@@ -22,6 +22,13 @@ export interface Member {
   readonly adminPort?: number;
   /** Host names and addresses that its certificates have besides `host`. */
   readonly otherNames: readonly string[];
+  /** Absent for a voter. */
+  readonly isObserver?: boolean | undefined;
+  /**
+   * How far `meerkat member` has added it; absent for the members of `meerkat init`. While it is
+   * joining, it is an observer, and only its own files name it.
+   */
+  readonly stage?: 'joining' | 'joined' | undefined;
 }
 
 /** A step whose files have been written. */
@@ -40,12 +47,14 @@ export const superuser = 'admin';
  * 2888, 3888 and 8080, plus one for each earlier member that has the port on the same host.
  *
  * @param existing the members that the ensemble has already
+ * @param subject the option or argument that has the text
  * @throws InitError when a member is invalid or a port is used twice
  */
 export function parseMembers(
   text: string,
   existing: readonly Member[] = [],
   firstId = 1,
+  subject = 'a part of --members',
 ): Member[] {
   const members = [...existing];
   for (const [index, part] of text.toLowerCase().split(',').entries()) {
@@ -66,17 +75,25 @@ export function parseMembers(
     const member = { id: firstId + index, host, ...ports, otherNames: ['127.0.0.1'] };
     const all = [...new Set(taken), ...Object.values(ports)];
     if (!isMember(member) || new Set(all).size < all.length) {
-      const [action, option] =
-        existing.length === 0
-          ? ['create the ensemble', '--members']
-          : ['add a member', '--add-member'];
       throw new InitError(
-        `Cannot ${action}: a part of ${option} is "${part}", expected a host such as zk1.example, or host:clientPort:quorumPort:electionPort[:adminPort] with ports that are used once`,
+        `Cannot create a member: ${subject} is "${part}", expected a host such as zk1.example, or host:clientPort:quorumPort:electionPort[:adminPort] with ports that are used once`,
       );
     }
     members.push(member);
   }
   return members.slice(existing.length);
+}
+
+/** The members that the files of the others name. */
+export function listedOf(members: readonly Member[]): Member[] {
+  return members.filter(({ stage }) => stage !== 'joining');
+}
+
+/** The members that a user connects to. Applications use only the observers, if there are any. */
+export function tierOf(user: string, members: readonly Member[]): Member[] {
+  const listed = listedOf(members);
+  const observers = listed.filter(({ isObserver }) => isObserver);
+  return user === superuser || observers.length === 0 ? listed : observers;
 }
 
 /** Earlier releases counted the members on the same host. */
@@ -142,7 +159,10 @@ export function connectStringOf(members: readonly Member[]): string {
 function isMember(value: unknown): boolean {
   const { id, host, clientPort, quorumPort, electionPort, adminPort, otherNames } = fieldsOf(value);
   const ports = [clientPort, quorumPort, electionPort, adminPort ?? 8080];
+  const { isObserver = false, stage = 'joined' } = fieldsOf(value);
   return (
+    typeof isObserver === 'boolean' &&
+    (stage === 'joining' || stage === 'joined') &&
     isBetween(id, 1, 254) &&
     isHost(host) &&
     ports.every((port) => isBetween(port, 1, 65_535)) &&

@@ -5,7 +5,24 @@ import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { adminPortOf, formatAddress, isLoopback, type Member, superuser } from './manifest.ts';
+import {
+  adminPortOf,
+  formatAddress,
+  isLoopback,
+  listedOf,
+  type Member,
+  superuser,
+} from './manifest.ts';
+import {
+  parseSettings,
+  readSettings,
+  replaceSettings,
+  type Setting,
+  settingOf,
+  valuesOf,
+  withSetting,
+  writeSettings,
+} from './settings-file.ts';
 
 /** The files for one kind of port. */
 export interface MemberStores {
@@ -27,15 +44,21 @@ export const memberStores: readonly MemberStores[] = [
   },
 ];
 
-/** Writes the directory of a new member, without a database. */
+/**
+ * Writes the directory of a new member, without a database. `client.properties` is its last file.
+ *
+ * @param settings lines of zoo.cfg that replace or follow the usual ones
+ */
 export async function writeMember(
   folder: InitFolder,
   member: Member,
   members: readonly Member[],
   authorities: Authorities,
   expires: Date,
+  settings: readonly Setting[],
 ): Promise<void> {
-  await writePrivateFile(folder.member(member.id, 'zoo.cfg'), memberConfiguration(member, members));
+  const usual = parseSettings(memberConfiguration(member, members));
+  await writeSettings(folder.member(member.id, 'zoo.cfg'), settings.reduce(withSetting, usual));
   await writePrivateFile(folder.member(member.id, 'data/myid'), `${member.id}\n`);
   await writeMemberCertificates(folder, member, authorities, expires);
   await writeMemberTrust(folder, member, authorities);
@@ -89,9 +112,43 @@ export async function writeMemberTrust(
 }
 
 /** The value of a member's `server.N` line. After `;;` comes its client port with TLS. */
-export function memberLine({ host, quorumPort, electionPort, clientPort }: Member): string {
+export function memberLine(member: Member): string {
+  const { host, quorumPort, electionPort, clientPort, isObserver } = member;
   const client = isLoopback(host) ? formatAddress(host, clientPort) : clientPort;
-  return `${formatAddress(host, quorumPort)}:${electionPort};;${client}`;
+  return `${formatAddress(host, quorumPort)}:${electionPort}${isObserver ? ':observer' : ''};;${client}`;
+}
+
+/** Replaces the `server.N` lines in the zoo.cfg of a directory, unless a server has moved them. */
+export async function updateMemberLines(
+  folder: InitFolder,
+  id: number,
+  members: readonly Member[],
+): Promise<void> {
+  const path = folder.member(id, 'zoo.cfg');
+  const settings = existsSync(path) ? readSettings(path) : [];
+  const isMemberKey = (key: string): boolean => key.startsWith('server.');
+  if (!settings.some(({ key }) => isMemberKey(key))) return;
+  const before = valuesOf(settings);
+  const lines = memberSettings(id, members).map((line) => {
+    // The operator may have changed the client port, which ZooKeeper before 3.10 cannot read.
+    const old = before.get(line.key) ?? '';
+    return old.split(';')[0] === line.value.split(';')[0] ? settingOf(line.key, old) : line;
+  });
+  await writeSettings(path, replaceSettings(settings, isMemberKey, lines));
+}
+
+/** The lines of a member's zoo.cfg that a new member takes over: all but those about members. */
+export function commonSettings(folder: InitFolder, id: number): Setting[] {
+  const own =
+    /^(server\.|group|weight|dynamicConfigFile|peerType|leaderPriority|(secureC|c)lientPort|admin\.(server|enableServer)|$)/;
+  return readSettings(folder.member(id, 'zoo.cfg')).filter(({ key }) => !own.test(key));
+}
+
+function memberSettings(ownId: number, members: readonly Member[]): Setting[] {
+  const listed = listedOf(members);
+  return members
+    .filter((member) => member.id === ownId || listed.includes(member))
+    .map((member) => settingOf(`server.${member.id}`, memberLine(member)));
 }
 
 /** The lines of zoo.cfg that earlier releases did not write, with their comments. */
@@ -115,7 +172,7 @@ function memberConfiguration(own: Member, members: readonly Member[]): string {
     'initLimit=10',
     'syncLimit=5',
     'standaloneEnabled=false',
-    ...members.map((member) => `server.${member.id}=${memberLine(member)}`),
+    ...memberSettings(own.id, members).map(({ text }) => text),
     `secureClientPort=${own.clientPort}`,
     ...(isLoopback(own.host) ? [`secureClientPortAddress=${own.host}`] : []),
     '',

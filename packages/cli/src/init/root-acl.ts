@@ -73,14 +73,15 @@ function entryOf(user: string, permissions: string): AclEntry {
   return { scheme: 'x509', id: `CN=${user}`, perms: parsePerms(permissions) };
 }
 
-async function asSuperuser(
+/** Opens a session of the superuser for one action. */
+export async function asSuperuser<T>(
   folder: InitFolder,
   connectString: string,
-  use: (zk: ZooKeeper) => Promise<void>,
-): Promise<void> {
+  use: (zk: ZooKeeper) => Promise<T>,
+): Promise<T> {
   const zk = await connect(connectString, { tls: folder.superuserTls });
   try {
-    await use(zk);
+    return await use(zk);
   } finally {
     await zk.close();
   }

@@ -1,10 +1,13 @@
+import { basename, resolve } from 'node:path';
 import { shellWord } from '@meerkat/protocol';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { commandName } from '../base/invocation.ts';
+import { addressAdvice, setUpAdvice, tierAdvice } from './advice.ts';
 import {
   addMembers,
   addUsers,
   beginRotationStep,
+  changeSetting,
   confirmRotationStep,
   RotationStep,
   removeMember,
@@ -13,14 +16,20 @@ import {
 import { createEnsemble } from './create-ensemble.ts';
 import { InitError } from './init-error.ts';
 import { InitFolder } from './init-folder.ts';
-import { connectStringOf, parseMembers, superuser } from './manifest.ts';
+import { connectStringOf, type Member, parseMembers, superuser } from './manifest.ts';
 import { memberLine } from './member-files.ts';
+import { settingOf } from './settings-file.ts';
 import { waitForMembers } from './wait-for-members.ts';
 
 /** The options of `meerkat init`, as parsed by commander. */
 export interface InitOptions {
   readonly folder: string;
   readonly members: string;
+  readonly observers?: string;
+  readonly backup?: string;
+  readonly name?: string;
+  /** Whether an option describes the members, users or name of a new ensemble. */
+  readonly hasLayout: boolean;
   readonly user?: readonly string[];
   readonly addUser?: readonly string[];
   readonly addMember?: string;
@@ -47,6 +56,8 @@ export async function runInit(options: InitOptions): Promise<number> {
     else if (options.addMember !== undefined) await grow(folder, options.addMember, options);
     else if (options.removeMember !== undefined)
       await shrink(folder, options.removeMember, options);
+    else if (options.backup !== undefined && folder.hasManifest && !options.hasLayout)
+      await backUp(folder, options.backup);
     else await create(folder, options);
     return 0;
   } catch (error) {
@@ -59,25 +70,50 @@ export async function runInit(options: InitOptions): Promise<number> {
 }
 
 async function create(folder: InitFolder, options: InitOptions): Promise<void> {
-  const members = parseMembers(options.members);
-  const users = options.user ?? [];
-  const expires = await createEnsemble(folder, { members, users, rotation: null }, options.days);
+  const { user: users = [], name = basename(resolve(folder.path)), backup, days } = options;
+  const members = membersOf(options);
+  const settings = [
+    settingOf('admin.clusterName', name),
+    ...(backup === undefined ? [] : [settingOf('backup.store', backup)]),
+  ];
+  const expires = await createEnsemble(folder, { members, users, rotation: null }, days, settings);
   const places = new Map<string, string>();
-  for (const { id, host } of members) {
-    places.set(folder.member(id), startAdvice(host));
-  }
-  for (const name of users) {
-    places.set(folder.user(name), `the user CN=${name}: see connect.txt`);
-  }
+  for (const member of members) places.set(folder.member(member.id), setUpAdvice(member));
+  for (const user of users) places.set(folder.user(user), `the user CN=${user}: see connect.txt`);
   places.set(folder.user(superuser), `the superuser CN=${superuser}: see connect.txt`);
-  places.set(folder.authority(), 'move it off this machine; only new certificates need it');
+  places.set(
+    folder.authority(),
+    'move it off this machine; only new members, users and renewals need it',
+  );
   const width = Math.max(...[...places.keys()].map((path) => path.length));
   print(`Created ${folder.path}:`);
   for (const [path, advice] of places) print(`  ${path.padEnd(width)}  ${advice}`);
+  for (const line of [...tierAdvice(members), ...storeAdvice(backup)]) print(line);
   print(
     `Certificates expire on ${dayOf(expires)}. Renew: ${commandName} init --renew ${shellWord(folder.path)}`,
   );
   print(`Try it here: ${commandName} ensemble --folder ${shellWord(folder.path)}`);
+}
+
+function membersOf({ members, observers }: InitOptions): Member[] {
+  const voters = parseMembers(members);
+  if (observers === undefined) return voters;
+  const others = parseMembers(observers, voters, voters.length + 1, 'a part of --observers');
+  return [...voters, ...others.map((member) => ({ ...member, isObserver: true }))];
+}
+
+async function backUp(folder: InitFolder, store: string): Promise<void> {
+  await changeSetting(folder, settingOf('backup.store', store));
+  print(`Wrote backup.store into the zoo.cfg of each member in ${folder.path}.`);
+  for (const line of storeAdvice(store)) print(line);
+  print("Copy each member's directory to its machine, and run meerkat set-up on one at a time.");
+}
+
+function storeAdvice(store: string | undefined): string[] {
+  if (store === undefined) return [];
+  return store.startsWith('/')
+    ? [`Before the set-up, mount the same file system for ${shellWord(store)} on all members.`]
+    : ['Before the set-up, put the variables for S3 into /etc/meerkat/backup.env on all members.'];
 }
 
 async function add(
@@ -95,7 +131,7 @@ async function add(
 async function grow(folder: InitFolder, text: string, options: InitOptions): Promise<void> {
   const reconfig = await reconfigCommand(folder, options);
   for (const member of await addMembers(folder, text, options.days)) {
-    print(`Created ${folder.member(member.id)}: ${startAdvice(member.host)}`);
+    print(`Created ${folder.member(member.id)}: ${setUpAdvice(member)}`);
     print('Then add it to the ensemble, and wait until it follows:');
     print(`  ${reconfig} -add ${shellWord(`${member.id}=${memberLine(member)}`)}`);
   }
@@ -127,13 +163,6 @@ async function reconfigCommand(folder: InitFolder, { server }: InitOptions): Pro
   return `${commandName} shell -server ${servers} -client-configuration ${file} reconfig`;
 }
 
-const addressAdvice =
-  'Each client.properties and connect.txt has the new addresses: hand them out.';
-
-function startAdvice(host: string): string {
-  return `copy to ${host}, and run in it: meerkat server zoo.cfg`;
-}
-
 async function renew(folder: InitFolder, { days }: InitOptions): Promise<void> {
   const expires = await renewCertificates(folder, await folder.readManifest(), days);
   print(`Renewed all certificates in ${folder.path}. They expire on ${dayOf(expires)}.`);
@@ -141,7 +170,8 @@ async function renew(folder: InitFolder, { days }: InitOptions): Promise<void> {
   print('Give each user its client.pem and client.p12. The old ones are valid until they expire.');
 }
 
-const copyAdvice = 'Copy the .pem files of each member to its machine. No restart is needed.';
+const copyAdvice =
+  "Copy each member's directory to its machine, and run meerkat set-up. New .pem files need no restart.";
 
 const stepTitles = [
   'trust the old and the new authorities',

@@ -47,7 +47,7 @@ export async function writeUser(
 ): Promise<void> {
   await writeUserCertificate(folder, name, authorities, expires);
   await writeUserTrust(folder, name, authorities);
-  const properties = clientProperties(addressesOf(members), userStores(''));
+  const properties = clientProperties(addressesOf(members, name), userStores(''));
   await writePrivateFile(folder.user(name, 'client.properties'), properties);
   await writeInstructions(folder, name, members);
 }
@@ -71,7 +71,7 @@ export function writeInstructions(
 }
 
 function instructions(name: string, members: readonly Member[]): string {
-  const { server: connectString, adminUrl } = addressesOf(members);
+  const { server: connectString, adminUrl } = addressesOf(members, name);
   return `Your identity in ACLs is x509:CN=${name}. Keep client.pem and client.password secret.
 Run the examples in this directory.
 

@@ -5,6 +5,7 @@ import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { askWord } from '@meerkat/server/members';
 import { parseProperties } from '@meerkat/shell';
 import { type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { certificatesIn } from './certificates.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
 import { formatAddress, type Member } from './manifest.ts';
@@ -88,6 +89,7 @@ async function askForSettings(folder: InitFolder, address: HostAndPort): Promise
 
 async function fingerprintsOf(path: string): Promise<string> {
   const text = decodeText(await readBytes(path, fileLimits.storeBytesMax));
-  const blocks = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return blocks.map((block) => new X509Certificate(block).fingerprint256).join(',');
+  return certificatesIn(text)
+    .map((block) => new X509Certificate(block).fingerprint256)
+    .join(',');
 }

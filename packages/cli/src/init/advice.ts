@@ -1,0 +1,19 @@
+/** The next steps that both `meerkat init` and `meerkat member` print. */
+import { listedOf, type Member } from './manifest.ts';
+
+/** How the directory of a member gets to run. */
+export function setUpAdvice({ id, host }: Member): string {
+  return `copy to ${host}, and run there as root: meerkat set-up zk${id}`;
+}
+
+/** Follows a change of the members. */
+export const addressAdvice =
+  'Each client.properties and connect.txt has the new addresses: hand them out.';
+
+/** Names the members that the applications use, unless that is all of them. */
+export function tierAdvice(members: readonly Member[]): string[] {
+  const hosts = listedOf(members).flatMap(({ isObserver, host }) => (isObserver ? host : []));
+  if (hosts.length === 0) return [];
+  const risk = hosts.length === 1 ? ' Add a second one, or they depend on that machine.' : '';
+  return [`The files of the applications name only the observers: ${hosts.join(', ')}.${risk}`];
+}

@@ -1,0 +1,285 @@
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { ConnectionLossError, type Reconfiguration } from '@meerkat/client';
+import {
+  isReconfigRefusal,
+  isVoter,
+  type QuorumConfig,
+  reconfigured,
+  votersOf,
+} from '@meerkat/engine';
+import { readConfigurationFile } from '@meerkat/server/offline';
+import { addMembers, removeMember } from '../init/change-ensemble.ts';
+import { createEnsemble } from '../init/create-ensemble.ts';
+import { InitFolder } from '../init/init-folder.ts';
+import { parseMembers } from '../init/manifest.ts';
+import { settingOf } from '../init/settings-file.ts';
+import { MemberChange } from './member-change.ts';
+import type { RunningEnsemble } from './running-ensemble.ts';
+
+/** Applies the engine's rules of reconfigurations. All members serve, unless they are `down`. */
+class Ensemble implements RunningEnsemble {
+  readonly folder: InitFolder;
+  readonly down = new Set<number>();
+  readonly printed: string[] = [];
+  current: QuorumConfig;
+  /** Called before and after each reconfiguration. */
+  onStep = (): void => {};
+
+  constructor(folder: InitFolder) {
+    this.folder = folder;
+    this.current = { ...keptConfig(folder, 1), version: 1 };
+  }
+
+  get change(): MemberChange {
+    const print = (line: string) => void this.printed.push(line);
+    const { folder } = this;
+    return new MemberChange({ folder, ensemble: this, resolve, print, days: 30, waitMs: 0 });
+  }
+
+  async config(): Promise<QuorumConfig> {
+    return this.current;
+  }
+
+  async serving(): Promise<ReadonlySet<number>> {
+    return new Set([...this.current.members.keys()].filter((id) => !this.down.has(id)));
+  }
+
+  async reconfig({ joining = [], leaving = [], fromConfig }: Reconfiguration): Promise<void> {
+    this.onStep();
+    const request = {
+      joiningServers: [joining].flat().join(),
+      leavingServers: [leaving].flat().join(),
+      newMembers: null,
+      curConfigId: Number(fromConfig),
+    };
+    const options = { standaloneEnabled: false, multiAddressEnabled: false };
+    const next = reconfigured(this.current, request, options);
+    assert.ok(!isReconfigRefusal(next), JSON.stringify(next));
+    this.current = { ...next, version: next.version + 1 };
+    this.onStep();
+  }
+
+  /** The ensemble, the manifest, each zoo.cfg and the operator's file all have these members. */
+  async assertMembers(voters: readonly number[], observers: readonly number[] = []): Promise<void> {
+    const { members } = await this.folder.readManifest();
+    const ids = [...voters, ...observers].sort((a, b) => a - b);
+    assert.deepEqual(
+      members.map(({ id }) => id),
+      ids,
+    );
+    for (const config of [this.current, ...ids.map((id) => keptConfig(this.folder, id))]) {
+      assert.deepEqual(
+        [...config.members.keys()].sort((a, b) => a - b),
+        ids,
+      );
+      assert.deepEqual(
+        [...votersOf(config)].sort((a, b) => a - b),
+        voters,
+      );
+    }
+    assert.equal(this.serversOf('admin'), members.map(({ host }) => `${host}:2281`).join());
+  }
+
+  serversOf(user: string): string | undefined {
+    const text = fs.readFileSync(this.folder.user(user, 'client.properties'), 'utf8');
+    return /^meerkat.server=(.*)/m.exec(text)?.[1];
+  }
+}
+
+/** `zk<n>` and `alias<n>` have the same address. */
+async function resolve(host: string): Promise<string[]> {
+  const number = /^(?:zk|alias)(\d)$/.exec(host)?.[1];
+  if (number === undefined) throw new Error('ENOTFOUND');
+  return [`192.0.2.${number}`];
+}
+
+function keptConfig(folder: InitFolder, id: number): QuorumConfig {
+  const { ensemble } = readConfigurationFile(folder.member(id, 'zoo.cfg')).config.replica;
+  return ensemble?.members ?? assert.fail();
+}
+
+function newPath(t: TestContext): string {
+  const parent = fs.mkdtempSync(join(tmpdir(), 'meerkat-member-'));
+  t.after(() => fs.rmSync(parent, { recursive: true }));
+  return join(parent, 'cluster');
+}
+
+async function created(t: TestContext): Promise<Ensemble> {
+  const folder = new InitFolder(newPath(t));
+  const manifest = { members: parseMembers('zk1,zk2,zk3'), users: ['orders'], rotation: null };
+  await createEnsemble(folder, manifest, 30, [settingOf('admin.clusterName', 'Zürich')]);
+  return new Ensemble(folder);
+}
+
+/** The change fails, and leaves the ensemble and the files as they were. */
+async function assertRefused(ensemble: Ensemble, change: () => Promise<void>, message: RegExp) {
+  const state = async () => [
+    ensemble.current,
+    await ensemble.folder.readManifest(),
+    fs.readdirSync(ensemble.folder.path),
+  ];
+  const before = await state();
+  await assert.rejects(change(), message);
+  assert.deepEqual(await state(), before);
+}
+
+test('a new member votes, and is in the files of others, only when it has caught up', async (t) => {
+  const ensemble = await created(t);
+  const { folder, change } = ensemble;
+  fs.appendFileSync(folder.member(1, 'zoo.cfg'), 'tickTime=500\nleaderPriority=2\nown=a.key\n');
+  fs.writeFileSync(folder.member(1, 'a.key'), 'secret');
+  ensemble.down.add(4);
+  await assert.rejects(change.add('zk4', false), /has not caught up yet/);
+  assert.equal(ensemble.current.members.get(4)?.type, 'observer');
+  assert.equal(isVoter(keptConfig(folder, 4), 4), false);
+  assert.equal(keptConfig(folder, 1).members.has(4), false);
+  assert.equal(ensemble.serversOf('orders'), 'zk1:2281,zk2:2281,zk3:2281');
+  ensemble.down.clear();
+  await change.add('zk4', false);
+  await ensemble.assertMembers([1, 2, 3, 4]);
+  assert.deepEqual(fs.readdirSync(folder.member(4, 'data')), ['myid']);
+  const text = fs.readFileSync(folder.member(4, 'zoo.cfg'), 'utf8');
+  assert.match(text, /^tickTime=500$.*^admin.clusterName=Z\\u00fcrich$/ms);
+  assert.doesNotMatch(text, /tickTime=2000|leaderPriority/);
+  assert.equal(fs.readFileSync(folder.member(4, 'a.key'), 'utf8'), 'secret');
+});
+
+test('each change continues after an interruption at any step, and can be repeated', async (t) => {
+  const { folder: original } = await created(t);
+  const changes: [(change: MemberChange) => Promise<void>, number[], number[]][] = [
+    [(change) => change.add('zk4', false), [1, 2, 3, 4], []],
+    [(change) => change.add('zk4', true), [1, 2, 3], [4]],
+    [(change) => change.replace(1, 'zk4'), [2, 3, 4], []],
+    [(change) => change.remove(2), [1, 3], []],
+  ];
+  for (const [run, voters, observers] of changes) {
+    for (let failing = 0, isInterrupted = true; isInterrupted; failing++) {
+      const path = newPath(t);
+      fs.cpSync(original.path, path, { recursive: true });
+      const ensemble = new Ensemble(new InitFolder(path));
+      let steps = 0;
+      ensemble.onStep = () => assert.notEqual(steps++, failing, 'interrupted');
+      await run(ensemble.change).catch((error: Error) =>
+        assert.match(error.message, /interrupted/),
+      );
+      isInterrupted = steps > failing;
+      ensemble.onStep = () => {};
+      await run(ensemble.change);
+      await ensemble.assertMembers(voters, observers);
+    }
+  }
+});
+
+test('an incomplete directory is completed, and a lost reply changes nothing twice', async (t) => {
+  const ensemble = await created(t);
+  ensemble.down.add(4);
+  await assert.rejects(ensemble.change.add('zk4', false));
+  for (const name of ['member.pem', 'client.properties'])
+    fs.rmSync(ensemble.folder.member(4, name));
+  ensemble.down.clear();
+  ensemble.onStep = () => {
+    if (isVoter(ensemble.current, 4)) throw new ConnectionLossError();
+  };
+  await ensemble.change.add('zk4', false);
+  await ensemble.assertMembers([1, 2, 3, 4]);
+  assert.equal(ensemble.current.version, 3);
+  assert.ok(fs.existsSync(ensemble.folder.member(4, 'member.pem')));
+});
+
+test('unknown ids and names, and a second member at one address, are refused', async (t) => {
+  const ensemble = await created(t);
+  const { change, folder } = ensemble;
+  const refusals: [() => Promise<void>, RegExp][] = [
+    [() => change.remove(44), /the id is 44, expected one of 1, 2, 3$/],
+    [() => change.replace(44, 'zk4'), /the id is 44/],
+    [() => change.add('zk4.exmaple', false), /does not resolve/],
+    [() => change.replace(1, 'zk4.exmaple'), /does not resolve/],
+    [() => change.add('zk4,zk5', false), /one at a time/],
+    [() => change.add('zk 4', false), /the host is "zk 4"/],
+    ...['zk2', 'ZK2:2281:2888:3888', 'alias2', 'alias2:1:2:3888:4'].map(
+      (host): [() => Promise<void>, RegExp] => [
+        () => change.add(host, false),
+        /member 2 \(zk2\) has its address 192.0.2.2/,
+      ],
+    ),
+    [() => change.replace(1, 'zk2'), /member 2 \(zk2\) has its address/],
+  ];
+  for (const [run, message] of refusals) await assertRefused(ensemble, run, message);
+  fs.rmSync(folder.authority(), { recursive: true });
+  await assertRefused(ensemble, () => change.add('zk4', false), /Copy the directory back/);
+});
+
+test('only voters that serve count for the new quorum', async (t) => {
+  const ensemble = await created(t);
+  const { change } = ensemble;
+  ensemble.down.add(3);
+  const remedy = /only \d of them would be serving. First start, replace or remove member 3$/;
+  await assertRefused(ensemble, () => change.remove(1), remedy);
+  await assertRefused(ensemble, () => change.add('zk4', false), remedy);
+  await assertRefused(ensemble, () => change.replace(1, 'zk4'), remedy);
+  await change.replace(3, 'zk4');
+  await ensemble.assertMembers([1, 2, 4]);
+  assert.throws(() => keptConfig(ensemble.folder, 3), /Cannot find this server/);
+  for (const id of [1, 2]) await change.remove(id);
+  await assertRefused(ensemble, () => change.remove(4), /the only voter/);
+});
+
+test('a voter that fails while the new member catches up prevents the promotion', async (t) => {
+  const ensemble = await created(t);
+  const print = () => void ensemble.down.add(2);
+  const { folder } = ensemble;
+  const change = new MemberChange({ folder, ensemble, resolve, print, days: 30, waitMs: 0 });
+  await assert.rejects(change.add('zk4', false), /the new quorum would be 3 of 4/);
+  await ensemble.change.remove(4);
+  await ensemble.assertMembers([1, 2, 3]);
+});
+
+test('a replacement is not taken for finished when the old member was removed', async (t) => {
+  const ensemble = await created(t);
+  const { change } = ensemble;
+  ensemble.down.add(4);
+  await assert.rejects(change.replace(3, 'zk4'), /has not caught up yet/);
+  await change.remove(3);
+  ensemble.down.clear();
+  await assertRefused(ensemble, () => change.replace(3, 'zk4'), /Use `meerkat member add`/);
+  await change.add('zk4', false);
+  await ensemble.assertMembers([1, 2, 4]);
+});
+
+test('a replacement at the same address waits for the member, and keeps the list', async (t) => {
+  const ensemble = await created(t);
+  await ensemble.change.replace(1);
+  assert.match(ensemble.printed.join('\n'), /^Member 1 serves. To replace/);
+  ensemble.down.add(1);
+  fs.rmSync(ensemble.folder.member(1), { recursive: true });
+  await assert.rejects(ensemble.change.replace(1, 'zk1'), /has not caught up yet/);
+  assert.deepEqual(fs.readdirSync(ensemble.folder.member(1, 'data')), ['myid']);
+  assert.equal(ensemble.current.version, 1);
+  await ensemble.assertMembers([1, 2, 3]);
+});
+
+test('applications get only the observers, and an observer is replaced by one', async (t) => {
+  const ensemble = await created(t);
+  for (const host of ['zk4', 'zk5']) await ensemble.change.add(host, true);
+  await ensemble.change.replace(4, 'zk6');
+  await ensemble.assertMembers([1, 2, 3], [5, 6]);
+  assert.equal(ensemble.serversOf('orders'), 'zk5:2281,zk6:2281');
+  for (const id of [5, 6]) await ensemble.change.remove(id);
+  assert.equal(ensemble.serversOf('orders'), 'zk1:2281,zk2:2281,zk3:2281');
+});
+
+test('changes that init has begun are completed, and an outdated folder is refused', async (t) => {
+  const ensemble = await created(t);
+  const { folder, change } = ensemble;
+  await addMembers(folder, 'zk4,zk5', 30);
+  for (const host of ['zk5', 'zk4']) await change.add(host, false);
+  await removeMember(folder, 1);
+  const outdated = /has member 1 at zk1:2888:3888, and ensemble.json has none/;
+  await assertRefused(ensemble, () => change.remove(2), outdated);
+  await change.remove(1);
+  await ensemble.assertMembers([2, 3, 4, 5]);
+});

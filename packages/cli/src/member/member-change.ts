@@ -1,0 +1,278 @@
+/**
+ * Changes the members of a running ensemble and of its folder. A new member takes these steps:
+ *
+ * 1. The manifest gets it as `joining`, and its directory is written.
+ * 2. A reconfiguration adds it as an observer, so that the members admit its certificate.
+ * 3. The operator sets its machine up, and it catches up.
+ * 4. One reconfiguration gives it its vote, and removes the member that it replaces.
+ * 5. All files get the new list, and the manifest has it as `joined`.
+ *
+ * Each step first looks whether it is done, so the same command continues after an interruption.
+ */
+import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Reconfiguration, ZooKeeperError } from '@meerkat/client';
+import { isVoter, type QuorumConfig } from '@meerkat/engine';
+import { ErrorCode } from '@meerkat/protocol';
+import { memberChangeLimits } from '../base/limits.ts';
+import { poll } from '../base/poll.ts';
+import { addressAdvice, setUpAdvice, tierAdvice } from '../init/advice.ts';
+import { memberWriter, nextId, setMembers } from '../init/change-ensemble.ts';
+import type { InitFolder } from '../init/init-folder.ts';
+import { type Member, parseMembers } from '../init/manifest.ts';
+import { memberLine } from '../init/member-files.ts';
+import { checkAddress, checkManifest, checkQuorum, type Resolver } from './refusals.ts';
+import type { RunningEnsemble } from './running-ensemble.ts';
+
+/** The options of a change. */
+export interface ChangeOptions {
+  /** The lifetime of new certificates. */
+  readonly days: number;
+  /** The time for the operator to set a machine up, and for its member to catch up. */
+  readonly waitMs: number;
+}
+
+/** Everything that a change works with. */
+export interface ChangeContext extends ChangeOptions {
+  readonly folder: InitFolder;
+  readonly ensemble: RunningEnsemble;
+  readonly resolve: Resolver;
+  readonly print: (line: string) => void;
+}
+
+/** The configuration of the ensemble, and the members of the manifest in the roles that it has. */
+interface State {
+  readonly config: QuorumConfig;
+  readonly members: readonly Member[];
+}
+
+/** The commands of `meerkat member`. They throw errors whose messages are complete. */
+export class MemberChange {
+  readonly #context: ChangeContext;
+
+  constructor(context: ChangeContext) {
+    this.#context = context;
+  }
+
+  /** @param host as for `parseMembers` */
+  async add(host: string, isObserver: boolean): Promise<void> {
+    const state = await this.#read();
+    const known = findMember(state.members, host);
+    if (known?.stage === 'joined' && (known.isObserver ?? false) === isObserver) {
+      return this.#finish(known);
+    }
+    await this.#join(state, host, isObserver);
+  }
+
+  async remove(id: number): Promise<void> {
+    const state = await this.#read(id);
+    this.#requireKnown(state, id, 'remove');
+    await this.#reconfigure(async (config) => {
+      if (!config.members.has(id)) return null;
+      if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
+      return { leaving: `${id}` };
+    });
+    await this.#finish(undefined, id);
+  }
+
+  /** @param host that of the new machine, if it has another name */
+  async replace(id: number, host?: string): Promise<void> {
+    const state = await this.#read(id);
+    this.#requireKnown(state, id, 'replace');
+    const { config, members } = state;
+    const old = members.find((member) => member.id === id);
+    const successor = host === undefined ? old : findMember(members, host);
+    if (!config.members.has(id)) {
+      // The manifest has the old member until the last step.
+      const isSwapped = successor?.stage === 'joined' || (successor?.stage && old !== undefined);
+      if (isSwapped && config.members.has(successor.id)) return this.#finish(successor, id);
+      throw new Error(
+        `Cannot replace member ${id}: it is not in the ensemble. Use \`meerkat member add\``,
+      );
+    }
+    if (old !== undefined && successor === old) return this.#renew(state, old);
+    if (host !== undefined) return this.#join(state, host, !isVoter(config, id), id);
+    throw new Error(`Cannot replace member ${id}: ensemble.json lacks it. Name a new host`);
+  }
+
+  async #join(state: State, host: string, isObserver: boolean, leaving?: number): Promise<void> {
+    const { folder, ensemble, print } = this.#context;
+    const known = findMember(state.members, host);
+    const member = known?.stage === 'joining' ? known : await this.#newMember(state, host, known);
+    const { id } = member;
+    const serving = await ensemble.serving(state.config);
+    if (!isObserver) checkQuorum(state.config, serving, { promoted: id, leaving });
+    await this.#writeDirectory(
+      member,
+      member === known ? state.members : [...state.members, member],
+    );
+    await this.#reconfigure(async ({ members }) =>
+      members.has(id) ? null : { joining: `${id}=${memberLine(member)}` },
+    );
+    print(`Member ${id} is in the ensemble as an observer.`);
+    print(`${folder.member(id)}: ${setUpAdvice(member)}`);
+    await this.#untilCaughtUp(id);
+    const voter = `${id}=${memberLine({ ...member, isObserver: false })}`;
+    await this.#reconfigure(async (config) => {
+      if (!config.members.has(id)) throw new Error(`Cannot add member ${id}: it has been removed`);
+      const isPromoted = !isObserver && !isVoter(config, id);
+      const isLeaving = leaving !== undefined && config.members.has(leaving);
+      if (isPromoted) await this.#requireQuorum(config, id, leaving);
+      if (!isPromoted && !isLeaving) return null;
+      return { joining: isPromoted ? [voter] : [], leaving: isLeaving ? [`${leaving}`] : [] };
+    });
+    await this.#finish(member, leaving);
+  }
+
+  /** @param twin the member that has this host already */
+  async #newMember({ members }: State, host: string, twin?: Member): Promise<Member> {
+    const { folder, resolve } = this.#context;
+    // `checkAddress` refuses a twin, with a better remedy than other ports.
+    const others = twin === undefined ? members : [];
+    const [member] = parseMembers(host, others, nextId(folder, members), 'the host') as [Member];
+    await checkAddress(member, hasPorts(host), members, resolve);
+    return { ...member, isObserver: true, stage: 'joining' };
+  }
+
+  /**
+   * Waits for a new disk or machine at the same address. That needs no reconfiguration, because a
+   * voter that has lost its data has no vote until the leader has synchronised it.
+   */
+  async #renew({ config, members }: State, member: Member): Promise<void> {
+    const { folder, ensemble, resolve, print } = this.#context;
+    const { id } = member;
+    await checkAddress(member, true, [], resolve);
+    await this.#writeDirectory(member, members);
+    if ((await ensemble.serving(config)).has(id)) {
+      return print(
+        `Member ${id} serves. To replace its disk or machine, first run there: systemctl stop meerkat`,
+      );
+    }
+    print(`${folder.member(id)}: ${setUpAdvice(member)}`);
+    await this.#untilCaughtUp(id);
+    print(`Member ${id} has caught up, and serves.`);
+  }
+
+  /** Brings the lists up to date, and issues certificates if the member has no directory. */
+  async #writeDirectory(member: Member, members: readonly Member[]): Promise<void> {
+    const { folder, days } = this.#context;
+    const manifest = await folder.readManifest();
+    const write = folder.hasMember(member.id) ? null : await memberWriter(folder, manifest, days);
+    // First the manifest, so that the next run finds the id of an incomplete directory.
+    await setMembers(folder, members);
+    await write?.(member, members);
+  }
+
+  /** Writes all files after the last reconfiguration. */
+  async #finish(joined?: Member, leaving?: number): Promise<void> {
+    const { folder, print } = this.#context;
+    const state = await this.#read();
+    const members = state.members
+      .filter(({ id }) => id !== leaving)
+      .map((each): Member => (each.id === joined?.id ? { ...each, stage: 'joined' } : each));
+    await setMembers(folder, members);
+    if (joined !== undefined) {
+      const role = isVoter(state.config, joined.id) ? 'a voter' : 'an observer';
+      print(`Member ${joined.id} (${joined.host}) is ${role}.`);
+    }
+    if (leaving !== undefined) {
+      print(`Member ${leaving} is removed. On its machine, run: systemctl disable --now meerkat`);
+    }
+    for (const line of [addressAdvice, ...tierAdvice(members)]) print(line);
+  }
+
+  /** Reads both lists. A member that the ensemble lacks is taken for one that has yet to join. */
+  async #read(leaving?: number): Promise<State> {
+    const config = await this.#context.ensemble.config();
+    const manifest = await this.#context.folder.readManifest();
+    checkManifest(manifest.members, config, leaving);
+    const members = manifest.members.map((member): Member => {
+      if (!config.members.has(member.id)) return { ...member, isObserver: true, stage: 'joining' };
+      if (!isVoter(config, member.id)) return { ...member, isObserver: true };
+      return { ...member, isObserver: undefined, stage: member.stage && 'joined' };
+    });
+    return { config, members };
+  }
+
+  /** A member that was removed still has its directory, so its removal can be repeated. */
+  #requireKnown({ config, members }: State, id: number, action: string): void {
+    const ids = new Set([...members.map((member) => member.id), ...config.members.keys()]);
+    if (ids.has(id) || existsSync(this.#context.folder.member(id))) return;
+    throw new Error(
+      `Cannot ${action} a member: the id is ${id}, expected one of ${[...ids].join(', ')}`,
+    );
+  }
+
+  async #requireQuorum(config: QuorumConfig, promoted?: number, leaving?: number): Promise<void> {
+    checkQuorum(config, await this.#context.ensemble.serving(config), { promoted, leaving });
+  }
+
+  async #untilCaughtUp(id: number): Promise<void> {
+    const { ensemble, waitMs, print } = this.#context;
+    print(`Waiting until member ${id} has caught up. After Ctrl-C, the same command continues.`);
+    const config = await ensemble.config();
+    if (await poll(waitMs, async () => (await this.#serving(config)).has(id))) return;
+    throw new Error(
+      `Member ${id} has not caught up yet. Set its machine up, or read its log there, then run the same command again`,
+    );
+  }
+
+  /**
+   * Sends the reconfiguration that `plan` makes for the present configuration, unless that is null.
+   * It fails for any other version, so an attempt with an unknown outcome is never applied twice.
+   */
+  async #reconfigure(
+    plan: (config: QuorumConfig) => Promise<Reconfiguration | null>,
+  ): Promise<void> {
+    const { ensemble } = this.#context;
+    let before: ReadonlySet<number> = new Set();
+    for (let attempt = 1; ; attempt++) {
+      const config = await ensemble.config();
+      const change = await plan(config);
+      if (change === null) return this.#settle(config, before);
+      before = await this.#serving(config);
+      try {
+        await ensemble.reconfig({ ...change, fromConfig: BigInt(config.version) });
+      } catch (error) {
+        const isPassing = error instanceof ZooKeeperError && passingErrors.includes(error.code);
+        if (!isPassing || attempt >= memberChangeLimits.reconfigAttemptsMax) throw error;
+        await delay(memberChangeLimits.pollIntervalMs);
+      }
+    }
+  }
+
+  /** A new role or leader takes a moment, in which the next command would count too few voters. */
+  async #settle(config: QuorumConfig, before: ReadonlySet<number>): Promise<void> {
+    const staying = [...before].filter((id) => config.members.has(id));
+    if (staying.length === 0) return;
+    await poll(memberChangeLimits.settleMsMax, async () => {
+      const serving = await this.#serving(config);
+      return staying.every((id) => serving.has(id));
+    });
+  }
+
+  /** Empty during an election. */
+  #serving(config: QuorumConfig): Promise<ReadonlySet<number>> {
+    return this.#context.ensemble.serving(config).catch(() => new Set());
+  }
+}
+
+const passingErrors: readonly number[] = [
+  ErrorCode.connectionLoss,
+  ErrorCode.sessionExpired,
+  ErrorCode.badVersion,
+  ErrorCode.reconfigInProgress,
+];
+
+/** The member that a host names: with ports, that with the same quorum port; else the last one. */
+function findMember(members: readonly Member[], text: string): Member | undefined {
+  const [{ host, quorumPort }] = parseMembers(text, [], 1, 'the host') as [Member];
+  if (text.includes(',')) throw new Error('Cannot add several members at once. Add one at a time');
+  return members.findLast(
+    (member) => member.host === host && (!hasPorts(text) || member.quorumPort === quorumPort),
+  );
+}
+
+function hasPorts(host: string): boolean {
+  return /:\d+\s*$/.test(host);
+}

@@ -1,0 +1,27 @@
+import { lookup } from 'node:dns/promises';
+import { printLine, runOperation } from '../base/run-operation.ts';
+import { InitFolder } from '../init/init-folder.ts';
+import { type ChangeOptions, MemberChange } from './member-change.ts';
+import { runningEnsemble } from './running-ensemble.ts';
+
+/** Runs a command of `meerkat member` on the ensemble of a folder. */
+export function runMemberChange(
+  path: string,
+  options: ChangeOptions,
+  action: (change: MemberChange) => Promise<void>,
+): Promise<void> {
+  return runOperation({}, async () => {
+    const folder = new InitFolder(path);
+    if (!folder.hasManifest) {
+      throw new Error(
+        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. An ensemble without one is changed with reconfig: see docs/production.md#change-the-members`,
+      );
+    }
+    const ensemble = runningEnsemble(folder);
+    await action(new MemberChange({ ...options, folder, ensemble, resolve, print: printLine }));
+  });
+}
+
+async function resolve(host: string): Promise<string[]> {
+  return (await lookup(host, { all: true })).map(({ address }) => address);
+}

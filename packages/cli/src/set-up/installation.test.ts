@@ -1,0 +1,173 @@
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { readConfigurationFile } from '@meerkat/server/offline';
+import {
+  beginRotationStep,
+  confirmRotationStep,
+  removeMember,
+  renewCertificates,
+} from '../init/change-ensemble.ts';
+import { createEnsemble } from '../init/create-ensemble.ts';
+import { InitFolder } from '../init/init-folder.ts';
+import { parseMembers } from '../init/manifest.ts';
+import { Installation } from './installation.ts';
+import { readMemberDirectory } from './member-directory.ts';
+import { unitText } from './service.ts';
+
+const manifest = { members: parseMembers('zk1,zk2,zk3'), users: [], rotation: null };
+
+/** A folder of `meerkat init`, and the place of a member's files on a machine. */
+class Machine {
+  readonly root = fs.mkdtempSync(join(tmpdir(), 'meerkat-set-up-'));
+  readonly folder = new InitFolder(join(this.root, 'cluster'));
+
+  static async create(t: TestContext): Promise<Machine> {
+    const machine = new Machine();
+    t.after(() => fs.rmSync(machine.root, { recursive: true }));
+    await createEnsemble(machine.folder, manifest, 30);
+    return machine;
+  }
+
+  path(name = ''): string {
+    return join(this.root, 'home', name);
+  }
+
+  /** Returns the changed files and keys. */
+  async setUp(directory = this.folder.member(1)): Promise<string[]> {
+    const installation = new Installation(this.path(), readMemberDirectory(directory));
+    const { changedKeys } = installation;
+    await installation.removeFormerOwner();
+    const files = await installation.writeFiles();
+    await installation.writeSettings();
+    return [...files, ...changedKeys];
+  }
+
+  /** Leaves the files of a server that has served, and whose members are now 1 and 7. */
+  serve(): void {
+    fs.writeFileSync(this.path('data/version-2/currentEpoch'), '3');
+    fs.writeFileSync(this.path('data/version-2/log.1'), 'writes');
+    const lines = 'server.1=zk1:2888:3888;;2281\nserver.7=zk7:2888:3888;;2281';
+    fs.writeFileSync(this.path('zoo.cfg.dynamic.300000001'), lines);
+    const text = this.read('zoo.cfg').replace(/^(server\.|secureClientPort).*\n/gm, '');
+    fs.writeFileSync(this.path('zoo.cfg'), `${text}dynamicConfigFile=zoo.cfg.dynamic.300000001\n`);
+  }
+
+  read(name: string): string {
+    return fs.readFileSync(this.path(name), 'utf8');
+  }
+
+  get replica() {
+    return readConfigurationFile(this.path('zoo.cfg')).config.replica;
+  }
+
+  get memberIds(): number[] {
+    return [...(this.replica.ensemble?.members.members.keys() ?? [])];
+  }
+
+  /** Keeps a copy of the directory of member 1. */
+  copy(name: string): string {
+    fs.cpSync(this.folder.member(1), join(this.root, name), { recursive: true });
+    return join(this.root, name);
+  }
+}
+
+test('a repetition applies certificates and settings, but no data and no members', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  assert.deepEqual(fs.readdirSync(machine.path('data/version-2')), ['log.1', 'snapshot.0']);
+  machine.serve();
+  assert.deepEqual(await machine.setUp(), []);
+  await renewCertificates(machine.folder, manifest, 30);
+  await removeMember(machine.folder, 3);
+  assert.deepEqual(await machine.setUp(), [
+    'client.properties',
+    'member.pem',
+    'server.pem',
+    'tools.pem',
+  ]);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), '# a \\\ntickTime = 5\\\n  00\n');
+  assert.deepEqual(await machine.setUp(), ['tickTime']);
+  assert.deepEqual([machine.replica.tickTimeMs, machine.memberIds], [500, [1, 7]]);
+  assert.equal(machine.read('data/version-2/log.1'), 'writes');
+});
+
+test('a member with a new disk gets its id, but not the first data', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  machine.serve();
+  fs.rmSync(machine.path('data'), { recursive: true });
+  await machine.setUp();
+  assert.deepEqual(fs.readdirSync(machine.path('data')), ['myid']);
+  assert.deepEqual(machine.memberIds, [1, 7]);
+});
+
+test('another member or ensemble is refused as long as the machine has data', async (t) => {
+  const [machine, other] = [await Machine.create(t), await Machine.create(t)];
+  await machine.setUp();
+  machine.serve();
+  await assert.rejects(machine.setUp(other.folder.member(1)), /has the data of another ensemble/);
+  await assert.rejects(machine.setUp(machine.folder.member(2)), /has the data of member 1/);
+  fs.rmSync(machine.path('data/myid'));
+  await assert.rejects(machine.setUp(machine.folder.member(2)), /data of CN=Meerkat server 1/);
+  fs.rmSync(machine.path('data'), { recursive: true });
+  await machine.setUp(other.folder.member(2));
+  assert.deepEqual([machine.replica.serverId, machine.memberIds], [2, [1, 2, 3]]);
+});
+
+test('a directory that is used, removed, invalid or none is refused', async (t) => {
+  const machine = await Machine.create(t);
+  const { folder } = machine;
+  await assert.rejects(machine.setUp(folder.path), /it has no zoo.cfg/);
+  fs.writeFileSync(folder.member(1, 'data/version-2/currentEpoch'), '1');
+  await assert.rejects(machine.setUp(), /a server has run in it/);
+  await removeMember(folder, 2);
+  await assert.rejects(machine.setUp(folder.member(2)), /the member was removed/);
+  fs.appendFileSync(folder.member(3, 'zoo.cfg'), 'tickTime=soon\n');
+  await assert.rejects(machine.setUp(folder.member(3)), /tickTime is "soon"/);
+  assert.equal(fs.existsSync(machine.path()), false);
+});
+
+test('each step that replaces the authorities is taken, and none is taken back', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  const beganMs = Date.now();
+  for (const step of [1, 2, 3]) {
+    const earlier = machine.copy(`before-${step}`);
+    t.mock.method(Date, 'now', () => beganMs + step * 2000);
+    await confirmRotationStep(machine.folder, await beginRotationStep(machine.folder, 30));
+    assert.notDeepEqual(await machine.setUp(), []);
+    await assert.rejects(machine.setUp(earlier), /its certificates are older/);
+  }
+});
+
+test('a setting that was changed on the machine is not overwritten', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  fs.appendFileSync(machine.path('zoo.cfg'), 'tickTime=500\n');
+  await assert.rejects(machine.setUp(), /has values of its own for tickTime\./);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'tickTime=500\n');
+  assert.deepEqual(await machine.setUp(), ['tickTime']);
+});
+
+test('the first log goes to dataLogDir, which cannot change without its logs', async (t) => {
+  const machine = await Machine.create(t);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'dataLogDir=logs\n');
+  await machine.setUp();
+  assert.deepEqual(fs.readdirSync(machine.path('logs/version-2')), ['log.1']);
+  assert.deepEqual(fs.readdirSync(machine.path('data/version-2')), ['snapshot.0']);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'dataLogDir=elsewhere\n');
+  await assert.rejects(machine.setUp(), /it changes dataLogDir/);
+});
+
+test('the unit is that of the Debian package, with any path as one word', () => {
+  const file = new URL('../../../../deploy/systemd/meerkat.service', import.meta.url);
+  const withoutComments = (text: string): string => text.replace(/^#.*\n/gm, '');
+  assert.equal(
+    withoutComments(unitText(['/usr/bin/meerkat'])),
+    withoutComments(fs.readFileSync(file, 'utf8')),
+  );
+  assert.match(unitText(['/bin/node', '/a b/"%$']), /=\/bin\/node "\/a b\/\\"%%\$\$" server /);
+});
