@@ -136,3 +136,32 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires within a week. Replace it."
+
+      # Only members with a continuous backup have these metrics. One archiver that works is enough.
+      - alert: MeerkatBackupTooOld
+        expr: max by (job) (max_over_time(meerkat_backup_current[3m])) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The backup of {{ $labels.job }} lacks the last writes. meerkat doctor on a member names the reason."
+
+      - alert: MeerkatArchiverDown
+        expr: meerkat_backup_archiver_up == 0 and on (job) meerkat_backup_current == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot take over the backup. meerkat doctor there names the reason."
+
+      # A member whose archiver has stopped does not learn of later drills.
+      - alert: MeerkatDrillFailed
+        expr: max by (job) (meerkat_backup_drill_failed and meerkat_backup_archiver_up == 1) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The backup of {{ $labels.job }} has failed its drill. meerkat doctor on a member names the reason."
+
+      - alert: MeerkatDrillOverdue
+        expr: min by (job) (meerkat_backup_drill_overdue) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No drill has tested the backup of {{ $labels.job }} in time. Read the members' logs, or run meerkat drill."

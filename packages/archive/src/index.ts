@@ -1,5 +1,6 @@
 export * from './archiver/archiver.ts';
 export * from './archiver/archiver-status.ts';
+export * from './archiver/backup-status.ts';
 export * from './archiver/member.ts';
 export { requireJoinable } from './archiver/same-history.ts';
 export * from './archiver/spool.ts';
@@ -49,6 +50,7 @@ export * from './store/chain.ts';
 export * from './store/checked-store.ts';
 export * from './store/chunks.ts';
 export * from './store/documents.ts';
+export * from './store/drill-journal.ts';
 export * from './store/line.ts';
 export * from './store/line-source.ts';
 export * from './store/lost-end.ts';

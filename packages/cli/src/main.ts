@@ -1,6 +1,6 @@
 // Entry point of the `meerkat` command. `meerkat server` without options skips the command-line
 // parser, so that the server starts faster.
-import { commandName } from './base/invocation.ts';
+import { commandName, launcherArguments } from './base/invocation.ts';
 
 // npx puts a shell between itself and this process. A signal to npx ends that shell and goes no
 // further, so the end of the shell is taken for the signal.
@@ -17,7 +17,7 @@ if (process.env.npm_lifecycle_event === 'npx') {
 const [command, ...args] = process.argv.slice(2);
 if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
   const { runServer } = await import('@meerkat/server/run-server');
-  process.exit(await runServer(args, { commandName }));
+  process.exit(await runServer(args, { commandName, launcher: launcherArguments }));
 }
 const { runProgram } = await import('./program.ts');
 await runProgram(process.argv);

@@ -3,7 +3,7 @@ import type { RunServerOptions } from '@meerkat/server';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
 import { backupCommand } from './backup/backup-command.ts';
-import { commandName } from './base/invocation.ts';
+import { commandName, launcherArguments } from './base/invocation.ts';
 import { manualFolder } from './base/manual-folder.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
@@ -117,7 +117,7 @@ function serverCommand(): Command {
         return;
       }
       const { runServer } = await import('@meerkat/server/run-server');
-      process.exit(await runServer(args, { ...options, commandName }));
+      process.exit(await runServer(args, { ...options, commandName, launcher: launcherArguments }));
     });
 }
 

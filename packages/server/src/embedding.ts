@@ -37,13 +37,15 @@ interface CompleteLog extends ServerLog {
 }
 
 /** The configuration of a server, as programs see it. */
-export interface ServerConfig extends Omit<CompleteServerConfig, 'replica'> {
+export interface ServerConfig extends Omit<CompleteServerConfig, 'replica' | 'backup'> {
   readonly replica: DeclaredReplicaConfig;
+  readonly backup?: CompleteServerConfig['backup'];
 }
 
 /** A configuration with messages about it. */
 export interface LoadedConfiguration extends Omit<reader.LoadedConfiguration, 'config'> {
   readonly config: ServerConfig & {
+    readonly backup: CompleteServerConfig['backup'];
     readonly listener: { readonly handshakeMs: number };
     readonly replica: {
       readonly limits: { readonly authIdCharactersMax: number };

@@ -38,6 +38,11 @@ export interface RunServerOptions {
   readonly define?: Defaults;
   /** The name of the command in hints. Default `meerkat`. */
   readonly commandName?: string;
+  /**
+   * The arguments with which `process.execPath` runs the command `meerkat`. Without them,
+   * `backup.store` starts no archiver.
+   */
+  readonly launcher?: readonly string[];
 }
 
 /**
@@ -69,7 +74,7 @@ export async function runServer(
     process.once('uncaughtException', (error) => exitOnError(error, log));
     const backups = new BackupCounters();
     for (;;) {
-      const server = await startServer(config, log, backups);
+      const server = await startServer(config, log, backups, options.launcher);
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
       announce(server, config, format, log, options.commandName);

@@ -24,6 +24,7 @@ import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
+import { MemberBackup } from './member-backup.ts';
 import { Inquirer } from './members/inquirer.ts';
 import { InquiryDesk } from './members/inquiry-desk.ts';
 import { keepAddresses } from './members/member-addresses.ts';
@@ -73,6 +74,7 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   readonly #syncs: SyncWatch;
+  readonly #backup: MemberBackup;
   #purge: PurgeTask | null = null;
   #hasStarted = false;
   #isDirectoryLost = false;
@@ -129,6 +131,9 @@ export class Server implements RunningServer {
     const desk = new InquiryDesk(this.#peers, words, (order) =>
       stepDown(this.replica.member, log, order),
     );
+    const inquirer = new Inquirer(this.#peers, this.replica);
+    this.#backup = this.#createBackup(words, inquirer);
+    desk.joinedStore = () => this.#backup.joinedStore();
     this.#peers.onInquiry = (stream) => desk.accept(stream);
     this.#peers.onProxyHeader = (protocol, address) => logProxyHeader(log, protocol, address);
     this.#admin = AdminServer.create({
@@ -136,7 +141,7 @@ export class Server implements RunningServer {
       log,
       words,
       desk,
-      inquirer: new Inquirer(this.#peers, this.replica),
+      inquirer,
       replica: this.replica,
       view: this.#view,
       events: this.#events,
@@ -162,10 +167,12 @@ export class Server implements RunningServer {
     return this.#listener.portOf('secureClient');
   }
 
-  async start(): Promise<void> {
+  /** @param launcher see `RunServerOptions` */
+  async start(launcher: readonly string[] | null = null): Promise<void> {
     try {
       await this.#admin?.start(this.#security.environment);
       await this.#tls?.start();
+      await this.#backup.start(launcher);
       await this.#listener.listen();
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
       this.#hasStarted = true;
@@ -184,6 +191,7 @@ export class Server implements RunningServer {
     }
     this.#purge.start();
     this.#syncs.onTimer();
+    this.#backup.watch();
     const { member, config } = this.replica;
     if (member !== null)
       keepAddresses(this.#clock, () => member.view.expectedServer(config.serverId).memberHosts);
@@ -207,6 +215,7 @@ export class Server implements RunningServer {
       this.#setUp(false);
       this.#listener.close();
       this.#purge?.close();
+      this.#backup.close();
       this.replica.close(() => resolve(this.#network.closeAll()));
     }).then(() => this.#closePorts());
     return this.#stopped;
@@ -227,6 +236,12 @@ export class Server implements RunningServer {
   #setUp(isUp: boolean): void {
     this.#view.isUp = isUp;
     this.#admin?.onStateChange();
+  }
+
+  #createBackup(words: WordContext, inquirer: Inquirer): MemberBackup {
+    const [replica, clock, log] = [this.replica, this.#clock, this.#log];
+    const leaderId = () => this.#events.leaderId;
+    return new MemberBackup({ words, replica, inquirer, leaderId, clock, log });
   }
 
   #createNetwork(): NodeNetwork {
@@ -299,6 +314,7 @@ export class Server implements RunningServer {
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
+        ...this.#backup.figures(),
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
       syncOverdueMs: () => this.#syncs.overdueMs,
@@ -349,6 +365,7 @@ export class Server implements RunningServer {
   }
 
   #closePorts(): void {
+    this.#backup.close();
     this.#listener.close();
     this.#network.destroyAll();
     this.#peers.destroyAll();

@@ -12,6 +12,7 @@ import { Server } from './server.ts';
  * Starts a server in this process: locks the data directories, opens the client port and loads the
  * database. Clients that connect in the meantime wait.
  *
+ * @param launcher see `RunServerOptions`
  * @throws ConfigurationError, DirectoryLockedError, StorageError, DiskError, or the system's error
  *   when the client port cannot be opened
  */
@@ -19,6 +20,7 @@ export async function startServer(
   config: ServerConfig,
   serverLog: Log,
   backups: BackupCounters = new BackupCounters(),
+  launcher: readonly string[] | null = null,
 ): Promise<RunningServer> {
   const audit = createAuditLog(config, serverLog);
   const log = audit === null ? serverLog : withAudit(serverLog, audit);
@@ -47,7 +49,7 @@ export async function startServer(
       log,
     );
     await audit?.open();
-    await server.start();
+    await server.start(launcher);
     audit?.recordStart('success');
     return server;
   } catch (error) {

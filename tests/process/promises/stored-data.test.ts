@@ -12,11 +12,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { readStatus } from '@meerkat/archive/member-files';
 import { connect, fileStore, open, QuotaExceededError, type ZooKeeper } from '@meerkat/client';
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
-import { readStatus } from '#packages/cli/dist/backup/member-files.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
 import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';

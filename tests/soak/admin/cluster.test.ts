@@ -19,7 +19,7 @@ peerTest('the cluster is described while its members stop one by one', [], async
 
   await t.test('each of three serving members can be stopped', async () => {
     await untilStopAnswer(url, /^200 .* the other voters are a quorum/);
-    await untilStopAnswer(urlOf(leader.id), /^200 .* causes an election/);
+    await untilStopAnswer(urlOf(leader.id), /^200 .* another voter takes over/);
     const sentence = 'All 3 members serve. One member can be stopped.';
     const cluster = await untilCluster(url, ({ explanation }) => explanation === sentence);
     assert.equal(cluster.health.state, 'healthy');

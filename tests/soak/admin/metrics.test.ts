@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '@meerkat/api';
 import { connect } from '@meerkat/client';
-import { repositoryRoot } from '../../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
@@ -23,7 +23,7 @@ const atAnyTime = (query: string): string => `max_over_time((${query})[5m:1s])`;
 
 peerTest('Prometheus reads the metrics of an ensemble', ['prometheus'], async (t) => {
   const { ensemble, urlOf } = await startAdminEnsemble(t, {
-    config: { snapCount: 500, syncLimit: 600 },
+    config: { snapCount: 500, syncLimit: 600, 'backup.store': temporaryDirectory('store') },
   });
   const untilData = await startPrometheus(t, [1, 2, 3].map(urlOf));
   const leader = await ensemble.leader();

@@ -40,6 +40,26 @@ export const ClusterLimit = Type.Object({
 });
 export type ClusterLimit = Static<typeof ClusterLimit>;
 
+/** The backup of the ensemble, according to the archivers of its Meerkat members. */
+export const ClusterBackup = Type.Object(
+  {
+    level: Level,
+    state: Type.Enum(['current', 'starting', 'tooOld'], {
+      description: 'starting: not current, but all members that back up have just started',
+    }),
+    ageMs: nullable(Type.Number(), 'The time since the store last had all transactions'),
+    drill: Type.Enum(['none', 'passed', 'failed', 'overdue']),
+    drillAgeMs: nullable(Type.Number(), 'The time since the end of the last drill'),
+    reportedBy: Type.String({ description: 'The name of the member that tells of the drill' }),
+    failing: Type.Array(Type.String(), {
+      description: 'The names of the members whose archiver does not run, or has a problem',
+    }),
+    explanation: Type.String({ description: 'The state in English' }),
+  },
+  { description: 'Absent if no member that answers has a continuous backup' },
+);
+export type ClusterBackup = Static<typeof ClusterBackup>;
+
 /** Why a member has closed a connection in an election. */
 export const HoldEndReason = Type.Enum([
   'timeout',
@@ -80,7 +100,14 @@ export const ClusterEvent = Type.Object({
   session: nullable(Type.String()),
   durationMs: nullable(Type.Number(), 'Of the election, sync or stall; the longest of a burst'),
   // The commands of earlier releases refuse unknown kinds, but not unknown fields.
-  handedOver: Type.Optional(Type.Boolean({ description: 'Of leaderLost: the change was planned' })),
+  handedOver: Type.Optional(
+    Type.Boolean({ description: 'Of leaderLost and leaderElected: the change was planned' }),
+  ),
+  joined: Type.Optional(
+    Type.Boolean({
+      description: 'Of leaderElected: this member has found a leader, and knows of no election',
+    }),
+  ),
   connections: Type.Optional(HeldConnections),
 });
 export type ClusterEvent = Static<typeof ClusterEvent>;
@@ -102,6 +129,7 @@ export const Cluster = Type.Object({
   connectString: Type.String(),
   health: ClusterHealth,
   explanation: Type.String({ description: 'The health in English' }),
+  backup: Type.Optional(ClusterBackup),
   members: Type.Array(ClusterMember),
   limits: Type.Array(ClusterLimit, { description: 'The fullest first' }),
   events: Type.Array(ClusterEvent, { description: 'The last 20, newest first' }),

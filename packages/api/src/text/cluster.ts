@@ -188,10 +188,7 @@ export function eventText(
   const took = durationMs < 1000 ? latencyText(durationMs) : elapsedText(durationMs, language);
   const text = {
     started: { en: 'this server started', zh: '本服务器已启动' },
-    leaderElected: {
-      en: `${name} leads, election took ${took}`,
-      zh: `${name} 成为领导者，选举耗时 ${took}`,
-    },
+    leaderElected: newLeaderText(event, name, took),
     leaderLost: event.handedOver
       ? { en: `leader ${name} stepped down`, zh: `领导者 ${name} 已退位` }
       : { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
@@ -209,6 +206,18 @@ export function eventText(
   if (count === 1) return text;
   const more = countText(count - 1);
   return { en: `${text} (and ${more} more)`, zh: `${text}（另有 ${more} 次）` }[language];
+}
+
+function newLeaderText(event: ClusterEvent, name: string, took: string): Record<Language, string> {
+  if (event.joined) {
+    return {
+      en: `${name} leads, this server joined it in ${took}`,
+      zh: `${name} 是领导者，本服务器加入耗时 ${took}`,
+    };
+  }
+  return event.handedOver
+    ? { en: `${name} leads, handover took ${took}`, zh: `${name} 成为领导者，交接耗时 ${took}` }
+    : { en: `${name} leads, election took ${took}`, zh: `${name} 成为领导者，选举耗时 ${took}` };
 }
 
 /** Says how many connections a member has kept through an election, and why it closed others. */

@@ -1,5 +1,6 @@
 /** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
 
+export * from './backup.ts';
 export * from './cluster.ts';
 export type { Language } from './language.ts';
 export * from './locks.ts';

@@ -27,7 +27,7 @@ function englishStopTexts(name: string, missing: string): StopTexts {
   const remedy = missing === '' ? 'Add a voter first.' : `Bring ${missing} back first.`;
   return {
     quorumRemains: ['yes', `${yes}: the other voters are a quorum.`],
-    causesElection: ['yes, causes an election', `${yes}. It leads, so that causes an election.`],
+    causesElection: ['yes, changes the leader', `${yes}. It leads, so another voter takes over.`],
     noVote: ['yes', `${yes}: it has no vote.`],
     notServing: ['yes', `${yes}: it does not serve.`],
     onlyMember: ['no, no other member', `${no}: there is no other member.`],
@@ -46,7 +46,7 @@ function chineseStopTexts(name: string, missing: string): StopTexts {
   const remedy = missing === '' ? '请先增加投票成员。' : `请先恢复 ${missing}。`;
   return {
     quorumRemains: ['可以', `${yes}：其余投票成员仍满足法定人数。`],
-    causesElection: ['可以，会触发选举', `${yes}。它是领导者，停止后会触发选举。`],
+    causesElection: ['可以，会更换领导者', `${yes}。它是领导者，停止后由其他投票成员接替。`],
     noVote: ['可以', `${yes}：它不参与投票。`],
     notServing: ['可以', `${yes}：它当前未提供服务。`],
     onlyMember: ['不可以，没有其他成员', `${no}：没有其他成员。`],

@@ -60,6 +60,14 @@ export const backupLimits = {
   comparedZnodesMax: 1000,
   /** The spool does not grow while its disk has less free space. */
   spoolDiskFreeBytesMin: 1_000_000_000,
+  /** A backup of up to this age is current, however short the interval of its archiver is. */
+  ageLimitMsMin: 60_000,
+  /** No drill is overdue within this time, however short the interval of drills is. */
+  drillLimitMsMin: 3_600_000,
+  /** Another member may drill when the one that has begun has been silent for this time. */
+  drillTurnMs: 180_000,
+  /** Number of entries in `drills/` that a prune leaves, so that a slow member reuses no key. */
+  drillEntriesKept: 100,
 } as const;
 
 /** The limits of the stores in a folder and in S3. */

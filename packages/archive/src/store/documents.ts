@@ -58,6 +58,25 @@ export interface FullBackup extends SnapshotFacts {
   readonly sha256: string;
 }
 
+/** The result of a drill. */
+export interface DrillResult {
+  /** The number of the line that it has restored. */
+  readonly line: number;
+  readonly endedMs: number;
+  /** Null if it has passed. */
+  readonly problem: string | null;
+}
+
+/** An entry of `drills/`. */
+export interface DrillEntry {
+  readonly format: 1;
+  /** The member that drills and prunes now. */
+  readonly member: string | null;
+  /** The time at which that member has last said so. */
+  readonly turnMs: number;
+  readonly last: DrillResult | null;
+}
+
 /** A test for each field of a document. */
 export type Shape<T> = { readonly [Field in keyof T]-?: FieldTest };
 
@@ -124,4 +143,19 @@ export const fullBackupShape: Shape<FullBackup> = {
   key: text,
   sizeBytes: natural,
   sha256: text,
+};
+
+/** The fields of `DrillResult`. */
+export const drillResultShape: Shape<DrillResult> = {
+  line: natural,
+  endedMs: natural,
+  problem: field.orNull(text),
+};
+
+/** The fields of `DrillEntry`. */
+export const drillEntryShape: Shape<DrillEntry> = {
+  format: field.oneOf(1),
+  member: field.orNull(text),
+  turnMs: natural,
+  last: field.orNull((value) => hasShape(value, drillResultShape)),
 };

@@ -3,6 +3,7 @@
  *
  * ```
  * repository.json
+ * drills/<number>.json
  * <line>/backup.json
  * <line>/history.json
  * <line>/ranges/<range>.json

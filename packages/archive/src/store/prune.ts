@@ -1,6 +1,7 @@
 import { authorSpanOf } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import type { FullBackup } from './documents.ts';
+import { DrillJournal } from './drill-journal.ts';
 import { zxidOfKey } from './layout.ts';
 import { type Line, manifestKey } from './line.ts';
 import { originKey, type Repository } from './repository.ts';
@@ -54,6 +55,7 @@ export async function planPrune(repository: Repository, sinceMs: number): Promis
     usable.slice(usable.indexOf(oldest)).map(({ backup }) => backup),
     new Set(keys),
   );
+  keys.push(...(await new DrillJournal(repository.objects).oldKeys()));
   const origins = oldLines.map(({ number }) => originKey(number));
   const manifests = keys.filter(isManifest);
   const others = keys.filter((key) => !isManifest(key) && !origins.includes(key));

@@ -113,6 +113,11 @@ export class Repository {
     );
   }
 
+  /** Begins the line of a new repository, unless another member has just done so. */
+  async beginFirstLine(origin: LineOrigin): Promise<void> {
+    await this.objects.putDocument(originKey(1), origin);
+  }
+
   #line(number: number, origin: LineOrigin): Line {
     return new Line(this.objects, this.settings.packing === 'gzip' ? '.gz' : '', number, origin);
   }

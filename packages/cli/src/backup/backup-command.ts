@@ -16,14 +16,18 @@ export function backupCommand(): Command {
     .addHelpText('after', help);
   const commands = [init(), join(), run(), now(), list(), get(), prune()];
   for (const command of commands) backup.addCommand(command.option('--json', 'print JSON'));
-  return backup;
+  const supervised = new Command('supervised').action(() =>
+    runOperation({}, async () => (await import('./run-supervised.ts')).runSupervised()),
+  );
+  return backup.addCommand(supervised, { hidden: true });
 }
 
 const help = `
+A Meerkat server with backup.store in its zoo.cfg needs none of init, join, run and prune.
 A backup has all data of the ensemble, including secrets and password hashes.
 S3 is configured with AWS_REGION, AWS_ENDPOINT_URL, and keys or a role.
 
-Examples:
+Examples, for members that run ZooKeeper:
   meerkat backup init zoo.cfg --store s3://backups/zk    on the first member
   meerkat backup join zoo.cfg --store s3://backups/zk    on each other member
   meerkat backup run zoo.cfg                             on all members, as a service

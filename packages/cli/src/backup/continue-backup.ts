@@ -1,9 +1,9 @@
 import { ArchiveError, type Repository } from '@meerkat/archive';
+import { readIdentity, writeIdentity } from '@meerkat/archive/member-files';
 import { openStore } from '@meerkat/archive/node';
 import { commandLine } from '../base/command-line.ts';
 import { type JoinOptions, settingsOf } from './init-backup.ts';
 import { LocalMember } from './local-member.ts';
-import { readIdentity, writeIdentity } from './member-files.ts';
 
 /**
  * Joins a restored member to the store in which the restore has begun a line, so that its archiver
@@ -19,7 +19,7 @@ export async function continueBackup(
 ): Promise<string | null> {
   const member = new LocalMember(file);
   const store = repository.objects.store.address;
-  const joined = readIdentity(member.dataDir)?.store ?? store;
+  const joined = (member.configured ?? readIdentity(member.dataDir))?.store ?? store;
   const join = commandLine(['backup', 'join', file], {
     store,
     'key-file': options.keyFile,

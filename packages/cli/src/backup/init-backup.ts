@@ -1,17 +1,26 @@
 /** The commands that connect a member with a store: `init`, `join` and `now`. */
 
-import { mkdirSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   ArchiveError,
   Archiver,
   type Line,
+  type ObjectStore,
   observePhases,
   Repository,
   requireJoinable,
+  StoreError,
   shortLogsError,
 } from '@meerkat/archive';
+import {
+  type BackupIdentity,
+  readIdentity,
+  requireIdentity,
+  requireJoined,
+  writeIdentity,
+} from '@meerkat/archive/member-files';
 import { isBucket, openStore, temporaryFile } from '@meerkat/archive/node';
 import { counterOf } from '@meerkat/protocol';
 import { commandLine } from '../base/command-line.ts';
@@ -21,13 +30,6 @@ import { openCodec, openRepository } from '../source/open-repository.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
-import {
-  type BackupIdentity,
-  readIdentity,
-  requireIdentity,
-  requireJoined,
-  writeIdentity,
-} from './member-files.ts';
 import { filesOfMembers } from './other-members.ts';
 
 /** The options of `backup join`. The defaults are those in `backup.id`. */
@@ -56,17 +58,18 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
   if (options.newLine) {
     const { number } = await beginLine(await openJoined(member, settings), member, 'fork');
     if (options.json) return printJson({ store, line: number });
-    return printLine(
-      `began line ${number} of ${store}. Next: ${commandLine(['backup', 'run', place])}`,
-    );
+    return printLine(`began line ${number} of ${store}. ${nextStep(member, place)}`);
   }
-  const { id, encryption } = (await createRepository(member, settings, options)).settings;
+  const { id, encryption } = (
+    await createRepository(member, { ...settings, isContinuous: true }, options)
+  ).settings;
   if (options.json) return printJson({ store, line: 1, id, encryption });
   printLine(`created ${store}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}`);
   if (settings.keyFile !== null) {
     printLine(`Keep a copy of ${settings.keyFile} elsewhere: a restore needs it.`);
   }
-  printLine(`Nothing is stored yet. Next: ${commandLine(['backup', 'run', place])}`);
+  printLine(`Nothing is stored yet. ${nextStep(member, place)}`);
+  if (member.configured !== null) return;
   const { keyFile, clientConfiguration } = options;
   const joining = { store, 'key-file': keyFile, 'client-configuration': clientConfiguration };
   const { ids } = member;
@@ -87,14 +90,19 @@ export async function joinBackup(place: string, options: JoinOptions): Promise<v
     : repository.currentLine());
   if (line !== null && !options.newLine) {
     const stored = { repository, line, stage: temporaryFile };
-    await requireJoinable(member.archived(settings), member.history(), stored);
+    await requireJoinable(member.stopped(), member.history(), stored);
   }
-  writeIdentity(member.dataDir, { ...settings, storeId: id });
+  writeIdentity(member.dataDir, { ...settings, storeId: id, isContinuous: true });
   if (options.json) printJson({ store, id, line: line?.number ?? null });
   else
     printLine(
-      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. Next: ${commandLine(['backup', 'run', place])}`,
+      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. ${nextStep(member, place)}`,
     );
+}
+
+function nextStep({ configured }: LocalMember, place: string): string {
+  if (configured === null) return `Next: ${commandLine(['backup', 'run', place])}`;
+  return 'The servers with backup.store continue by themselves within a minute.';
 }
 
 /** Takes one backup, and prints the line. */
@@ -129,12 +137,16 @@ export async function backUpNow(argument: string | undefined, options: NowOption
   }
 }
 
-type Settings = Pick<BackupIdentity, 'store' | 'keyFile' | 'server' | 'clientConfiguration'>;
+type Settings = Pick<
+  BackupIdentity,
+  'store' | 'keyFile' | 'server' | 'clientConfiguration' | 'isContinuous'
+>;
 
-/** Combines options with those in `backup.id`. */
+/** Combines options with the keys of zoo.cfg and the options in `backup.id`. */
 export function settingsOf(member: LocalMember, options: JoinOptions): Settings {
   const { store, keyFile, server, clientConfiguration } = {
     ...readIdentity(member.dataDir),
+    ...member.configured,
     ...options,
   };
   if (!store) {
@@ -148,9 +160,18 @@ export function settingsOf(member: LocalMember, options: JoinOptions): Settings 
     server: server || null,
     clientConfiguration: clientConfiguration ? resolve(clientConfiguration) : null,
   };
-  // Refuses a wrong address before anything is written.
-  member.archived(settings);
+  // Refuses a wrong address before anything is written. The server's own archiver needs none.
+  if (member.configured === null || settings.server !== null) member.archived(settings);
   return settings;
+}
+
+/** Creates the folder of a new store. */
+export async function makeFolder({ address }: ObjectStore): Promise<void> {
+  if (isBucket(address)) return;
+  await mkdir(address, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+    const advice = "Create the folder, and give it to the server's user.";
+    throw new StoreError(`create ${address}`, cause, advice);
+  });
 }
 
 async function createRepository(
@@ -160,7 +181,7 @@ async function createRepository(
 ): Promise<Repository> {
   const store = await openStore(settings.store);
   const codec = openCodec(settings.keyFile);
-  if (!isBucket(store.address)) mkdirSync(store.address, { recursive: true, mode: 0o700 });
+  await makeFolder(store);
   const repository = await Repository.create(store, codec, {
     packing,
     onlyFrom: onlyFrom?.toString() ?? null,

@@ -8,26 +8,20 @@ import {
   type MemberHistory,
   type MemberProgress,
 } from '@meerkat/archive';
-import {
-  formatMember,
-  historyDirectory,
-  isWildcardHost,
-  readHistoryId,
-  versionDirectory,
-} from '@meerkat/engine';
+import type { BackupIdentity } from '@meerkat/archive/member-files';
+import { historyDirectory, isWildcardHost, readHistoryId, versionDirectory } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
 import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
-import { askWord, parseMntr, parseSrvr } from '@meerkat/server/members';
+import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
 import { findClientFile } from '../connection/client-file.ts';
 import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { dataFolders } from '../source/open-source.ts';
-import type { BackupIdentity } from './member-files.ts';
 
 /** A server on this machine, known by its zoo.cfg or its data directory. */
 export class LocalMember {
   readonly dataDir: string;
-  readonly #folders: ArchivedMember['folders'];
+  readonly #folders: DataFolders;
   readonly #config: ServerConfig | null;
   readonly #place: string;
 
@@ -41,7 +35,7 @@ export class LocalMember {
     }
     this.#place = place;
     this.dataDir = dirname(folders.snapshots);
-    this.#folders = { ...folders, history: join(dirname(folders.logs), historyDirectory) };
+    this.#folders = folders;
     this.#config = statSync(place).isFile()
       ? readConfigurationFile(place, process.env).config
       : null;
@@ -55,17 +49,30 @@ export class LocalMember {
     return { own, others: [...ensemble.members.members.keys()].filter((id) => id !== own) };
   }
 
+  /** The values of `backup.store` and `backup.keyFile`; null unless zoo.cfg names a store. */
+  get configured(): { readonly store: string; readonly keyFile?: string } | null {
+    const { store = null, keyFile = null } = this.#config?.backup ?? {};
+    return store === null ? null : { store, ...(keyFile !== null && { keyFile }) };
+  }
+
   /** Describes a line that begins now. */
   origin(reason: LineOrigin['reason']): LineOrigin {
-    const { ensemble, access } = this.#config?.replica ?? {};
-    const members = [...(ensemble?.members.members.values() ?? [])];
+    const ensemble = this.#config && lineEnsembleOf(this.#config.replica);
     return {
       reason,
       name: null,
-      ensembleName: access?.ensembleNames?.[0] ?? null,
-      members: members.map((member) => `server.${member.id}=${formatMember(member)}`),
+      ensembleName: null,
+      members: [],
+      ...ensemble,
       createdMs: Date.now(),
     };
+  }
+
+  /** Returns the member for a comparison of its files. The server need not be running. */
+  stopped(): ArchivedMember {
+    return archivedMember(this.#folders, 'the server', () =>
+      Promise.reject(new Error('it is stopped')),
+    );
   }
 
   /** Reads the history id in its files. */
@@ -82,13 +89,11 @@ export class LocalMember {
     if (address === undefined || addresses.length > 1) {
       throw new ArchiveError(`Cannot archive: --server is ${server}, expected only this member`);
     }
-    const myid = join(this.dataDir, 'myid');
-    return {
-      id: /\d+/.exec(existsSync(myid) ? readText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
-      disk: new NodeDisk(),
-      folders: this.#folders,
-      ask: () => askProgress(address, clientConfiguration, () => this.history()),
-    };
+    return archivedMember(this.#folders, `${address.host}:${address.port}`, async () => {
+      // The certificates are read each time, since they may have been renewed.
+      const dial = await dialOf(clientConfiguration ?? undefined);
+      return (word) => askWord(dial(address), word);
+    });
   }
 
   #address(hasTls: boolean): HostAndPort {
@@ -123,21 +128,45 @@ export function lowerPriority(): void {
 
 type Connection = Pick<BackupIdentity, 'server' | 'clientConfiguration'>;
 
+type DataFolders = ReturnType<typeof dataFolders>;
+
+/** Returns a function that sends a word to the member. */
+type Connect = () => Promise<(word: 'srvr' | 'mntr') => Promise<string>>;
+
+/**
+ * Returns a member with its files in the given folders.
+ *
+ * @param name for messages
+ */
+export function archivedMember(
+  folders: DataFolders,
+  name: string,
+  connect: Connect,
+): ArchivedMember {
+  const myid = join(dirname(folders.snapshots), 'myid');
+  const disk = new NodeDisk();
+  return {
+    id: /\d+/.exec(existsSync(myid) ? readText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
+    disk,
+    folders: { ...folders, history: join(dirname(folders.logs), historyDirectory) },
+    ask: () => askProgress(name, connect, () => readHistoryId(disk, folders.snapshots)),
+  };
+}
+
 async function askProgress(
-  address: HostAndPort,
-  clientConfiguration: string | null,
+  name: string,
+  connect: Connect,
   readHistory: () => MemberHistory,
 ): Promise<MemberProgress> {
   try {
-    // The certificates are read each time, since they may have been renewed.
-    const dial = await dialOf(clientConfiguration ?? undefined);
-    const { state, zxid, version } = parseSrvr(await askWord(dial(address), 'srvr'));
+    const ask = await connect();
+    const { state, zxid, version } = parseSrvr(await ask('srvr'));
     if (state === 'looking' || state === 'read-only') throw new Error('it has no leader');
     if (zxid === null) throw new Error('it does not answer srvr');
     const isMeerkat = /meerkat/i.test(version ?? '');
     // Only Meerkat has this figure, and only if its whitelist has mntr.
     const hasFigure = state !== 'standalone' && isMeerkat;
-    const figures = parseMntr(hasFigure ? await askWord(dial(address), 'mntr') : '');
+    const figures = parseMntr(hasFigure ? await ask('mntr') : '');
     const unbrokenFrom = figures.get('log_unbroken_from') ?? null;
     const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), unbrokenFrom };
     // Java does not maintain an id that is left in its files.
@@ -145,7 +174,7 @@ async function askProgress(
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ArchiveError(
-      `Cannot ask ${address.host}:${address.port} for its last committed transaction: ` +
+      `Cannot ask ${name} for its last committed transaction: ` +
         `${message || code}. Check that the member serves clients there.`,
     );
   }

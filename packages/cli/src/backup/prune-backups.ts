@@ -1,4 +1,10 @@
-import { backupLimits, drilledBackupsMin, type ObjectStore, planPrune } from '@meerkat/archive';
+import {
+  backupLimits,
+  drilledBackupsMin,
+  type ObjectStore,
+  type PrunePlan,
+  planPrune,
+} from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
@@ -18,7 +24,7 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
   const { apply = false } = options;
   const repository = await openRepository(options.store, options.keyFile);
   const { oldest, steps } = await planPrune(repository, Date.now() - options.keep);
-  if (apply) for (const keys of steps) await removeAll(repository.objects.store, keys);
+  if (apply) await applyPrune(repository.objects.store, steps);
   const keys = steps.flat();
   if (options.json)
     return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
@@ -37,9 +43,12 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
     printLine('Nothing is removed yet. Next: the same command with --apply');
 }
 
-async function removeAll(store: ObjectStore, keys: readonly string[]): Promise<void> {
+/** Removes the objects of a plan. */
+export async function applyPrune(store: ObjectStore, steps: PrunePlan['steps']): Promise<void> {
   const { fetchesMax } = backupLimits;
-  for (let index = 0; index < keys.length; index += fetchesMax) {
-    await Promise.all(keys.slice(index, index + fetchesMax).map((key) => store.remove(key)));
+  for (const keys of steps) {
+    for (let index = 0; index < keys.length; index += fetchesMax) {
+      await Promise.all(keys.slice(index, index + fetchesMax).map((key) => store.remove(key)));
+    }
   }
 }

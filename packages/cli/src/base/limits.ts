@@ -50,4 +50,20 @@ export const archiverLimits = {
   spoolMbMax: 1000,
   /** Size of the buffers that an archiver keeps between two rounds. */
   idleBufferBytesMax: 12_000_000,
+  /** Time after which an unchanged state of an archiver is printed again. */
+  reminderMs: 60_000,
+  /** The last of the doubling pauses of the server's archiver after a store has refused it. */
+  refusalPauseMsMax: 60_000,
+  /** Seconds for which a member waits for another one to create the store, or to admit it. */
+  joinPausesMax: 15,
+  /** Rounds after which an archiver reads the result of the last drill again. */
+  roundsPerDrillCheck: 3,
+  /** Time between two checks whether a drill is due, if `backup.interval` is longer. */
+  drillRoundMsMax: 10_000,
+  /** Time after which a failed drill is repeated, unless `backup.drillInterval` is shorter. */
+  drillRetryMs: 3_600_000,
+  /** Time after which the server's drill is killed. */
+  drillMsMax: 43_200_000,
+  /** Length of the reason of a failed drill. */
+  drillProblemLengthMax: 2000,
 } as const;

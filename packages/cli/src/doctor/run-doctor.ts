@@ -114,7 +114,13 @@ function allChecks(
         'client-configuration': file,
       }),
     backup: async () =>
-      replica ? checkBackup(await probeBackup(replica.dataDir), Date.now(), configPath) : remote,
+      config
+        ? checkBackup(
+            await probeBackup(config.replica.dataDir, config.backup),
+            Date.now(),
+            configPath,
+          )
+        : remote,
     security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
   };
 }

@@ -1,8 +1,16 @@
 import { counted, elapsedText } from '@meerkat/api/text';
-import { ArchiveError, type DrillReport, drill, observePhases } from '@meerkat/archive';
+import {
+  ArchiveError,
+  DrillJournal,
+  type DrillReport,
+  drill,
+  observePhases,
+  type RangeGap,
+  type Repository,
+} from '@meerkat/archive';
 import { temporaryFile } from '@meerkat/archive/node';
-import { formatZxid } from '@meerkat/protocol';
-import { printJson, printLine } from '../base/run-operation.ts';
+import { errorText, formatZxid } from '@meerkat/protocol';
+import { printJson, printLine, printNote } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
@@ -16,18 +24,40 @@ export async function runDrill(options: DrillCommandOptions): Promise<number> {
   if (!options.source)
     throw new ArchiveError('No store is given. Pass --store, or set MEERKAT_STORE.');
   observePhases(terminalProgress());
-  const report = await drill(await openRepository(options.source), {
-    ports: localPorts(),
-    stage: temporaryFile,
-    member:
-      options.member === undefined
-        ? null
-        : refusingUnverified(await openSource(options.member), options),
-    save: options.save,
-  });
+  const repository = await openRepository(options.source);
+  const member =
+    options.member === undefined
+      ? null
+      : refusingUnverified(await openSource(options.member), options);
+  const { save } = options;
+  const record = save ? await recorderOf(repository) : null;
+  const ports = localPorts();
+  const report = await drill(repository, { ports, stage: temporaryFile, member, save }).catch(
+    async (error: unknown) => {
+      await record?.(errorText(error));
+      throw error;
+    },
+  );
+  const gap = report.gaps.find(({ isNew }) => isNew);
+  await record?.(gap === undefined ? null : `The backup has a new gap: ${gapText(gap)}.`);
   if (options.json) printJson(reportJson(report));
   else for (const line of reportLines(report)) printLine(line);
-  return report.gaps.some(({ isNew }) => isNew) ? 1 : 0;
+  return gap === undefined ? 0 : 1;
+}
+
+/** Returns the function that stores the result, from which the archivers report it. */
+async function recorderOf(
+  repository: Repository,
+): Promise<(problem: string | null) => Promise<void>> {
+  const line = (await repository.currentLine())?.number ?? 0;
+  return (problem) =>
+    new DrillJournal(repository.objects)
+      .record({ line, endedMs: Date.now(), problem })
+      .catch((error: unknown) => printNote(`The result is not recorded. ${errorText(error)}`));
+}
+
+function gapText({ afterZxid, beforeZxid }: RangeGap): string {
+  return `no state between ${formatZxid(afterZxid)} and ${formatZxid(beforeZxid)} can be restored`;
 }
 
 function reportLines(report: DrillReport): string[] {
@@ -38,10 +68,7 @@ function reportLines(report: DrillReport): string[] {
     timeMs === null
       ? formatZxid(zxid)
       : `${stampText({ zxid, timeMs })}, ${elapsedText(Math.max(0, Date.now() - timeMs), 'en')} ago`;
-  const gaps = report.gaps.map(
-    ({ afterZxid, beforeZxid, isNew }) =>
-      `${isNew ? 'NEW gap' : 'gap'}: no state between ${formatZxid(afterZxid)} and ${formatZxid(beforeZxid)} can be restored`,
-  );
+  const gaps = report.gaps.map((gap) => `${gap.isNew ? 'NEW gap' : 'gap'}: ${gapText(gap)}`);
   return [
     `full backup ${formatZxid(report.snapshotZxid)} and ${counted(report.transactionCount, 'transaction')} ` +
       `restored in ${(report.elapsedMs / 1000).toFixed(1)} s: ${counted(report.znodeCount, 'znode')}, ${proof}`,

@@ -2,7 +2,6 @@ import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { BackgroundIndexer, folderSource, IndexFolder } from '@meerkat/archive';
 import { NodeDisk } from '@meerkat/server/offline';
-import { dataFolders } from './open-source.ts';
 
 /**
  * Returns the indexes of a member's logs. Only the owner of `dataLogDir` writes them: the server
@@ -14,9 +13,8 @@ export function openIndexes(dataLogDir: string): IndexFolder {
   return new IndexFolder(new NodeDisk(), dataLogDir, isOwner ? 'write' : 'read');
 }
 
-/** Returns an indexer for the logs of a zoo.cfg or a data directory. */
-export function openIndexer(place: string): BackgroundIndexer {
-  const folders = dataFolders(place);
+/** Returns an indexer for the logs of a member. */
+export function openIndexer(folders: { snapshots: string; logs: string }): BackgroundIndexer {
   const source = folderSource(new NodeDisk(), folders);
   return new BackgroundIndexer(source, openIndexes(dirname(folders.logs)));
 }

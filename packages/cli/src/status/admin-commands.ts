@@ -48,8 +48,9 @@ export function adminCommands(): Command[] {
 }
 
 const statusHelp = `
-Exit status: 0 healthy, 1 a member is missing or slow or a limit is near, 2 no leader or a
-limit is critical, 3 no answer. With --can-stop: 0 yes, 1 no, 3 no answer.
+Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, or the backup is too old
+or its drill has failed or is overdue, 2 no leader or a limit is critical, 3 no answer.
+With --can-stop, which ignores the backup: 0 yes, 1 no, 3 no answer.
 
 Examples:
   meerkat status --url zk1

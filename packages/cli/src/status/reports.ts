@@ -90,7 +90,8 @@ export async function statusReport(
   const cluster = await client.get('/cluster', Cluster, { fresh: true });
   if (canStop !== undefined)
     return stopReport(cluster, canStop === true ? cluster.selfId : canStop);
-  const statuses = [cluster.health, ...cluster.limits].map(({ level }) => ExitStatus[level]);
+  const findings = [cluster.health, cluster.backup, ...cluster.limits];
+  const statuses = findings.map((finding) => ExitStatus[finding?.level ?? 'ok']);
   return {
     json: cluster,
     exitStatus: Math.max(...statuses),

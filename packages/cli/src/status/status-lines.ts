@@ -26,17 +26,20 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
   return joinBlocks(overviewLines(cluster, display), events);
 }
 
-/** Returns the health of an ensemble, the limits that are near, and a row for each member. */
+/** Returns the health of an ensemble, its backup, limits that are near, and its members. */
 export function overviewLines(cluster: Cluster, display: Display): string[] {
   const { headline, detail } = healthText(cluster, 'en');
   const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
   const limits = cluster.limits
     .filter(({ level }) => level !== 'ok')
     .flatMap((limit) => proseLines(limitText(limit, 'en'), display, tones[limit.level]));
+  const { backup } = cluster;
+  const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
   return joinBlocks(
     [
       ...proseLines(title, display, tones[cluster.health.level]),
       ...proseLines(detail, display),
+      ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
       ...limits,
     ],
     tableLines(memberColumns('en').map(memberColumn), cluster.members, display),

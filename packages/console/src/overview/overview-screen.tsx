@@ -7,6 +7,7 @@ import { TryOnCopy } from '../member/try-on-copy.tsx';
 import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
+import { Backup } from './backup.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
 import { Limits } from './limits.tsx';
@@ -41,6 +42,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           <StepDown cluster={cluster} />
         </div>
       </div>
+      <Backup cluster={cluster} />
       {cluster.limits
         .filter((limit) => limit.level !== 'ok')
         .map((limit) => (

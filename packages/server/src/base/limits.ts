@@ -188,6 +188,13 @@ export interface ServerLimits {
   readonly earlySnapshotLogBytesMin: number;
   /** The fraction of the snapshots that one early purge keeps. */
   readonly earlyPurgeKeptShare: number;
+  /** Interval at which `backup.id` and `backup.status` are read, ms. */
+  readonly backupCheckMs: number;
+  /** The first and the last of the doubling pauses before the archiver is started again, ms. */
+  readonly archiverPauseMsMin: number;
+  readonly archiverPauseMsMax: number;
+  /** Length of the last output of the archiver that the log gets after a crash. */
+  readonly archiverOutputLengthMax: number;
   /** Time limit for a server to answer whether it holds the lock of a data directory, ms. */
   readonly lockReplyTimeoutMs: number;
   /** Interval at which a lock is touched, so that other machines notice it, ms. */
@@ -289,6 +296,10 @@ export const serverLimits: ServerLimits = {
   spaceAgeMsMax: 10_000,
   earlySnapshotLogBytesMin: 1024 * 1024,
   earlyPurgeKeptShare: 0.75,
+  backupCheckMs: 1000,
+  archiverPauseMsMin: 1000,
+  archiverPauseMsMax: 60_000,
+  archiverOutputLengthMax: 4000,
   lockReplyTimeoutMs: 5000,
   lockHeartbeatMs: 2000,
   lockStaleMs: 10_000,

@@ -1,5 +1,6 @@
 import { adminKeys, metricsKeys } from './keys/admin-keys.ts';
 import { auditKeys } from './keys/audit-keys.ts';
+import { backupKeys } from './keys/backup-keys.ts';
 import { basicKeys } from './keys/basic-keys.ts';
 import { clientTlsKeys } from './keys/client-tls-keys.ts';
 import { ensembleKeys } from './keys/ensemble-keys.ts';
@@ -21,6 +22,7 @@ export interface KeyGroup {
 export const keyGroups: readonly KeyGroup[] = [
   { title: 'Basic settings', keys: basicKeys },
   { title: 'Logs and snapshots', keys: storageKeys },
+  { title: 'Backup', keys: backupKeys },
   { title: 'Requests and the data model', keys: requestKeys },
   { title: 'TLS for clients', keys: clientTlsKeys },
   { title: 'Authentication and encryption', keys: securityKeys },

@@ -17,8 +17,9 @@ export function withResolvedPaths(
   if (!hasPathsRelativeToFile(properties)) return properties;
   return properties.map((property) => {
     const value = javaTrim(property.value);
-    // The JAAS file may be named by a URL.
-    const isPath = findKey(javaTrim(property.key))?.type === 'path' && !/^(=|file:|$)/.test(value);
+    // The JAAS file and the backup store may be named by a URL.
+    const isPath =
+      findKey(javaTrim(property.key))?.type === 'path' && !/^(=|file:|s3:|\w+:\/\/|$)/.test(value);
     return isPath ? { ...property, value: resolve(dirname(file), value) } : property;
   });
 }

@@ -64,3 +64,6 @@ export type InquiryResult<Answer = string> = { answer: Answer } | 'unsupported' 
 
 /** The answer to an unknown question. */
 export const noAnswer = 'null';
+
+/** Asks for the backup store that a member has joined. Earlier releases expect JSON. */
+export const backupQuestion = '["backup"]';

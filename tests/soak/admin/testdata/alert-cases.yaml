@@ -245,3 +245,44 @@ tests:
       - expr: count by (job) (ALERTS{alertname="MeerkatCertificateExpires",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_backup_current{job="bad",instance="a"}', values: '1x5 0x25'}
+      - {series: 'meerkat_backup_current{job="bad",instance="b"}', values: '0x30'}
+      - {series: 'meerkat_backup_current{job="good",instance="a"}', values: '0x30'}
+      - {series: 'meerkat_backup_current{job="good",instance="b"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatBackupTooOld",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_backup_archiver_up{job="bad",instance="a"}', values: '0x30'}
+      - {series: 'meerkat_backup_current{job="bad",instance="b"}', values: '1x30'}
+      - {series: 'meerkat_backup_archiver_up{job="good",instance="a"}', values: '1x17 0x12'}
+      - {series: 'meerkat_backup_current{job="good",instance="a"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatArchiverDown",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_backup_drill_failed{job="bad",instance="a"}', values: '1x30'}
+      - {series: 'meerkat_backup_archiver_up{job="bad",instance="a"}', values: '1x30'}
+      - {series: 'meerkat_backup_drill_failed{job="good",instance="a"}', values: '1x30'}
+      - {series: 'meerkat_backup_archiver_up{job="good",instance="a"}', values: '0x30'}
+      - {series: 'meerkat_backup_drill_failed{job="good",instance="b"}', values: '0x30'}
+      - {series: 'meerkat_backup_archiver_up{job="good",instance="b"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDrillFailed",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'meerkat_backup_drill_overdue{job="bad",instance="a"}', values: '1x30'}
+      - {series: 'meerkat_backup_drill_overdue{job="good",instance="a"}', values: '1x30'}
+      - {series: 'meerkat_backup_drill_overdue{job="good",instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatDrillOverdue",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}]

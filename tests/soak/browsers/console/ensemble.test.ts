@@ -120,7 +120,7 @@ peerTest(
       'the overview follows the loss of the leader, the quorum and its own member',
       async () => {
         await visit(page, 'overview');
-        await see(row(page, leader.connectString), 'yes, causes an election');
+        await see(row(page, leader.connectString), 'yes, changes the leader');
         await leader.kill();
         const successor = await ensemble.leader();
         await see(row(page, successor.connectString), /^leader$/);

@@ -1,5 +1,5 @@
 import { bytesText, elapsedText } from '@meerkat/api/text';
-import type { ArchiverStatus } from '@meerkat/archive';
+import { ageLimitMs, drillLimitMs } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { completeCommands } from '../../base/command-line.ts';
 import { storeCommand } from '../../source/store-commands.ts';
@@ -26,12 +26,13 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
     return [
       warning(
         'this member has no backup',
-        'Run `meerkat backup init <zoo.cfg> --store <store>`, or join a store: docs/backup.md.',
+        'Add backup.store=<folder or s3://bucket/folder> to zoo.cfg, and restart the member. For ZooKeeper, see docs/backup.md.',
       ),
     ];
   }
   const { status, ranges } = backup;
-  const archiver = archiverState(status, nowMs);
+  const archiver = archiverState(backup, nowMs);
+  if (ranges === null) return [archiver];
   if (ranges instanceof Error) {
     return [
       archiver,
@@ -50,16 +51,19 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
   ];
 }
 
-function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
-  const start = 'Start `meerkat backup run <zoo.cfg>`.';
+function archiverState({ status, isSupervised }: BackupState, nowMs: number): Finding {
+  const start = isSupervised
+    ? "The server runs it for backup.store: restart the server if the key is new. Otherwise read the server's log, and check whether the store hangs."
+    : 'Set backup.store in zoo.cfg and restart the member, or start `meerkat backup run <zoo.cfg>`. To end the backup, remove backup.id from dataDir.';
   if (status === null) return warning('the archiver has never run', start);
   const { state, problem, updatedMs, completeMs, spoolBytes, isSpoolFull } = status;
   const ageMs = Math.max(0, nowMs - (completeMs ?? updatedMs));
+  const limitMs = ageLimitMs(status.intervalMs);
   const report = ageMs >= thresholds.backupCriticalMs || isSpoolFull ? critical : warning;
-  if (nowMs - updatedMs >= thresholds.backupWarningMs) {
+  if (nowMs - updatedMs >= limitMs) {
     return report(`the archiver last ran ${elapsedText(nowMs - updatedMs, 'en')} ago`, start);
   }
-  const remedy = problem ?? 'Read the output of the archiver.';
+  const remedy = problem ?? `Read the ${isSupervised ? "server's log" : 'output of the archiver'}.`;
   const age =
     completeMs === null
       ? 'the backup has not caught up'
@@ -70,7 +74,8 @@ function archiverState(status: ArchiverStatus | null, nowMs: number): Finding {
       remedy,
     );
   }
-  return completeMs === null || ageMs >= thresholds.backupWarningMs ? report(age, remedy) : ok(age);
+  const isWell = completeMs !== null && ageMs < limitMs && problem === null;
+  return isWell ? ok(age) : report(age, remedy);
 }
 
 function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
@@ -79,7 +84,7 @@ function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
     if (endZxid === undefined || fromZxid <= endZxid + 1) continue;
     yield warning(
       `the backup has a gap between ${formatZxid(endZxid)} and ${formatZxid(fromZxid)}`,
-      'Keep an archiver running beside every member.',
+      'Set backup.store on every member, or keep an archiver running beside each.',
     );
   }
 }
@@ -94,15 +99,28 @@ function* lostEnd({ status, lostAfterZxid }: BackupState): Generator<Finding> {
 
 function lastDrill(
   ranges: readonly StoredRange[],
-  { store, keyFile }: BackupState,
+  { store, keyFile, status, isSupervised, drillIntervalMs }: BackupState,
   nowMs: number,
 ): Finding {
-  const remedy = `Run \`${storeCommand(['drill'], { store }, keyFile)}\` every night.`;
+  const command = `\`${storeCommand(['drill'], { store }, keyFile)}\``;
+  const remedy =
+    isSupervised && drillIntervalMs !== null
+      ? `A member drills soon after the first backup, and then after each backup.drillInterval. If none does, read their logs, or run ${command}.`
+      : `Run ${command} every night, or let the servers do it with backup.store and backup.drillInterval.`;
+  const limitMs = drillLimitMs(drillIntervalMs ?? null);
+  if (status?.drill) {
+    const { endedMs, problem } = status.drill;
+    const when = `${elapsedText(nowMs - endedMs, 'en')} ago`;
+    if (problem !== null)
+      return critical(`the last drill failed ${when}`, `${problem} Afterwards, run ${command}.`);
+    if (nowMs - endedMs <= limitMs) return ok(`the last drill passed ${when}`);
+  }
   const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
   if (last === undefined) return warning('no drill has restored the backup', remedy);
   const ageMs = Math.max(0, nowMs - last.createdMs);
   const measured = `the last drilled full backup is ${elapsedText(ageMs, 'en')} old`;
   // A drill saves nothing if there were no transactions.
-  const isCurrent = ageMs <= thresholds.drillAgeMs || last.zxid === ranges.at(-1)?.throughZxid;
+  const isCurrent =
+    ageMs <= limitMs || (!status?.drill && last.zxid === ranges.at(-1)?.throughZxid);
   return isCurrent ? ok(measured) : warning(measured, remedy);
 }

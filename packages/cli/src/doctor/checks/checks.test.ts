@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ArchiverStatus } from '@meerkat/archive';
+import type { ArchiverStatus, BackupStatus } from '@meerkat/archive';
 import { defaultReplicaConfig, parseQuorumConfig } from '@meerkat/engine';
 import { anyoneIdUnsafe, asZxid, openAclUnsafe, Perms } from '@meerkat/protocol';
 import { readConfigurationArguments } from '@meerkat/server';
@@ -120,6 +120,10 @@ test('the odd member is the one outside the majority, even if it leads', () => {
 test('a slow answer does not make a clock wrong', () => {
   const clocks = [400, 5].map((errorMs) => ({ clock: { aheadMs: -800, errorMs } }));
   expect(checkClocks(surveyOf(...clocks).members), /server.2 is 800 ± 5 ms behind/);
+  const measured = (errorMs: number) =>
+    checkClocks(surveyOf({ clock: { aheadMs: 303, errorMs } }).members)[0]?.measured;
+  assert.equal(measured(4), 'all within 307 ms of this machine');
+  assert.match(measured(304) ?? '', /^no offset over 500 ms is certain.* 303 ± 304 ms$/);
 });
 
 test('a counter is reported by its share, or by the date of its end', () => {
@@ -195,6 +199,20 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
   expect(
     checkBackup({ store: '/store', keyFile: null, status, ranges: new Error('Denied.') }, nowMs),
     /^critical Denied$/,
+  );
+});
+
+test("the remedies for a backup name the key, and a failed drill's reason", () => {
+  const text = (backup: Parameters<typeof checkBackup>[0]) =>
+    JSON.stringify(checkBackup(backup, 0));
+  const joined = { store: '/store', keyFile: null, status: null, ranges: [] };
+  assert.match(text(null), /Add backup.store=/);
+  assert.match(text(joined), /never run.*Set backup.store.*backup run/);
+  assert.doesNotMatch(text({ ...joined, isSupervised: true }), /backup run/);
+  const status = { drill: { line: 1, endedMs: 0, problem: 'Damage.' } } as BackupStatus;
+  assert.match(
+    text({ ...joined, status }),
+    /critical","measured":"the last drill failed.*Damage\./,
   );
 });
 

@@ -16,7 +16,5 @@ export const thresholds = {
   sizeWarningShare: 0.5,
   sizeCriticalShare: 0.9,
   expiriesPeriodMs: 3_600_000,
-  backupWarningMs: 60_000,
   backupCriticalMs: 3_600_000,
-  drillAgeMs: 172_800_000, // 2 days
 } as const;

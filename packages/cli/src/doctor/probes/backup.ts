@@ -1,18 +1,25 @@
-import type { ArchiverStatus, FullBackup, Range } from '@meerkat/archive';
+import type { BackupStatus, FullBackup, Range } from '@meerkat/archive';
 import {
   type BackupIdentity,
-  readIdentity,
-  readStatus,
+  readBackupFiles,
   requireIdentity,
   requireJoined,
-} from '../../backup/member-files.ts';
+} from '@meerkat/archive/member-files';
+import type { LoadedConfiguration } from '@meerkat/server';
 import { openLine } from '../../source/open-repository.ts';
 
 /** The backup of a member. */
 export interface BackupState extends Pick<BackupIdentity, 'store' | 'keyFile'> {
-  readonly status: ArchiverStatus | null;
-  /** The restorable parts of the current line, or the failure to read or write the store. */
-  readonly ranges: readonly StoredRange[] | Error;
+  readonly status: BackupStatus | null;
+  /** Whether zoo.cfg has `backup.store`. */
+  readonly isSupervised?: boolean;
+  /** The value of `backup.drillInterval`; null for `never`. */
+  readonly drillIntervalMs?: number | null;
+  /**
+   * The restorable parts of the current line, or the failure to read or write the store; null until
+   * the member has joined the store of `backup.store`.
+   */
+  readonly ranges: readonly StoredRange[] | Error | null;
   /** The end of the store, if the archiver has reported a later transaction as stored. */
   readonly lostAfterZxid?: number | undefined;
 }
@@ -22,19 +29,24 @@ export interface StoredRange extends Pick<Range, 'fromZxid' | 'throughZxid'> {
   readonly fullBackups: readonly Pick<FullBackup, 'zxid' | 'drilled' | 'createdMs'>[];
 }
 
-/** Returns null when the member has joined no store. */
-export async function probeBackup(dataDir: string): Promise<BackupState | null> {
-  const identity = readIdentity(dataDir);
-  if (identity === null) return null;
-  // The store only grows after this status.
-  const status = readStatus(dataDir);
-  const stored = await readStore(dataDir, status).catch((ranges: Error) => ({ ranges }));
-  return { store: identity.store, keyFile: identity.keyFile, status, ...stored };
+/** Returns null when the member has no store. */
+export async function probeBackup(
+  dataDir: string,
+  config: LoadedConfiguration['config']['backup'],
+): Promise<BackupState | null> {
+  const { identity, isOwn, status } = await readBackupFiles(dataDir);
+  const { store, keyFile } = identity ?? config;
+  if (store === null) return null;
+  const isSupervised = config.store !== null;
+  const state = { store, keyFile, status, isSupervised, drillIntervalMs: config.drillIntervalMs };
+  if (isSupervised && !isOwn) return { ...state, ranges: null };
+  // The store only grows after the status.
+  return { ...state, ...(await readStore(dataDir, status).catch((ranges: Error) => ({ ranges }))) };
 }
 
 async function readStore(
   dataDir: string,
-  status: ArchiverStatus | null,
+  status: BackupStatus | null,
 ): Promise<Pick<BackupState, 'ranges' | 'lostAfterZxid'>> {
   const identity = requireIdentity(dataDir);
   const { repository, line } = await openLine(identity.store, identity.keyFile);

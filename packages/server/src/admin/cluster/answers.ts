@@ -22,11 +22,11 @@ export class ClusterAnswers {
 
   /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
   ownReport(): { facts: MemberFacts; srvr: string; figures: ReadonlyMap<string, number> } {
-    const { monitor } = this.#context;
+    const { monitor, words } = this.#context;
     return {
       facts: monitor.facts(),
-      srvr: answerText(srvr, this.#context.words),
-      figures: new Map(monitor.figures()),
+      srvr: answerText(srvr, words),
+      figures: new Map([...words.featureMetrics(), ...monitor.figures()]),
     };
   }
 

@@ -22,6 +22,7 @@ import { requireWriter } from '../identity/require-writer.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
 import { machineFigures } from '../metrics/machine-figures.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
+import { clusterBackup } from './cluster-backup.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits } from './cluster-limits.ts';
 import { describeMembers } from './describe-members.ts';
@@ -101,8 +102,10 @@ export class ClusterRoutes {
     const members = describeMembers(survey);
     const ensemble = { members, health: clusterHealth(members, facts), nowMs: Date.now() };
     const { headline, detail } = healthText(ensemble, 'en');
+    const backup = clusterBackup(survey.members);
     return {
       ...ensemble,
+      ...(backup && { backup }),
       name: settings.clusterName,
       color: settings.clusterColor,
       checkedMs: survey.timeMs,

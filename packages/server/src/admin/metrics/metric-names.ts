@@ -24,6 +24,13 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_ack_stuck_seconds:
     'Time in which a voter has acknowledged none of its waiting proposals.',
   meerkat_audit_dropped_events_total: 'Events that are missing in the audit log.',
+  meerkat_backup_age_seconds: 'Time since the store last had all transactions of this member.',
+  meerkat_backup_archiver_up: '1 if the archiver of this member runs and has no problem.',
+  meerkat_backup_current: '1 if the backup is at most a minute, or four intervals, old.',
+  meerkat_backup_drill_age_seconds: 'Time since the end of the last drill.',
+  meerkat_backup_drill_failed: '1 if the last drill has failed.',
+  meerkat_backup_drill_overdue: '1 if there was no drill for twice backup.drillInterval.',
+  meerkat_backup_starting: '1 while the server is too young to expect a current backup.',
   meerkat_build_info: 'Always 1. The label has the version.',
   meerkat_busy_seconds_total: 'Time in which the main thread was not waiting for input.',
   meerkat_certificate_expires_seconds: 'Time until the first certificate of the server expires.',

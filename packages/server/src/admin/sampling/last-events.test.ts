@@ -41,3 +41,29 @@ test('the fate of the connections belongs to the loss of the leader that has cau
     ],
   );
 });
+
+test('a new leader is called elected only if the member has seen the election', () => {
+  const last = new LastEvents(new ManualClock());
+  const listener = { ensemble: { onRole() {} } } as unknown as ReplicaEvents;
+  const events = last.observe(listener).ensemble as Required<EnsembleEvents>;
+  const serve = (leader: number, epoch: number, reason: object | null): string => {
+    const detail = { leader, epoch, electionMs: 2, syncMs: 1, reason } as RoleDetail;
+    events.onRole('looking', { ...detail, leader: null });
+    events.onRole(leader === 1 ? 'leading' : 'following', detail);
+    return eventText(last.list[0] ?? assert.fail(), { members: [] }, 'en').replace(/.*, /, '');
+  };
+  const lost = { code: 'streamEnded' };
+  const [joined, handover, election] = [
+    'this server joined it in',
+    'handover took',
+    'election took',
+  ].map((text) => `${text} 3 ms`);
+  assert.equal(serve(3, 5, null), joined);
+  assert.equal(serve(3, 5, lost), joined);
+  assert.equal(serve(2, 6, lost), election);
+  assert.equal(serve(1, 7, { code: 'handedOver', successor: 1 }), handover);
+  assert.equal(serve(2, 8, { code: 'steppedDown' }), handover);
+  assert.equal(serve(1, 9, { code: 'handedOver', successor: 3 }), election);
+  assert.equal(serve(1, 10, { code: 'steppedDown' }), election);
+  assert.equal(serve(2, 12, lost), joined);
+});

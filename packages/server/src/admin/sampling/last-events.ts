@@ -11,7 +11,7 @@ import type {
 import { adminLimits } from '../base/limits.ts';
 
 type Details = Partial<
-  Pick<ClusterEvent, 'member' | 'session' | 'durationMs' | 'handedOver' | 'connections'>
+  Pick<ClusterEvent, 'member' | 'session' | 'durationMs' | 'handedOver' | 'joined' | 'connections'>
 >;
 
 /** Keeps the last events that matter to an operator. */
@@ -27,6 +27,8 @@ export class LastEvents {
   readonly #learners = new Set<number>();
   /** The monotonic time at which it has last begun to serve. */
   #servingSinceMs = 0;
+  /** The epoch in which it has last served; null before the first. */
+  #epoch: number | null = null;
   /** The result of a hold that has ended before the role: a leader holds while it hands over. */
   #earlyHold: Pick<Details, 'connections'> = {};
 
@@ -98,17 +100,26 @@ export class LastEvents {
     };
   }
 
-  #onRole(role: MemberRole, { leader, electionMs, syncMs, reason }: RoleDetail): void {
+  #onRole(role: MemberRole, { leader, epoch, electionMs, syncMs, reason }: RoleDetail): void {
+    const handedOver = ['handedOver', 'steppedDown', 'followerPreferred'].includes(
+      reason?.code ?? '',
+    );
     if (role !== 'looking') {
+      // A learner that starts, returns to its leader, or has missed an epoch has seen no election.
+      const joined = role !== 'leading' && epoch - 1 !== this.#epoch;
+      const isSuccessor =
+        reason?.code === 'handedOver' ? reason.successor === leader : role !== 'leading';
+      this.#epoch = epoch;
       this.#servingSinceMs = this.#clock.monotonicMs();
-      this.add('leaderElected', { member: String(leader), durationMs: electionMs + syncMs });
+      this.add('leaderElected', {
+        member: String(leader),
+        durationMs: electionMs + syncMs,
+        ...(joined ? { joined } : handedOver && isSuccessor && { handedOver }),
+      });
     } else {
       this.#learners.clear();
       if (this.leaderId === null) return;
       this.leaderLostMs = this.#clock.wallMs();
-      const handedOver = ['handedOver', 'steppedDown', 'followerPreferred'].includes(
-        reason?.code ?? '',
-      );
       this.add('leaderLost', { member: String(this.leaderId), handedOver, ...this.#earlyHold });
       this.#earlyHold = {};
     }

@@ -7,6 +7,7 @@ import {
 import type { Secret } from '@meerkat/protocol';
 import { defaultAdminConfig } from './admin-config.ts';
 import { defaultAuditConfig } from './audit-config.ts';
+import { defaultBackupConfig } from './backup-config.ts';
 import { defaultMemberSecurity, type MemberSecurityConfig } from './member-security-config.ts';
 import { defaultSaslSettings, type EnforcementKeys } from './sasl-settings.ts';
 import type { ServerConfig } from './server-config.ts';
@@ -115,6 +116,7 @@ export function emptyDraft(): ConfigurationDraft {
       sasl: { ...defaultSaslSettings },
       authProviderModules: [],
       audit: { ...defaultAuditConfig } as Draft<ServerConfig['audit']>,
+      backup: { ...defaultBackupConfig },
       recordsAuthors: true,
       admin: defaultAdminConfig() as Draft<ServerConfig['admin']>,
     },

@@ -2,6 +2,7 @@ import type { ReplicaConfig } from '@meerkat/engine';
 import type { TlsSettings } from '@meerkat/security/tls';
 import type { AdminConfig } from './admin-config.ts';
 import type { AuditConfig } from './audit-config.ts';
+import type { BackupConfig } from './backup-config.ts';
 import type { MemberSecurityConfig } from './member-security-config.ts';
 import type { SaslSettings } from './sasl-settings.ts';
 
@@ -23,6 +24,7 @@ export interface ServerConfig {
   /** The ES modules of `authProvider.N`. Relative paths start in the directory of `file`. */
   readonly authProviderModules: readonly string[];
   readonly audit: AuditConfig;
+  readonly backup: BackupConfig;
   /** Whether the authors of transactions are recorded. `history.authors`. */
   readonly recordsAuthors: boolean;
   readonly admin: AdminConfig;

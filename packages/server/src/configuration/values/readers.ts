@@ -217,3 +217,33 @@ export const hoursOrDuration: Reader<number> = {
     throw invalidValue(interval, 'a number of hours, or a number followed by ms, s, m, h or d');
   },
 };
+
+/** Reads a number with a unit, between two limits of that form. The value is in ms. */
+export function duration(min: string, max: string): Reader<number> {
+  const parse = (written: string): number => {
+    const [, count, unit = ''] = /^(\d+)(ms|s|m|h|d)$/.exec(written.toLowerCase()) ?? [];
+    return Number(count) * (unitMs[unit] ?? 0);
+  };
+  return {
+    type: 'a number with ms, s, m, h or d',
+    read(written) {
+      const value = parse(written);
+      if (value >= parse(min) && value <= parse(max)) return value;
+      throw invalidValue(written, `a number followed by ms, s, m, h or d, from ${min} to ${max}`);
+    },
+  };
+}
+
+/** Makes a reader accept a word, which stands for null. */
+export function orWord<Value>(word: string, reader: Reader<Value>): Reader<Value | null> {
+  return {
+    type: `${reader.type}; ${word}`,
+    read(written, warn) {
+      try {
+        return written.toLowerCase() === word ? null : reader.read(written, warn);
+      } catch (error) {
+        throw error instanceof ValueError ? new ValueError(`${error.message}, or ${word}`) : error;
+      }
+    },
+  };
+}

@@ -1,20 +1,19 @@
-/** The files of the archiver in a member's `dataDir`. */
+/** The files of the archiver in a member's `dataDir`. The server loads only this module. */
 
-import { existsSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile, realpath } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import {
-  ArchiveError,
-  type ArchiverStatus,
-  archiverStatusShape,
-  field,
-  hasShape,
-  type Repository,
-  type Shape,
-} from '@meerkat/archive';
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
 import { readText } from '@meerkat/protocol/node';
+import { type BackupStatus, backupStatusShape } from '../archiver/backup-status.ts';
+import { ArchiveError } from '../base/archive-error.ts';
+import { field, hasShape, type Shape } from '../store/documents.ts';
+import type { Repository } from '../store/repository.ts';
+import { hasCode } from './failures.ts';
+
+export { ageLimitMs, drillLimitMs } from '../archiver/backup-status.ts';
 
 /** The content of `backup.id`: the permission of one data directory to write to one store. */
 export interface BackupIdentity {
@@ -26,6 +25,28 @@ export interface BackupIdentity {
   readonly keyFile: string | null;
   readonly server: string | null;
   readonly clientConfiguration: string | null;
+  /** Whether an archiver is meant to run, unlike after `backup now`. Earlier releases lack it. */
+  readonly isContinuous?: boolean;
+}
+
+/** The files of a member. One that is missing or damaged is null. */
+export interface BackupFiles {
+  readonly identity: BackupIdentity | null;
+  /** Whether the identity was written for this host and path. */
+  readonly isOwn: boolean;
+  readonly status: BackupStatus | null;
+}
+
+/** Reads both files without blocking the thread. */
+export async function readBackupFiles(dataDir: string): Promise<BackupFiles> {
+  const read = <T>(name: string, shape: Shape<T>): Promise<T | null> =>
+    readFile(join(dataDir, name), 'utf8').then(
+      (text) => parse(join(dataDir, name), text, shape),
+      (error: unknown) => (hasCode(error, 'ENOENT') ? null : Promise.reject(error)),
+    );
+  const identity = await read(identityName, identityShape);
+  const isOwn = identity?.host === hostname() && identity.path === (await realpath(dataDir));
+  return { identity, isOwn, status: await read(statusName, backupStatusShape) };
 }
 
 /** Writes `backup.id` for this host and path. */
@@ -34,13 +55,16 @@ export function writeIdentity(
   settings: Omit<BackupIdentity, 'host' | 'path'>,
 ): BackupIdentity {
   const identity = { ...settings, host: hostname(), path: realpathSync(dataDir) };
+  // The age of another store's backup says nothing about this one.
+  if (readIdentity(dataDir)?.storeId !== identity.storeId)
+    rmSync(join(dataDir, statusName), { force: true });
   replaceFile(join(dataDir, identityName), identity, { flush: true });
   return identity;
 }
 
 /** Returns `backup.id`; null if it is missing or damaged. */
 export function readIdentity(dataDir: string): BackupIdentity | null {
-  return readFile(join(dataDir, identityName), identityShape);
+  return readNow(join(dataDir, identityName), identityShape);
 }
 
 /** @throws ArchiveError unless `backup.id` was written for this host and path */
@@ -74,14 +98,14 @@ export function requireJoined(identity: BackupIdentity, repository: Repository):
 }
 
 /** Writes `backup.status`, for `meerkat doctor` and monitoring. */
-export function writeStatus(dataDir: string, status: ArchiverStatus): void {
+export function writeStatus(dataDir: string, status: BackupStatus): void {
   // A sync would compete with that of the member's log.
   replaceFile(join(dataDir, statusName), status, { flush: false });
 }
 
 /** Returns the status of the last round; null if there is none. */
-export function readStatus(dataDir: string): ArchiverStatus | null {
-  return readFile(join(dataDir, statusName), archiverStatusShape);
+export function readStatus(dataDir: string): BackupStatus | null {
+  return readNow(join(dataDir, statusName), backupStatusShape);
 }
 
 const identityName = 'backup.id';
@@ -95,6 +119,7 @@ const identityShape: Shape<BackupIdentity> = {
   keyFile: field.orNull(field.text),
   server: field.orNull(field.text),
   clientConfiguration: field.orNull(field.text),
+  isContinuous: field.optional(field.flag),
 };
 
 function replaceFile(path: string, value: object, options: { flush: boolean }): void {
@@ -106,10 +131,13 @@ function replaceFile(path: string, value: object, options: { flush: boolean }): 
   renameSync(`${path}.tmp`, path);
 }
 
+function readNow<T>(path: string, shape: Shape<T>): T | null {
+  return existsSync(path) ? parse(path, readText(path), shape) : null;
+}
+
 /** @throws ArchiveError when a later release has written the file */
-function readFile<T>(path: string, shape: Shape<T>): T | null {
-  if (!existsSync(path)) return null;
-  const { format, ...value } = parseFields(readText(path)) ?? {};
+function parse<T>(path: string, text: string, shape: Shape<T>): T | null {
+  const { format, ...value } = parseFields(text) ?? {};
   const problem = unknownFormatText(format);
   if (problem !== null) throw new ArchiveError(`${path} ${problem}. Upgrade Meerkat.`);
   return hasShape(value, shape) ? value : null;

@@ -1,0 +1,76 @@
+import { spawn } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { freemem } from 'node:os';
+import { bytesText } from '@meerkat/api/text';
+import { errorText } from '@meerkat/protocol';
+import type { ArchiverJob } from '@meerkat/server/members';
+import { launcherArguments } from '../base/invocation.ts';
+import { archiverLimits } from '../base/limits.ts';
+
+/**
+ * Runs `meerkat drill` in a process of its own, so that the archiver continues meanwhile, and the
+ * memory is free afterwards.
+ *
+ * @returns the reason of its failure; null if it has passed
+ */
+export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<string | null> {
+  const args = ['drill', '--store', job.store, ...(job.hasDigests ? [] : ['--member', job.place])];
+  return new Promise<string | null>((resolve, reject) => {
+    const child = spawn(process.execPath, [...launcherArguments, ...args], {
+      // The variable of npx makes the drill exit with its parent.
+      env: { ...process.env, MEERKAT_KEY_FILE: job.keyFile ?? '', npm_lifecycle_event: 'npx' },
+      stdio: ['ignore', 'ignore', 'pipe'],
+      timeout: archiverLimits.drillMsMax,
+      killSignal: 'SIGKILL',
+      windowsHide: true,
+      signal,
+    });
+    if (child.pid !== undefined) void yieldMemory(child.pid, 1000);
+    let output = '';
+    child.stderr?.on('data', (chunk) => {
+      output = `${output}${chunk}`.slice(0, archiverLimits.drillProblemLengthMax);
+    });
+    child.on('error', reject);
+    child.on('close', (code, ending) => {
+      if (code === 0) return resolve(null);
+      const killed = `The drill was ended by ${ending}. It needs as much free memory as the server.`;
+      resolve(ending === null ? output.trim() || `The drill has exited with ${code}.` : killed);
+    });
+  }).catch((error: unknown) => `Cannot run the drill: ${errorText(error)}.`);
+}
+
+/** Has Linux kill a process before the server when memory runs out. Needs no privilege. */
+export async function yieldMemory(pid: number, score: number): Promise<void> {
+  await writeFile(`/proc/${pid}/oom_score_adj`, String(score)).catch(() => {});
+}
+
+/**
+ * Returns the reason why a drill does not fit beside the server; null if it does. A container may
+ * be killed as a whole when it exceeds its limit.
+ */
+export function memoryProblem(
+  serverBytes: number,
+  memory: Memory = memoryOfMachine(),
+): string | null {
+  const roomBytes = Math.min(memory.freeBytes, memory.limitBytes - serverBytes);
+  if (roomBytes >= serverBytes) return null;
+  return (
+    `No member has run the drill. It needs as much memory as the server, ${bytesText(serverBytes)}, ` +
+    `but only ${bytesText(Math.max(0, roomBytes))} are free. Add memory, or set ` +
+    'backup.drillInterval=never and run `meerkat drill` and `meerkat backup prune` on another machine.'
+  );
+}
+
+interface Memory {
+  readonly freeBytes: number;
+  /** The part of a container's limit that the archiver leaves. */
+  readonly limitBytes: number;
+}
+
+function memoryOfMachine(): Memory {
+  return {
+    // Other systems do not count their caches as free.
+    freeBytes: process.platform === 'linux' ? freemem() : Infinity,
+    limitBytes: (process.constrainedMemory() || Infinity) - process.memoryUsage.rss(),
+  };
+}

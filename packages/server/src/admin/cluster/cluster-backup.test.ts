@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { backupText } from '@meerkat/api/text';
+import type { BackupStatus } from '@meerkat/archive';
+import type { BackupIdentity } from '@meerkat/archive/member-files';
+import { backupFigures } from '../../backup/backup-figures.ts';
+import { defaultBackupConfig } from '../../configuration/settings/backup-config.ts';
+import { clusterBackup } from './cluster-backup.ts';
+
+const hourMs = 3_600_000;
+const nowMs = 1000 * hourMs;
+
+interface Facts {
+  readonly status?: Partial<BackupStatus>;
+  readonly identity?: Partial<BackupIdentity>;
+  readonly store?: string;
+  readonly uptimeMs?: number;
+}
+
+function backupOf(...members: Facts[]) {
+  return clusterBackup(
+    members.map(({ status, identity, store = null, uptimeMs = hourMs }, index) => {
+      const files = {
+        identity: (identity ?? null) as BackupIdentity | null,
+        status: (status ?? null) as BackupStatus | null,
+      };
+      const figures = backupFigures(files, { ...defaultBackupConfig, store }, { nowMs, uptimeMs });
+      return { name: `zk${index + 1}`, figures: new Map(figures) };
+    }),
+  );
+}
+
+/** A member whose archiver has last worked `ageMs` ago. */
+function archived(ageMs: number, changes: Partial<BackupStatus> = {}): Facts {
+  const timeMs = nowMs - ageMs;
+  return {
+    identity: {},
+    status: { problem: null, updatedMs: timeMs, completeMs: timeMs, ...changes },
+  };
+}
+
+function drilled(ageMs: number, problem: string | null = null): Partial<BackupStatus> {
+  return { drill: { line: 1, endedMs: nowMs - ageMs, problem }, undrilledSinceMs: nowMs - ageMs };
+}
+
+test('an ensemble without a continuous backup has no state of one', () => {
+  const clone = { status: archived(hourMs).status ?? {} };
+  assert.equal(backupOf({}, { identity: {} }, clone), null);
+});
+
+test('a backup that has never run is reported once its servers have had the time', () => {
+  for (const facts of [{ store: '/store' }, { identity: { isContinuous: true } }]) {
+    const young = backupOf({ ...facts, uptimeMs: 59_000 }, {});
+    assert.deepEqual([young?.level, young?.explanation], ['ok', 'The backup is starting.']);
+    const old = backupOf({ ...facts, uptimeMs: 0 }, facts);
+    assert.deepEqual([old?.level, old?.state, old?.failing], ['warning', 'tooOld', ['zk2']]);
+  }
+});
+
+test('one archiver keeps the backup current, and the others are named', () => {
+  const backup = backupOf(
+    archived(9 * hourMs, drilled(10 * hourMs, 'damage')),
+    archived(4000, drilled(5 * hourMs)),
+  );
+  assert.equal(backup?.level, 'ok');
+  assert.equal(
+    backup?.explanation,
+    'The backup is 4 s old. Its last drill passed 5 h ago. No archiver works on zk1. ' +
+      'For the reason, run meerkat doctor with the zoo.cfg on zk1.',
+  );
+  assert.match(backupText(backup ?? assert.fail(), 'zh'), /4 秒前.*5 小时前.*zk1/);
+});
+
+test('the age is too high after a minute, or after four intervals of a slow archiver', () => {
+  const stateAt = (ageMs: number, intervalMs: number) =>
+    backupOf(archived(ageMs, { intervalMs }))?.state;
+  assert.deepEqual(
+    [
+      stateAt(60_000, 100),
+      stateAt(61_000, 10_000),
+      stateAt(4 * hourMs, hourMs),
+      stateAt(-hourMs, 100),
+    ],
+    ['current', 'tooOld', 'current', 'tooOld'],
+  );
+  assert.equal(backupOf(archived(2 * hourMs), archived(hourMs))?.ageMs, hourMs);
+});
+
+test('a drill that has failed, or is a whole interval late, is a warning', () => {
+  const cases: [Partial<BackupStatus>, string][] = [
+    [{}, 'ok none'],
+    [{ undrilledSinceMs: nowMs - 47 * hourMs }, 'ok none'],
+    [{ undrilledSinceMs: nowMs - 49 * hourMs }, 'warning overdue'],
+    [drilled(47 * hourMs), 'ok passed'],
+    [drilled(49 * hourMs), 'warning overdue'],
+    [drilled(0, 'damage'), 'warning failed'],
+  ];
+  for (const [status, expected] of cases) {
+    const backup = backupOf(archived(0, status));
+    assert.equal(`${backup?.level} ${backup?.drill}`, expected);
+  }
+});

@@ -1,0 +1,55 @@
+import type { ClusterBackup } from '@meerkat/api';
+import { backupText } from '@meerkat/api/text';
+import type { SurveyedMember } from './survey.ts';
+
+type Member = Pick<SurveyedMember, 'name' | 'figures'>;
+
+/**
+ * Sums up the `backupFigures` of all members; null if none has a backup. One archiver that works is
+ * enough, and it has the latest news of the drills.
+ */
+export function clusterBackup(members: readonly Member[]): ClusterBackup | null {
+  const backed = members.filter((member) => figureOf(member, 'current') !== null);
+  const current = backed.filter((member) => has(member, 'current'));
+  const candidates = current.length > 0 ? current : backed;
+  const best = youngest(candidates, 'drill_age_seconds');
+  if (best === undefined) return null;
+  const started = backed.filter((member) => !has(member, 'starting'));
+  const state = current.length > 0 ? 'current' : started.length > 0 ? 'tooOld' : 'starting';
+  const drill = drillOf(best);
+  const isWell = state !== 'tooOld' && drill !== 'failed' && drill !== 'overdue';
+  const backup = {
+    level: isWell ? 'ok' : 'warning',
+    state,
+    ageMs: ageMsOf(youngest(candidates, 'age_seconds') ?? best, 'age_seconds'),
+    drill,
+    drillAgeMs: ageMsOf(best, 'drill_age_seconds'),
+    reportedBy: best.name,
+    failing: started.filter((member) => !has(member, 'archiver_up')).map(({ name }) => name),
+  } satisfies Omit<ClusterBackup, 'explanation'>;
+  return { ...backup, explanation: backupText(backup, 'en') };
+}
+
+function drillOf(member: Member): ClusterBackup['drill'] {
+  if (has(member, 'drill_failed')) return 'failed';
+  if (has(member, 'drill_overdue')) return 'overdue';
+  return figureOf(member, 'drill_age_seconds') === null ? 'none' : 'passed';
+}
+
+function youngest(members: readonly Member[], age: string): Member | undefined {
+  const ageOf = (member: Member) => figureOf(member, age) ?? Number.MAX_VALUE;
+  return members.toSorted((a, b) => ageOf(a) - ageOf(b))[0];
+}
+
+function ageMsOf(member: Member, age: string): number | null {
+  const seconds = figureOf(member, age);
+  return seconds === null ? null : Math.round(1000 * seconds);
+}
+
+function has(member: Member, flag: string): boolean {
+  return figureOf(member, flag) === 1;
+}
+
+function figureOf({ figures }: Member, name: string): number | null {
+  return figures.get(`meerkat_backup_${name}`) ?? null;
+}

@@ -1,0 +1,31 @@
+import { ageLimitMs, type BackupFiles, drillLimitMs } from '@meerkat/archive/member-files';
+import type { BackupConfig } from '../configuration/settings/backup-config.ts';
+
+/**
+ * Yields the metrics of a member's backup, whichever archiver writes its files. A member without a
+ * continuous backup has none.
+ */
+export function* backupFigures(
+  { identity, status }: Pick<BackupFiles, 'identity' | 'status'>,
+  config: BackupConfig,
+  { nowMs, uptimeMs }: { nowMs: number; uptimeMs: number },
+): Generator<[string, number]> {
+  // `backup now` joins a store too, but promises no further backup.
+  const hasJoined = identity !== null && (identity.isContinuous === true || status !== null);
+  if (config.store === null && !hasJoined) return;
+  const limitMs = ageLimitMs(status?.intervalMs ?? config.intervalMs);
+  // A time far in the future, after the clock was set back, proves nothing either.
+  const isRecent = (timeMs?: number | null) => Math.abs(nowMs - (timeMs ?? 0)) <= limitMs;
+  const seconds = (timeMs: number) => Math.max(0, nowMs - timeMs) / 1000;
+  const { completeMs = null, drill = null, undrilledSinceMs = null } = status ?? {};
+  const isWorking = isRecent(status?.updatedMs) && status?.problem === null;
+  yield ['meerkat_backup_current', Number(isRecent(completeMs))];
+  yield ['meerkat_backup_starting', Number(uptimeMs < limitMs)];
+  yield ['meerkat_backup_archiver_up', Number(isWorking)];
+  if (completeMs !== null) yield ['meerkat_backup_age_seconds', seconds(completeMs)];
+  if (drill !== null) yield ['meerkat_backup_drill_age_seconds', seconds(drill.endedMs)];
+  if (undrilledSinceMs === null) return;
+  const isOverdue = nowMs - undrilledSinceMs > drillLimitMs(config.drillIntervalMs);
+  yield ['meerkat_backup_drill_failed', Number(drill !== null && drill.problem !== null)];
+  yield ['meerkat_backup_drill_overdue', Number(isOverdue)];
+}

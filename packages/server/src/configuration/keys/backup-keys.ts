@@ -1,0 +1,52 @@
+import { invalidValue } from '../settings/configuration-error.ts';
+import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
+import { duration, orWord, path, type Reader } from '../values/readers.ts';
+
+const store: Reader<string> = {
+  type: path.type,
+  read(value, warn) {
+    const isUrl = /^\w{2,}:/.test(value);
+    if (!isUrl) return path.read(value, warn);
+    if (/^s3:\/\/[\w.-]+(\/|$)/.test(value)) return value;
+    throw invalidValue(value.replace(/\/\/.*@/, '//***@'), 'a folder or s3://bucket/folder');
+  },
+};
+
+/** The backup. ZooKeeper has none of these keys. */
+export const backupKeys: readonly ConfigurationKey[] = [
+  supported(
+    'backup.store',
+    store,
+    null,
+    'a folder that all members share, or `s3://bucket/folder`; the server [backs up](backup.md) to it, drills and prunes; only in Meerkat',
+    'server.backup.store',
+  ),
+  supported(
+    'backup.keyFile',
+    path,
+    null,
+    'the key that [encrypts](backup.md#encryption) the store; `MEERKAT_KEY_FILE` if not set; only in Meerkat',
+    'server.backup.keyFile',
+  ),
+  supported(
+    'backup.interval',
+    duration('100ms', '1d'),
+    '10s',
+    'time between two uploads; only in Meerkat',
+    'server.backup.intervalMs',
+  ),
+  supported(
+    'backup.drillInterval',
+    orWord('never', duration('1s', '365d')),
+    '1d',
+    'time between two [drills](backup.md#drill-and-prune); with `never`, this member neither drills nor prunes; only in Meerkat',
+    'server.backup.drillIntervalMs',
+  ),
+  supported(
+    'backup.keep',
+    orWord('forever', duration('1s', '36500d')),
+    '35d',
+    'period that stays restorable; older backups are removed after each drill; only in Meerkat',
+    'server.backup.keepMs',
+  ),
+];

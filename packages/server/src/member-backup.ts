@@ -1,0 +1,141 @@
+import { type BackupFiles, readBackupFiles } from '@meerkat/archive/member-files';
+import { type Clock, parseFields, type Replica, type TimerListener } from '@meerkat/engine';
+import { errorText } from '@meerkat/protocol';
+import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
+import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
+import { backupFigures } from './backup/backup-figures.ts';
+import { serverLimits } from './base/limits.ts';
+import { mntr } from './four-letter-words/monitor-word.ts';
+import { srvr } from './four-letter-words/status-words.ts';
+import { answerText, type WordContext } from './four-letter-words/word-context.ts';
+import type { Log } from './logging/log.ts';
+import type { Inquirer } from './members/inquirer.ts';
+import { backupQuestion, noAnswer } from './members/inquiry.ts';
+
+/** The parts of a server that its backup uses. */
+export interface BackupParts {
+  readonly words: WordContext;
+  readonly replica: Pick<Replica, 'member'>;
+  readonly inquirer: Pick<Inquirer, 'ask'>;
+  /** The leader that this member serves with. */
+  leaderId(): number | null;
+  /** Its timers end with the server. */
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Runs the archiver of `backup.store`, and watches the files of this or any other archiver. */
+export class MemberBackup implements TimerListener {
+  readonly #parts: BackupParts;
+  #files: BackupFiles = { identity: null, isOwn: false, status: null };
+  #process: ArchiverProcess | null = null;
+  #watchedSinceMs = 0;
+  #isClosed = false;
+
+  constructor(parts: BackupParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Call it before the data is loaded: the time to start a process grows with the server's memory.
+   *
+   * @param launcher see `ArchiverProcess`; null in a program that embeds the server
+   */
+  async start(launcher: readonly string[] | null): Promise<void> {
+    const { words, clock, log } = this.#parts;
+    const { store } = words.config.backup;
+    await this.#read();
+    if (store === null) return;
+    if (launcher === null) {
+      return log.warn(
+        'backup.store starts no archiver in an embedded server: use the command `meerkat server`, or run `meerkat backup run` beside this one',
+      );
+    }
+    this.#process = new ArchiverProcess(launcher, this.#answering(store), clock, log);
+    this.#process.onTimer();
+  }
+
+  /** Begins to watch, when the data is loaded. */
+  watch(): void {
+    this.#watchedSinceMs = this.#parts.clock.monotonicMs();
+    this.#readLater();
+  }
+
+  onTimer(): void {
+    void this.#read().then(() => this.#readLater());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#process?.close();
+  }
+
+  /** The lines of `mntr`. */
+  figures(): Iterable<[string, number]> {
+    const { words, clock } = this.#parts;
+    const uptimeMs = clock.monotonicMs() - this.#watchedSinceMs;
+    return backupFigures(this.#files, words.config.backup, { nowMs: clock.wallMs(), uptimeMs });
+  }
+
+  /** The answer to `backupQuestion`. The `backup.id` of a copy permits nothing. */
+  joinedStore(): string {
+    const { identity, isOwn } = this.#files;
+    const term = this.#term();
+    if (identity === null || !isOwn || term === null) return noAnswer;
+    return JSON.stringify({ storeId: identity.storeId, store: identity.store, term });
+  }
+
+  #readLater(): void {
+    if (!this.#isClosed) this.#parts.clock.startTimer(serverLimits.backupCheckMs, this, 0);
+  }
+
+  async #read(): Promise<void> {
+    const { words, log } = this.#parts;
+    try {
+      this.#files = await readBackupFiles(words.config.replica.dataDir);
+    } catch (error) {
+      const fields = { error: errorText(error) };
+      log.warnRateLimited('backup-files', 'cannot read the state of the backup', fields);
+    }
+  }
+
+  #answering(store: string): Answering {
+    const { words } = this.#parts;
+    return {
+      job: () => jobOf(words.config, store),
+      srvr: () => answerText(srvr, words),
+      mntr: () => answerText(mntr, words),
+      joinedStores: () => this.#storesOfOthers(),
+      memoryBytes: residentBytes,
+    };
+  }
+
+  /** A copy whose zoo.cfg still lists a real member can ask it, but has another leader. */
+  async #storesOfOthers(): Promise<JoinedStore[]> {
+    const { replica, inquirer, words } = this.#parts;
+    const ids = [...(replica.member?.view.current.config.members.keys() ?? [])];
+    const others = ids.filter((id) => id !== words.config.replica.serverId);
+    const results = await Promise.all(others.map((id) => inquirer.ask(id, backupQuestion)));
+    return results.flatMap((result) => {
+      const { storeId, store, term } =
+        (typeof result === 'object' && parseFields(result.answer)) || {};
+      const isJoined = typeof storeId === 'string' && typeof store === 'string';
+      return isJoined && term === this.#term() ? [{ storeId, store }] : [];
+    });
+  }
+
+  /** Names the leader and its epoch. */
+  #term(): string | null {
+    const leaderId = this.#parts.leaderId();
+    return leaderId === null ? null : `${leaderId} ${this.#parts.replica.member?.epoch}`;
+  }
+}
+
+/** Reading the present size needs a file descriptor, and there may be none left. */
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    return process.resourceUsage().maxRSS * 1024;
+  }
+}

@@ -1,0 +1,207 @@
+import assert from 'node:assert/strict';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Cluster } from '@meerkat/api';
+import { readIdentity } from '@meerkat/archive/member-files';
+import { connect } from '@meerkat/client';
+import { Ensemble } from '../../harness/ensemble.ts';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import type { ServerProcess } from '../../harness/server-process.ts';
+import { until } from '../../harness/until.ts';
+import { startAdminEnsemble } from '../../support/admin/admin-servers.ts';
+import { backup } from '../../support/archive/backup-commands.ts';
+import { listedLines } from '../../support/archive/stored-backup.ts';
+import {
+  backupKeys,
+  drillEntries,
+  objectsOf,
+  untilBackup,
+  untilLine,
+  writeAndStore,
+} from '../../support/archive/supervised-backup.ts';
+import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+
+const voters = ['meerkat', 'meerkat', 'meerkat'] as const;
+
+function emptyDisk({ dataDirectory }: ServerProcess): void {
+  for (const name of readdirSync(dataDirectory)) {
+    if (name !== 'myid') rmSync(join(dataDirectory, name), { recursive: true });
+  }
+}
+
+test('one key backs up an ensemble through the loss of one disk and of all', async (t) => {
+  const store = join(temporaryDirectory('store'), 'zk');
+  const config = { ...backupKeys(store), 'backup.interval': '1s', syncLimit: 60 };
+  const { ensemble, urlOf } = await startAdminEnsemble(t, { config });
+  const { members } = ensemble;
+
+  await t.test('the members agree on one line, and one follower drills it', async () => {
+    for (const member of members) await writeAndStore(member);
+    for (const { id } of members) {
+      const { state, failing } = await untilBackup(urlOf(id), ({ drill }) => drill === 'passed');
+      assert.deepEqual([state, failing], ['current', []]);
+    }
+    assert.equal((await listedLines(store)).length, 1);
+    const drillers = members.filter(({ log }) => log.includes('a drill of the backup begins'));
+    assert.equal(drillers.length, 1, ensemble.logTails());
+    assert.notEqual(drillers[0], await ensemble.leader());
+    await until('the turn ends', () => drillEntries(store).at(-1)?.member === null);
+    assert.doesNotMatch(ensemble.logTails(), /does not back up/);
+    const { stdout } = await runMeerkatOk(['status', '--url', urlOf(1)]);
+    assert.match(stdout, /^The backup is [\d.]+ s old\. Its last drill passed/m);
+  });
+
+  await t.test('a member with a new disk joins', async () => {
+    const member = await ensemble.follower();
+    await member.kill();
+    emptyDisk(member);
+    await member.restart();
+    await writeAndStore(member);
+    const { stdout } = await runMeerkatOk(['status', '--url', urlOf(member.id)]);
+    assert.match(stdout, /leads, this server joined it in/);
+    assert.doesNotMatch(stdout, /election/);
+  });
+
+  await t.test('a member that has moved joins', async () => {
+    const member = await ensemble.follower();
+    await member.kill();
+    const moved = `${member.dataDirectory}-moved`;
+    renameSync(member.dataDirectory, moved);
+    symlinkSync(moved, member.dataDirectory);
+    await member.restart();
+    await writeAndStore(member);
+    assert.match(readIdentity(moved)?.path ?? '', /-moved$/);
+  });
+
+  await t.test('a copy of all members writes nothing, although it has the key', async (t) => {
+    await ensemble.stop();
+    const before = objectsOf(store);
+    const copy = await Ensemble.of(t, { voters, config });
+    for (const { id, dataDirectory } of copy.members)
+      cpSync(`${ensemble.member(id).dataDirectory}/.`, dataDirectory, { recursive: true });
+    await copy.start();
+    const zk = await connect(copy.connectString, { sessionTimeoutMs: 60_000 });
+    await zk.create('/only-in-the-copy');
+    await zk.close();
+    for (const member of copy.members) await untilLine(member, /this may be a copy/);
+    assert.deepEqual(objectsOf(store), before);
+  });
+
+  await t.test('an ensemble that has started empty neither writes nor prunes', async () => {
+    const before = objectsOf(store);
+    // Two members lose everything, and one keeps its permission.
+    ensemble.member(1).wipe();
+    for (const id of [2, 3]) emptyDisk(ensemble.member(id));
+    const eager = { 'backup.drillInterval': '1s', 'backup.keep': '1s' };
+    const originals = members.map(({ configPath }) => readFileSync(configPath, 'utf8'));
+    for (const { configPath } of members) appendKeys(configPath, eager);
+    await ensemble.start();
+    for (const member of members) await untilLine(member, /has another history/);
+    const { state } = await untilBackup(urlOf(2), ({ level }) => level === 'warning', 120_000);
+    assert.equal(state, 'tooOld');
+    assert.deepEqual(objectsOf(store), before);
+    await ensemble.stop();
+    for (const [i, { configPath }] of members.entries())
+      writeFileSync(configPath, originals[i] ?? '');
+  });
+
+  await t.test(
+    'the backup continues after a restore, also on a voter that has missed it',
+    async () => {
+      for (const member of members) emptyDisk(member);
+      const restore = (id: number, ...args: string[]) =>
+        runMeerkatOk([
+          'restore',
+          ensemble.member(id).configPath,
+          '--store',
+          store,
+          ...args,
+          '--apply',
+        ]);
+      const [name = ''] = /(?<=--as )r\d+/.exec((await restore(1, '--at', 'latest')).stdout) ?? [];
+      await restore(2, '--as', name);
+      await ensemble.start();
+      for (const member of members) await writeAndStore(member);
+      await until('the new line is drilled', () => drillEntries(store).at(-1)?.last?.line === 2);
+      assert.equal(drillEntries(store).at(-1)?.last?.problem, null);
+      assert.deepEqual(
+        (await listedLines(store)).map(({ reason }) => reason),
+        ['init', 'restore'],
+      );
+    },
+  );
+});
+
+function appendKeys(file: string, keys: Record<string, string>): void {
+  for (const [key, value] of Object.entries(keys)) appendFileSync(file, `${key}=${value}\n`);
+}
+
+test('after a move of the whole ensemble, one `backup join` admits all members', async (t) => {
+  const store = temporaryDirectory('store');
+  const ensemble = await Ensemble.of(t, {
+    voters,
+    config: { ...backupKeys(store), syncLimit: 60 },
+  });
+  await ensemble.start();
+  for (const member of ensemble.members) await writeAndStore(member);
+  await ensemble.stop();
+  for (const { dataDirectory } of ensemble.members) {
+    const file = join(dataDirectory, 'backup.id');
+    writeFileSync(file, readFileSync(file, 'utf8').replace('"host": "', '"host": "former-'));
+  }
+  await ensemble.start();
+  const { configPath } = ensemble.member(1);
+  await untilLine(ensemble.member(1), /has moved, run `.*backup join \S+zoo.cfg` on one member/);
+  const { stdout } = await runMeerkat(['doctor', configPath]);
+  assert.match(stdout, /^warning +backup .*this may be a copy/m);
+  assert.match(await backup(['join', configPath]), /continue by themselves/);
+  for (const member of ensemble.members) await writeAndStore(member);
+});
+
+test('a folder that the members do not share gets one store, and the others say why', async (t) => {
+  // The same address leads to another folder for each member.
+  const config = { ...backupKeys('/proc/self/cwd/store'), syncLimit: 60 };
+  const ensemble = await Ensemble.of(t, { voters, config });
+  await ensemble.start();
+  const leader = await ensemble.leader();
+  await writeAndStore(leader);
+  for (const member of ensemble.without(leader)) {
+    await untilLine(member, /A folder must be mounted, and be the same on all members/);
+    assert.ok(!existsSync(join(member.directory, 'store')));
+  }
+});
+
+test('the secure ensemble needs no certificate for its encrypted backup', async (t) => {
+  const folder = temporaryDirectory('store');
+  const keyFile = join(folder, 'key');
+  writeFileSync(keyFile, 'ab'.repeat(32));
+  const ensemble = new InitEnsemble();
+  t.after(() => ensemble.close());
+  await ensemble.start(
+    `backup.store=${folder}/zk\nbackup.keyFile=${keyFile}\nbackup.interval=500ms\n`,
+  );
+  const identity = ['--client-configuration', join(ensemble.user('admin'), 'client.properties')];
+  await until('the drill has passed', async () => {
+    const { stdout } = await runMeerkat(['status', '--json', ...identity]);
+    return stdout !== '' && (JSON.parse(stdout) as Cluster).backup?.drill === 'passed';
+  });
+  await until('all have joined', () =>
+    [1, 2, 3].every((id) => readIdentity(join(ensemble.machine(id), 'data')) !== null),
+  );
+  assert.match(
+    (await runMeerkat(['backup', 'list', '--store', `${folder}/zk`])).stderr,
+    /is encrypted/,
+  );
+});
