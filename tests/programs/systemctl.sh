@@ -1,45 +1,52 @@
 #!/bin/bash
 # Stands in for systemctl on the machines of the journey. It runs the ExecStart of the real units in
-# $UNITS with their variables, from /, and keeps process ids and logs in $RUN. It neither confines
-# nor restarts them, and timers never fire.
+# /etc/systemd/system or $UNITS with their variables, from /, and keeps process ids, logs and marks
+# of enabled units in $RUN. It neither confines nor restarts them.
 set -eu
 verb=$1
-shift
-[[ $1 != --now ]] || shift
+unit=${*: -1}
+file=/etc/systemd/system/$unit.service
+[[ -e $file ]] || file=$UNITS/$unit.service
+
+is_active() {
+  [[ -e $RUN/$unit.pid ]] && grep -qs '^State:\s*[^Z[:space:]]' "/proc/$(<"$RUN/$unit.pid")/status"
+}
 
 start() (
+  ! is_active || exit 0
   set -a
   while IFS='=' read -r key value; do
     case $key in
       Environment) declare "$value" ;;
       EnvironmentFile) [[ $value == -* && ! -e ${value#-} ]] || . "${value#-}" ;;
-      ExecStart) command=${value#/usr/bin/} ;;
-      Type) type=$value ;;
+      ExecStart) command=${value/#\/usr\/bin\/meerkat/meerkat} ;;
     esac
-  done <"$UNITS/$1.service"
+  done <"$file"
   cd /
-  if [[ ${type-} == oneshot ]]; then exec bash -c "exec $command"; fi
-  bash -c "exec $command" </dev/null >>"$RUN/$1.log" 2>&1 &
-  echo $! >"$RUN/$1.pid"
+  setsid bash -c "exec $command" </dev/null >>"$RUN/$unit.log" 2>&1 &
+  echo $! >"$RUN/$unit.pid"
 )
 
 stop() {
-  local pid
-  pid=$(<"$RUN/$1.pid")
-  kill "$pid"
-  while grep -qs '^State:\s*[^Z[:space:]]' "/proc/$pid/status"; do sleep 0.05; done
-  rm "$RUN/$1.pid"
+  ! is_active || kill "$(<"$RUN/$unit.pid")"
+  while is_active; do sleep 0.05; done
+  rm -f "$RUN/$unit.pid"
 }
 
-for unit; do
-  case $verb:$unit in
-    *.timer) test -e "$UNITS/$unit" ;;
-    enable:* | start:*) start "$unit" ;;
-    disable:* | stop:*) stop "$unit" ;;
-    restart:*)
-      stop "$unit"
-      start "$unit"
-      ;;
-    *) exit 2 ;;
-  esac
-done
+case $verb in
+  daemon-reload) ;;
+  show) [[ ! -e $file ]] || echo "$file" ;;
+  is-active) is_active ;;
+  enable) cp "$file" "$RUN/$unit.enabled" ;;
+  disable) rm "$RUN/$unit.enabled" ;;
+  start | stop) "$verb" ;;
+  restart)
+    stop
+    start
+    ;;
+  *) exit 2 ;;
+esac
+case "$verb ${2-}" in
+  'enable --now') start ;;
+  'disable --now') stop ;;
+esac

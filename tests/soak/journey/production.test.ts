@@ -6,7 +6,7 @@ peerTest(
   'the commands of docs/production.md work from set-up to recovery, and lose no write',
   ['network-namespaces', 'curl', 'bash'],
   async (t) => {
-    const journey = new Journey([1, 2, 3, 4, 5]);
+    const journey = new Journey([1, 2, 3, 4, 5, 6, 7]);
     t.after(journey.machines.close);
     const step = async (name: string, sessions: number, action: () => Promise<unknown>) => {
       t.diagnostic(name);
@@ -15,18 +15,21 @@ peerTest(
     };
     await journey.setUp();
     await step('watch', 1, () => journey.watch());
-    await step('back up', 1, () => journey.backUp());
-    for (const id of [1, 2, 3]) await step(`examine ${id}`, 1, () => journey.examine(id));
-    const leader = Number((await journey.untilHealthy(3)).leaderId);
+    await step('back up', 1, () => journey.backUp([1, 2, 3]));
+    await step('undo a deletion', 1, () => journey.undo());
+    await step('repeat the set-up', 1, () => journey.repeatSetUp());
+    const leader = Number((await journey.untilHealthy([1, 2, 3])).leaderId);
     const followers = [1, 2, 3].filter((id) => id !== leader);
     await step('restart, the leader last', 1, () => journey.restart([...followers, leader]));
-    await step('replace a disk', 1, () => journey.replaceDisk());
-    await step('replace a machine', 1, () => journey.replaceMachine());
-    for (const id of [4, 5]) await step(`add ${id}`, 1, () => journey.addMember(id));
-    await step('restart five', 1, () => journey.restart([5, 4, 3, 2, 1]));
-    for (const id of [5, 4]) await step(`remove ${id}`, 1, () => journey.removeMember(id));
-    await step('recover', 2, () => journey.recover());
-    await step('restart after the recovery', 2, () => journey.restart([3, 2, 1]));
+    await step('replace a disk', 1, () => journey.replaceAtSameHost('disk'));
+    await step('replace a machine, same name', 1, () => journey.replaceAtSameHost('machine'));
+    await step('add a member', 1, () => journey.addMember());
+    await step('remove a member', 1, () => journey.removeMember());
+    await step('replace a machine, new name', 1, () => journey.replaceMachine());
+    await step('restart the voters behind observers', 1, () => journey.restartBehindObservers());
+    await step('the new members back up', 1, () => journey.backUp([5, 6]));
+    await step('recover', 2, () => journey.recover([2, 3, 5], [6, 7]));
+    await step('restart after the recovery', 2, () => journey.restart([7, 6, 5, 3, 2]));
     assert.deepEqual([...journey.unused], []);
   },
   { timeoutMs: 1_200_000 },

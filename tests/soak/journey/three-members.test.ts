@@ -9,7 +9,7 @@ peerTest(
     t.after(journey.machines.close);
     await journey.setUp();
     await journey.watch();
-    await journey.backUp();
+    await journey.backUp([1]);
     await journey.restart([1, 2, 3]);
     await journey.checkWrites(1);
   },

@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '@meerkat/api';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
-import { Machines, operator } from './machines.ts';
+import { hasPackage, Machines, operator } from './machines.ts';
 
 /** The answer of the application to a command. */
 interface WriterReport {
   readonly writes: number;
   readonly missing: readonly string[];
   readonly sessions: number;
+  readonly disconnects: number;
   readonly zxid?: string;
 }
 
@@ -39,14 +41,14 @@ export class Journey {
   /** Sets up three members, and starts the application. */
   async setUp(): Promise<void> {
     await this.#follow(operator, 'Create the files');
-    for (const id of [1, 2, 3]) await this.#startService(id);
+    for (const id of [1, 2, 3]) await this.#setUpMachine(id);
     const [exports = ''] = this.#script('Connect').split('\n');
     const path = await this.machines.run(
       operator,
       `${exports}\nprintenv MEERKAT_CLIENT_CONFIGURATION`,
     );
     this.#exported.MEERKAT_CLIENT_CONFIGURATION = path.trim();
-    await this.untilHealthy(3);
+    await this.untilHealthy([1, 2, 3]);
     await this.#follow(operator, 'Connect');
     const program = fileURLToPath(new URL('writer.js', import.meta.url));
     const script = `exec "${process.execPath}" "${program}" cluster/clients/orders`;
@@ -71,22 +73,69 @@ export class Journey {
     }
   }
 
-  async backUp(): Promise<void> {
-    for (const id of [1, 2, 3]) await this.#follow(id, 'Back up', Math.min(id - 1, 1));
+  /** The key alone gives a current backup with a drill, and the doctor is content. */
+  async backUp(ids: readonly number[]): Promise<void> {
     await this.#untilBackedUp();
     await this.#askWriter('resume');
-    await this.#follow(1, 'Back up', 2);
+    const status = async () =>
+      (await this.#try(operator, 'sleep 1; meerkat status')).replace(/\s+/g, ' ');
+    await until(
+      'status shows the backup and its drill',
+      async () => {
+        return /The backup is [^.]+ old\. Its last drill passed [^.]+ ago\.(?! No archiver)/.test(
+          await status(),
+        );
+      },
+      { deadlineMs: 180_000 },
+    );
+    for (const id of ids) await this.#follow(id, 'Watch', 1);
   }
 
-  async examine(id: number): Promise<void> {
-    const status = this.machines.path(id, 'var/lib/meerkat/data/backup.status');
-    await until('the archiver has caught up', () => {
-      return /"completeMs": ?\d/.test(readFileSync(status, 'utf8'));
-    });
-    await this.#follow(id, 'Back up', 3);
+  /** A repetition restarts a member only for a changed setting, and refuses another directory. */
+  async repeatSetUp(): Promise<void> {
+    const repeat = async (id: number, expected: RegExp, isRestarted: boolean): Promise<void> => {
+      const before = this.machines.pidOf(id, 'meerkat');
+      assert.match(await this.#setUpMachine(id), expected);
+      assert.equal(this.machines.pidOf(id, 'meerkat') !== before, isRestarted);
+    };
+    await repeat(1, /^Member 1 .* needs no restart/, false);
+    await this.#follow(operator, 'Change settings, or renew certificates');
+    for (const id of [1, 2, 3]) {
+      await repeat(id, /Updated member.pem.*needs no restart/s, false);
+      appendFileSync(this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`), 'syncLimit=6\n');
+    }
+    this.#copy(2, 1);
+    assert.match(await this.#try(1, 'meerkat set-up zk2'), /has the data of member 1/);
+    await this.machines.run(3, 'systemctl stop meerkat');
+    this.#copy(1, 1);
+    assert.match(
+      await this.#try(1, 'meerkat set-up zk1 --wait 1'),
+      /Cannot restart member 1 safely/,
+    );
+    assert.match(await this.#try(operator, 'meerkat member remove 2'), /First start.*member 3/);
+    await this.#setUpMachine(3);
+    for (const id of [1, 2])
+      await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
   }
 
-  /** Restarts all members in this order. */
+  /** Deletes a subtree of the application, and gets it back. */
+  async undo(): Promise<void> {
+    const shell = (...lines: string[]) =>
+      this.machines.run(
+        operator,
+        `printf '%s\\n' '${lines.join("' '")}' | meerkat shell`,
+        this.#exported,
+      );
+    await shell(
+      'create /orders/archive',
+      'create /orders/archive/a kept',
+      'deleteall /orders/archive',
+    );
+    assert.match(await this.#follow(operator, 'Undo a deletion'), /deleted .*CN=admin/);
+    assert.match(await shell('get /orders/archive/a'), /^kept$/m);
+  }
+
+  /** Restarts members in this order. */
   async restart(ids: readonly number[]): Promise<void> {
     for (const id of ids) {
       const before = this.machines.pidOf(id, 'meerkat');
@@ -95,59 +144,81 @@ export class Journey {
     }
   }
 
-  async addMember(id: number): Promise<void> {
-    const printed = await this.#follow(operator, 'Add a member', 0, id);
-    assert.match(printed, RegExp(`reconfig -add '${id}=zk${id}.example:2888:3888;;2281'`));
-    await this.#startService(id);
-    await this.#follow(operator, 'Add a member', 1, id);
-    await this.untilHealthy(id);
-    await this.#follow(id, 'Back up', 1);
-  }
-
-  async removeMember(id: number): Promise<void> {
-    await this.#follow(operator, 'Remove a member', 0, id);
-    await this.#follow(id, 'Remove a member', 1, id);
-    await this.untilHealthy(id - 1);
-  }
-
-  /** Gives member 1 an empty data directory. */
-  async replaceDisk(): Promise<void> {
+  /** Gives member 1 an empty data directory, or a new machine with the same name. */
+  async replaceAtSameHost(lost: 'disk' | 'machine'): Promise<void> {
     await this.#follow(1, 'Replace a disk');
-    rmSync(this.machines.path(1, 'var/lib/meerkat/data'), { recursive: true });
-    await this.#follow(1, 'Replace a disk', 1);
-    await this.untilHealthy(3);
+    const paths = lost === 'disk' ? '/var/lib/meerkat/data' : '/var/lib/meerkat /etc/default';
+    await this.machines.run(1, `rm -r ${paths}`);
+    const { output } = await this.#untilWaiting(this.#script('Replace a disk', 1));
+    this.#copy(1, 1);
+    await this.#follow(1, 'Replace a disk', 2);
+    assert.match(await output, /Member 1 has caught up/);
+    await this.untilHealthy([1, 2, 3]);
   }
 
-  /** Loses all that member 1 has, and sets it up again from the folder of `meerkat init`. */
+  /** Adds member 4. The command is interrupted while it waits, and repeated when it is done. */
+  async addMember(): Promise<void> {
+    const script = this.#script('Add a member');
+    const first = await this.#untilWaiting(script);
+    first.interrupt();
+    await first.output;
+    assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
+    await this.machines.run(operator, script);
+    await this.untilHealthy([1, 2, 3, 4]);
+  }
+
+  async removeMember(): Promise<void> {
+    await this.#follow(operator, 'Remove a member');
+    await this.#follow(4, 'Remove a member', 1);
+    await this.untilHealthy([1, 2, 3]);
+  }
+
+  /** Replaces member 1 by member 5 while it leads. */
   async replaceMachine(): Promise<void> {
-    await this.machines.run(1, 'systemctl stop meerkat meerkat-backup');
-    await this.machines.run(1, 'rm -r /var/lib/meerkat && : >/etc/default/meerkat');
-    await this.#follow(1, 'Replace a machine');
-    await this.untilHealthy(3);
+    await until('member 1 leads', async () =>
+      /leads/.test(await this.#try(1, 'meerkat step-down --to 1')),
+    );
+    assert.match(await this.#join(this.#script('Replace a machine'), 5), /Member 1 is removed/);
+    await this.#follow(1, 'Remove a member', 1);
+    await this.untilHealthy([2, 3, 5]);
   }
 
-  /** Loses the data of all three members, restores them, and waits until the backup continues. */
-  async recover(): Promise<void> {
+  /** Moves the application to the observers 6 and 7. It does not notice a restart of the voters. */
+  async restartBehindObservers(): Promise<void> {
+    const script = this.#script('Serve clients from observers');
+    for (const id of [6, 7]) await this.#join(script.replace('zk6', `zk${id}`), id);
+    await this.untilHealthy([2, 3, 5, 6, 7]);
+    await this.#askWriter('move');
+    await this.checkWrites(1);
+    const { disconnects } = await this.#askWriter('resume');
+    await this.restart([2, 3, 5]);
+    assert.equal((await this.#askWriter('resume')).disconnects, disconnects);
+  }
+
+  /** Loses all files of all members, restores the voters, and waits until the backup continues. */
+  async recover(voters: readonly number[], observers: readonly number[]): Promise<void> {
+    const [first = 0, ...others] = voters;
+    const ids = [...voters, ...observers];
     // The last seconds are never in a backup, so the application waits for them.
     await this.#untilBackedUp();
-    const archivers = () => [1, 2, 3].map((id) => this.machines.pidOf(id, 'meerkat-backup'));
-    const before = archivers();
-    for (const id of [1, 2, 3]) await this.#follow(id, 'Recover');
-    for (const id of [1, 2, 3]) {
-      const data = this.machines.path(id, 'var/lib/meerkat/data');
-      const lost = readdirSync(data).filter((name) => name !== 'myid');
-      for (const name of lost) rmSync(join(data, name), { recursive: true });
+    for (const id of ids) {
+      await this.#follow(id, 'Recover');
+      await this.machines.run(id, 'rm -r /var/lib/meerkat');
+    }
+    for (const id of ids) {
+      this.#copy(id, id);
+      await this.#follow(id, 'Recover', 1);
     }
     await this.#askWriter('resume');
-    const [printed] = /meerkat restore .*--as .*/.exec(await this.#follow(1, 'Recover', 1)) ?? [];
+    const [printed] =
+      /meerkat restore .*--as .*/.exec(await this.#follow(first, 'Recover', 2)) ?? [];
     assert.ok(printed !== undefined, 'the restore prints the command for the other voters');
-    for (const id of [2, 3]) await this.machines.run(id, printed);
-    for (const id of [1, 2, 3]) await this.#follow(id, 'Recover', 2);
-    await this.untilHealthy(3);
+    for (const id of others) await this.machines.run(id, printed);
+    for (const id of ids) await this.#follow(id, 'Recover', 3);
+    await this.untilHealthy(ids);
     await this.checkWrites(2);
     await this.#untilBackedUp();
     await this.#askWriter('resume');
-    assert.deepEqual(archivers(), before);
   }
 
   /**
@@ -162,20 +233,54 @@ export class Journey {
     this.#writes = report.writes;
   }
 
-  /** Returns the ensemble as the operator sees it, once it has so many members and all serve. */
-  untilHealthy(count: number): Promise<Cluster> {
-    return until(`${count} members are healthy`, async () => {
+  /** Returns the ensemble as the operator sees it, once it has these members and all serve. */
+  untilHealthy(ids: readonly number[]): Promise<Cluster> {
+    return until(`the members ${ids.join()} are healthy`, async () => {
       const { stdout } = await this.machines.try(operator, 'meerkat status --json', this.#exported);
       const cluster = JSON.parse(stdout || '{}') as Partial<Cluster>;
       const isWell = ['healthy', 'slow'].includes(cluster.health?.state ?? '');
-      return isWell && cluster.members?.length === count && (cluster as Cluster);
+      const present = cluster.members?.map(({ id }) => id).sort();
+      return isWell && present?.join() === ids.join() && (cluster as Cluster);
     });
   }
 
-  async #startService(id: number): Promise<void> {
-    const from = this.machines.path(operator, `home/cluster/zk${id}`);
-    cpSync(from, this.machines.path(id, `home/zk${id}`), { recursive: true });
-    await this.machines.run(id, this.#script('Start the service').replace('zk1/', `zk${id}/`));
+  async #setUpMachine(id: number): Promise<string> {
+    this.#copy(id, id);
+    const output = await this.#follow(id, 'Set up each machine');
+    assert.ok(existsSync(this.machines.path(id, 'run/meerkat.enabled')));
+    assert.equal(existsSync(this.machines.path(id, 'etc/systemd')), !hasPackage(id));
+    return output;
+  }
+
+  /** Copies the directory of a member to a machine. */
+  #copy(id: number, machine: number): void {
+    const target = this.machines.path(machine, `home/zk${id}`);
+    rmSync(target, { recursive: true, force: true });
+    cpSync(this.machines.path(operator, `home/cluster/zk${id}`), target, { recursive: true });
+  }
+
+  /** Runs a command of `meerkat member`, and sets the new machine up while that waits. */
+  async #join(script: string, id: number): Promise<string> {
+    const { output } = await this.#untilWaiting(script);
+    await this.#setUpMachine(id);
+    assert.match(await output, /\nexit 0$/);
+    return output;
+  }
+
+  /** Starts a command of `meerkat member`. Its output ends with the exit code. */
+  async #untilWaiting(script: string): Promise<{ output: Promise<string>; interrupt(): void }> {
+    const child = this.machines.start(operator, `exec ${script}`);
+    let text = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (text += part));
+    const output = once(child, 'close').then(([code]) => `${text}exit ${code}`);
+    await until('it waits', () => text.includes('Waiting until'), { detail: () => text });
+    return { output, interrupt: () => child.kill('SIGINT') };
+  }
+
+  /** Returns the output of a script that may fail. */
+  async #try(machine: number, script: string): Promise<string> {
+    const { stdout, stderr } = await this.machines.try(machine, script, this.#variables(machine));
+    return stdout + stderr;
   }
 
   /** Pauses the application, and waits until the store has its last write. */
@@ -187,10 +292,14 @@ export class Journey {
     });
   }
 
-  /** Runs a script of a section. The page's example of a further member is number 4. */
-  #follow(machine: number, heading: string, index = 0, member = 4): Promise<string> {
-    const script = this.#script(heading, index).replace(/(?<=zk| '?)4\b/g, `${member}`);
-    return this.machines.run(machine, script, machine === operator ? this.#exported : {});
+  /** Runs a script of a section. The page's example of a member's directory is zk1. */
+  #follow(machine: number, heading: string, index = 0): Promise<string> {
+    const script = this.#script(heading, index).replace('set-up zk1', `set-up zk${machine}`);
+    return this.machines.run(machine, script, this.#variables(machine));
+  }
+
+  #variables(machine: number): Record<string, string> {
+    return machine === operator ? this.#exported : {};
   }
 
   #script(heading: string, index = 0): string {

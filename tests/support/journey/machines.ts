@@ -15,6 +15,15 @@ import {
 export const operator = 9;
 
 /**
+ * Whether a machine has the units of the Debian package. On the others, `meerkat set-up` writes a
+ * unit for this clone, which it refuses for the places that the unit hides.
+ */
+export function hasPackage(id: number): boolean {
+  const isHidden = [meerkatPath, process.execPath].some((path) => /^\/(home|root)\//.test(path));
+  return id % 2 === 1 || isHidden;
+}
+
+/**
  * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt`. They know each
  * other as `zk<id>.example`. The user `zookeeper` is another name of root, who can read the clone.
  */
@@ -34,8 +43,6 @@ export class Machines {
       'etc/nsswitch.conf': 'hosts: files\n',
       'etc/passwd': 'root:x:0:0::/:/bin/sh\nzookeeper:x:0:0::/:/bin/sh\n',
       'etc/group': 'root:x:0:\n',
-      'etc/default/meerkat': '',
-      'etc/meerkat/backup.env': '',
       'bin/meerkat': `#!/bin/sh\nexec "${process.execPath}" "${meerkatPath}" "$@"\n`,
       'bin/sudo': '#!/bin/sh\nshift 2\nexec "$@"\n',
       'bin/systemctl': readFileSync(join(programsDirectory, 'systemctl.sh'), 'utf8'),
@@ -100,7 +107,7 @@ export class Machines {
       PATH: `${this.path(id, 'bin')}:/usr/sbin:/usr/bin:/sbin:/bin`,
       HOME: this.path(id, 'home'),
       RUN: this.path(id, 'run'),
-      UNITS: join(repositoryRoot, 'deploy/systemd'),
+      UNITS: hasPackage(id) ? join(repositoryRoot, 'deploy/systemd') : '/nonexistent',
       ...env,
     };
     const enter = `mount --bind "$1/../mnt" /mnt && mount --bind "$1/var/lib" /var/lib &&

@@ -2,7 +2,7 @@
  * The application of the journey: `writer.js <directory of a user>`. It holds a lock, and creates
  * `/orders/<n>` all the time. Commands on its input: `pause` prints the number of acknowledged
  * writes and stops writing, `resume` continues, `check` prints the acknowledged writes that are
- * missing.
+ * missing, and `move` takes the addresses that the user's files have now.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,9 +12,10 @@ import { connect, type ZooKeeper } from '@meerkat/client';
 
 const read = (name: string): string => readFileSync(join(process.argv[2] ?? '', name), 'utf8');
 const tls = { ca: read('ca.pem'), cert: read('client.pem'), key: read('client.pem') };
-const servers = [1, 2, 3].map((id) => `zk${id}.example:2281`).join();
+const servers = (): string => /^meerkat.server=(.*)/m.exec(read('client.properties'))?.[1] ?? '';
 const acknowledged: string[] = [];
 let sessions = 0;
+let disconnects = 0;
 let attempts = 0;
 let isPaused = false;
 let zk = await open();
@@ -23,23 +24,33 @@ let writing = write();
 for await (const command of createInterface(process.stdin)) {
   isPaused = true;
   await writing;
+  if (command === 'move') zk.updateServerList(servers());
   if (command === 'check') await zk.sync('/orders');
   const present = new Set(command === 'check' ? await zk.getChildren('/orders') : acknowledged);
   const missing = acknowledged.filter((name) => !present.has(name));
   const zxid = command === 'pause' ? (await zk.exists('/orders'))?.pzxid : undefined;
-  const report = { writes: acknowledged.length, missing, sessions, zxid: zxid?.toString() };
+  const report = {
+    writes: acknowledged.length,
+    missing,
+    sessions,
+    disconnects,
+    zxid: zxid?.toString(),
+  };
   process.stdout.write(`${JSON.stringify(report)}\n`);
   isPaused = command === 'pause';
   writing = write();
 }
 
 async function open(): Promise<ZooKeeper> {
-  const client = await connect(servers, {
+  const client = await connect(servers(), {
     tls,
     sessionTimeoutMs: 40_000,
     connectTimeoutMs: 120_000,
   });
   sessions++;
+  client.onState(({ status }) => {
+    if (status !== 'connected') disconnects++;
+  });
   const name = '_c_0a0a0a0a-0a0a-0a0a-0a0a-0a0a0a0a0a0a-lock-';
   await client.create(`/orders/${name}`, '', { mode: 'ephemeralSequential' });
   return client;

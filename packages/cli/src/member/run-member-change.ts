@@ -14,7 +14,7 @@ export function runMemberChange(
     const folder = new InitFolder(path);
     if (!folder.hasManifest) {
       throw new Error(
-        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. An ensemble without one is changed with reconfig: see docs/production.md#change-the-members`,
+        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. An ensemble without one is changed with reconfig: see docs/production.md#change-the-members-by-hand`,
       );
     }
     const ensemble = runningEnsemble(folder);
