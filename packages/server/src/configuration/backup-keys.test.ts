@@ -35,7 +35,8 @@ test('periods of the backup need a unit, and only a word turns drills or pruning
 });
 
 test('an address that is no store prevents the start, and its password is not shown', () => {
-  for (const store of ['gs://backups', 's3://', 's3:/backups', 's3://key:secret@backups']) {
+  const pasted = ['"s3://backups/zk"', '/mnt/backup # NFS', 's3://key:secret@backups'];
+  for (const store of ['gs://backups', 's3://', 's3:/backups', ...pasted]) {
     assert.throws(
       () => backupOf({ 'backup.store': store }),
       ({ message }: Error) =>

@@ -5,10 +5,13 @@ import { duration, orWord, path, type Reader } from '../values/readers.ts';
 const store: Reader<string> = {
   type: path.type,
   read(value, warn) {
-    const isUrl = /^\w{2,}:/.test(value);
-    if (!isUrl) return path.read(value, warn);
+    const shown = value.replace(/\/\/.*@/, '//***@');
+    // The server would create a folder or a prefix of that name, and report a healthy backup.
+    if (/["']$|\s#/.test(value))
+      throw invalidValue(shown, 'a folder or s3://bucket/folder, without quotes or a comment');
+    if (!/^\w{2,}:/.test(value)) return path.read(value, warn);
     if (/^s3:\/\/[\w.-]+(\/|$)/.test(value)) return value;
-    throw invalidValue(value.replace(/\/\/.*@/, '//***@'), 'a folder or s3://bucket/folder');
+    throw invalidValue(shown, 'a folder or s3://bucket/folder');
   },
 };
 
