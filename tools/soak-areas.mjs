@@ -28,6 +28,7 @@ const onEveryNode = [
   'archive/printed-commands',
   'archive/restore-mishaps',
   'archive/subtree-commands',
+  'archive/supervised-archiver',
   'archive/wrong-trees',
   'browsers/console/phone',
   'browsers/console/step-down',

@@ -11,6 +11,7 @@ import { freePort } from '../harness/ports.ts';
 import { patienceMs, until } from '../harness/until.ts';
 import { request } from '../support/admin/http.ts';
 import { asSuperuser, superuserKey } from '../support/admin/superuser.ts';
+import { untilBackup } from '../support/archive/supervised-backup.ts';
 import { realm, TestKdc } from '../support/security/kdc.ts';
 import { storePassword } from '../support/security/pki.ts';
 import { jaasProperty, signInWithClient } from '../support/security/sasl-clients.ts';
@@ -53,6 +54,14 @@ executableTest('the shell, the tools and the console use a server', [], async (t
   await server.close();
   assert.equal(await server.exitCode, 0);
   assert.doesNotMatch(server.output, /Warning/);
+});
+
+executableTest('the server runs its archiver and a drill from the executable', [], async (t, meerkat) => {
+  const settings = { 'backup.store': temporaryDirectory('store'), 'backup.interval': '200ms' };
+  const { server, url } = await startServer(t, meerkat, settings);
+  await untilBackup(new URL(url).origin, ({ drill }) => drill === 'passed');
+  await server.close();
+  assert.equal(await server.exitCode, 0);
 });
 
 executableTest('a restored backup is read from a compressed snapshot', [], async (t, meerkat) => {

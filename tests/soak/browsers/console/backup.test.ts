@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runMeerkat } from '../../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../../harness/paths.ts';
+import { peerTest } from '../../../harness/peers.ts';
+import {
+  backupKeys,
+  objectsOf,
+  untilBackup,
+  watchedServer,
+} from '../../../support/archive/supervised-backup.ts';
+import { openPage, see } from '../../../support/browser.ts';
+
+peerTest('the overview has the age of the backup and its last drill', ['chromium'], async (t) => {
+  const store = temporaryDirectory('store');
+  const { url } = await watchedServer(t, { config: backupKeys(store) });
+  await untilBackup(url, ({ drill }) => drill === 'passed');
+  const page = await openPage(t, `${url}/ui/`);
+  await see(page.locator('.notice.ok'), /The backup is .* old\. Its last drill passed/);
+
+  const snapshot = objectsOf(store).find((name) => /snapshot\..*gz$/.test(name));
+  writeFileSync(join(store, snapshot ?? ''), 'damaged');
+  assert.equal((await runMeerkat(['drill', '--store', store])).code, 1);
+  await see(page.locator('.notice.warning'), /Its last drill failed .* meerkat doctor/);
+});
