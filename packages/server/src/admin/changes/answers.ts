@@ -58,7 +58,7 @@ export class ChangeAnswers {
     throw new ApiError(
       visitor.ids.length > 1 ? 'NOAUTH' : 'NOTSIGNEDIN',
       `Only a superuser can ${purpose === 'read' ? 'read old values' : 'undo changes'} over HTTP.`,
-      `Sign in as one, or run the command on a member with --source and its zoo.cfg.${open}`,
+      `Use a superuser's certificate or password, or run the command on a member with --source and its zoo.cfg.${open}`,
     );
   }
 

@@ -17,7 +17,7 @@ import {
   type UndoRequest,
   writeParts,
 } from '@meerkat/archive';
-import { asZxid, formatZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, parentOf } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { hiddenHint } from './hints.ts';
@@ -48,7 +48,7 @@ export function runUndo(files: PastFiles, tree: LiveTree, job: UndoJob): Promise
 
 async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<UndoResult> {
   const request = await select(files, job);
-  const unchecked = await planUndo(files.source, tree, request, adminLimits.undo);
+  const unchecked = await planUndo(files.source, skippingOrphans(tree), request, adminLimits.undo);
   if (files.unverifiedZxid !== null && !job.unverifiedIsFine)
     throw unverified(files.unverifiedZxid);
   const minimums = job.raise === false ? new Map() : unchecked.minimums;
@@ -98,6 +98,18 @@ async function select(files: PastFiles, { subject, reach }: UndoJob): Promise<Un
   if (request !== null && request.firstZxid > reach.afterZxid) return request;
   const message = `Cannot undo: there is no such change after ${formatZxid(asZxid(reach.afterZxid))}.`;
   throw new ApiError('TOOOLD', message, hiddenHint);
+}
+
+/** Reads each parent once, and no child of a missing one: most of a deleted subtree is not read. */
+function skippingOrphans(tree: LiveTree): LiveTree {
+  const parents = new Map<string, Promise<boolean>>([['/', Promise.resolve(true)]]);
+  const read: LiveTree['read'] = async (path) => {
+    const parent = parentOf(path);
+    const exists = parents.get(parent) ?? tree.read(parent).then((znode) => znode !== null);
+    parents.set(parent, exists);
+    return (await exists) ? tree.read(path) : null;
+  };
+  return { ...tree, read };
 }
 
 /** The selection and the state of the edited znodes determine all that is written. */
