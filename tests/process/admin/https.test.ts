@@ -87,6 +87,17 @@ peerTest('a port for certificates shows only health to others', ['openssl'], asy
     assert.equal((await request(secure + path, anonymous)).status, 401, path);
     assert.equal((await request(secure + path, ann)).status, 200, path);
   }
+  const browse = (path: string, headers = {}) =>
+    request(secure + path, { ...anonymous, headers: { accept: 'text/html,*/*', ...headers } });
+  const page = await browse('/');
+  assert.deepEqual([page.status, page.headers['content-type']], [401, 'text/html; charset=utf-8']);
+  assert.match(page.text, /needs your certificate.*client\.p12/s);
+  assert.match((await browse('/ui/', { 'accept-language': 'zh-CN,zh' })).text, /需要你的证书/);
+  assert.equal((await browse('/api/v1/sessions')).json<{ code: string }>().code, 'NOTSIGNEDIN');
+  const unknown = await request(`${plain}/`, {
+    headers: { accept: 'text/html', host: '<b>a.example' },
+  });
+  assert.match(unknown.text, /The host &#60;b&#62;a\.example is not/);
   const foreign = tlsOf(authority, new TestAuthority('Foreign').issue('ann'));
   await assert.rejects(request(`${secure}/commands/cons`, foreign));
 });

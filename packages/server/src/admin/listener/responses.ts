@@ -5,6 +5,7 @@ import { proxyHeaderReason } from '../../base/proxy-header.ts';
 import type { AdminLog } from '../base/admin-log.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import { sendRefusalPage, wantsPage } from './refusal-page.ts';
 
 const contentSecurityPolicy = [
   "default-src 'none'",
@@ -49,8 +50,9 @@ export function sendJson(response: ServerResponse, status: number, body: object)
   response.setHeader('Content-Type', jsonType).end(`${JSON.stringify(body)}\n`);
 }
 
-/** Sends an error and closes the connection. */
+/** Sends an error and closes the connection. A browser that wants the console gets a page. */
 export function sendError(response: ServerResponse, error: ApiError): void {
+  if (wantsPage(response.req)) return sendRefusalPage(response, error);
   sendJson(response.setHeader('Connection', 'close'), error.status, error);
 }
 
