@@ -4,7 +4,14 @@ import { readFileSync } from 'node:fs';
 import { connect as connectPlain } from 'node:net';
 import { test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import type { ChangesPage, ClusterSettings, LockList, SessionList } from '@meerkat/api';
+import type {
+  ChangesPage,
+  Cluster,
+  ClusterSettings,
+  History,
+  LockList,
+  SessionList,
+} from '@meerkat/api';
 import { encodeInquiryMessage } from '@meerkat/engine';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { freePort } from '../../harness/ports.ts';
@@ -51,6 +58,25 @@ test('a follower knows the whole ensemble over the authenticated ports', async (
       const { members } = await getApi<ClusterSettings>(url, '/cluster/settings');
       return members.every(({ answer }) => answer === 'settings');
     });
+  });
+
+  await t.test("its charts of the ensemble have another member's clients", async (t) => {
+    const { zk } = await openClient(t, home.connectString);
+    const peakOf = async (query: string) => {
+      const history = await getApi<History>(url, `/history?series=writesPerSecond${query}`);
+      assert.deepEqual(history.missingMembers ?? [], []);
+      return Math.max(0, ...(history.series.writesPerSecond ?? []).map(Number));
+    };
+    await until('the writes are in the chart', async () => {
+      await zk.setData('/', '');
+      return (await peakOf('&ensemble')) > 0;
+    });
+    assert.equal(await peakOf(''), 0);
+    const latencyOf = ({ members }: Cluster, id: number) =>
+      members.find((member) => member.id === String(id))?.latencyMs;
+    await untilCluster(url, (cluster) => typeof latencyOf(cluster, home.id) === 'number');
+    assert.equal(latencyOf(await getApi<Cluster>(url, '/cluster'), asked.id), null);
+    await zk.close();
   });
 
   await t.test(

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { nullable, TimeMs } from './common.ts';
+import { flag, nullable, TimeMs } from './common.ts';
 
 /** The names of the series that a member records about itself. */
 export const seriesNames = [
@@ -29,6 +29,7 @@ export const HistoryQuery = Type.Object({
   series: Type.Optional(
     Type.String({ description: `Names with commas between. Default: ${seriesNames.join(', ')}` }),
   ),
+  ensemble: flag('For all members: sums of rates and of clients, else the highest value'),
   seconds: Type.Optional(
     Type.Integer({
       minimum: 1,
@@ -46,5 +47,8 @@ export const History = Type.Object({
   series: Type.Record(Type.String(), Type.Array(nullable(Type.Number())), {
     description: 'A value for each time; null if there was nothing to measure',
   }),
+  missingMembers: Type.Optional(
+    Type.Array(Type.String(), { description: 'With `ensemble`: the members without an answer' }),
+  ),
 });
 export type History = Static<typeof History>;

@@ -66,7 +66,9 @@ export const ClusterMember = Type.Object({
   version: nullable(Type.String()),
   zxid: nullable(HexId),
   lagTransactions: measured('Transactions behind the leader'),
-  latencyMs: measured('Average latency: of the last seconds if known, else since the start'),
+  latencyMs: measured(
+    'The typical latency of the last minute; null without requests. For ZooKeeper, the mean since its start',
+  ),
   requestsPerSecond: measured('Requests and pings'),
   connections: measured('Connections of clients'),
   outstanding: measured('Requests that wait for their reply'),

@@ -10,13 +10,19 @@ import { Loaded } from '../widgets/loaded.tsx';
 import { Chart, ChartTable } from './chart.tsx';
 import type { ChartDefinition } from './definitions.ts';
 
-/** Charts of the member that serves the console, over 15 minutes or 24 hours, or as tables. */
-export function Charts({ charts, name }: { charts: readonly ChartDefinition[]; name: string }) {
+interface ChartsProps {
+  charts: readonly ChartDefinition[];
+  /** The name of the member that serves the console. Without it, all members are shown. */
+  name?: string | undefined;
+}
+
+/** Charts of the ensemble or of this member, over 15 minutes or 24 hours, or as tables. */
+export function Charts({ charts, name }: ChartsProps) {
   const { range, table } = route.value.parameters;
   const isDay = range === 'day';
   const series = charts.flatMap((chart) => Object.keys(chart.series)).join();
   const query = useQuery<History>(
-    withQuery('/history', { series, seconds: isDay ? 86_400 : 900 }),
+    withQuery('/history', { series, ensemble: name === undefined, seconds: isDay ? 86_400 : 900 }),
     isDay ? limits.slowRefreshMs : limits.listRefreshMs,
   );
   const View = table ? ChartTable : Chart;
@@ -39,7 +45,11 @@ export function Charts({ charts, name }: { charts: readonly ChartDefinition[]; n
     </>
   );
   return (
-    <Section title={t('Activity')} note={name} actions={actions}>
+    <Section
+      title={t('Activity')}
+      note={name ?? ensembleNote(query.data?.missingMembers ?? [])}
+      actions={actions}
+    >
       <Loaded query={query}>
         {(history) => (
           <div class="card charts">
@@ -54,4 +64,10 @@ export function Charts({ charts, name }: { charts: readonly ChartDefinition[]; n
       </Loaded>
     </Section>
   );
+}
+
+function ensembleNote(missing: readonly string[]): string {
+  return missing.length === 0
+    ? t('All members together; times of the slowest')
+    : t('All members except {names}; times of the slowest', { names: missing.join(', ') });
 }

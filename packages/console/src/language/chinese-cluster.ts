@@ -27,6 +27,9 @@ export const clusterTexts = {
   'Transactions of the epoch': '当前纪元的事务',
 
   Activity: '运行状况',
+  'All members together; times of the slowest': '全部成员合计；耗时取最慢的成员',
+  'All members except {names}; times of the slowest':
+    '除 {names} 外的全部成员合计；耗时取最慢的成员',
   'As table': '表格显示',
   'Time range': '时间范围',
   '15 min': '15 分钟',

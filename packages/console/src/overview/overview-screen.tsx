@@ -50,7 +50,10 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
             {limitText(limit, language.value)}
           </Notice>
         ))}
-      <Charts charts={mainCharts} name={cluster.members.find(({ self }) => self)?.name ?? ''} />
+      <Charts
+        charts={mainCharts}
+        name={cluster.members.length === 1 ? cluster.members[0]?.name : undefined}
+      />
       <div class="columns">
         <Limits limits={cluster.limits} />
         <Events cluster={cluster} />

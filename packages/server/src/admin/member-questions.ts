@@ -8,13 +8,14 @@ import { ownSessions } from './sessions/open-sessions.ts';
  * question that this release does not know.
  */
 export function memberQuestions(services: Services): (question: string) => Promise<string | null> {
-  const { admin, sessions, others } = services;
+  const { admin, samples, sessions, others } = services;
   const authors = new ChangeAuthors(admin.settings.dataLogDir, sessions, others);
   const answers: MemberQuestions = {
     sessions: async () =>
       [...(await ownSessions(admin.main)).values()].filter(({ state }) => state === 'connected'),
     ends: async () => [...(await sessions.ended()).values()],
     authors: (transactions) => authors.ownEvidence(transactions),
+    history: async (seconds) => ({ ...samples.history(null, seconds), nowMs: Date.now() }),
   };
   return async (question) => {
     const [name, argument] = JSON.parse(question) as [keyof MemberQuestions, never];

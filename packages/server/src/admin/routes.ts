@@ -44,7 +44,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     endWithVisitor(api);
     openApiRoute(api, admin.settings.version);
     cluster.addApi(api);
-    historyRoute(api, services.samples);
+    historyRoute(api, services.samples, others);
     signInRoutes(api, admin, identities);
     wordRoutes(api, admin);
     readRoutes(api, admin, tree);

@@ -60,6 +60,8 @@ export const adminLimits = {
   quantileSeconds: 60,
   /** Window of the figures by which members are compared. */
   recentSeconds: 10,
+  /** Window of the latency of a member. */
+  latencySeconds: 60,
   /** Number of remembered stalls of the main thread. */
   stallsMax: 256,
   /** Number of remembered elections, expiries and other events. */

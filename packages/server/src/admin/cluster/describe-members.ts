@@ -25,7 +25,9 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       ...releaseOf(member.version ?? ''),
       zxid: zxid === null ? null : `0x${zxid.toString(16)}`,
       lagTransactions: member === leader ? null : lag,
-      latencyMs: figure('meerkat_latency_ms') ?? figure('avg_latency'),
+      latencyMs: figure(
+        member.figures.has('meerkat_server_id') ? 'meerkat_latency_ms' : 'avg_latency',
+      ),
       requestsPerSecond: figure('meerkat_requests_per_second'),
       connections: figure('num_alive_connections'),
       outstanding: figure('outstanding_requests'),

@@ -1,4 +1,4 @@
-import type { Change, Session } from '@meerkat/api';
+import type { Change, History, Session } from '@meerkat/api';
 import type { SessionEnd } from '../channel/notices.ts';
 
 /**
@@ -12,6 +12,8 @@ export interface MemberQuestions {
   ends(): Promise<SessionEnd[]>;
   /** For each transaction: its own note as leader, and the last client that it has seen. */
   authors(transactions: readonly Stamp[]): Promise<AuthorEvidence[]>;
+  /** All series of its charts, with the time on its clock. */
+  history(seconds: number): Promise<History & { readonly nowMs: number }>;
 }
 
 /** An open session, with a counter in place of its rate. */

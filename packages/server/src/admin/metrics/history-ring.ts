@@ -31,7 +31,7 @@ export class HistoryRing {
   }
 
   /** Returns the points after `sinceMs`. Their times ascend, even if the clock was set back. */
-  read(names: readonly string[], sinceMs: number): History {
+  read(names: readonly string[] | null, sinceMs: number): History {
     const { length } = this.#timesMs;
     const places: number[] = [];
     const timesMs: number[] = [];
@@ -43,7 +43,7 @@ export class HistoryRing {
     }
     places.reverse();
     const series: History['series'] = {};
-    for (const name of names) {
+    for (const name of names ?? this.#series.keys()) {
       const values = this.#series.get(name);
       series[name] = places.map((at) => rounded(values?.[at]));
     }

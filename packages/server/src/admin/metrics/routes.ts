@@ -1,9 +1,11 @@
-import { History, HistoryQuery, seriesNames } from '@meerkat/api';
+import { History, HistoryQuery, isSet, seriesNames } from '@meerkat/api';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Sample } from '../base/sample.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
+import { EnsembleHistory } from './ensemble-history.ts';
 import { machineFigures } from './machine-figures.ts';
 import { labelled, prometheusText } from './prometheus-text.ts';
 import type { SampleFeed } from './sample-feed.ts';
@@ -19,10 +21,11 @@ export function metricsRoute(root: Api, admin: Admin, feed: SampleFeed): void {
 }
 
 /** Adds `/history` to the API. */
-export function historyRoute(api: Api, feed: SampleFeed): void {
-  const summary = 'Points for charts of this member';
+export function historyRoute(api: Api, feed: SampleFeed, others: OtherMembers): void {
+  const ensemble = new EnsembleHistory(feed, others);
+  const summary = 'Points for charts of this member, or of the ensemble';
   const schema = { summary, querystring: HistoryQuery, response: { 200: History } };
-  api.get('/history', { schema }, ({ query }) => {
+  api.get('/history', { schema }, async ({ query }) => {
     const known: readonly string[] = seriesNames;
     const names = [...new Set(query.series?.split(',') ?? known)];
     const unknown = names.find((name) => !known.includes(name));
@@ -33,7 +36,8 @@ export function historyRoute(api: Api, feed: SampleFeed): void {
         `Use some of ${known.join(', ')}.`,
       );
     }
-    return feed.history(names, query.seconds ?? adminLimits.fineHistorySeconds);
+    const source = isSet(query.ensemble) ? ensemble : feed;
+    return await source.history(names, query.seconds ?? adminLimits.fineHistorySeconds);
   });
 }
 

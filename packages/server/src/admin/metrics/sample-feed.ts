@@ -32,8 +32,12 @@ export class SampleFeed {
     throw new ApiError('NOTSERVING', 'The server has no metrics yet.', 'Try again in a second.');
   }
 
-  /** Returns the points of the last `seconds`, in the finest resolution that covers them. */
-  history(names: readonly string[], seconds: number): History {
+  /**
+   * Returns the points of the last `seconds`, in the finest resolution that covers them.
+   *
+   * @param names null for all series
+   */
+  history(names: readonly string[] | null, seconds: number): History {
     this.#poll();
     const ring = seconds <= adminLimits.fineHistorySeconds ? this.#bySecond : this.#byMinute;
     return ring.read(names, Date.now() - 1000 * seconds);

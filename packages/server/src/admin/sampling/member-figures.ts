@@ -9,7 +9,6 @@ export function* figureTotals(
   nowMs: number,
 ): Generator<[string, Total]> {
   const latency = replica.intake.counters.latency();
-  yield ['meerkat_latency_ms', latency];
   yield ['meerkat_requests_per_second', { sum: latency.count, count: nowMs / 1000 }];
   yield ['meerkat_busy_ratio', { sum: performance.eventLoopUtilization().active, count: nowMs }];
   yield ['meerkat_loop_delay_ms', stalls.delays];

@@ -34,6 +34,8 @@ export class Monitor implements TimerListener {
   adminPort: HttpPort | null = null;
   readonly #parts: MonitoredParts;
   readonly #averages = new RecentAverages();
+  /** Members are not compared by it, so a few requests are enough. */
+  readonly #latency = new RecentAverages(adminLimits.latencySeconds, 1);
   readonly #sources: (() => Sample['numbers'])[] = [];
 
   /** Publishes a sample without numbers, which stays during the recovery. */
@@ -61,6 +63,7 @@ export class Monitor implements TimerListener {
     clock.startTimer(adminLimits.sampleIntervalMs, this, 0);
     const nowMs = clock.monotonicMs();
     this.#averages.add(figureTotals(replica, this.stalls, nowMs));
+    this.#latency.add([['meerkat_latency_ms', replica.intake.counters.latency()]]);
     const numbers = sampledNumbers(replica, words, this.stalls, nowMs);
     for (const source of this.#sources) Object.assign(numbers, source());
     this.#publish(numbers, sampledSummaries(replica, words.view, this.stalls));
@@ -74,6 +77,7 @@ export class Monitor implements TimerListener {
       yield ['meerkat_admin_https', Number(this.adminPort.tls !== null)];
     }
     yield ['meerkat_wall_clock_ms', Math.floor(clock.wallMs())];
+    yield* this.#latency.values();
     yield* this.#averages.values();
     yield* currentFigures(replica, clock.monotonicMs());
   }

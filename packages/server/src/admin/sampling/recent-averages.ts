@@ -8,11 +8,19 @@ export interface Total {
 }
 
 /**
- * Turns totals into their typical recent values: the median of the averages of the last ten
+ * Turns totals into their typical recent values: the median of the averages of the last
  * seconds. One slow second does not change the result.
  */
 export class RecentAverages {
   #series = new Map<string, Total & { readonly averages: readonly number[] }>();
+  readonly #seconds: number;
+  readonly #secondsMin: number;
+
+  /** @param secondsMin the number of those seconds in which a series must have had values */
+  constructor(seconds: number = adminLimits.recentSeconds, secondsMin: number = 3) {
+    this.#seconds = seconds;
+    this.#secondsMin = secondsMin;
+  }
 
   /** Adds the totals at the end of a second. Series that are missing are forgotten. */
   add(totals: Iterable<readonly [string, Total]>): void {
@@ -25,7 +33,7 @@ export class RecentAverages {
         continue;
       }
       const average = (sum - before.sum) / (count - before.count);
-      const averages = [...before.averages, average].slice(-adminLimits.recentSeconds);
+      const averages = [...before.averages, average].slice(-this.#seconds);
       this.#series.set(name, { count, sum, averages });
     }
   }
@@ -34,9 +42,7 @@ export class RecentAverages {
   *values(): Generator<[string, number]> {
     for (const [name, { averages }] of this.#series) {
       const known = averages.filter(Number.isFinite);
-      if (known.length >= secondsMin) yield [name, Math.round(median(known) * 1000) / 1000];
+      if (known.length >= this.#secondsMin) yield [name, Math.round(median(known) * 1000) / 1000];
     }
   }
 }
-
-const secondsMin = 3;

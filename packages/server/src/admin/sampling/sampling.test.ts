@@ -52,3 +52,14 @@ test('a recent average needs three seconds, ignores an outlier, and ends without
   for (let second = 0; second < 9; second++) after(3, 904);
   assert.equal(after(3, 904), undefined);
 });
+
+test('a single value counts for the length of the window, and no longer', () => {
+  const averages = new RecentAverages(60, 1);
+  const after = (seconds: number) => {
+    for (let left = seconds; left > 0; left--) averages.add([['latency', { count: 1, sum: 35 }]]);
+    return [...averages.values()];
+  };
+  averages.add([['latency', { count: 0, sum: 0 }]]);
+  assert.deepEqual(after(60), [['latency', 35]]);
+  assert.deepEqual(after(1), []);
+});
