@@ -44,6 +44,21 @@ peerTest('the console works on a phone', ['chromium'], async (suite) => {
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), viewport.width);
   });
 
+  await suite.test('the header of a wider window keeps one row, too', async () => {
+    for (const width of [870, 1024, 1210, 1360]) {
+      await page.setViewportSize({ width, height: 800 });
+      const [brand, end, tools] = await Promise.all(
+        [page.locator('.brand'), button(page, 'End now'), page.locator('.tools')].map((each) =>
+          each.boundingBox(),
+        ),
+      );
+      assert.ok(brand && end && tools);
+      assert.ok(tools.y < brand.y + brand.height && end.x + end.width <= tools.x, String(width));
+      assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);
+    }
+    await page.setViewportSize(viewport);
+  });
+
   await suite.test('the names of the screens do not touch', async () => {
     const gaps = await page.evaluate<number[]>(`
       [...document.querySelectorAll('.tab-line .tabs a')]
