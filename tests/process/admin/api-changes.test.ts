@@ -95,6 +95,30 @@ describe('events and changes', () => {
     },
   );
 
+  test('with fold, a recursive delete is one change, and no page repeats a part of it', async () => {
+    const other = await connect(admin.server.connectString);
+    const paths = [
+      '/fold',
+      '/fold/log',
+      '/fold/tree',
+      ...Array.from({ length: 9 }, (_, at) => `/fold/tree/${at}`),
+    ];
+    for (const path of paths) await zk.create(path);
+    for (const path of paths.slice(2).reverse()) {
+      await zk.delete(path);
+      await other.setData('/fold/log', path);
+    }
+    await other.close();
+    const all = await changes('path=/fold&fold&limit=2');
+    assert.deepEqual(all, await changes('path=/fold&fold'));
+    const deletions = all.filter(({ type }) => type === 'delete');
+    assert.deepEqual(
+      deletions.map(({ folded }) => [folded?.path, folded?.descendants, folded?.withRoot]),
+      [['/fold/tree', 9, true]],
+    );
+    assert.equal(all.length, paths.length + 10 + 1);
+  });
+
   test('pipelined requests for streams end with their connection', withLoopbackRange, async () => {
     const localAddress = '127.0.0.8';
     const socket = connectTcp({ host: '127.0.0.1', port: +new URL(admin.url).port, localAddress });

@@ -42,6 +42,7 @@ export const Bound = Type.String({
 export const ChangesQuery = Type.Object({
   path: Type.Optional(Path),
   exact: flag('Only the znode itself, not its descendants'),
+  fold: flag('A recursive delete is one change. A page may then exceed its limit'),
   from: Type.Optional(Bound),
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
@@ -81,6 +82,7 @@ export const Change = Type.Object({
   cause: Type.Enum(['request', 'sessionEnd', 'cleanup'], {
     description: 'cleanup: the server has deleted a container or a znode with TTL',
   }),
+  folded: Type.Optional(Folded),
 });
 export type Change = Static<typeof Change>;
 

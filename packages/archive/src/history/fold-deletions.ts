@@ -11,12 +11,12 @@ import type { Revision } from './revisions.ts';
  *
  * @param results newest first
  */
-export async function* foldDeletions(
-  results: AsyncIterable<Revision | Gap>,
-): AsyncGenerator<Revision | Fold | Gap> {
+export async function* foldDeletions<Item extends Revision>(
+  results: AsyncIterable<Item | Gap>,
+): AsyncGenerator<Item | (Item & Fold) | Gap> {
   const open: OpenFolds = new Map();
   // The open folds, and the results that wait behind them.
-  const waiting = new Set<Revision | Fold | Gap>();
+  const waiting = new Set<Item | (Item & Fold) | Gap>();
   for await (const result of results) {
     if (isGap(result)) {
       open.clear();
@@ -27,7 +27,7 @@ export async function* foldDeletions(
       const fold = { ...result, descendants: 0, first: { zxid, timeMs }, parent: null };
       open.set(fold, slowPauseMsMax);
       waiting.add(fold);
-      for (const joined of joinNeighbours(open, fold)) waiting.delete(joined);
+      for (const joined of joinNeighbours(open, fold)) waiting.delete(joined as Item & Fold);
     } else waiting.add(result);
     for (const next of waiting) {
       if ('first' in next) {

@@ -1,4 +1,5 @@
-import type { ChangeDetail, ZnodeData } from '@meerkat/api';
+import type { Change, ChangeDetail, ZnodeData } from '@meerkat/api';
+import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { linkTo } from '../base/route.ts';
 import { zxidBefore } from '../base/zxids.ts';
@@ -9,30 +10,43 @@ import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Loaded } from '../widgets/loaded.tsx';
 
-/** The data before and after the change `id`, which is `zxid/index`. */
-export function ChangeDifference({ id }: { id: string }) {
+/** The data before and after a change, and links to the tree of those times. */
+export function ChangeDifference({
+  change,
+  action,
+}: {
+  change: Change;
+  action: ComponentChildren;
+}) {
+  const { zxid, index, folded } = change;
+  const { path, from } = folded ?? { path: change.path, from: zxid };
   return (
-    <Loaded query={useQuery<ChangeDetail>(`/changes/${id}`)}>
-      {(detail) => (
-        <div class="stack">
-          <DataDifference {...detail} />
-          <TreeLinks {...detail.change} />
-        </div>
+    <div class="stack">
+      {folded ? (
+        <p class="muted">
+          {t('One session deleted these znodes, from {from} to {to}.', { from, to: zxid })}
+        </p>
+      ) : (
+        <LoadedDifference id={`${zxid}/${index}`} />
       )}
-    </Loaded>
+      <div class="controls">
+        <a class="button" href={linkTo('tree', { path, at: zxidBefore(from) })}>
+          {t('The tree before')}
+        </a>
+        <a class="button" href={linkTo('tree', { path, at: zxid })}>
+          {t('The tree after')}
+        </a>
+        {!folded && action}
+      </div>
+    </div>
   );
 }
 
-function TreeLinks({ path, zxid }: ChangeDetail['change']) {
+function LoadedDifference({ id }: { id: string }) {
   return (
-    <div class="controls">
-      <a class="button" href={linkTo('tree', { path, at: zxidBefore(zxid) })}>
-        {t('The tree before')}
-      </a>
-      <a class="button" href={linkTo('tree', { path, at: zxid })}>
-        {t('The tree after')}
-      </a>
-    </div>
+    <Loaded query={useQuery<ChangeDetail>(`/changes/${id}`)}>
+      {(detail) => <DataDifference {...detail} />}
+    </Loaded>
   );
 }
 

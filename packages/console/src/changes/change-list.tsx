@@ -1,10 +1,13 @@
-import type { Change, ChangesPage } from '@meerkat/api';
+import type { Change, ChangesPage, Folded } from '@meerkat/api';
+import { usersText } from '@meerkat/api/text';
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { type Parameters, withQuery } from '../base/route.ts';
 import { useQuery } from '../data/use-query.ts';
 import { formatBytes, unknown } from '../language/format.ts';
-import { t } from '../language/translate.ts';
+import { language, t } from '../language/translate.ts';
 import { Disclosure } from '../widgets/buttons.tsx';
 import { Pager } from '../widgets/fields.tsx';
 import { Empty, NoMatch } from '../widgets/layout.tsx';
@@ -13,6 +16,7 @@ import { Badge } from '../widgets/status.tsx';
 import { type Column, Table } from '../widgets/table.tsx';
 import { PathLink, SessionLink, Time } from '../widgets/values.tsx';
 import { ChangeDifference } from './change-difference.tsx';
+import { UndoButton, UndoDialog } from './undo-dialog.tsx';
 
 const operations = {
   create: { text: 'create', tone: 'ok', icon: 'add' },
@@ -24,17 +28,30 @@ const operations = {
 /** A page of the changes that match `filter`. It is read again when `version` changes. */
 export function ChangeList({ filter, version }: { filter: Parameters; version: unknown }) {
   const { page, open } = route.value.parameters;
-  const url = withQuery('/changes', { ...filter, after: page, limit: limits.rowsPerPage });
+  const url = withQuery('/changes', {
+    ...filter,
+    fold: !filter.exact,
+    after: page,
+    limit: limits.rowsPerPage,
+  });
   const query = useQuery<ChangesPage>(url, undefined, version);
+  // The dialog outlives its row, which newer changes can push off the page.
+  const [undone, setUndone] = useState<Change>();
+  const undoButton = (change: Change) =>
+    change.cause === 'request' && <UndoButton onClick={() => setUndone(change)} />;
   const content = ({ changes, next }: ChangesPage) => {
     if (changes.length > 0) {
       return (
         <Table
           label={t('Changes')}
-          columns={columns(!filter.exact)}
+          columns={columns(!filter.exact, undoButton)}
           rows={changes}
           keyOf={idOf}
-          detailOf={(change) => idOf(change) === open && <ChangeDifference id={open} />}
+          detailOf={(change) =>
+            idOf(change) === open && (
+              <ChangeDifference change={change} action={undoButton(change)} />
+            )
+          }
         />
       );
     }
@@ -47,29 +64,43 @@ export function ChangeList({ filter, version }: { filter: Parameters; version: u
     );
   };
   return (
-    <Loaded query={query}>
-      {(data) => (
-        <div class="stack">
-          <div class="card">{content(data)}</div>
-          <Pager next={data.next} />
-        </div>
-      )}
-    </Loaded>
+    <>
+      <Loaded query={query}>
+        {(data) => (
+          <div class="stack">
+            <div class="card">{content(data)}</div>
+            <Pager next={data.next} />
+          </div>
+        )}
+      </Loaded>
+      {undone && <UndoDialog change={undone} onClose={() => setUndone(undefined)} />}
+    </>
   );
 }
 
-function columns(withPath: boolean): Column<Change>[] {
+function columns(
+  withPath: boolean,
+  undoButton: (change: Change) => ComponentChildren,
+): Column<Change>[] {
   const path: Column<Change> = {
     title: t('Path'),
     kind: 'wide',
-    cell: (one) => <PathLink path={one.path} />,
+    cell: (one) =>
+      one.folded ? (
+        <div class="controls">
+          <FoldedPath {...one.folded} />
+          {undoButton(one)}
+        </div>
+      ) : (
+        <PathLink path={one.path} />
+      ),
   };
   return [
     { title: t('Time'), cell: time },
     { title: t('Operation'), cell: operation },
     ...(withPath ? [path] : []),
     { title: t('Size'), kind: 'number', cell: ({ size }) => formatBytes(size) },
-    { title: t('User'), cell: ({ users }) => users.join(', ') || unknown },
+    { title: t('User'), cell: ({ users }) => usersText(users, language.value) || unknown },
     { title: t('Address'), cell: ({ address }) => address ?? unknown },
     {
       title: t('Session'),
@@ -78,6 +109,19 @@ function columns(withPath: boolean): Column<Change>[] {
     },
     { title: t('Zxid'), cell: ({ zxid }) => <span class="id muted">{zxid}</span> },
   ];
+}
+
+function FoldedPath({ path, descendants: count, withRoot }: Folded) {
+  return (
+    <span>
+      <PathLink path={path} />{' '}
+      <span class="muted">
+        {withRoot
+          ? t('and {count} below it', { count })
+          : t('{count} {count|znode|znodes} below it', { count })}
+      </span>
+    </span>
+  );
 }
 
 function time(change: Change) {

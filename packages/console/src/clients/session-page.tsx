@@ -6,6 +6,7 @@ import {
   localWording,
   paragraph,
   sessionEndSentences,
+  usersText,
 } from '@meerkat/api/text';
 import { useServerNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -145,7 +146,7 @@ function Ephemerals(props: { title: string; ephemerals: number; paths: readonly 
 function clientFacts(session: SessionDetail | EndedSession) {
   return {
     Address: endpointText(session) ?? unknown,
-    User: session.users.join(', ') || unknown,
+    User: usersText(session.users, language.value) || unknown,
     Member: session.memberId ?? unknown,
     Timeout: elapsedText(session.timeoutMs, language.value),
   };

@@ -1,5 +1,11 @@
 import type { EndedSession, Session, SessionsQuery } from '@meerkat/api';
-import { elapsedText, endedByText, endpointText, sessionStateText } from '@meerkat/api/text';
+import {
+  elapsedText,
+  endedByText,
+  endpointText,
+  sessionStateText,
+  usersText,
+} from '@meerkat/api/text';
 import { linkWith, route, setParameters } from '../base/navigation.ts';
 import { formatAge, formatLatency, formatNumber, unknown } from '../language/format.ts';
 import { language, type PlainText, t } from '../language/translate.ts';
@@ -97,7 +103,7 @@ function clientColumns(): Column<Session | EndedSession>[] {
       ),
     },
     { title: t('Address'), cell: (one) => endpointText(one) ?? unknown },
-    { title: t('User'), cell: ({ users }) => users.join(', ') || unknown },
+    { title: t('User'), cell: ({ users }) => usersText(users, language.value) || unknown },
     { title: t('Member'), cell: ({ memberId }) => memberId ?? unknown },
     { title: t('Timeout'), cell: ({ timeoutMs }) => elapsedText(timeoutMs, language.value) },
   ];

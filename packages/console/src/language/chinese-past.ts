@@ -1,4 +1,4 @@
-/** The texts of the time slider and of past states. */
+/** The texts of the time slider, of past states and of undo. */
 export const pastTexts = {
   Now: '现在',
   'In the past': '过去',
@@ -11,4 +11,25 @@ export const pastTexts = {
   'This member no longer has that state.': '此成员已不再保留该状态。',
   'You need READ in every ACL that the znode has had since. If this member no longer knows them all, only the superuser can read it.':
     '该节点此后的每个 ACL 都必须授予你读权限。如果此成员已不掌握其中某些 ACL，则只有超级用户可以读取。',
+  'and {count} below it': '及其下 {count} 个节点',
+  '{count} {count|znode|znodes} below it': '其下 {count} 个节点',
+  'One session deleted these znodes, from {from} to {to}.':
+    '这些节点由同一个会话删除，从 {from} 到 {to}。',
+  Undo: '撤销',
+  'Undo the change of {path}': '撤销 {path} 的变更',
+  'To undo, sign in as a superuser.': '如需撤销，请以超级用户身份登录。',
+  'This change cannot be undone.': '无法撤销此变更。',
+  'This change is already undone.': '此变更已被撤销。',
+  'Later changes are in the way. Undo them first.': '之后的变更与此冲突，请先撤销它们。',
+  'This brings back {count} {count|znode|znodes}.': '将恢复 {count} 个节点。',
+  'This restores the earlier data or ACL of {count} {count|znode|znodes}.':
+    '将还原 {count} 个节点先前的数据或 ACL。',
+  'This deletes {count} {count|znode|znodes}.': '将删除 {count} 个节点。',
+  '{count} {count|ephemeral does|ephemerals do} not return.': '{count} 个临时节点不会恢复。',
+  'Later changes of other JSON keys stay.': '其他 JSON 键之后的变更将保留。',
+  'Versions will be lower than before.': '版本号将低于先前的值。',
+  'It is one transaction: all or nothing.': '这是一个事务：要么全部生效，要么全不生效。',
+  'It takes {count} transactions, so clients can see a part of it.':
+    '需要 {count} 个事务，因此客户端可能看到部分结果。',
+  'This is only a part of a deletion in {path}.': '这只是 {path} 中一次删除的一部分。',
 };

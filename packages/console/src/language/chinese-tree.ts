@@ -94,8 +94,8 @@ export const treeTexts = {
   Delete: '删除',
   'This znode belongs to the server.': '此节点由服务器管理。',
   'To confirm, type the name of the cluster: `{name}`': '请输入集群名称以确认：`{name}`',
-  'This deletes {znodes} {znodes|znode|znodes} with {size} of data, including {ephemerals} {ephemerals|ephemeral|ephemerals}. It cannot be undone.':
-    '将删除 {znodes} 个节点（共 {size} 数据），其中 {ephemerals} 个是临时节点。此操作无法撤销。',
+  'This deletes {znodes} {znodes|znode|znodes} with {size} of data, including {ephemerals} {ephemerals|ephemeral|ephemerals}. A superuser can undo it in Changes, except for the ephemerals.':
+    '将删除 {znodes} 个节点（共 {size} 数据），其中 {ephemerals} 个是临时节点。超级用户可以在“变更”中撤销此操作，但临时节点不会恢复。',
 
   Copy: '复制',
   Move: '移动',

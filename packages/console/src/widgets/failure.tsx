@@ -21,6 +21,7 @@ const titles: Readonly<Record<number, PlainText>> = {
 
 const titlesByCode: Readonly<Record<string, PlainText>> = {
   NOHANDOVER: 'The leader has not changed.',
+  CANNOTUNDO: 'This change cannot be undone.',
 };
 
 /** Says what failed, why, and what to do. Shows nothing without an error. */

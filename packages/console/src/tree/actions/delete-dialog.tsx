@@ -58,7 +58,7 @@ function Preview({ znodes, ephemerals, dataBytes, paths }: DeletePreview) {
     <>
       <Notice tone="critical">
         {t(
-          'This deletes {znodes} {znodes|znode|znodes} with {size} of data, including {ephemerals} {ephemerals|ephemeral|ephemerals}. It cannot be undone.',
+          'This deletes {znodes} {znodes|znode|znodes} with {size} of data, including {ephemerals} {ephemerals|ephemeral|ephemerals}. A superuser can undo it in Changes, except for the ephemerals.',
           { znodes, ephemerals, size: formatBytes(dataBytes) },
         )}
       </Notice>

@@ -1,6 +1,14 @@
-import type { Change, ChangeDetail, ChangesPage, ChangesQuery, PastData } from '@meerkat/api';
+import {
+  apiLimits,
+  type Change,
+  type ChangeDetail,
+  type ChangesPage,
+  type ChangesQuery,
+  isSet,
+  type PastData,
+} from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
-import type { Value } from '@meerkat/archive';
+import { foldDeletions, isGap, type Value } from '@meerkat/archive';
 import { formatZxid, OpCode } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -11,6 +19,7 @@ import type { ChangeAuthors } from './change-authors.ts';
 import { type ChangeFilter, type Entry, entriesOf } from './change-filter.ts';
 import { ChangeSelection, cursorAt } from './change-selection.ts';
 import type { CommittedLog } from './committed-log.ts';
+import { foldedField, oldestZxidOf } from './folded.ts';
 
 /** Finds past changes for admitted visitors. A request reads at most `logSearchBytesMax`. */
 export class ChangeSearch {
@@ -33,32 +42,54 @@ export class ChangeSearch {
 
   /** Returns the newest matching changes. */
   async page(visitor: Visitor, query: ChangesQuery): Promise<ChangesPage> {
-    const { limit = defaultLimit, address } = query;
-    const selection = new ChangeSelection(query);
+    const { limit = defaultLimit } = query;
     const head = await this.#log.settledHead();
     const page: ChangesPage = { changes: [], next: null, zxid: formatZxid(head.zxid) };
-    const silentMembers = new Set<number>();
     let lengthLeft: number = adminLimits.listedPathBytesMax;
+    let foldedZxid = Infinity;
+    const found = this.#found(visitor, head, query, {
+      // Folds that overlap each other keep a page from ending.
+      isOver: () => page.changes.length >= limit + apiLimits.changesPageMax,
+      onEnd: (next) => Object.assign(page, { next }),
+    });
+    for await (const entry of isSet(query.fold) ? foldDeletions(found) : found) {
+      if (isGap(entry)) continue;
+      const { zxid } = entry.transaction;
+      if ((page.changes.length >= limit || lengthLeft <= 0) && zxid < foldedZxid) {
+        return { ...page, next: cursorAt(zxid, entry.index + 1) };
+      }
+      const change = { ...changeOf(entry, entry.author), ...foldedField(entry) };
+      if (change.folded !== undefined) foldedZxid = Math.min(foldedZxid, oldestZxidOf(entry));
+      page.changes.push(change);
+      lengthLeft -= change.path.length + change.users.join().length;
+    }
+    return page;
+  }
+
+  /** Yields the visible changes, newest first. Calls `onEnd` with a cursor if it leaves some out. */
+  async *#found(
+    visitor: Visitor,
+    head: LogHead,
+    query: ChangesQuery,
+    { isOver, onEnd }: { isOver: () => boolean; onEnd: (next: string) => void },
+  ): AsyncGenerator<Found> {
+    const selection = new ChangeSelection(query);
+    const silentMembers = new Set<number>();
     let bytesLeft: number = adminLimits.logSearchBytesMax;
     for await (const { block } of this.#log.backwards(head, selection.afterZxid)) {
       if (block === null || !selection.overlaps(block)) continue;
-      if (bytesLeft <= 0) return { ...page, next: cursorAt(block.lastZxid + 1, 0) };
+      if (bytesLeft <= 0 || isOver()) return onEnd(cursorAt(block.lastZxid + 1, 0));
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
       const listed = entries.map(({ transaction }) => transaction);
       const authors = await this.#authors.find(listed, silentMembers);
       for (const entry of entries) {
-        const change = changeOf(entry, authors.get(entry.transaction));
-        if (address !== undefined && change.address !== address) continue;
-        if (page.changes.length === limit || lengthLeft <= 0) {
-          return { ...page, next: cursorAt(entry.transaction.zxid, entry.index + 1) };
-        }
-        page.changes.push(change);
-        lengthLeft -= change.path.length + change.users.join().length;
+        const author = authors.get(entry.transaction);
+        if (query.address === undefined || author?.address === query.address)
+          yield { ...entry, author, before: undefined };
       }
     }
-    return page;
   }
 
   /**
@@ -105,6 +136,12 @@ export class ChangeSearch {
 
 /** Returns the data of a znode before a transaction, if the snapshots and logs prove it. */
 export type PastDataReader = (path: string, zxid: number) => Promise<Value | undefined>;
+
+/** An entry in the form that `foldDeletions` takes. */
+interface Found extends Entry {
+  readonly author: Author | undefined;
+  readonly before: undefined;
+}
 
 const defaultLimit = 100;
 

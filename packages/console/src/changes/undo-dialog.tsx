@@ -1,0 +1,125 @@
+import type { Change, UndoBody, UndoReport } from '@meerkat/api';
+import { paragraph } from '@meerkat/api/text';
+import { parentOf } from '@meerkat/protocol';
+import { useContext, useEffect, useState } from 'preact/hooks';
+import { limits } from '../base/limits.ts';
+import { navigate } from '../base/navigation.ts';
+import { linkTo } from '../base/route.ts';
+import { Code } from '../content/code.tsx';
+import { useWriteButton, Visit } from '../data/access.ts';
+import { send } from '../data/request.ts';
+import { useAction } from '../data/use-action.ts';
+import { language, t } from '../language/translate.ts';
+import { Button } from '../widgets/buttons.tsx';
+import { WriteDialog } from '../widgets/dialog.tsx';
+import { Failure } from '../widgets/failure.tsx';
+import { Notice } from '../widgets/status.tsx';
+
+/** Opens the dialog, or says why the visitor cannot undo. */
+export function UndoButton({ onClick }: { onClick: () => void }) {
+  const { visitor } = useContext(Visit);
+  const write = useWriteButton();
+  const mayUndo = visitor?.superuser || visitor?.writes !== 'proved';
+  const state = mayUndo ? write : { disabled: true, label: t('To undo, sign in as a superuser.') };
+  return (
+    <Button {...state} onClick={onClick}>
+      {t('Undo')}
+    </Button>
+  );
+}
+
+/** Takes a change back, after the user has seen the plan. Then it shows the znode. */
+export function UndoDialog({ change, onClose }: { change: Change; onClose: () => void }) {
+  const { zxid: to, session, folded } = change;
+  const { path, from } = folded ?? { path: change.path, from: to };
+  const ask = (more: UndoBody = {}) =>
+    send<UndoReport>('POST', '/undo', { path, from, to, session, ...more });
+  const [report, setReport] = useState<UndoReport>();
+  const planning = useAction();
+  const plan = () => planning.run(() => ask().then(setReport));
+  useEffect(plan, []);
+  const undo = async (shown: UndoReport) => {
+    const result = await ask({ apply: true, digest: shown.digest }).catch((error: unknown) => {
+      // The next attempt confirms the plan that is left.
+      setReport(undefined);
+      plan();
+      throw error;
+    });
+    if (result.conflicts.length > 0) return setReport(result);
+    onClose();
+    navigate(linkTo('tree', { path: change.type === 'create' ? parentOf(path) : path }));
+  };
+  return (
+    <WriteDialog
+      title={t('Undo the change of {path}', { path })}
+      submitText={t('Undo')}
+      isDangerous={change.type === 'create'}
+      canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
+      onSubmit={async () => report && undo(report)}
+      onClose={onClose}
+    >
+      <Failure error={planning.error} />
+      {planning.isRunning && <div class="placeholder" />}
+      {report && (report.conflicts.length > 0 ? <Conflicts {...report} /> : <Plan {...report} />)}
+    </WriteDialog>
+  );
+}
+
+function Conflicts({ conflicts }: UndoReport) {
+  return (
+    <>
+      <Notice tone="critical">{t('Later changes are in the way. Undo them first.')}</Notice>
+      <Lines lines={conflicts.map(({ path, reason }) => `${path} ${reason}`)} />
+    </>
+  );
+}
+
+const verbs = { create: 'create', set: 'set', delete: 'delete', setAcl: 'set ACL' } as const;
+
+function Plan({ plan: { edits, notes, lowVersions, parts }, splitDeletion }: UndoReport) {
+  if (parts === 0) return <Notice tone="ok">{t('This change is already undone.')}</Notice>;
+  const countOf = (...types: string[]) => edits.filter(({ type }) => types.includes(type)).length;
+  const [created, changed, deleted] = [
+    countOf('create'),
+    countOf('set', 'setAcl'),
+    countOf('delete'),
+  ];
+  const ephemerals = notes.filter(({ type }) => type === 'ephemeral').length;
+  const sentences = [
+    created > 0 && t('This brings back {count} {count|znode|znodes}.', { count: created }),
+    changed > 0 &&
+      t('This restores the earlier data or ACL of {count} {count|znode|znodes}.', {
+        count: changed,
+      }),
+    deleted > 0 && t('This deletes {count} {count|znode|znodes}.', { count: deleted }),
+    ephemerals > 0 &&
+      t('{count} {count|ephemeral does|ephemerals do} not return.', { count: ephemerals }),
+    notes.length > ephemerals && t('Later changes of other JSON keys stay.'),
+    lowVersions.length > 0 && t('Versions will be lower than before.'),
+    parts === 1
+      ? t('It is one transaction: all or nothing.')
+      : t('It takes {count} transactions, so clients can see a part of it.', { count: parts }),
+  ];
+  return (
+    <>
+      <Notice tone="info">
+        {paragraph(
+          sentences.map((each) => each || null),
+          language.value,
+        )}
+      </Notice>
+      {splitDeletion && (
+        <Notice tone="warning">
+          {t('This is only a part of a deletion in {path}.', splitDeletion)}
+        </Notice>
+      )}
+      <Lines lines={edits.map(({ type, path }) => `${t(verbs[type])} ${path}`)} />
+    </>
+  );
+}
+
+function Lines({ lines }: { lines: readonly string[] }) {
+  const count = lines.length - limits.rowsPerPage;
+  const shown = count > 0 ? [...lines.slice(0, -count), t('and {count} more', { count })] : lines;
+  return <Code label={t('Preview')} text={shown.join('\n')} as="columns" />;
+}
