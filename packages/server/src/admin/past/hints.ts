@@ -1,19 +1,18 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readIdentity } from '@meerkat/archive/member-files';
 import { shellWord } from '@meerkat/protocol';
 
 /** Says where the transactions are that this member no longer has. */
-export async function storeHint(dataDir: string): Promise<string> {
-  const store = await joinedStore(dataDir).catch(() => undefined);
-  return typeof store === 'string'
-    ? `Older changes are in the backup: run the command with --store ${shellWord(store)}.`
-    : 'Older changes are only in a backup. If there is one, name its store with --store.';
-}
-
-/** The archiver of a member keeps the address in `backup.id`. */
-async function joinedStore(dataDir: string): Promise<unknown> {
-  const text = await readFile(join(dataDir, 'backup.id'), 'utf8');
-  return (JSON.parse(text) as { store?: unknown }).store;
+export function storeHint(dataDir: string): string {
+  try {
+    const identity = readIdentity(dataDir);
+    if (identity !== null) {
+      const key = identity.keyFile === null ? '' : ', and its key in MEERKAT_KEY_FILE';
+      return `Older changes are in the backup: run the command with --store ${shellWord(identity.store)}${key}.`;
+    }
+  } catch {
+    // An unreadable backup.id is the archiver's to report, and must not prevent an undo.
+  }
+  return 'Older changes are only in a backup. If there is one, name its store with --store.';
 }
 
 /** Says how to reach the transactions that this member does not show to the visitor. */

@@ -101,7 +101,7 @@ export class UndoRoutes {
       }),
       next: nextZxid === null ? null : formatZxid(nextZxid),
       missingBefore: missing && formatZxid(missing.beforeZxid),
-      hint: missing && (missing.isHidden ? hiddenHint : await this.#storeHint()),
+      hint: missing && (missing.isHidden ? hiddenHint : this.#storeHint()),
       ...unverifiedField(list),
     };
   }
@@ -113,7 +113,7 @@ export class UndoRoutes {
       const reach = await this.#reach(request, 'undo');
       if (typeof subject !== 'string') await this.#requireCommitted(subject, reach);
       const tree = clientLiveTree(zk, this.#admin.settings.frameBytesMax);
-      const job = { ...body, subject, reach, storeHint: await this.#storeHint() };
+      const job = { ...body, subject, reach, storeHint: this.#storeHint() };
       const report = await this.#runInThread(tree, job);
       return { ...report, writer: hex(zk.sessionId) };
     });
@@ -125,7 +125,7 @@ export class UndoRoutes {
       throw new ApiError('NOTFOUND', message, 'Take the zxid from "meerkat history".');
     }
     const point = { kind: 'zxid', zxid: asZxid(range.firstZxid - 1) } as const;
-    await committedPoint(this.#parts.past, this.#parts.log, point, await this.#storeHint());
+    await committedPoint(this.#parts.past, this.#parts.log, point, this.#storeHint());
   }
 
   async #runInThread(tree: LiveTree, job: UndoJob): Promise<UndoResult> {
@@ -144,7 +144,7 @@ export class UndoRoutes {
     }
   }
 
-  #storeHint(): Promise<string> {
+  #storeHint(): string {
     return storeHint(this.#admin.settings.dataDir);
   }
 }
