@@ -6,7 +6,9 @@ import { creatorAllAcl } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { freePort } from '../../harness/ports.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
+import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { digestId } from '../../support/clients.ts';
@@ -15,13 +17,14 @@ import { digestId } from '../../support/clients.ts';
 class Reader {
   readonly #blocks: string[];
   readonly #signIn: string;
-  readonly #env = {
+  readonly #env: Record<string, string> = {
     HOME: '/dev/null/none',
     XDG_STATE_HOME: '',
     TMPDIR: temporaryDirectory('night'),
   };
 
-  constructor(part: 'the shortest way' | 'the rest') {
+  constructor(part: 'the shortest way' | 'the rest', adminUrl = '') {
+    this.#env.MEERKAT_ADMIN_URL = adminUrl;
     const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
     const [shortest = [], [signIn = '', ...rest] = []] = page
       // These sections need whole machines. The journey runs them.
@@ -44,7 +47,7 @@ class Reader {
     const start = `meerkat() { '${process.execPath}' '${meerkatPath}' "$@"; }\n${this.#signIn}`;
     let output = '';
     for (const { connectString, directory } of members) {
-      const script = start + block.replaceAll('zk1:2181', connectString);
+      const script = (start + block).replaceAll('zk1:2181', connectString);
       output += (await runProgramOk('sh', ['-ec', script], { cwd: directory, env: this.#env }))
         .stdout;
     }
@@ -90,14 +93,19 @@ test('the commands for the worst night bring back a subtree, a value, and the en
     syncLimit: 60,
     initLimit: 60,
   };
-  const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'], config });
+  const adminPort = await freePort();
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    config,
+    memberOptions: (id) => ({ config: id === 1 ? adminKeys(adminPort) : {} }),
+  });
   // The files of a late member begin with a snapshot from the leader, which does not record its
   // end.
   for (const id of [2, 3]) ensemble.member(id).start();
   await ensemble.untilServing();
   await ensemble.start();
   const first = ensemble.member(1);
-  const reader = new Reader('the rest');
+  const reader = new Reader('the rest', `http://127.0.0.1:${adminPort}`);
   await using app = await EditedTree.open(first, 'deploy:d');
   const { zk } = app;
 
@@ -110,9 +118,9 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   }
   const billing = await app.dump('/billing');
   await zk.deleteTree('/billing');
-  await untilLogged(first.dataDirectory, app.zxid);
-  await reader.runNext([first], zxidBeside('deleted /billing and', await reader.runNext([first])));
+  await reader.runNext([first]);
   assert.deepEqual(await app.dump('/billing'), billing);
+  const deletionZxid = zxidBeside('deleted /billing and', await reader.runNext([first]));
 
   await zk.create('/app/config', '{"max":40,"log":"info"}', { parents: 'persistent' });
   await zk.setData('/app/config', '{"max":4000,"log":"info"}');
@@ -120,6 +128,13 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await untilLogged(first.dataDirectory, app.zxid);
   await reader.runNext([first], zxidBeside('40 -> 4000', await reader.runNext([first])));
   assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
+  assert.match(await reader.runNext([first]), /max: 4000 -> 40\n.*\nZXID .*the state at/s);
+
+  await zk.setData('/billing/jobs/job-0000000000', 'changed');
+  await zk.delete('/billing/jobs/job-0000000001');
+  await untilLogged(first.dataDirectory, app.zxid);
+  await reader.runNext([first], deletionZxid);
+  assert.deepEqual(await app.dump('/billing'), billing);
 
   for (const member of ensemble.members) {
     const history = [meerkatPath, 'history', '-r', '/', '--source', member.configPath];
