@@ -50,7 +50,7 @@ function headlines(results) {
   const table = headlineTable(results, [
     'Reads per second',
     'Durable writes per second',
-    `Memory with ${whole(results.footprint.settings.znodes)} znodes`,
+    `Memory with ${whole(results.footprint.settings.znodes)} znodes (Java may use a heap of 4 GB)`,
   ]);
   return `Measured on three members, with ${connections} connections that send one request at a time:
 ${results.machine}.
@@ -64,7 +64,7 @@ function chineseHeadlines(results) {
   const table = headlineTable(results, [
     '每秒读请求',
     '每秒持久化写请求',
-    `${whole(results.footprint.settings.znodes)} 个 znode 占用的内存`,
+    `${whole(results.footprint.settings.znodes)} 个 znode 占用的内存（Java 堆上限为 4 GB）`,
   ]);
   return `以下为三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
 ${results.machine}。
@@ -110,9 +110,10 @@ function behind(results) {
     ...results.ensembles.measured.map((row) => ({ ...row, name: `three members: ${row.name}` })),
     ...results.throughput.measured.map((row) => ({ ...row, name: `standalone: ${row.name}` })),
   ];
-  const slower = speeds({ measured })
-    .filter(({ java, meerkat }) => meerkat < clearFactor * java)
-    .map(({ name }) => `throughput, ${name}`);
+  const rates = speeds({ measured }).map(({ name, java, meerkat }) => ({
+    name: `throughput, ${name}`,
+    lead: meerkat / java,
+  }));
   const latencies = [
     ...measured.map(({ name, java, meerkat }) => ({
       name: `p99.9, ${name}`,
@@ -124,13 +125,22 @@ function behind(results) {
       { name: `p99.9 during ${name}`, java: java.p999Us, meerkat: meerkat.p999Us },
     ]),
   ];
-  const larger = [...latencies, ...footprintRows(results)]
-    .filter(({ java, meerkat }) => java < clearFactor * meerkat)
-    .map(({ name }) => name);
-  const items = [...slower, ...larger].map((name) => `- ${name}`);
-  if (items.length === 0)
-    return `Meerkat is ahead by a factor of ${clearFactor} or more in throughput, latency and memory.`;
-  return `Meerkat is behind, or ahead by less than a factor of ${clearFactor}, in:\n\n${items.join('\n')}`;
+  const sizes = [...latencies, ...footprintRows(results)].map(({ name, java, meerkat }) => ({
+    name,
+    lead: java / meerkat,
+  }));
+  const listOf = (/** @type {number} */ from, /** @type {number} */ to) =>
+    [...rates, ...sizes]
+      .filter(({ lead }) => lead >= from && lead < to)
+      .map(({ name }) => `- ${name}`)
+      .join('\n') || '- none of these figures';
+  return `ZooKeeper is ahead in:
+
+${listOf(0, 1)}
+
+Meerkat's lead is below a factor of ${clearFactor}, and so within the noise, in:
+
+${listOf(1, clearFactor)}`;
 }
 
 /** @param {Results} results */
@@ -160,9 +170,9 @@ ${formatTable(['Workload', 'Java', 'Meerkat', 'Ratio', 'Java p99.9', 'Meerkat p9
 function floor({ floor: { measured } }) {
   const { single, pipelined } = measured.perSecond;
   const { sync, read, write } = measured.us;
-  return `A server in C that does no work answers ${whole(single)} reads per second one at a time, and ${whole(pipelined)} pipelined.
-An \`fdatasync\` takes ${whole(sync)} µs, and one client's read from a standalone Meerkat ${whole(read)} µs. Its write takes ${whole(write)} µs,
-which is ${fixed(write / (sync + read), 2)} times their sum.`;
+  return `- A server in C that only sends fixed replies answers ${whole(single)} reads per second one at a time, and ${whole(pipelined)} pipelined.
+- A durable write needs at least a round trip and an \`fdatasync\`. One client's read from a standalone Meerkat takes ${whole(read)} µs, and
+  an \`fdatasync\` ${whole(sync)} µs. The client's write takes ${whole(write)} µs, or ${fixed(write / (sync + read), 2)} times these two together.`;
 }
 
 /** @param {Results} results */
