@@ -19,7 +19,7 @@ test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
   const blocks = [...page.matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text = '']) => text);
   const next = (): string => blocks.shift() ?? assert.fail('the page has ended');
 
-  // This test runs in a clone that the README's commands have built. Its folder stands for the root.
+  // The README's commands have built this clone. The test's folder stands for its root.
   const readme = readFileSync(join(repositoryRoot, 'README.md'), 'utf8');
   for (const line of next().trim().split('\n')) assert.ok(readme.includes(line), line);
   const cwd = mkdtempSync(join(repositoryRoot, '.build', 'tutorial-'));

@@ -56,13 +56,17 @@ executableTest('the shell, the tools and the console use a server', [], async (t
   assert.doesNotMatch(server.output, /Warning/);
 });
 
-executableTest('the server runs its archiver and a drill from the executable', [], async (t, meerkat) => {
-  const settings = { 'backup.store': temporaryDirectory('store'), 'backup.interval': '200ms' };
-  const { server, url } = await startServer(t, meerkat, settings);
-  await untilBackup(new URL(url).origin, ({ drill }) => drill === 'passed');
-  await server.close();
-  assert.equal(await server.exitCode, 0);
-});
+executableTest(
+  'the server runs its archiver and a drill from the executable',
+  [],
+  async (t, meerkat) => {
+    const settings = { 'backup.store': temporaryDirectory('store'), 'backup.interval': '200ms' };
+    const { server, url } = await startServer(t, meerkat, settings);
+    await untilBackup(new URL(url).origin, ({ drill }) => drill === 'passed');
+    await server.close();
+    assert.equal(await server.exitCode, 0);
+  },
+);
 
 executableTest('a restored backup is read from a compressed snapshot', [], async (t, meerkat) => {
   const settings = { ...superuserKey, 'snapshot.compression.method': 'gz' };

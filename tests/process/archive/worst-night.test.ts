@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { creatorAllAcl } from '@meerkat/client';
@@ -13,6 +13,16 @@ import { backup } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { digestId } from '../../support/clients.ts';
 
+/** The shell scripts below a heading of docs/recovery.md, up to the next heading of its level. */
+function recoveryScripts(heading: string): string[] {
+  const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
+  const [, below = assert.fail(`the page has no "${heading}"`)] = page.split(`\n${heading}\n`);
+  const [section = ''] = below.split(new RegExp(`^#{2,${heading.indexOf(' ')}} `, 'm'));
+  return section.match(/(?<=```sh\n)[^`]*/g) ?? [];
+}
+
+const standalone = '### A standalone server';
+
 /** Follows one part of docs/recovery.md, as a user without a home directory. */
 class Reader {
   readonly #blocks: string[];
@@ -23,16 +33,15 @@ class Reader {
     TMPDIR: temporaryDirectory('night'),
   };
 
-  constructor(part: 'the shortest way' | 'the rest', adminUrl = '') {
+  /** @param headings the sections to follow, with their subsections unless these are `skipped` */
+  constructor(headings: readonly string[], { adminUrl = '', skipped = '' } = {}) {
     this.#env.MEERKAT_ADMIN_URL = adminUrl;
-    const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
-    const [shortest = [], [signIn = '', ...rest] = []] = page
-      // These sections need whole machines. The journey runs them.
-      .replaceAll(/^### Replace a .*?(?=^##)/gms, '')
-      .split('\n## Choose a way back\n')
-      .map((text) => text.match(/(?<=```sh\n)[^`]*/g) ?? []);
-    this.#signIn = part === 'the rest' ? signIn : '';
-    this.#blocks = part === 'the rest' ? rest : shortest;
+    const skippedBlocks = skipped === '' ? [] : recoveryScripts(skipped);
+    const blocks = headings
+      .flatMap(recoveryScripts)
+      .filter((each) => !skippedBlocks.includes(each));
+    this.#signIn = blocks[0]?.startsWith('export') ? (blocks.shift() ?? '') : '';
+    this.#blocks = blocks;
   }
 
   get unreadBlocks(): number {
@@ -68,7 +77,7 @@ function zxidBeside(text: string, output: string): string {
 test('one command backs up a server, and one restores it on an empty disk', async (t) => {
   const server = await ServerProcess.start({ target: 'meerkat' });
   t.after(() => server.kill());
-  const reader = new Reader('the shortest way');
+  const reader = new Reader([standalone]);
   const store = temporaryDirectory('store');
   await using app = await EditedTree.open(server, 'deploy:d');
   await app.zk.create('/app/config', 'kept', { parents: 'persistent' });
@@ -105,7 +114,10 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await ensemble.untilServing();
   await ensemble.start();
   const first = ensemble.member(1);
-  const reader = new Reader('the rest', `http://127.0.0.1:${adminPort}`);
+  const reader = new Reader(['## Find and repair a wrong change', '## Restore the ensemble'], {
+    adminUrl: `http://127.0.0.1:${adminPort}`,
+    skipped: standalone,
+  });
   await using app = await EditedTree.open(first, 'deploy:d');
   const { zk } = app;
 
@@ -128,7 +140,7 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await untilLogged(first.dataDirectory, app.zxid);
   await reader.runNext([first], zxidBeside('40 -> 4000', await reader.runNext([first])));
   assert.equal((await zk.getData('/app/config')).text, '{"max":40,"log":"debug"}');
-  assert.match(await reader.runNext([first]), /max: 4000 -> 40\n.*\nZXID .*the state at/s);
+  assert.match(await reader.runNext([first]), /max: 4000 -> 40\nZXID .*the state at/s);
 
   await zk.setData('/billing/jobs/job-0000000000', 'changed');
   await zk.delete('/billing/jobs/job-0000000001');
@@ -157,5 +169,33 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await backup(['now', ensemble.member(2).configPath]);
   await using returned = await EditedTree.open(ensemble.member(3), 'deploy:d');
   assert.deepEqual(await returned.dump('/billing'), billing);
+  assert.equal(reader.unreadBlocks, 0);
+});
+
+test('the commands for a lost majority continue from the last member, and discard data', async (t) => {
+  const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'] });
+  await ensemble.start();
+  const [one, two, three] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];
+  const reader = new Reader(['## A majority has lost its disks']);
+  await using app = await EditedTree.open(one, 'deploy:d');
+  await app.zk.create('/app/config', 'kept', { parents: 'persistent' });
+  const before = await app.dump('/app');
+  await app.zk.close();
+  await ensemble.untilEqual();
+  await ensemble.kill();
+
+  for (const member of [two, three]) member.wipe();
+  for (const member of [one, two, three]) member.start();
+  await one.until('it waits', async () => /servers 2, 3 have lost the data/.test(one.log));
+  await assert.rejects(reader.runNext([one]), /has no leader: .*lost the data/);
+  await reader.runNext([one]);
+  await ensemble.untilServing();
+  await two.kill();
+  assert.match(await reader.runNext([two]), /server 2 sets its files aside/);
+  two.start();
+  await two.untilServing();
+  assert.ok(existsSync(join(two.dataDirectory, 'version-2.replaced-1')));
+  await using returned = await EditedTree.open(two, 'deploy:d');
+  assert.deepEqual(await returned.dump('/app'), before);
   assert.equal(reader.unreadBlocks, 0);
 });

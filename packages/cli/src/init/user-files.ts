@@ -90,7 +90,7 @@ Java:
   Debian's zkCli.sh reports ConnectionLoss unless its class path has all /usr/share/java/netty-*.jar.
 
 JavaScript:
-  import { connect } from '@meerkat/client';
+  import { connect } from 'meerkat/client';
   const tls = { ca: 'ca.pem', cert: 'client.pem', key: 'client.pem' };
   const zk = await connect('${connectString}', { tls });
 

@@ -66,7 +66,7 @@ export class ChangeSearch {
     return page;
   }
 
-  /** Yields the visible changes, newest first. Calls `onEnd` with a cursor if it leaves some out. */
+  /** Yields the visible changes, newest first. `onEnd` gets a cursor if some are left out. */
   async *#found(
     visitor: Visitor,
     head: LogHead,
