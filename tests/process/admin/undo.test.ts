@@ -161,6 +161,17 @@ describe('history and undo through the admin server', () => {
     assert.equal(await textOf(zk, '/secret'), 'new');
   });
 
+  test('a path does not stand for an old change after deletions below it', async () => {
+    await zk.create('/shop/cart', 'kept', { parents: 'persistent' });
+    await zk.setData('/shop', 'current');
+    await zk.delete('/shop/cart');
+    const refusal = await meerkat.refusal('undo /shop --apply');
+    assert.match(refusal, /history -r \/shop --only delete/);
+    assert.equal(await textOf(zk, '/shop'), 'current');
+    await meerkat.output(`${/undo 0x\w+ --path \/shop/.exec(refusal)?.[0]} --apply`);
+    assert.notEqual(await textOf(zk, '/shop'), 'current');
+  });
+
   test('a request that selects nothing says why', async () => {
     for (const json of [
       {},

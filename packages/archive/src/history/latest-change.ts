@@ -1,4 +1,4 @@
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, OpCode, shellWord } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Transaction } from '../base/transaction.ts';
 import { IncompleteSourceError, type Source } from '../source/source.ts';
@@ -16,7 +16,8 @@ import { revisions, withoutData } from './revisions.ts';
  * Creations are passed over. Applications create a lost parent again at once, and an undo that is
  * repeated must not delete what it has brought back.
  *
- * @throws NoChangeError; IncompleteSourceError if the change may be older than the logs
+ * @throws NoChangeError; IncompleteSourceError if the change may be older than the logs;
+ *   ArchiveError if znodes below it have been deleted since
  */
 export async function latestChange(
   source: Source,
@@ -26,7 +27,10 @@ export async function latestChange(
 ): Promise<Required<UndoRequest>> {
   const { zxid: lastZxid, session, changes } = await lastEdit(source, search, path, throughZxid);
   const request = { firstZxid: lastZxid, lastZxid, path, session };
-  if (changes.at(-1)?.type !== 'delete') return request;
+  if (changes.at(-1)?.type !== 'delete') {
+    await refuseLaterDeletions(search, path, lastZxid, throughZxid);
+    return request;
+  }
   const query = { paths: selectSubtree(path), throughZxid: lastZxid, newestFirst: true };
   for await (const fold of foldDeletions(withoutData(revisions(search, query), () => true))) {
     if (!('first' in fold) || fold.change.path !== path) continue;
@@ -41,6 +45,27 @@ export async function latestChange(
 
 /** A znode has never been deleted or changed. */
 export class NoChangeError extends ArchiveError {}
+
+/** After a recursive delete that has left the znode itself, its last change is seldom meant. */
+async function refuseLaterDeletions(
+  search: LogSearch,
+  path: string,
+  changeZxid: number,
+  throughZxid: number,
+): Promise<void> {
+  const query = { paths: selectSubtree(path), throughZxid, newestFirst: true };
+  for await (const result of pathTransactions(search, query)) {
+    if (isGap(result) || result.zxid <= changeZxid) return;
+    const deletes = result.changes.some(({ type }) => type === 'delete');
+    if (!deletes || result.type === OpCode.closeSession) continue;
+    const word = shellWord(path);
+    throw new ArchiveError(
+      `Cannot tell what to undo: znodes below ${path} were deleted after its last change. For the ` +
+        `deletions, take the zxids from \`meerkat history -r ${word} --only delete\`. For the ` +
+        `change, run \`meerkat undo ${formatZxid(changeZxid)} --path ${word}\`.`,
+    );
+  }
+}
 
 async function lastEdit(
   source: Source,

@@ -163,7 +163,10 @@ test('deleteall says how many znodes it has taken, and how to get them back', as
     /^Deleted 3 znodes. To undo this: .* undo '\/a b'\n$/,
   );
   await run('create /x "" world:anyone:cr', 'create -p /x/y/z');
-  assert.match(await run('deleteall /x -b 1'), /^Deleted 1 znode\. .*\n.*does not allow this/);
+  assert.match(
+    await run('deleteall /x -b 1'),
+    /^Deleted 1 znode\. .* history -r \/x --only delete\n.*does not allow this/,
+  );
   assert.equal(shell.exitCode, 1);
 });
 

@@ -12,14 +12,16 @@ export const countingDeleteAllCommand: FriendlyCommand = {
     const { chroot } = context.client;
     const wholePath = [chroot, path].filter((part) => part !== '/').join('') || '/';
     let deleted = 0;
+    // While the znode itself exists, its path does not stand for the deletion.
+    let advice = `To undo this, take its zxids from: ${commandName} history -r ${shellWord(wholePath)} --only delete`;
     try {
       const failure = await deleteSubtree(parsed, context, (count) => {
         deleted += count;
       });
       if (failure !== null) throw failure;
+      advice = `To undo this: ${commandName} undo ${shellWord(wholePath)}`;
     } finally {
-      const undo = `${commandName} undo ${shellWord(wholePath)}`;
-      if (deleted > 0) context.err(`Deleted ${counted(deleted, 'znode')}. To undo this: ${undo}`);
+      if (deleted > 0) context.err(`Deleted ${counted(deleted, 'znode')}. ${advice}`);
     }
   },
 };
