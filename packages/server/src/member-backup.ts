@@ -82,7 +82,8 @@ export class MemberBackup implements TimerListener {
     const { identity, isOwn } = this.#files;
     const term = this.#term();
     if (identity === null || !isOwn || term === null) return noAnswer;
-    return JSON.stringify({ storeId: identity.storeId, store: identity.store, term });
+    const { storeId, store } = identity;
+    return JSON.stringify({ storeId, store, term, keptSinceMs: this.#ownKeptSinceMs() });
   }
 
   #readLater(): void {
@@ -106,21 +107,43 @@ export class MemberBackup implements TimerListener {
       srvr: () => answerText(srvr, words),
       mntr: () => answerText(mntr, words),
       joinedStores: () => this.#storesOfOthers(),
+      keptSinceMs: () => this.#keptSinceMs(),
       memoryBytes: residentBytes,
     };
   }
 
-  /** A copy whose zoo.cfg still lists a real member can ask it, but has another leader. */
   async #storesOfOthers(): Promise<JoinedStore[]> {
+    return (await this.#askOthers()).flatMap(({ storeId, store }) =>
+      typeof storeId === 'string' && typeof store === 'string' ? [{ storeId, store }] : [],
+    );
+  }
+
+  /** So one member with a wrong clock or a shorter period removes nothing that the others keep. */
+  async #keptSinceMs(): Promise<number | null> {
+    const others = await this.#askOthers();
+    const times = [this.#ownKeptSinceMs(), ...others.map(({ keptSinceMs }) => keptSinceMs)].filter(
+      (time) => typeof time === 'number',
+    );
+    return 2 * times.length > others.length + 1 ? Math.min(...times) : null;
+  }
+
+  #ownKeptSinceMs(): number {
+    const { keepMs } = this.#parts.words.config.backup;
+    return keepMs === null ? 0 : this.#parts.clock.wallMs() - keepMs;
+  }
+
+  /**
+   * The fields of each other member's answer. There are none unless it has the same leader, because
+   * a copy whose zoo.cfg still lists a real member can ask that.
+   */
+  async #askOthers(): Promise<Readonly<Record<string, unknown>>[]> {
     const { replica, inquirer, words } = this.#parts;
     const ids = [...(replica.member?.view.current.config.members.keys() ?? [])];
     const others = ids.filter((id) => id !== words.config.replica.serverId);
     const results = await Promise.all(others.map((id) => inquirer.ask(id, backupQuestion)));
-    return results.flatMap((result) => {
-      const { storeId, store, term } =
-        (typeof result === 'object' && parseFields(result.answer)) || {};
-      const isJoined = typeof storeId === 'string' && typeof store === 'string';
-      return isJoined && term === this.#term() ? [{ storeId, store }] : [];
+    return results.map((result) => {
+      const fields = (typeof result === 'object' && parseFields(result.answer)) || {};
+      return fields.term === this.#term() ? fields : {};
     });
   }
 

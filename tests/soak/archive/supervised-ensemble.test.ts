@@ -35,6 +35,32 @@ import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
 const voters = ['meerkat', 'meerkat', 'meerkat'] as const;
 
+test('a member with a shorter period prunes nothing that the others keep', async (t) => {
+  const store = temporaryDirectory('store');
+  const eager = { 'backup.drillInterval': '1s', 'backup.keep': '1s' };
+  const ensemble = await Ensemble.of(t, {
+    voters,
+    config: backupKeys(store),
+    memberOptions: (id) => ({ config: id === 1 ? eager : { 'backup.drillInterval': 'never' } }),
+  });
+  await ensemble.start(3);
+  const one = ensemble.member(1);
+  await until(
+    'it has drilled five times',
+    async () => {
+      await writeAndStore(one);
+      return one.log.split('the drill of the backup has passed').length > 5;
+    },
+    { deadlineMs: 180_000 },
+  );
+  assert.doesNotMatch(one.log, /pruned the backup/);
+  for (const id of [2, 3]) {
+    appendKeys(ensemble.member(id).configPath, { 'backup.keep': '1s' });
+    await ensemble.member(id).restart();
+  }
+  await untilLine(one, /pruned the backup/);
+});
+
 function emptyDisk({ dataDirectory }: ServerProcess): void {
   for (const name of readdirSync(dataDirectory)) {
     if (name !== 'myid') rmSync(join(dataDirectory, name), { recursive: true });
@@ -204,4 +230,6 @@ test('the secure ensemble needs no certificate for its encrypted backup', async 
     (await runMeerkat(['backup', 'list', '--store', `${folder}/zk`])).stderr,
     /is encrypted/,
   );
+  const restore = ['restore', 'zoo.cfg', '--store', `${folder}/zk`, '--at', 'latest'];
+  assert.match((await runMeerkatOk(restore, { cwd: ensemble.machine(1) })).stdout, /--apply/);
 });

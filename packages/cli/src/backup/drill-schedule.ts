@@ -1,5 +1,6 @@
 import {
   type ArchivedMember,
+  ArchiveError,
   ageLimitMs,
   backupLimits,
   DrillJournal,
@@ -124,11 +125,13 @@ export class DrillSchedule {
   }
 
   async #prune(repository: Repository): Promise<void> {
-    const { keepMs } = this.#job;
     const { server } = this.#ports;
-    if (keepMs === null) return;
+    if (this.#job.keepMs === null) return;
     try {
-      const { steps } = await planPrune(repository, Date.now() - keepMs);
+      const sinceMs = await server.ask('keptSinceMs');
+      if (sinceMs === null)
+        throw new ArchiveError('No majority of the members has confirmed the period to keep.');
+      const { steps } = await planPrune(repository, sinceMs);
       await applyPrune(repository.objects.store, steps);
       const count = steps.flat().length;
       if (count > 0) server.log('info', `pruned the backup by ${count} objects`);

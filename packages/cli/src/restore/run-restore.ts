@@ -14,6 +14,7 @@ import { readSideFile } from '@meerkat/engine';
 import { formatLine, utf8 } from '@meerkat/protocol';
 import { readConfigurationFile } from '@meerkat/server';
 import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts';
+import { splitPlace } from '../source/open-repository.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { localMember, withLock } from './local-member.ts';
@@ -32,6 +33,10 @@ export async function runRestore(file: string | undefined, options: RestoreOptio
   checkOptions(options);
   observePhases(terminalProgress());
   const { config } = readConfigurationFile(file, process.env);
+  const { store, keyFile } = config.backup;
+  // Every reader of the store, and each printed command, takes the key from this variable.
+  if (keyFile !== null && splitPlace(options.source ?? '').address === store)
+    process.env.MEERKAT_KEY_FILE ||= keyFile;
   const member = localMember(file, config);
   const running = options.ignoreRunning ? null : await findRunningMember(config);
   const run = async (): Promise<void> => {

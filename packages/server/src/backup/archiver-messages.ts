@@ -17,6 +17,11 @@ export interface ServerAnswers {
   readonly mntr: string;
   /** The stores of the other members that serve with the same leader. */
   readonly joinedStores: readonly JoinedStore[];
+  /**
+   * The earliest time that any member wants to stay restorable, by its own clock and
+   * `backup.keep`; 0 for forever. Null unless a majority of the members has answered.
+   */
+  readonly keptSinceMs: number | null;
   readonly memoryBytes: number;
 }
 
