@@ -7,8 +7,8 @@ observers:
   # Default: those of the voters.
   resources: {}
 
-# An upgrade is refused while a voter is not ready, because the rollout would stop a second one.
-# Set this for the one upgrade that repairs the voter.
+# An upgrade is refused while a member is not ready, because the rollout would stop a second one.
+# Set this for the one upgrade that repairs the member.
 upgradeWhileDown: false
 
 image:

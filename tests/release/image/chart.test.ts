@@ -140,15 +140,15 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     assert.match(stderr, /would violate PodSecurity/);
   });
 
-  const setReady = (count: number) =>
-    succeed(`kubectl patch statefulset meerkat --subresource status --type merge \\
+  const setReady = (count: number, name = 'meerkat') =>
+    succeed(`kubectl patch statefulset ${name} --subresource status --type merge \\
       -p '{"status": {"replicas": ${count}, "readyReplicas": ${count}}}'`);
 
   await t.test(
-    'an upgrade is refused while a voter is down, unless a value allows it',
+    'an upgrade is refused while a member is down, unless a value allows it',
     async () => {
       assert.match(await succeed(`helm install meerkat ${chart}`), /meerkat-peers\.default:2181/);
-      const upgrade = `helm upgrade meerkat ${chart} --set observers.count=1`;
+      const upgrade = `helm upgrade meerkat ${chart} --set observers.count=2`;
       assert.match((await run(upgrade)).stderr, /Cannot upgrade: 0 of 3 voters are ready/);
       await setReady(2);
       assert.match((await run(upgrade)).stderr, /Cannot upgrade: 2 of 3 voters are ready/);
@@ -157,6 +157,8 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
         /meerkat-observers\.default:/,
       );
       await setReady(3);
+      assert.match((await run(upgrade)).stderr, /Cannot upgrade: 0 of 2 observers are ready/);
+      await setReady(2, 'meerkat-observers');
       await succeed(upgrade);
     },
   );

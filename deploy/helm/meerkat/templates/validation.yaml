@@ -33,10 +33,15 @@
 {{- fail (printf "Cannot change replicaCount from %d to %d: old and new members could form separate quorums and lose writes. Change it by one, and wait for the rollout." (int $before) $after) }}
 {{- end }}
 {{- end }}
+{{- end }}
 
 {{- /* With the policy Parallel, a rollout stops a ready pod although another one is down. */}}
+{{- range $tier := include "meerkat.tiers" . | fromYamlArray }}
+{{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $tier.name }}
 {{- $ready := dig "status" "readyReplicas" 0 . }}
 {{- if and (gt (int .spec.replicas) 1) (lt (int $ready) (int .spec.replicas)) (not $.Values.upgradeWhileDown) }}
-{{- fail (printf "Cannot upgrade: %d of %d voters are ready, and the rollout would stop another one, which can end the quorum. Repair the voter or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true." (int $ready) (int .spec.replicas) $.Release.Namespace) }}
+{{- $kind := ternary "voters" "observers" $tier.votes }}
+{{- fail (printf "Cannot upgrade: %d of %d %s are ready, and the rollout would stop another one, which can leave the clients without a server. Repair the member or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true." (int $ready) (int .spec.replicas) $kind $.Release.Namespace) }}
+{{- end }}
 {{- end }}
 {{- end }}
