@@ -160,6 +160,7 @@ export class Journey {
   async addMember(): Promise<void> {
     const script = this.#script('Add a member');
     const first = await this.#untilWaiting(script);
+    assert.match(await this.#try(operator, script), /another meerkat member uses/);
     first.interrupt();
     await first.output;
     assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
@@ -183,7 +184,7 @@ export class Journey {
     await this.untilHealthy([2, 3, 5]);
   }
 
-  /** Moves the application to the observers 6 and 7. It does not notice a restart of the voters. */
+  /** Moves the application to the observers 6 and 7. It notices no restart of the voters. */
   async restartBehindObservers(): Promise<void> {
     const script = this.#script('Serve clients from observers');
     for (const id of [6, 7]) await this.#join(script.replace('zk6', `zk${id}`), id);
@@ -191,7 +192,7 @@ export class Journey {
     await this.#askWriter('move');
     await this.checkWrites(1);
     const { disconnects } = await this.#askWriter('resume');
-    await this.restart([2, 3, 5]);
+    await this.restart([2, 3, 5, 2, 3, 5]);
     assert.equal((await this.#askWriter('resume')).disconnects, disconnects);
   }
 

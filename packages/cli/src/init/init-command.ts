@@ -82,8 +82,10 @@ function appendNames(text: string, earlier: readonly string[] = []): readonly st
 
 /** A relative path would name another folder on the members. */
 function checkStore(text: string): string {
-  if (/^(\/|s3:\/\/[\w.-]+(\/|$))/.test(text)) return text;
-  throw new InvalidArgumentError('Expected an absolute path, or s3://bucket/folder.');
+  if (/^(\/|s3:\/\/[\w.-]+(\/|$))/.test(text) && !/["']$|\s#/.test(text)) return text;
+  throw new InvalidArgumentError(
+    'Expected an absolute path or s3://bucket/folder, without quotes or a comment.',
+  );
 }
 
 function checkHosts(text: string): string {

@@ -2,10 +2,9 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileStore } from '@meerkat/client';
-import { sideFormat } from '@meerkat/protocol';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { InitError, reasonOf } from './init-error.ts';
-import { type Manifest, parseManifest, superuser } from './manifest.ts';
+import { formatOf, type Manifest, parseManifest, superuser } from './manifest.ts';
 
 /** The places of the files in a folder of `meerkat init`. */
 export class InitFolder {
@@ -62,7 +61,7 @@ export class InitFolder {
 
   /** Replaces the manifest. */
   writeManifest(manifest: Manifest): Promise<void> {
-    const text = JSON.stringify({ format: sideFormat, ...manifest }, null, 2);
+    const text = JSON.stringify({ format: formatOf(manifest), ...manifest }, null, 2);
     return writePrivateFile(this.#manifestPath, `${text}\n`);
   }
 

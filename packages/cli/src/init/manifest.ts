@@ -1,5 +1,5 @@
 import { isIP, isIPv6 } from 'node:net';
-import { unknownFormatText } from '@meerkat/protocol';
+import { sideFormat, unknownFormatText } from '@meerkat/protocol';
 import { InitError } from './init-error.ts';
 
 /** The content of `ensemble.json`: everything that later commands need to know. */
@@ -134,7 +134,7 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
  */
 export function parseManifest(text: string): Manifest {
   const { format, members, users, rotation } = fieldsOf(JSON.parse(text));
-  const problem = unknownFormatText(format);
+  const problem = format === observersFormat ? null : unknownFormatText(format);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),
@@ -145,6 +145,13 @@ export function parseManifest(text: string): Manifest {
   if (invalid !== undefined) throw new Error(`the field "${invalid[0]}" is invalid`);
   return { members, users, rotation } as Manifest;
 }
+
+/** A release that reads only the first format would write observers into the files as voters. */
+export function formatOf({ members }: Manifest): number {
+  return members.some(({ isObserver }) => isObserver) ? observersFormat : sideFormat;
+}
+
+const observersFormat = 2;
 
 /** `host:port`, with brackets around an IPv6 address. */
 export function formatAddress(host: string, port: number): string {

@@ -102,6 +102,10 @@ function keptConfig(folder: InitFolder, id: number): QuorumConfig {
   return ensemble?.members ?? assert.fail();
 }
 
+function manifestText({ path }: InitFolder): string {
+  return fs.readFileSync(join(path, 'ensemble.json'), 'utf8');
+}
+
 function newPath(t: TestContext): string {
   const parent = fs.mkdtempSync(join(tmpdir(), 'meerkat-member-'));
   t.after(() => fs.rmSync(parent, { recursive: true }));
@@ -224,7 +228,10 @@ test('only voters that serve count for the new quorum', async (t) => {
   await change.replace(3, 'zk4');
   await ensemble.assertMembers([1, 2, 4]);
   assert.throws(() => keptConfig(ensemble.folder, 3), /Cannot find this server/);
-  for (const id of [1, 2]) await change.remove(id);
+  await change.remove(1);
+  await assertRefused(ensemble, () => change.replace(2, 'zk5'), /Add the new member first/);
+  await assertRefused(ensemble, () => change.remove(2), /a single voter would be left/);
+  await change.remove(2, true);
   await assertRefused(ensemble, () => change.remove(4), /the only voter/);
 });
 
@@ -268,7 +275,11 @@ test('applications get only the observers, and an observer is replaced by one', 
   await ensemble.change.replace(4, 'zk6');
   await ensemble.assertMembers([1, 2, 3], [5, 6]);
   assert.equal(ensemble.serversOf('orders'), 'zk5:2281,zk6:2281');
-  for (const id of [5, 6]) await ensemble.change.remove(id);
+  await ensemble.change.remove(5);
+  await assertRefused(ensemble, () => ensemble.change.remove(6), /the last observer that serves/);
+  assert.match(manifestText(ensemble.folder), /"format": 2/);
+  await ensemble.change.remove(6, true);
+  assert.match(manifestText(ensemble.folder), /"format": 1/);
   assert.equal(ensemble.serversOf('orders'), 'zk1:2281,zk2:2281,zk3:2281');
 });
 
@@ -282,4 +293,16 @@ test('changes that init has begun are completed, and an outdated folder is refus
   await assertRefused(ensemble, () => change.remove(2), outdated);
   await change.remove(1);
   await ensemble.assertMembers([2, 3, 4, 5]);
+});
+
+test('an id that a command with another copy of the folder has taken is not promoted', async (t) => {
+  const ensemble = await created(t);
+  const { folder } = ensemble;
+  const print = (line: string) => {
+    if (line.startsWith('Waiting'))
+      void ensemble.reconfig({ joining: '4=zk5:2888:3888:observer;2281', fromConfig: -1n });
+  };
+  const change = new MemberChange({ folder, ensemble, resolve, print, days: 30, waitMs: 0 });
+  await assert.rejects(change.add('zk4', false), /the ensemble has member 4 at zk5/);
+  assert.equal(isVoter(ensemble.current, 4), false);
 });

@@ -21,7 +21,13 @@ import { memberWriter, nextId, setMembers } from '../init/change-ensemble.ts';
 import type { InitFolder } from '../init/init-folder.ts';
 import { type Member, parseMembers } from '../init/manifest.ts';
 import { memberLine } from '../init/member-files.ts';
-import { checkAddress, checkManifest, checkQuorum, type Resolver } from './refusals.ts';
+import {
+  checkAddress,
+  checkManifest,
+  checkQuorum,
+  checkRemoval,
+  type Resolver,
+} from './refusals.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
 
 /** The options of a change. */
@@ -64,14 +70,16 @@ export class MemberChange {
     await this.#join(state, host, isObserver);
   }
 
-  async remove(id: number): Promise<void> {
+  /** @param isForced whether `checkRemoval` is left out */
+  async remove(id: number, isForced = false): Promise<void> {
     const state = await this.#read(id);
     this.#requireKnown(state, id, 'remove');
     await this.#reconfigure(async (config) => {
       if (!config.members.has(id)) return null;
       if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
+      if (!isForced) checkRemoval(id, config, state.members, await this.#serving(config));
       return { leaving: `${id}` };
-    });
+    }, id);
     await this.#finish(undefined, id);
   }
 
@@ -106,8 +114,9 @@ export class MemberChange {
       member,
       member === known ? state.members : [...state.members, member],
     );
-    await this.#reconfigure(async ({ members }) =>
-      members.has(id) ? null : { joining: `${id}=${memberLine(member)}` },
+    await this.#reconfigure(
+      async ({ members }) => (members.has(id) ? null : { joining: `${id}=${memberLine(member)}` }),
+      leaving,
     );
     print(`Member ${id} is in the ensemble as an observer.`);
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
@@ -120,7 +129,7 @@ export class MemberChange {
       if (isPromoted) await this.#requireQuorum(config, id, leaving);
       if (!isPromoted && !isLeaving) return null;
       return { joining: isPromoted ? [voter] : [], leaving: isLeaving ? [`${leaving}`] : [] };
-    });
+    }, leaving);
     await this.#finish(member, leaving);
   }
 
@@ -223,11 +232,13 @@ export class MemberChange {
    */
   async #reconfigure(
     plan: (config: QuorumConfig) => Promise<Reconfiguration | null>,
+    leaving?: number,
   ): Promise<void> {
-    const { ensemble } = this.#context;
+    const { ensemble, folder } = this.#context;
     let before: ReadonlySet<number> = new Set();
     for (let attempt = 1; ; attempt++) {
       const config = await ensemble.config();
+      checkManifest((await folder.readManifest()).members, config, leaving);
       const change = await plan(config);
       if (change === null) return this.#settle(config, before);
       before = await this.#serving(config);

@@ -5,6 +5,7 @@ import type { MemberChange } from './member-change.ts';
 interface MemberOptions {
   readonly folder: string;
   readonly observer?: boolean;
+  readonly force?: boolean;
   readonly days?: number;
   /** In seconds. */
   readonly wait?: number;
@@ -39,7 +40,10 @@ export function memberCommand(): Command {
     );
   const remove = subcommand('remove', 'Remove a member, or cancel its addition')
     .argument('<id>', 'the N of its directory zkN', memberId)
-    .action((id: number, options: MemberOptions) => run(options, (change) => change.remove(id)));
+    .option('--force', 'also the last observer, or the last voter but one')
+    .action((id: number, options: MemberOptions) =>
+      run(options, (change) => change.remove(id, options.force === true)),
+    );
   const replace = waiting(subcommand('replace', 'Replace the disk or the machine of a member'))
     .argument('<id>', 'the N of its directory zkN', memberId)
     .argument('[host]', 'the new machine, if it has another name')

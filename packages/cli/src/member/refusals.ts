@@ -1,7 +1,7 @@
 /** The checks before a change of the members. Each throws an error that says what to do. */
-import { hostAsJavaPrintsIt, type QuorumConfig, votersOf } from '@meerkat/engine';
+import { hostAsJavaPrintsIt, isVoter, type QuorumConfig, votersOf } from '@meerkat/engine';
 import { reasonOf } from '../init/init-error.ts';
-import { adminPortOf, type Member } from '../init/manifest.ts';
+import { adminPortOf, listedOf, type Member } from '../init/manifest.ts';
 
 /** Returns the addresses of a host. */
 export type Resolver = (host: string) => Promise<readonly string[]>;
@@ -85,8 +85,30 @@ export function checkQuorum(
   const remedy =
     staying.length >= needed
       ? `First start, replace or remove ${down.map((id) => `member ${id}`).join(' and ')}`
-      : 'See docs/production.md#change-the-members';
+      : leaving === undefined
+        ? 'See docs/production.md#change-the-members'
+        : 'Add the new member first, then remove the old one';
   throw new Error(
     `Cannot change the members: the new quorum would be ${needed} of ${count} voters, and only ${staying.length - down.length} of them would be serving. ${remedy}`,
   );
+}
+
+/** Refuses a removal that leaves the applications without a member, or that has no way back. */
+export function checkRemoval(
+  id: number,
+  config: QuorumConfig,
+  members: readonly Member[],
+  serving: ReadonlySet<number>,
+): void {
+  const tier = listedOf(members).filter((each) => each.isObserver && serving.has(each.id));
+  if (tier.length === 1 && tier[0]?.id === id) {
+    throw new Error(
+      `Cannot remove member ${id}: it is the last observer that serves, and the applications connect only to observers. Add another one, or give them the addresses of the voters and pass --force`,
+    );
+  }
+  if (isVoter(config, id) && votersOf(config).length === 2) {
+    throw new Error(
+      `Cannot remove member ${id}: a single voter would be left, and meerkat member cannot give it a second one. Add another voter first, or pass --force`,
+    );
+  }
 }

@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns/promises';
+import { DataDirectoryLock, DirectoryLockedError } from '@meerkat/server';
 import { printLine, runOperation } from '../base/run-operation.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { type ChangeOptions, MemberChange } from './member-change.ts';
@@ -18,7 +19,17 @@ export function runMemberChange(
       );
     }
     const ensemble = runningEnsemble(folder);
-    await action(new MemberChange({ ...options, folder, ensemble, resolve, print: printLine }));
+    const lock = await DataDirectoryLock.acquire(path).catch((error: unknown) => {
+      if (!(error instanceof DirectoryLockedError)) throw error;
+      throw new Error(
+        `Cannot change the members: another meerkat member uses ${path}. Make one change at a time`,
+      );
+    });
+    try {
+      await action(new MemberChange({ ...options, folder, ensemble, resolve, print: printLine }));
+    } finally {
+      lock.release();
+    }
   });
 }
 

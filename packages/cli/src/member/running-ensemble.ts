@@ -40,7 +40,12 @@ export function runningEnsemble(folder: InitFolder): RunningEnsemble {
       return new Set(serving.filter(keepsUp).map(({ id }) => Number(id)));
     },
     async reconfig(change) {
-      await asSuperuser(folder, (await addresses()).server, (zk) => zk.reconfig(change));
+      // A member that leaves could not close the session, which would then be reported as expired.
+      const { members } = await folder.readManifest();
+      const staying = members.filter(({ id }) => ![change.leaving].flat().includes(`${id}`));
+      await asSuperuser(folder, addressesOf(staying, superuser).server, (zk) =>
+        zk.reconfig(change),
+      );
     },
   };
 }

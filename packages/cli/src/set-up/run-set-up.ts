@@ -61,7 +61,8 @@ async function install(
   await asUser(user, () => installation.removeFormerOwner());
   const files = await asUser(user, () => installation.writeFiles());
   if (isUpdate && files.length > 0) printLine(`Updated ${files.join(', ')} in ${home}.`);
-  systemctl('enable');
+  // With --no-start, a reboot before the restore must not start the member with its first data.
+  if (start) systemctl('enable');
   if (wasActive && isUpdate && changedKeys.length === 0 && configuredFile() === zooCfg) {
     return printLine(`Member ${id} runs with these settings. It needs no restart.`);
   }
@@ -73,7 +74,9 @@ async function install(
   await asUser(user, () => installation.writeSettings());
   configureFile(zooCfg);
   if (!start && !wasActive) {
-    return printLine(`Member ${id} is set up in ${home}. To start it: systemctl start meerkat`);
+    return printLine(
+      `Member ${id} is set up in ${home}. To start it: systemctl enable --now meerkat`,
+    );
   }
   systemctl('start');
   await untilStarted(id, mustServe, wait);

@@ -21,7 +21,7 @@ export function setUpCommand(): Command {
   return new Command('set-up')
     .description("Install a member's directory as the service of this machine, or update it")
     .argument('<directory>', 'such as zk1')
-    .option('--no-start', 'do not start a service that is stopped')
+    .option('--no-start', 'neither enable the service, nor start it if it is stopped')
     .option('--wait <seconds>', 'time limit of each wait', wholeNumber(0, 86_400), 600)
     .addHelpText('after', help)
     .action(async (directory: string, options: SetUpOptions) => {
