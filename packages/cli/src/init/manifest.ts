@@ -134,7 +134,7 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
  */
 export function parseManifest(text: string): Manifest {
   const { format, members, users, rotation } = fieldsOf(JSON.parse(text));
-  const problem = format === observersFormat ? null : unknownFormatText(format);
+  const problem = unknownFormatText(format, observersFormat);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),

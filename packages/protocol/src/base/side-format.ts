@@ -14,8 +14,12 @@ export function formatOfText(text: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** Returns why this release cannot read a version, to follow the name of a file; null if it can. */
-export function unknownFormatText(format: unknown): string | null {
-  if (format === undefined || format === sideFormat) return null;
-  return `has format ${JSON.stringify(format)}, but this release reads format ${sideFormat}`;
+/**
+ * Returns why this release cannot read a version, to follow the name of a file; null if it can.
+ *
+ * @param newest a later version that this file can have too
+ */
+export function unknownFormatText(format: unknown, newest: number = sideFormat): string | null {
+  if (format === undefined || format === sideFormat || format === newest) return null;
+  return `has format ${JSON.stringify(format)}, but this release reads format ${newest}`;
 }
