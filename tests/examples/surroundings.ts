@@ -66,6 +66,8 @@ export function surroundingsOf(
     ensemble,
     zk,
     signal,
+    // A job that ends at once would take thousands of turns.
+    cleanForAWhile: () => new Promise((resolve) => signal.addEventListener('abort', resolve)),
     hostname: 'host-1',
     host: 'host-1',
     request: {},
@@ -101,7 +103,6 @@ const anySchema = {
 const actions = [
   'apply',
   'clean',
-  'cleanForAWhile',
   'compute',
   'load',
   'rebalance',

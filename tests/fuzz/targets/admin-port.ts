@@ -74,12 +74,12 @@ const seeds = [
   seed('GET /api/v1/history?seconds=60&ensemble'),
   seed('GET /api/v1/export?path=/zookeeper', ['Authorization: digest ann:secret']),
   seed('PUT /api/v1/znodes/', [json, 'If-Match: *'], '{"data":"YQ==","encoding":"base64"}'),
+  seed('POST /api/v1/undo', [json], '{"path":"/","apply":false,"raise":true}'),
   seed(
     'POST /api/v1/multi',
     [json],
     '[{"op":"create","path":"/a","data":"b"},{"op":"delete","path":"/a","version":0}]',
   ),
-  seed('POST /api/v1/undo', [json], '{"path":"/","apply":false,"raise":true}'),
 ];
 
 function seed(start: string, headers: readonly string[] = [], body = ''): Buffer {
