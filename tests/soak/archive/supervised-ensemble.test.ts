@@ -56,6 +56,7 @@ test('a member with a shorter period prunes nothing that the others keep', async
   assert.doesNotMatch(one.log, /pruned the backup/);
   for (const id of [2, 3]) {
     appendKeys(ensemble.member(id).configPath, { 'backup.keep': '1s' });
+    await ensemble.member(id).stop();
     await ensemble.member(id).restart();
   }
   await untilLine(one, /pruned the backup/);
@@ -84,7 +85,8 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
     assert.equal(drillers.length, 1, ensemble.logTails());
     assert.notEqual(drillers[0], await ensemble.leader());
     await until('the turn ends', () => drillEntries(store).at(-1)?.member === null);
-    assert.doesNotMatch(ensemble.logTails(), /does not back up/);
+    // A member that was late for the first election has a snapshot, and no log of the start.
+    assert.doesNotMatch(ensemble.logTails(), /does not back up: (?!The logs of this member)/);
     const { stdout } = await runMeerkatOk(['status', '--url', urlOf(1)]);
     assert.match(stdout, /^The backup is [\d.]+ s old\. Its last drill passed/m);
   });
