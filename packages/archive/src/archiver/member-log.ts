@@ -61,7 +61,10 @@ export class MemberLog {
    * `bytes` of a segment are valid until the next one is read.
    */
   async *segments(after: LogPosition, progress: MemberProgress): AsyncGenerator<Segment, LogEnd> {
-    if (progress.zxid < after.zxid) return 'behind';
+    if (progress.zxid < after.zxid) {
+      // A snapshot can be named after the start of its epoch, which is no transaction.
+      return after.zxid === makeZxid(progress.epoch ?? 0, 0) ? 'complete' : 'behind';
+    }
     if (epochOf(after.zxid) < epochOf(progress.zxid) && (await this.#hasGap(after, progress))) {
       return 'gap';
     }

@@ -21,6 +21,8 @@ export interface MemberProgress {
   readonly isLeader: boolean;
   /** The last applied transaction, which is committed, or the start of the current epoch. */
   readonly zxid: Zxid;
+  /** The epoch in which it serves, if it says. A follower's zxid may be of an earlier one. */
+  readonly epoch?: number | undefined;
   /** Its logs have no gap after this zxid; null if it does not say. */
   readonly unbrokenFrom: number | null;
   /** Absent for a Java server. */

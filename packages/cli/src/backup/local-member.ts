@@ -168,7 +168,8 @@ async function askProgress(
     const hasFigure = state !== 'standalone' && isMeerkat;
     const figures = parseMntr(hasFigure ? await ask('mntr') : '');
     const unbrokenFrom = figures.get('log_unbroken_from') ?? null;
-    const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), unbrokenFrom };
+    const epoch = figures.get('current_epoch');
+    const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), epoch, unbrokenFrom };
     // Java does not maintain an id that is left in its files.
     return isMeerkat ? { ...progress, history: readHistory() } : progress;
   } catch (error) {

@@ -34,6 +34,7 @@ export function archivedMember(
       return {
         isLeader: member.role === 'leading',
         zxid: asZxid(member.lastProcessedZxid),
+        epoch: hasMntr ? member.replica?.member?.epoch : undefined,
         unbrokenFrom: hasMntr ? (member.replica?.member?.unbrokenFrom ?? null) : null,
         ...(hasMntr && { history: readHistoryId(smallFiles, member.snapshotDirectory) }),
       };

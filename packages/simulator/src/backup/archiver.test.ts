@@ -38,6 +38,20 @@ test('without writes there are no new objects, and the backup does not age', asy
   assert.equal(store.objects.size, size);
 });
 
+test('a follower without writes in its epoch is not behind the snapshot of a late member', async () => {
+  const { archiverOf } = await scriptedBackup();
+  const [late, follower] = [new ScriptedMember().snapshot(epoch), new ScriptedMember()];
+  late.zxid = epoch;
+  assert.equal((await archiverOf(late).runRound()).storedZxid, epoch);
+  follower.epoch = 1;
+  const archiver = archiverOf(follower);
+  assert.equal(await statesOf(archiver, 2), 'archiving archiving');
+  follower.epoch = 0;
+  assert.match((await archiver.runRound()).problem ?? '', /behind the backup/);
+  follower.log(epoch + 1);
+  assert.equal((await archiver.runRound()).storedZxid, epoch + 1);
+});
+
 test('the backup ages beside a member that has started over', async () => {
   const { member, archiver, clock } = await begun();
   member.log(1);

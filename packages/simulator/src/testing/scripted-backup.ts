@@ -53,6 +53,7 @@ export async function boundsOf(line: Line): Promise<number[][]> {
 export class ScriptedMember implements ArchivedMember {
   id = '1';
   zxid = 0;
+  epoch: number | undefined;
   isLeader = false;
   unbrokenFrom: number | null = null;
   history: MemberHistory = { id: null, formerId: null };
@@ -74,8 +75,8 @@ export class ScriptedMember implements ArchivedMember {
   }
 
   async ask() {
-    const { isLeader, unbrokenFrom, history } = this;
-    return { isLeader, zxid: asZxid(this.zxid), unbrokenFrom, history };
+    const { isLeader, epoch, unbrokenFrom, history } = this;
+    return { isLeader, zxid: asZxid(this.zxid), epoch, unbrokenFrom, history };
   }
 
   /** Writes or replaces a log, and commits its transactions. */
