@@ -70,6 +70,7 @@ export type {
   CheckWatchesOptions,
   CreateOptions,
   DeleteTreeOptions,
+  ReadOptions,
   RemoveWatchesOptions,
   VersionOptions,
   WatchOptions,

@@ -172,6 +172,7 @@ export class Replica implements TimerListener {
 
   /** Ends a turn: sends packets to other members, writes the log, sends replies to clients. */
   onTurnEnd(): void {
+    this.intake.beginReadRound();
     this.member?.flush();
     this.#storage.flush();
     this.intake.flush();

@@ -118,3 +118,9 @@ export const Perms = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 
  * ZooKeeper's clients ignore it, so their last zxid stays valid for the watches of later requests.
  */
 export const replayedWatchesZxid = 0;
+
+/**
+ * The path of a `sync` that Meerkat answers like a linearizable read, and the path in that answer.
+ * No znode has it. Other servers repeat the path of the request.
+ */
+export const linearizableSync = { request: 'linearizable', answer: 'confirmed' } as const;

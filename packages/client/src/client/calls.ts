@@ -2,9 +2,10 @@ import { badArgument, validateTimeout } from '../base/arguments.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { Clock } from '../base/ports.ts';
 import type { Watcher } from '../base/watch-events.ts';
+import { confirmRead } from '../operations/data.ts';
 import type { MultiBody } from '../operations/multi.ts';
 import type { Operation } from '../operations/operation.ts';
-import type { WatchOptions } from '../requests/call-options.ts';
+import type { ReadOptions, WatchOptions } from '../requests/call-options.ts';
 import {
   noTarget,
   type PendingRequest,
@@ -79,8 +80,14 @@ export class Calls {
     target: RequestTarget,
     body: Body,
     watcher: Watcher | null,
-    options: RequestOptions | undefined,
+    options: ReadOptions | undefined,
   ): Promise<Result> {
+    if (options?.linearizable === true && operation.isRead === true) {
+      const plain = { ...options, linearizable: false };
+      const confirmed = this.submit(confirmRead, target, null, null, plain);
+      const read = this.submit(operation, target, body, watcher, plain);
+      return Promise.all([confirmed, read]).then(([, result]) => result);
+    }
     try {
       if (watcher !== null && typeof watcher !== 'function')
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');

@@ -20,6 +20,7 @@ import type {
   CheckWatchesOptions,
   CreateOptions,
   DeleteTreeOptions,
+  ReadOptions,
   RemoveWatchesOptions,
   VersionOptions,
   WatchOptions,
@@ -277,7 +278,7 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /** Returns a znode's ACL and Stat. @throws NoNodeError | NoAuthError */
-  getAcl(path: string, options?: RequestOptions): Promise<acls.AclAndStat> {
+  getAcl(path: string, options?: ReadOptions): Promise<acls.AclAndStat> {
     return this.#calls.call(acls.getAcl, path, null, options);
   }
 
@@ -308,12 +309,12 @@ export class ZooKeeper implements AsyncDisposable {
   /**
    * Returns the number of znodes below this one, at all levels. @throws NoNodeError | NoAuthError
    */
-  getAllChildrenNumber(path: string, options?: RequestOptions): Promise<number> {
+  getAllChildrenNumber(path: string, options?: ReadOptions): Promise<number> {
     return this.#calls.call(children.getAllChildrenNumber, path, null, options);
   }
 
   /** Returns the paths of this session's ephemeral znodes under `path`, by default of all. */
-  getEphemerals(path = '/', options?: RequestOptions): Promise<string[]> {
+  getEphemerals(path = '/', options?: ReadOptions): Promise<string[]> {
     return this.#calls.call(children.getEphemerals, path, null, options);
   }
 
@@ -347,7 +348,7 @@ export class ZooKeeper implements AsyncDisposable {
    */
   multiRead(
     operations: readonly multis.MultiReadOperation[],
-    options?: RequestOptions,
+    options?: ReadOptions,
   ): Promise<multis.MultiReadResult[]> {
     return this.#calls.batch(multis.multiRead, operations, options);
   }

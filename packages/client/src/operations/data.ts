@@ -1,4 +1,5 @@
-import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import { type JuteReader, type JuteWriter, linearizableSync, OpCode } from '@meerkat/protocol';
+import { UnimplementedError } from '../base/errors.ts';
 import { readStat, type Stat } from '../base/stat.ts';
 import { decodeNothing, type Operation, type WatchFlag } from './operation.ts';
 import { type Data, toBytes, toText, validateData, validateVersion } from './values.ts';
@@ -88,6 +89,19 @@ export const sync: Operation<null, void> = {
   isRead: true,
   encode: encodePath,
   decode: decodeNothing,
+};
+
+/** The request before a linearizable read. The server keeps the order of the two. */
+export const confirmRead: Operation<null, void> = {
+  opcode: OpCode.sync,
+  action: 'read',
+  isRead: true,
+  encode: (writer) => writer.writeString(linearizableSync.request),
+  decode(reader, { path }) {
+    if (reader.readNullableString() === linearizableSync.answer) return;
+    const meaning = 'the server has no linearizable reads. Upgrade it, or read after sync()';
+    throw new UnimplementedError({ action: 'read', path, meaning });
+  },
 };
 
 /** Writes a record that consists of a path and a watch flag. */

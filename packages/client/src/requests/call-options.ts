@@ -4,8 +4,17 @@ import type { CreateMode } from '../operations/create.ts';
 import type { PersistentWatchMode, WatchSelection } from '../operations/watching.ts';
 import type { RequestOptions } from './request.ts';
 
+/** Options of reads. */
+export interface ReadOptions extends RequestOptions {
+  /**
+   * Whether the read sees every write that any client could see before it. It waits for a round with
+   * a quorum, and fails with `UnimplementedError` on a server that runs ZooKeeper. Default false.
+   */
+  readonly linearizable?: boolean;
+}
+
 /** Options of reads that can set a watch. */
-export interface WatchOptions extends RequestOptions {
+export interface WatchOptions extends ReadOptions {
   /**
    * Called once, at the next change of the data that was read; for `exists` at the next change or
    * the creation of the znode.

@@ -86,6 +86,8 @@ export interface EnsembleConfig {
    * `enableEagerACLCheck`.
    */
   readonly eagerAclCheck: boolean;
+  /** Whether each read of a client waits for a round with a quorum. Default: false. */
+  readonly linearizableReads?: boolean;
   /** Whether the leader serves clients. `leaderServes`. */
   readonly leaderServes: boolean;
   /**
@@ -163,6 +165,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   },
   standaloneEnabled: true,
   eagerAclCheck: false,
+  linearizableReads: false,
   leaderServes: true,
   repairJavaFollowers: true,
   commitLogCount: 500,

@@ -60,6 +60,8 @@ export class ClientConnection {
   deferredCount = 0;
   /** Number of those that may be writes. Later writes wait for them. */
   deferredWrites = 0;
+  /** The round that its newest linearizable read waits for (`ReadRounds`). */
+  readRound = 0;
   /** Whether the first waiting request could run, but the client has to read first. */
   isStalled = false;
   /** Cuts received bytes into frames. */

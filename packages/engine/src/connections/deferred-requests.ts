@@ -27,8 +27,15 @@ export class DeferredRequests {
    *
    * @param mayBeWrite returned by `firstMayBeWrite`
    * @param error the answer, when it is known already; only the header is stored then
+   * @param round for a linearizable read, which counts as a write here; else 0
    */
-  push(request: ClientRequest, afterSequence: number, mayBeWrite: boolean, error: ErrorCode): void {
+  push(
+    request: ClientRequest,
+    afterSequence: number,
+    mayBeWrite: boolean,
+    error: ErrorCode,
+    round = 0,
+  ): void {
     const { start, receivedMs } = request;
     const { bytes } = request.reader;
     const end = error === ErrorCode.ok ? request.end : start + requestHeaderBytes;
@@ -37,16 +44,20 @@ export class DeferredRequests {
     this.#view.setFloat64(this.#tail, afterSequence);
     this.#view.setFloat64(this.#tail + 8, receivedMs);
     this.#view.setInt32(this.#tail + 16, length);
-    this.#view.setInt32(this.#tail + 20, error);
-    this.#view.setInt32(this.#tail + 24, mayBeWrite ? Kind.mayBeWrite : Kind.read);
+    const kind = mayBeWrite ? Kind.mayBeWrite : Kind.read;
+    this.#view.setInt16(this.#tail + 20, error);
+    this.#view.setInt16(this.#tail + 22, round === 0 ? kind : Kind.linearizable);
+    this.#view.setInt32(this.#tail + 24, round);
     this.#bytes.set(bytes.subarray(start, end), this.#tail + headerBytes);
     this.#tail += headerBytes + length;
   }
 
-  /** Whether the first request may run after transaction `sequence`. */
-  isReady(sequence: number): boolean {
-    if (this.#head === this.#tail) return false;
-    return this.#view.getFloat64(this.#head) <= sequence;
+  /** Whether the first request may run after transaction `sequence` and that round. */
+  isReady(sequence: number, confirmedRound = 0): boolean {
+    if (this.#head === this.#tail || this.#view.getFloat64(this.#head) > sequence) return false;
+    if (this.#view.getInt16(this.#head + 22) !== Kind.linearizable) return true;
+    // Only the lower 32 bits of a round are stored.
+    return ((confirmedRound - this.#view.getInt32(this.#head + 24)) | 0) >= 0;
   }
 
   /**
@@ -54,14 +65,14 @@ export class DeferredRequests {
    * known already.
    */
   peek(isReady: (bytes: Uint8Array, start: number, end: number) => boolean): boolean {
-    if (this.#head === this.#tail || this.#view.getInt32(this.#head + 20) !== 0) return true;
+    if (this.#head === this.#tail || this.#view.getInt16(this.#head + 20) !== 0) return true;
     const start = this.#head + headerBytes;
     return isReady(this.#bytes, start, start + this.#view.getInt32(this.#head + 16));
   }
 
   /** The `mayBeWrite` of the first request. */
   get firstMayBeWrite(): boolean {
-    return this.#head < this.#tail && this.#view.getInt32(this.#head + 24) === Kind.mayBeWrite;
+    return this.#head < this.#tail && this.#view.getInt16(this.#head + 22) !== Kind.read;
   }
 
   /**
@@ -71,7 +82,7 @@ export class DeferredRequests {
    */
   shift(request: ClientRequest, run: (request: ClientRequest, error: ErrorCode) => void): void {
     assert(this.#head < this.#tail, 'a request waits', this.#head, this.#tail);
-    const error = this.#view.getInt32(this.#head + 20) as ErrorCode;
+    const error = this.#view.getInt16(this.#head + 20) as ErrorCode;
     this.#fill(request, this.#head);
     this.#head = this.#behind(this.#head);
     this.#dropSubmitted();
@@ -98,14 +109,14 @@ export class DeferredRequests {
     let reads = 0;
     for (let at = this.#head; at < this.#tail; at = this.#behind(at)) {
       this.#view.setFloat64(at, newest);
-      if (this.#view.getInt32(at + 24) === Kind.read) {
+      if (this.#view.getInt16(at + 22) === Kind.read) {
         if (++reads > readsMax) break;
         continue;
       }
       const submitted = submit(this.#fill(request, at));
       if (submitted === null) break;
       newest = submitted;
-      this.#view.setInt32(at + 24, Kind.submitted);
+      this.#view.setInt16(at + 22, Kind.submitted);
     }
     this.#dropSubmitted();
     if (this.#head === this.#tail) this.#reset();
@@ -133,7 +144,7 @@ export class DeferredRequests {
   }
 
   #dropSubmitted(): void {
-    while (this.#head < this.#tail && this.#view.getInt32(this.#head + 24) === Kind.submitted) {
+    while (this.#head < this.#tail && this.#view.getInt16(this.#head + 22) === Kind.submitted) {
       this.#head = this.#behind(this.#head);
     }
   }
@@ -161,7 +172,7 @@ export class DeferredRequests {
 }
 
 /** A write that was submitted keeps its place until the reads before it have left. */
-const Kind = { read: 0, mayBeWrite: 1, submitted: 2 } as const;
-/** In front of each request: sequence (8), arrival time (8), length (4), error (4), kind (4). */
+const Kind = { read: 0, mayBeWrite: 1, submitted: 2, linearizable: 3 } as const;
+/** Before a request: sequence (8), arrival time (8), length (4), error (2), kind (2), round (4). */
 const headerBytes = 28;
 const initialBytes = 1024;

@@ -235,6 +235,15 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.#flow.releaseOverQuota();
   }
 
+  /** Begins a round for the linearizable reads of this turn. Call it before packets are sent. */
+  beginReadRound(): void {
+    if (this.#isRoundDue) this.#dispatcher.waiting.rounds.begin(this.#dispatcher.pipeline);
+  }
+
+  get #isRoundDue(): boolean {
+    return this.#dispatcher.waiting.rounds.isDue && this.isServing && !this.isHolding;
+  }
+
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
     if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();
@@ -249,7 +258,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   /** Whether work is left for another turn, which should follow at once. */
   get hasMoreWork(): boolean {
-    return this.#flow.hasMoreWork || this.connections.hasWatchesOfClosed;
+    return this.#flow.hasMoreWork || this.connections.hasWatchesOfClosed || this.#isRoundDue;
   }
 
   /** Whether a connection waits until its client has read more. Flush again soon. */

@@ -3,6 +3,7 @@ import type { SaslRequests } from '../authentication/sasl-requests.ts';
 import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ClientRequest } from '../connections/client-request.ts';
 import type { FairService } from '../connections/fair-service.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { ReplyWriter } from './reply-writer.ts';
@@ -33,4 +34,8 @@ export interface RequestOrder {
   readonly pipeline: WriteRoute;
   /** Requests that have not run yet. */
   readonly waiting: WaitingRequests;
+  /** Whether a request is a read that has to be linearizable. */
+  isLinearizable(request: ClientRequest): boolean;
+  /** Whether it also has to wait for a round. */
+  needsRound(request: ClientRequest): boolean;
 }

@@ -47,6 +47,8 @@ interface Operation {
 interface Read extends Operation {
   readonly kind: 'read';
   readonly run: ReadOperation;
+  /** Its answer shows nothing of the tree, so it need not be current. */
+  readonly isOfSession?: true;
 }
 
 /** Becomes a transaction; clients may ask for it. */
@@ -95,11 +97,11 @@ const operations: {
   getAllChildrenNumber: { kind: 'read', name: 'GETACN', cost: 1, run: getAllChildrenNumber },
   getEphemerals: { kind: 'read', name: 'GETE', cost: 1, run: getEphemerals, isLong: true },
   multiRead: { kind: 'read', name: 'MLTR', cost: 1, run: multiRead, isLong: true },
-  sync: { kind: 'read', name: 'SYNC', cost: 4, run: sync },
-  whoAmI: { kind: 'read', name: 'HOMI', cost: 2, run: whoAmI },
-  addWatch: { kind: 'read', name: 'ADDW', cost: 1, run: addWatch },
-  checkWatches: { kind: 'read', name: 'CHKW', cost: 1, run: checkWatches },
-  removeWatches: { kind: 'read', name: 'REMW', cost: 1, run: removeWatches },
+  sync: { kind: 'read', name: 'SYNC', cost: 4, run: sync, isOfSession: true },
+  whoAmI: { kind: 'read', name: 'HOMI', cost: 2, run: whoAmI, isOfSession: true },
+  addWatch: { kind: 'read', name: 'ADDW', cost: 1, run: addWatch, isOfSession: true },
+  checkWatches: { kind: 'read', name: 'CHKW', cost: 1, run: checkWatches, isOfSession: true },
+  removeWatches: { kind: 'read', name: 'REMW', cost: 1, run: removeWatches, isOfSession: true },
 
   ping: { kind: 'special', name: 'PING', cost: 1, isUnthrottled: true },
   auth: { kind: 'special', name: 'NA', cost: 16, isUnthrottled: true },
@@ -114,6 +116,7 @@ const codeEnd = Math.max(...Object.values(OpCode)) + 1;
 const writeFlag = 1;
 const longFlag = 2;
 const unthrottledFlag = 4;
+const treeReadFlag = 8;
 /** The table by code, for the path of every request. */
 const flags = new Uint8Array(codeEnd - codeMin);
 const costs = new Uint16Array(codeEnd - codeMin);
@@ -125,6 +128,7 @@ for (const name of Object.keys(operations) as (keyof typeof OpCode)[]) {
   const operation = operations[name];
   flags[code - codeMin] =
     (operation.kind === 'write' ? writeFlag : 0) |
+    (operation.kind === 'read' && operation.isOfSession !== true ? treeReadFlag : 0) |
     (operation.isLong === true ? longFlag : 0) |
     (operation.isUnthrottled === true ? unthrottledFlag : 0);
   costs[code - codeMin] = operation.cost;
@@ -135,6 +139,11 @@ for (const name of Object.keys(operations) as (keyof typeof OpCode)[]) {
 /** Whether a client's request becomes a transaction. False for unknown codes. */
 export function isWrite(code: OpCode): boolean {
   return ((flags[code - codeMin] as number) & writeFlag) !== 0;
+}
+
+/** Whether a request is a read whose answer shows the tree. */
+export function readsTree(code: OpCode): boolean {
+  return ((flags[code - codeMin] as number) & treeReadFlag) !== 0;
 }
 
 /** Whether a request takes longer the longer it is, or the more there is to answer. */

@@ -63,7 +63,8 @@ export class ReadDispatcher {
     const { waiting } = this.#order;
     if (deferInParts(waiting, connection, request, this.#state.config)) return true;
     const isLongRead = isLong(request.type);
-    if (connection.pendingWrites > 0 || connection.deferredCount > 0) {
+    const isBehind = connection.pendingWrites > 0 || connection.deferredCount > 0;
+    if (isBehind || this.#order.needsRound(request)) {
       // The answers to writes cannot wait for many long reads, so the writes wait instead.
       const blocksWrites =
         isLongRead && connection.deferredCount >= this.#state.limits.longReadDeferredMax;
@@ -92,6 +93,9 @@ export class ReadDispatcher {
         return this.#host.replies.answerError(connection, request, ErrorCode.notReadOnly);
       }
       return this.rejectUnknown(connection, request);
+    }
+    if (this.#order.pipeline.isReadOnly && this.#order.isLinearizable(request)) {
+      return this.#host.replies.answerError(connection, request, ErrorCode.notReadOnly);
     }
     const record = reader.position;
     const writer = this.#host.replies.outbox(connection);

@@ -2,12 +2,13 @@ import { assert, ErrorCode, JuteError, OpCode, SpecialXid } from '@meerkat/proto
 import type { AuthRefusal } from '../access/scheme.ts';
 import { authenticate } from '../authentication/authenticate.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
-import type { ClientRequest } from '../connections/client-request.ts';
+import { type ClientRequest, requestHeaderBytes } from '../connections/client-request.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
-import { isWrite } from './operations.ts';
+import { isWrite, readsTree } from './operations.ts';
 import { ReadDispatcher } from './read-dispatcher.ts';
+import { isLinearizableSync } from './reads/read-operations.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import { type WaitingHost, WaitingRequests } from './waiting-requests.ts';
 import { deferInParts, watchPart } from './watch-parts.ts';
@@ -70,8 +71,22 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     return this.#isForPipeline(request) && this.writes.submitEarly(connection, session, request);
   }
 
-  #isForPipeline({ type }: ClientRequest): boolean {
-    return isWrite(type) || (type === OpCode.sync && this.pipeline.preparesSyncs);
+  #isForPipeline(request: ClientRequest): boolean {
+    if (request.type !== OpCode.sync) return isWrite(request.type);
+    return this.pipeline.preparesSyncs && !this.isLinearizable(request);
+  }
+
+  /** See `RequestOrder`. Every read of a standalone server is linearizable as it is. */
+  isLinearizable({ type, reader, start, hasHeader }: ClientRequest): boolean {
+    const { ensemble } = this.#state.config;
+    if (ensemble === null || !hasHeader) return false;
+    if (type !== OpCode.sync) return ensemble.linearizableReads === true && readsTree(type);
+    return isLinearizableSync(reader.bytes, start + requestHeaderBytes, reader.end);
+  }
+
+  /** See `WaitingHost`. Without a leader, such a read is refused. */
+  needsRound(request: ClientRequest): boolean {
+    return this.isLinearizable(request) && !this.pipeline.isReadOnly;
   }
 
   /** See `WaitingHost`. */
@@ -91,6 +106,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
 
   usePipeline(pipeline: WriteRoute): void {
     this.#pipeline = pipeline;
+    this.waiting.rounds.abandon();
   }
 
   /** Size of the transactions that are not durable yet, bytes. */

@@ -1,7 +1,7 @@
 /**
  * Requests that cannot be answered yet (`CommitProcessor.java`, `NIOServerCnxn.enableRecv`). They
- * wait for an earlier write of the same connection, until the client has read earlier answers,
- * because the connection has used up its quota, or because this turn has spent its time on long
+ * wait for an earlier write of the same connection, for the round of a linearizable read, until the
+ * client has read earlier answers, because the connection has used up its quota, or because this turn has spent its time on long
  * requests.
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
@@ -11,6 +11,7 @@ import { assert, ErrorCode } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
+import { ReadRounds } from './read-rounds.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { PendingTransactions } from './writes/pending-transactions.ts';
 
@@ -24,6 +25,8 @@ export interface WaitingHost {
     start: number,
     end: number,
   ): boolean;
+  /** Whether a request is a read that has to wait for a round. */
+  needsRound(request: ClientRequest): boolean;
   /** The pending writes. */
   readonly pending: PendingTransactions;
   /** Runs a request that has waited, or answers it with `error`. */
@@ -39,6 +42,12 @@ export class WaitingRequests {
   readonly stalled: Set<ClientConnection> = new Set();
   /** Cost of the replays of watches since all sockets were last read. */
   replayUnits = 0;
+  readonly rounds: ReadRounds = new ReadRounds((connections) => {
+    for (const connection of connections) {
+      const isOpen = connection.phase === ConnectionPhase.open;
+      if (isOpen && !connection.isStalled) this.drainApplied(connection);
+    }
+  });
   readonly #host: WaitingHost;
   readonly #limits: Limits;
   #draining: ClientConnection | null = null;
@@ -108,7 +117,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Stores a request until the newest transaction of its connection is applied.
+   * Stores a request until the newest transaction of its connection is applied. A linearizable read also
+   * waits for its round, and later writes wait for it.
    *
    * @param error the answer, when it is known already
    */
@@ -119,12 +129,14 @@ export class WaitingRequests {
     error: ErrorCode = ErrorCode.ok,
   ): void {
     const after = connection.newestPendingSequence;
+    const needsRound = error === ErrorCode.ok && this.#host.needsRound(request);
+    const round = needsRound ? this.rounds.join(connection) : 0;
     connection
       .deferredRequests(this.#limits.deferredKeptBytesMax)
-      .push(request, after, mayBeWrite, error);
+      .push(request, after, mayBeWrite, error, round);
     connection.deferredCount++;
     if (!connection.awaitsSasl) this.count++;
-    if (mayBeWrite) connection.deferredWrites++;
+    if (mayBeWrite || needsRound) connection.deferredWrites++;
   }
 
   /** Answers an error after the connection's earlier requests. */
@@ -192,7 +204,8 @@ export class WaitingRequests {
   #drainUpTo(connection: ClientConnection, sequence: number): void {
     const { deferred } = connection;
     this.#draining = connection;
-    while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence)) {
+    const round = this.rounds.confirmed;
+    while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence, round)) {
       if (connection.awaitsSasl) break;
       const isAnswered = this.mustReadFirst(connection);
       if (

@@ -48,11 +48,15 @@ export interface CheckerHost {
   readonly isPredicted?: boolean;
   /** The zxid of the newest write that was acknowledged to any client. */
   acknowledgedZxid: number;
+  /** The newest zxid that the answer to a linearizable read has shown. */
+  readZxid?: number;
+  /** Whether all reads of a member are linearizable. */
+  hasLinearizableReads?(host: string): boolean;
   /** Whether a member is an observer that follows a follower. */
   isBehindFollower(host: string): boolean;
   /** Undefined when the member does not serve, or is unknown. */
   replayReach?(host: string): ReplayReach | undefined;
-  /** A `sync` that was sent at `sentMs` has succeeded. */
+  /** A `sync` or a linearizable read that was sent at `sentMs` has succeeded. */
   onSynced?(connection: string, sentMs: number): void;
   nowMs(): number;
   /** Counts the checked replies and events. */
@@ -67,6 +71,8 @@ interface Expected {
   readonly sentMs: number;
   /** Writes that were acknowledged to any client before it was sent. */
   readonly acknowledgedZxid: number;
+  /** Transactions that linearizable reads had shown to any client before it was sent. */
+  readonly readZxid: number;
   /** For a setWatches to a known member. */
   restored?: RestoredWatches;
 }
@@ -216,9 +222,9 @@ export class ConnectionChecker implements ConnectionTap {
       xid === SpecialXid.setWatches ? readRearming(type, reader) : this.#requestOf(xid);
     if (request === undefined)
       throw new Error(`${this.name} sent #${xid}, which no client has requested`);
-    const { acknowledgedZxid } = this.#host;
+    const { acknowledgedZxid, readZxid = 0 } = this.#host;
     this.#host.logEvent(`${this.name} > #${xid} ${describeRequest(request)}`);
-    const expected: Expected = { xid, request, sentMs: nowMs, acknowledgedZxid };
+    const expected: Expected = { xid, request, sentMs: nowMs, acknowledgedZxid, readZxid };
     this.#expected.push(expected);
     if ('write' in request) {
       const { write } = request;
@@ -372,12 +378,18 @@ export class ConnectionChecker implements ConnectionTap {
     session.seenZxid = zxid;
   }
 
-  #checkRead({ xid, sentMs, acknowledgedZxid }: Expected, read: ModelRead, reply: Reply): void {
+  #checkRead(expected: Expected, read: ModelRead, reply: Reply): void {
+    const { xid, sentMs, acknowledgedZxid } = expected;
     const { history, isPredicted = false } = this.#host;
     const { zxid, err } = reply;
     const what = (): string =>
       `${this.name} #${xid} ${JSON.stringify(read)} at ${formatZxid(zxid)}`;
-    if (this.#isReadOnly && read.kind === 'sync') return this.#checkRefused(what, err);
+    const isLinearizable =
+      treeReads.has(read.kind) && this.#host.hasLinearizableReads?.(this.serverHost) === true;
+    if (this.#isReadOnly && (read.kind === 'sync' || isLinearizable)) {
+      return this.#checkRefused(what, err);
+    }
+    if (isLinearizable) this.#checkLinearizable(expected, zxid, what);
     if (isPredicted) this.#syncedZxid = acknowledgedZxid;
     demand(zxid >= this.#syncedZxid, 'a read after sync is current', () => {
       return `${what()}, synced up to ${formatZxid(this.#syncedZxid)}`;
@@ -429,6 +441,23 @@ export class ConnectionChecker implements ConnectionTap {
     this.#caughtUp = [];
   }
 
+  /**
+   * Each reply matches the history at its zxid, which orders all operations. They are linearizable
+   * if none comes before one that had ended when it began.
+   */
+  #checkLinearizable(expected: Expected, zxid: number, what: () => string): void {
+    const { history, readZxid = 0 } = this.#host;
+    const endedZxid = Math.max(expected.acknowledgedZxid, expected.readZxid);
+    demand(zxid >= endedZxid, 'reads are linearizable', () => {
+      return `${what()} was sent after a client had seen ${formatZxid(endedZxid)}`;
+    });
+    this.#host.onSynced?.(this.name, expected.sentMs);
+    // The start of an epoch is no transaction, and other members may be at the one before it.
+    let index = history.indexAt(zxid);
+    while (index > 0 && history.at(index).zxid % 2 ** 32 === 0) index--;
+    this.#host.readZxid = Math.max(readZxid, history.at(index).zxid);
+  }
+
   /** Whether a reply with the configuration matches the members in this tree. */
   #mayShow(read: ModelRead, body: { readonly data: string } | null, tree: ModelTree): boolean {
     const node = tree.get(configPath);
@@ -444,7 +473,7 @@ export class ConnectionChecker implements ConnectionTap {
     });
   }
 
-  #checkWrite({ xid, request, acknowledgedZxid }: Expected, reply: Reply): void {
+  #checkWrite({ xid, request, acknowledgedZxid, readZxid }: Expected, reply: Reply): void {
     const { zxid, err } = reply;
     const { session } = this;
     const write: ModelWrite = 'write' in request ? request.write : { kind: 'closeSession' };
@@ -456,8 +485,9 @@ export class ConnectionChecker implements ConnectionTap {
     // The end of a local session is not a transaction.
     if (write.kind === 'closeSession' && history.isLocalAt(history.last, session.name)) return;
     demand(zxid > session.seenZxid, 'a write is not seen before it happens', what);
-    demand(zxid > acknowledgedZxid, 'writes are linearizable', () => {
-      return `${what()} was sent after ${formatZxid(acknowledgedZxid)} had been acknowledged`;
+    const endedZxid = Math.max(acknowledgedZxid, readZxid);
+    demand(zxid > endedZxid, 'writes are linearizable', () => {
+      return `${what()} was sent after ${formatZxid(endedZxid)} had been acknowledged or read`;
     });
     const version = history.of(zxid);
     demand(version !== undefined, 'acknowledged writes are committed', what);
@@ -577,6 +607,17 @@ function readRearming(type: OpCode, reader: JuteReader): SentRequest {
     } as ModelRead,
   };
 }
+
+const treeReads: ReadonlySet<ModelRead['kind']> = new Set([
+  'exists',
+  'getData',
+  'getAcl',
+  'getChildren',
+  'getChildren2',
+  'getAllChildrenNumber',
+  'getEphemerals',
+  'multiRead',
+] as const);
 
 /** Errors of a request that exceeds a limit. */
 const boundErrors: ReadonlySet<number> = new Set<number>([

@@ -428,7 +428,8 @@ export function drawnSettings(
   const drawnOnes = { ...members, ...storage, ...limits, ...atOnce, ...pair, electionHoldMs };
   const tuning = drawTuning(new SeededRandom(seed + tuningSeed), members.tickTimeMs);
   const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
-  const settings = { ...drawnOnes, tuning, rare, ...overrides };
+  const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
+  const settings = { ...drawnOnes, tuning, rare, linearizableReads, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -451,6 +452,7 @@ const pairSeed = 37_000_003;
 const tuningSeed = 41_000_003;
 const rareSeed = 43_016_003;
 const operatorSeed = 47_000_003;
+const readsSeed = 53_055_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -54,6 +54,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly configurations: Configurations;
   readonly counts = { replies: 0, writes: 0, events: 0, readOnlyReplies: 0 };
   acknowledgedZxid = 0;
+  readZxid = 0;
   readonly leadership: LeadershipChecker;
   readonly sessions: SessionChecker;
   readonly deadlines: Deadlines;
@@ -177,6 +178,11 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (member?.isServing !== true) return undefined;
     const fromZxid = this.settings.areTight ? undefined : this.#roleZxids.get(member);
     return { appliedZxid: member.lastProcessedZxid, fromZxid: fromZxid ?? Infinity };
+  }
+
+  hasLinearizableReads(host: string): boolean {
+    const { config } = this.members.find((each) => each.host === host) ?? {};
+    return config?.ensemble?.linearizableReads === true;
   }
 
   onSynced(connection: string, sentMs: number): void {

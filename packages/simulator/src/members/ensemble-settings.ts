@@ -43,6 +43,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly epochTransactionsMax: number;
   readonly logGroupBytesMax: number;
   readonly closeSessionTxnEnabled: boolean;
+  /** Members that behave like Java do not have it. */
+  readonly linearizableReads?: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
   readonly containerCheckMs: number;
   /** How long a container may wait for its first child, ms; 0 for no limit. */
@@ -235,6 +237,7 @@ function ensembleConfig(
     snapshotSizeFactor: sendsNoLogs(settings, id) ? -1 : settings.snapshotSizeFactor,
     repairJavaFollowers: settings.repairJavaFollowers ?? true,
     electionHoldMs: settings.javaIds?.includes(id) ? 0 : (settings.electionHoldMs ?? 0),
+    linearizableReads: settings.linearizableReads === true && !settings.javaIds?.includes(id),
     epochTransactionsMax: settings.epochTransactionsMax,
     limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
     dynamicFile: settings.spares > 0 ? new ConfigurationFiles(dataDirOf(id)).dynamicFile : null,

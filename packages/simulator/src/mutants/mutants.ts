@@ -10,6 +10,7 @@ import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { promiseMutants } from './promise-mutants.ts';
 import { rareStateMutants } from './rare-state-mutants.ts';
+import { readMutants } from './read-mutants.ts';
 import { recipeMutants } from './recipe-mutants.ts';
 import { replayMutants } from './replay-mutants.ts';
 import { restoreMutants } from './restore-mutants.ts';
@@ -306,6 +307,7 @@ export const mutants: readonly Mutant[] = [
   ...historyMutants,
   ...standingMutants,
   ...holdMutants,
+  ...readMutants,
   ...livenessMutants,
   ...javaMutants,
   ...boundMutants,

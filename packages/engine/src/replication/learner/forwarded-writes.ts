@@ -42,6 +42,7 @@ import {
   sessionHiOf,
   sessionLoOf,
   writeCloseRequest,
+  writeFailingRequest,
   writeRequest,
   writeSyncRequest,
 } from '../wire/forwarded-request.ts';
@@ -68,6 +69,8 @@ export class ForwardedWrites implements WriteRoute {
   readonly ownsSessions = false;
   readonly isReadOnly = false;
   readonly preparesSyncs = true;
+  /** Whether the leader is known to ask a quorum before it answers a sync. ZooKeeper does not. */
+  doesLeaderConfirmSyncs = false;
   largeBytes = 0;
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
@@ -149,6 +152,15 @@ export class ForwardedWrites implements WriteRoute {
   sync(onAnswered: () => void): void {
     writeSyncRequest(this.#outbox);
     this.#syncAskers.push(onAnswered);
+  }
+
+  /**
+   * See `WriteRoute`. Every leader answers a sync only after its earlier proposals are committed. So
+   * a write before the sync makes a leader ask a quorum that would not do so by itself.
+   */
+  confirmReads(onConfirmed: () => void): void {
+    if (!this.doesLeaderConfirmSyncs) writeFailingRequest(this.#outbox);
+    this.sync(onConfirmed);
   }
 
   /** See `WriteRoute`. */

@@ -390,6 +390,8 @@ export class Learner
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
     this.#context.hold.areMovesLogged = claim.logsMoves === true;
+    // An observer's claim may come from a follower of ZooKeeper, but then no moves are logged.
+    this.#forwardedWrites.doesLeaderConfirmSyncs = !this.#isObserver || claim.logsMoves === true;
     this.#mayReport = claim.takesProgress === true;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     if (this.#phase !== 'synced' && this.#phase !== 'serving') return;

@@ -40,6 +40,13 @@ export function writeSyncRequest(writer: JuteWriter): void {
   endPacket(writer, packet, []);
 }
 
+/** Writes a request of the learner itself that becomes a failed transaction. */
+export function writeFailingRequest(writer: JuteWriter): void {
+  const packet = beginRequest(writer, 0, 0, 0, OpCode.delete);
+  writeRootDeletion(writer);
+  endPacket(writer, packet, []);
+}
+
 /**
  * Writes a request with which the learner itself closes a session. A leader, Java's too, accepts it
  * from any learner. No client waits for it, so its transaction is applied like an expiry.
@@ -70,14 +77,17 @@ export function relayRequest(writer: JuteWriter, request: ReceivedPacket, mustFa
     xidOf(request),
     type,
   );
-  if (mustFail) {
-    writer.writeString('/');
-    writer.writeInt(anyVersion);
-  } else writer.writeBytes(bytes, dataStart + requestHeadBytes, dataEnd);
+  if (mustFail) writeRootDeletion(writer);
+  else writer.writeBytes(bytes, dataStart + requestHeadBytes, dataEnd);
   endPacket(writer, packet, null);
   // The ids are copied without decoding them.
   writer.length -= noIdsBytes;
   writer.writeBytes(bytes, authStart, end);
+}
+
+function writeRootDeletion(writer: JuteWriter): void {
+  writer.writeString('/');
+  writer.writeInt(anyVersion);
 }
 
 function beginRequest(

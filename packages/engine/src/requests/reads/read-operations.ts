@@ -2,7 +2,8 @@ import {
   type Acl,
   ErrorCode,
   type JuteReader,
-  type JuteWriter,
+  JuteWriter,
+  linearizableSync,
   OpCode,
   Perms,
   utf8,
@@ -226,7 +227,16 @@ function beginsWith(bytes: Uint8Array, start: number, end: number, prefix: Uint8
 
 const noBytes = new Uint8Array(0);
 
-/** sync on a standalone server: returns the path, which may be null. */
+const linearizableRecord = new JuteWriter();
+linearizableRecord.writeString(linearizableSync.request);
+const linearizableBytes = linearizableRecord.toBytes();
+
+/** Whether `bytes[start, end)` is the record of a `linearizableSync`. */
+export function isLinearizableSync(bytes: Uint8Array, start: number, end: number): boolean {
+  return beginsWith(bytes, start, end, linearizableBytes);
+}
+
+/** sync on a standalone server, and a `linearizableSync`. Returns the path, which may be null. */
 export function sync(
   _state: ReplicaState,
   _connection: ClientConnection,
@@ -236,7 +246,9 @@ export function sync(
   const start = reader.position;
   const length = reader.skipBuffer();
   const { bytes, position: end } = reader;
-  if (isAscii(bytes, end - Math.max(0, length), end)) {
+  if (isLinearizableSync(bytes, start, end)) {
+    reply.writeString(linearizableSync.answer);
+  } else if (isAscii(bytes, end - Math.max(0, length), end)) {
     reply.writeBytes(bytes, start, end);
   } else {
     // Java decodes the path and encodes it again in its own way.

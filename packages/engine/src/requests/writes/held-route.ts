@@ -48,6 +48,11 @@ export class HeldRoute implements WriteRoute {
     assert(false, 'a member without a leader accepts no session');
   }
 
+  /** See `WriteRoute`. */
+  confirmReads(): void {
+    assert(false, 'a member without a leader begins no round');
+  }
+
   /** Applies the next transaction of the history, `bytes[start, end)`. */
   apply(bytes: Uint8Array, start: number, end: number): void {
     if (!this.#isOldestWrite(bytes, start)) {

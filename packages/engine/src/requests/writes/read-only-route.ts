@@ -26,4 +26,7 @@ export class ReadOnlyRoute implements WriteRoute {
   revalidate(): void {
     assert(false, 'a replica that owns the sessions does not revalidate them');
   }
+
+  /** See `WriteRoute`. The reads of an earlier leader's time have lost their connections. */
+  confirmReads(): void {}
 }

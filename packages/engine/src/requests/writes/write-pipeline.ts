@@ -55,6 +55,8 @@ export interface ProposalListener {
    * @returns its number
    */
   requestRound(): number;
+  /** Calls back when a round that begins after this call is confirmed. */
+  confirmQuorum(onConfirmed: () => void): void;
   /** Proposes a transaction which says that a session has a new connection (`ElectionHold`). */
   logMove(sessionHi: number, sessionLo: number): void;
   /** Size of the uncommitted proposals, bytes. */
@@ -290,6 +292,12 @@ export class WritePipeline implements WriteRoute {
     const round = this.#proposals?.requestRound() ?? 0;
     this.#syncs.addRevalidation(connection, sessionHi, sessionLo, round);
     if (round === 0) this.#answerSyncs(0);
+  }
+
+  /** See `WriteRoute`. A leader applies each transaction when it commits it. */
+  confirmReads(onConfirmed: () => void): void {
+    assert(this.#proposals !== null, 'a standalone server begins no round');
+    this.#proposals.confirmQuorum(onConfirmed);
   }
 
   /**

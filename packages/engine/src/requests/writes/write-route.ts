@@ -65,6 +65,11 @@ export interface WriteRoute {
    * A member that loses its leader does not answer.
    */
   revalidate(connection: ClientConnection, sessionHi: number, sessionLo: number): void;
+  /**
+   * Calls back when a quorum has confirmed the leader since this call, and this member has applied
+   * what was committed at this call. A member that loses its leader may never call back.
+   */
+  confirmReads(onConfirmed: () => void): void;
   /** Asks the leader to close a session on behalf of this member. Only a learner has it. */
   forwardClose?(session: Session, xid: number): void;
 }

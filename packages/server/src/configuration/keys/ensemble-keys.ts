@@ -92,6 +92,13 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'ensemble.electionHoldMs',
   ),
   supported(
+    'linearizableReads',
+    strictBoolean,
+    'false',
+    "each read of this member's clients is [linearizable](guarantees.md#linearizable-reads); only in Meerkat",
+    'ensemble.linearizableReads',
+  ),
+  supported(
     'leaderPriority',
     integer({ min: 0 }),
     '0',

@@ -1,0 +1,37 @@
+import type { Mutant } from './mutant.ts';
+
+/** Faults of linearizable reads. */
+export const readMutants: readonly Mutant[] = [
+  {
+    name: 'read-skips-its-round',
+    fault: 'a linearizable read is answered without a round',
+    detectedBy: { seed: 26 },
+    file: 'engine/requests/request-dispatcher.js',
+    find: 'return this.isLinearizable(request) && !this.pipeline.isReadOnly;',
+    replace: 'return false;',
+  },
+  {
+    name: 'read-joins-round-under-way',
+    fault: 'a linearizable read is answered by a round that began before it arrived',
+    detectedBy: { seed: 27 },
+    file: 'engine/requests/read-rounds.js',
+    find: 'return round;',
+    replace: 'return this.#isUnderWay && this.#present.push(connection) ? this.#begun : round;',
+  },
+  {
+    name: 'leader-confirms-reads-alone',
+    fault: 'a leader that may be deposed answers linearizable reads without asking a quorum',
+    detectedBy: { seed: 26 },
+    file: 'engine/requests/writes/write-pipeline.js',
+    find: 'this.#proposals.confirmQuorum(onConfirmed);',
+    replace: 'onConfirmed();',
+  },
+  {
+    name: 'read-round-outlives-its-leader',
+    fault: 'the reads of a member wait for ever for the round of a lost leader',
+    detectedBy: { script: 'linearizable-reads.test.ts' },
+    file: 'engine/requests/request-dispatcher.js',
+    find: 'this.waiting.rounds.abandon();',
+    replace: '',
+  },
+];
