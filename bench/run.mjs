@@ -55,6 +55,7 @@ Scenarios (default: throughput):
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
   failures    time without writes after faults of network and disk, beside Java and etcd (Linux)
+  linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
@@ -130,6 +131,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { failures } = await import('./failures.mjs');
+  const { linearizable } = await import('./linearizable.mjs');
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
@@ -166,7 +168,7 @@ async function runScenarios(names) {
     ...tls,
   };
   /** @type {typeof scenarios} */
-  const withOthers = { ...scenarios, failures, report };
+  const withOthers = { ...scenarios, failures, linearizable, report };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = withOthers[name];
