@@ -45,6 +45,7 @@ export function createReplicaState(
     longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
     onWriteRefused: (reason) => events.onWriteRefused(reason),
+    offersKeeperWrites: () => true,
     lastProcessedZxid: 0,
   };
 }

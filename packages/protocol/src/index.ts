@@ -12,6 +12,7 @@ export { JuteError } from './jute/jute-error.ts';
 export { JuteReader } from './jute/jute-reader.ts';
 export { JuteWriter } from './jute/jute-writer.ts';
 export { decodeUtf8, encodeUtf8, utf8, utf8Bytes } from './jute/utf8.ts';
+export * from './keeper.ts';
 export * from './opcodes.ts';
 export * from './paths.ts';
 export * from './raise.ts';

@@ -1,4 +1,7 @@
-/** Operation codes of client requests and transactions: ZooKeeper's `ZooDefs.OpCode`. */
+/**
+ * Operation codes of client requests and transactions: ZooKeeper's `ZooDefs.OpCode`. Those from 500
+ * on are ClickHouse Keeper's (`keeper.ts`).
+ */
 export const OpCode = {
   notification: 0,
   create: 1,
@@ -30,6 +33,14 @@ export const OpCode = {
   setWatches2: 105,
   addWatch: 106,
   whoAmI: 107,
+  filteredList: 500,
+  checkNotExists: 501,
+  createIfNotExists: 502,
+  removeRecursive: 503,
+  checkStat: 504,
+  tryRemove: 505,
+  listWithStatsAndData: 506,
+  listRecursive: 507,
   createSession: -10,
   closeSession: -11,
   error: -1,

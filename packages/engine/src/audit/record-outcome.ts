@@ -76,6 +76,8 @@ function recordNumber(
       }
       return resultType === OpCode.create ? end : end + statBytes;
     }
+    case OpCode.createIfNotExists:
+      return from + 4 + reply.getInt32(from);
     case OpCode.error:
       return from + 4;
     default:

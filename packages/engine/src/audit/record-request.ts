@@ -1,8 +1,10 @@
 import {
+  isKeeperWrite,
   JuteError,
   type JuteReader,
   type JuteWriter,
   OpCode,
+  skipKeeperFields,
   skipRaiseHeader,
 } from '@meerkat/protocol';
 import { skipAclVector, skipOpenAcl } from '../access/acl-wire.ts';
@@ -62,6 +64,7 @@ function recordOperation(writer: JuteWriter, type: number, request: JuteReader):
     case OpCode.create2:
     case OpCode.createContainer:
     case OpCode.createTTL:
+    case OpCode.createIfNotExists:
       request.skipBuffer();
       copyAcl(writer, request);
       writer.view.setInt32(at + AuditField.detail, request.readInt());
@@ -76,7 +79,8 @@ function recordOperation(writer: JuteWriter, type: number, request: JuteReader):
       request.readInt();
       break;
     default:
-      throw new JuteError(`A multi contains operation code ${type}`);
+      if (!isKeeperWrite(type)) throw new JuteError(`A multi contains operation code ${type}`);
+      skipKeeperFields(request, type);
   }
   endAuditRecord(writer, at);
 }

@@ -226,6 +226,14 @@ export const defaultLimits: Limits & Required<Pick<Limits, 'setAsideBytesMax' | 
 /** The size of a transaction is at most that of its request times `factor`, plus `extraBytes`. */
 export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 
+/** The limits of Keeper's operations, each of which runs in one turn. */
+export const keeperLimits = {
+  /** Number of znodes that the recursive removals of one request delete. */
+  removedZnodesMax: 20_000,
+  /** Number of children that the lists of one request visit. */
+  listedZnodesMax: 1_000_000,
+} as const;
+
 /** Number of sessions whose reported identities are remembered. Others are reported again. */
 export const notedAuthorsMax = 50_000;
 

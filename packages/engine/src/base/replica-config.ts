@@ -185,6 +185,8 @@ export interface ReplicaConfig {
   readonly readOnlyModeEnabled: boolean;
   /** Whether persistent watches that are set again get their missed events. `watchReplay`. */
   readonly watchReplay: boolean;
+  /** Whether to offer the operations of ClickHouse Keeper. Default: false. `keeperExtensions`. */
+  readonly keeperExtensions?: boolean;
   readonly digestAuth: DigestAuthConfig;
   readonly access: AccessConfig;
   readonly container: ContainerConfig;
@@ -240,6 +242,7 @@ export const defaultReplicaConfig: ReplicaConfig = {
   skipAcl: false,
   readOnlyModeEnabled: false,
   watchReplay: true,
+  keeperExtensions: false,
   digestAuth: { enabled: true, algorithm: 'SHA1', superDigest: null },
   access: defaultAccessConfig,
   container: { checkIntervalMs: 60_000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 300_000 },

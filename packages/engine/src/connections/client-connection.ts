@@ -84,6 +84,12 @@ export class ClientConnection {
   hasRefusedWatches = false;
   /** Cost of the replays for its persistent watches. */
   replayUnits = 0;
+  /** Whether it has asked for Keeper's features, and so expects Keeper's multiRead. */
+  speaksKeeper = false;
+  /** Whether Keeper's writes were announced to it. */
+  expectsKeeperWrites = false;
+  /** Number of children that Keeper's lists have visited for its present request. */
+  listedZnodes = 0;
   /** Whether the server is closing its session. No answer is sent then. */
   isExpiring = false;
   /** Whether reading from it is paused. */

@@ -1,4 +1,4 @@
-import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import { ErrorCode, isKeeperWrite, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
 import { signInByCertificate } from '../authentication/authenticate.ts';
 import type { Authenticator } from '../authentication/authenticator.ts';
 import { RequiredIdentity } from '../authentication/required-identity.ts';
@@ -23,6 +23,7 @@ import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { type FlowHost, RequestFlow } from './request-flow.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
+import { unwrapReply } from './writes/lone-keeper-write.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
 /** Services of the replica that `ClientIntake` uses. */
@@ -303,10 +304,11 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     connection: ClientConnection,
     xid: number,
     type: OpCode,
-    error: ErrorCode,
+    result: ErrorCode,
     body: JuteWriter,
     receivedMs: number,
   ): void {
+    const error = result === ErrorCode.ok && isKeeperWrite(type) ? unwrapReply(body) : result;
     this.#state.audit?.onApplied(type, error, this.#state.lastProcessedZxid, body);
     if (connection.phase === ConnectionPhase.closed) {
       return this.opening.onAppliedAfterLoss(connection);
@@ -326,7 +328,14 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       if (type !== OpCode.sync) this.watchEvents.chargeWriter(connection);
     }
     if (type === OpCode.closeSession) this.close(connection);
-    else if (connection.deferredCount > 0) this.#dispatcher.waiting.drain(connection);
+    else if (error === ErrorCode.marshallingError && this.#hasOutdatedFlags(connection)) {
+      this.refuse(connection, 'keeper-writes', "not every voter has Keeper's writes any more");
+    } else if (connection.deferredCount > 0) this.#dispatcher.waiting.drain(connection);
+  }
+
+  /** A client reads the flags once per connection, so it would repeat its write for ever. */
+  #hasOutdatedFlags(connection: ClientConnection): boolean {
+    return connection.expectsKeeperWrites && !this.#state.offersKeeperWrites();
   }
 
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */

@@ -7,9 +7,14 @@
  * as well, and then a case wherever transactions are prepared, checked and applied. See "Add a
  * write" in CONTRIBUTING.md.
  */
+
 import { OpCode } from '@meerkat/protocol';
 import type { ClientRequest } from '../connections/client-request.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { TransactionCode } from '../transactions/transaction-codes.ts';
+import { keeperExists, keeperGetData } from './reads/keeper-discovery.ts';
+import { filteredList, listRecursive, listWithStatsAndData } from './reads/keeper-lists.ts';
+import { keeperMultiRead } from './reads/keeper-multi-read.ts';
 import { multiRead } from './reads/multi-read.ts';
 import {
   exists,
@@ -24,7 +29,7 @@ import {
   whoAmI,
 } from './reads/read-operations.ts';
 import { addWatch, checkWatches, removeWatches } from './reads/watch-operations.ts';
-import { multiLength } from './writes/multi-length.ts';
+import { multiLength, removalLength } from './writes/multi-length.ts';
 
 interface Operation {
   /** The name in `cons` (`Request.op2String`); `NA` for codes that no connection sends last. */
@@ -46,7 +51,10 @@ interface Operation {
 /** Answered from the applied state by `run`. */
 interface Read extends Operation {
   readonly kind: 'read';
-  readonly run: ReadOperation;
+  /** Absent for one of Keeper's reads, which is unknown without `keeperExtensions`. */
+  readonly run?: ReadOperation;
+  /** Replaces `run` with `keeperExtensions`. */
+  readonly keeper?: ReadOperation;
   /** Its answer shows nothing of the tree, so it need not be current. */
   readonly isOfSession?: true;
 }
@@ -68,7 +76,17 @@ interface Special extends Operation {
   readonly kind: 'special';
 }
 
-type OperationOf<Code> = Code extends TransactionCode ? Write | Internal : Read | Special;
+/** Keeper's writes become parts of a multi (`keeper-receipt.ts`). */
+type KeeperWriteCode = (typeof OpCode)[
+  | 'checkNotExists'
+  | 'checkStat'
+  | 'createIfNotExists'
+  | 'tryRemove'
+  | 'removeRecursive'];
+
+type OperationOf<Code> = Code extends TransactionCode | KeeperWriteCode
+  ? Write | Internal
+  : Read | Special;
 
 const operations: {
   readonly [Name in keyof typeof OpCode]: OperationOf<(typeof OpCode)[Name]>;
@@ -83,20 +101,41 @@ const operations: {
   multi: { kind: 'write', name: 'MULT', cost: 4 },
   reconfig: { kind: 'write', name: 'RECO', cost: 256 },
   closeSession: { kind: 'write', name: 'CLOS', cost: 4, isUnthrottled: true },
+  checkNotExists: { kind: 'write', name: 'CHEC', cost: 4 },
+  checkStat: { kind: 'write', name: 'CHEC', cost: 4 },
+  createIfNotExists: { kind: 'write', name: 'CREA', cost: 4 },
+  tryRemove: { kind: 'write', name: 'DELE', cost: 4 },
+  removeRecursive: { kind: 'write', name: 'DELE', cost: 4 },
 
   createSession: { kind: 'internal', name: 'SESS', cost: 4 },
   deleteContainer: { kind: 'internal', name: 'DELE', cost: 4 },
   check: { kind: 'internal', name: 'CHEC', cost: 4 },
   error: { kind: 'internal', name: 'NA', cost: 4 },
 
-  exists: { kind: 'read', name: 'EXIS', cost: 1, run: exists },
-  getData: { kind: 'read', name: 'GETD', cost: 1, run: getData },
+  exists: { kind: 'read', name: 'EXIS', cost: 1, run: exists, keeper: keeperExists },
+  getData: { kind: 'read', name: 'GETD', cost: 1, run: getData, keeper: keeperGetData },
   getACL: { kind: 'read', name: 'GETA', cost: 2, run: getAcl },
   getChildren: { kind: 'read', name: 'GETC', cost: 2, run: getChildren, isLong: true },
   getChildren2: { kind: 'read', name: 'GETC', cost: 2, run: getChildren2, isLong: true },
   getAllChildrenNumber: { kind: 'read', name: 'GETACN', cost: 1, run: getAllChildrenNumber },
   getEphemerals: { kind: 'read', name: 'GETE', cost: 1, run: getEphemerals, isLong: true },
-  multiRead: { kind: 'read', name: 'MLTR', cost: 1, run: multiRead, isLong: true },
+  multiRead: {
+    kind: 'read',
+    name: 'MLTR',
+    cost: 1,
+    run: multiRead,
+    keeper: keeperMultiRead,
+    isLong: true,
+  },
+  filteredList: { kind: 'read', name: 'GETC', cost: 2, keeper: filteredList, isLong: true },
+  listWithStatsAndData: {
+    kind: 'read',
+    name: 'GETC',
+    cost: 2,
+    keeper: listWithStatsAndData,
+    isLong: true,
+  },
+  listRecursive: { kind: 'read', name: 'GETC', cost: 2, keeper: listRecursive, isLong: true },
   sync: { kind: 'read', name: 'SYNC', cost: 4, run: sync, isOfSession: true },
   whoAmI: { kind: 'read', name: 'HOMI', cost: 2, run: whoAmI, isOfSession: true },
   addWatch: { kind: 'read', name: 'ADDW', cost: 1, run: addWatch, isOfSession: true },
@@ -121,6 +160,7 @@ const treeReadFlag = 8;
 const flags = new Uint8Array(codeEnd - codeMin);
 const costs = new Uint16Array(codeEnd - codeMin);
 const reads = new Array<ReadOperation | undefined>(codeEnd).fill(undefined);
+const keeperReads = [...reads];
 const names = new Map<number, string>();
 
 for (const name of Object.keys(operations) as (keyof typeof OpCode)[]) {
@@ -132,7 +172,10 @@ for (const name of Object.keys(operations) as (keyof typeof OpCode)[]) {
     (operation.isLong === true ? longFlag : 0) |
     (operation.isUnthrottled === true ? unthrottledFlag : 0);
   costs[code - codeMin] = operation.cost;
-  if (operation.kind === 'read') reads[code] = operation.run;
+  if (operation.kind === 'read') {
+    reads[code] = operation.run;
+    keeperReads[code] = operation.keeper ?? operation.run;
+  }
   names.set(code, operation.name);
 }
 
@@ -158,9 +201,16 @@ export function isUnthrottled(code: OpCode): boolean {
 
 /**
  * Returns the cost of a request without its answer: that of its row, and one unit per 256 bytes.
+ *
+ * @param tree for the size of recursive removals; null if they are not offered
  */
-export function requestCost({ type, reader }: ClientRequest): number {
-  const count = type === OpCode.multi || type === OpCode.multiRead ? 1 + multiLength(reader) : 1;
+export function requestCost(
+  { type, reader }: ClientRequest,
+  tree: ReplicaState['tree'] | null = null,
+): number {
+  let count = 1;
+  if (type === OpCode.multi || type === OpCode.multiRead) count += multiLength(reader, tree);
+  else if (type === OpCode.removeRecursive) count = removalLength(reader, tree);
   const bytesCost = isWrite(type) ? writtenCost(reader.remaining) : reader.remaining >> 8;
   return count * (costs[type - codeMin] ?? 1) + bytesCost;
 }
@@ -187,8 +237,8 @@ export function watchListCost(bytes: number): number {
 }
 
 /** The function that answers a read; undefined for all other codes. */
-export function findReadOperation(code: number): ReadOperation | undefined {
-  return code >= 0 && code < codeEnd ? reads[code] : undefined;
+export function findReadOperation(code: number, hasKeeper = false): ReadOperation | undefined {
+  return code >= 0 && code < codeEnd ? (hasKeeper ? keeperReads : reads)[code] : undefined;
 }
 
 /** Returns the name of an operation in `cons` (`Request.op2String`); `NA` for none. */

@@ -1,4 +1,5 @@
 import { ErrorCode, JuteError, JuteReader, OpCode, replayedWatchesZxid } from '@meerkat/protocol';
+import { keeperLimits } from '../base/limits.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import {
   type ClientRequest,
@@ -9,6 +10,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 import { WatchTable } from '../watches/watch-table.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
+import { hasListedTooMany } from './reads/keeper-lists.ts';
 import { isAnswerReady } from './reads/read-operations.ts';
 import { describeRequest } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
@@ -87,7 +89,7 @@ export class ReadDispatcher {
   #read(connection: ClientConnection, request: ClientRequest): void {
     const { xid, type, reader } = request;
     if (type === watchPart) return this.#setWatchPart(connection, reader);
-    const operation = findReadOperation(type);
+    const operation = findReadOperation(type, this.#state.config.keeperExtensions);
     if (operation === undefined && type !== OpCode.setWatches && type !== OpCode.setWatches2) {
       if (type === OpCode.check && this.#order.pipeline.isReadOnly) {
         return this.#host.replies.answerError(connection, request, ErrorCode.notReadOnly);
@@ -116,8 +118,9 @@ export class ReadDispatcher {
         frame = this.#host.replies.begin(writer, xid, zxid);
         const { watchCount } = this.#state.watches;
         error = operation(this.#state, connection, reader, writer);
-        if (this.#state.watches.watchCount !== watchCount || error === ErrorCode.systemError) {
-          this.#host.fairService.charge(connection, watchCost);
+        const added = this.#state.watches.watchCount - watchCount;
+        if (added !== 0 || error === ErrorCode.systemError) {
+          this.#host.fairService.charge(connection, Math.max(1, added) * watchCost);
         }
       }
     } catch (cause) {
@@ -182,9 +185,22 @@ export class ReadDispatcher {
       // It sorts all ephemeral znodes of the session, however few of them match.
       units += this.#state.tree.ephemerals.countOf(session.idHi, session.idLo);
     }
+    if (connection.listedZnodes > 0) units += this.#endListing(connection);
     if (units === 0) return;
     if (isLong(type)) this.#order.waiting.spend(0, units);
     this.#host.fairService.charge(connection, units);
+  }
+
+  /** Returns the cost of the children that Keeper's lists have visited, however few they show. */
+  #endListing(connection: ClientConnection): number {
+    const { listedZnodesMax } = keeperLimits;
+    if (hasListedTooMany(connection)) {
+      const detail = `one request lists more than ${listedZnodesMax} znodes; ask for fewer at a time`;
+      this.#host.notice('long-response', connection, detail);
+    }
+    const units = Math.min(connection.listedZnodes, listedZnodesMax) >> 3;
+    connection.listedZnodes = 0;
+    return units;
   }
 
   #chargeWatches(connection: ClientConnection, bytes: number): void {

@@ -1,4 +1,4 @@
-import { assert, ErrorCode, JuteError, OpCode, SpecialXid } from '@meerkat/protocol';
+import { assert, ErrorCode, isKeeperWrite, JuteError, OpCode, SpecialXid } from '@meerkat/protocol';
 import type { AuthRefusal } from '../access/scheme.ts';
 import { authenticate } from '../authentication/authenticate.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
@@ -72,6 +72,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   }
 
   #isForPipeline(request: ClientRequest): boolean {
+    if (isKeeperWrite(request.type)) return this.#state.config.keeperExtensions === true;
     if (request.type !== OpCode.sync) return isWrite(request.type);
     return this.pipeline.preparesSyncs && !this.isLinearizable(request);
   }

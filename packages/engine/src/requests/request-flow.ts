@@ -144,7 +144,11 @@ export class RequestFlow implements FrameReceiver {
 
   #onRequest(connection: ClientConnection, request: ClientRequest): void {
     const { start, end } = request;
-    this.#host.fairService.charge(connection, requestCost(request));
+    const { config, tree } = this.#state;
+    this.#host.fairService.charge(
+      connection,
+      requestCost(request, config.keeperExtensions ? tree : null),
+    );
     if (request.type !== OpCode.ping) this.#hasRequests = true;
     if (connection.phase === ConnectionPhase.establishing) {
       this.#dispatcher.keep(connection, request);

@@ -1,4 +1,12 @@
-import { ErrorCode, type Id, JuteError, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
+import {
+  ErrorCode,
+  type Id,
+  isKeeperWrite,
+  JuteError,
+  JuteReader,
+  JuteWriter,
+  OpCode,
+} from '@meerkat/protocol';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ClientRequest } from '../connections/client-request.ts';
 import type { Session } from '../sessions/session.ts';
@@ -7,6 +15,7 @@ import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { writtenCost } from './operations.ts';
 import { eagerRefusal } from './writes/eager-refusal.ts';
 import { createsEphemeral } from './writes/local-session-rules.ts';
+import { wrapInMulti } from './writes/lone-keeper-write.ts';
 import { readerOf, type SubmittedWrite, SubmittedWrites } from './writes/submitted-writes.ts';
 import { newWriteRequest, type WriteRequest } from './writes/write-route.ts';
 
@@ -213,7 +222,8 @@ export class WriteDispatcher {
       largeRequestThresholdBytes >= 0 && reader.remaining > largeRequestThresholdBytes;
     write.largeBytes = isLarge ? reader.remaining : 0;
     const { bytes, position, end } = reader;
-    const sequence = this.#order.pipeline.prepare(write, reader, this.#host.clock.wallMs);
+    const record = isKeeperWrite(type) ? wrapInMulti(type, reader) : reader;
+    const sequence = this.#order.pipeline.prepare(write, record, this.#host.clock.wallMs);
     this.submitted?.add(write, sequence, bytes, position, end);
   }
 }

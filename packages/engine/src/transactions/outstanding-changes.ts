@@ -198,6 +198,19 @@ export class OutstandingChanges {
     return this.#byPath.values();
   }
 
+  /**
+   * Visits the records of `created` that were changed since an earlier call, some of them several
+   * times.
+   *
+   * @param cursor the result of that call within the present transaction; 0 for all records
+   */
+  forEachCreated(cursor: number, visit: (record: ChangeRecord) => void): number {
+    this.#history.forEachFrom(cursor, (record) => {
+      if (record.node === noNode) visit(record);
+    });
+    return this.#history.tail;
+  }
+
   /** Number of znodes with pending changes. */
   get count(): number {
     return this.#byNode.size + this.#byPath.size;
@@ -270,6 +283,13 @@ class ChangeHistory {
     this.#records[at] = null;
     this.#head++;
     return record;
+  }
+
+  /** Visits the entries that were added since a former `tail`. */
+  forEachFrom(tail: number, visit: (record: ChangeRecord) => void): void {
+    for (let i = Math.max(tail, this.#head); i < this.tail; i++) {
+      visit(this.#records[i & (this.#records.length - 1)] as ChangeRecord);
+    }
   }
 
   /** Removes the newest entries, back to a former `tail`. 0 removes all. */

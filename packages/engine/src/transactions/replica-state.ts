@@ -37,6 +37,8 @@ export interface ReplicaState {
   onSoftQuotaExceeded(path: string): void;
   /** A write was refused because of the transaction it would have become. It is logged. */
   onWriteRefused(reason: string): void;
+  /** Whether Keeper's writes may be announced: every server that can lead prepares them. */
+  offersKeeperWrites: () => boolean;
   /** The last transaction in the tree. */
   lastProcessedZxid: number;
 }
@@ -51,6 +53,8 @@ export interface WriteContext {
   writer: JuteWriter;
   /** Limit for `writer.length`. A longer transaction is refused. See `transactionBytesMax`. */
   lengthMax: number;
+  /** The value up to which a recursive removal may raise `lengthMax`. */
+  readableLengthMax: number;
   zxid: number;
   /** Time of the transaction, ms since 1970. */
   timeMs: number;

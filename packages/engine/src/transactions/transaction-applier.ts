@@ -6,6 +6,7 @@ import { type KnownChange, ZnodeChange } from '../tree/tree.ts';
 import { openAclId } from '../tree/znodes/acl-table.ts';
 import { digestVersion } from '../tree/znodes/digest.ts';
 import { containerOwner, ttlOwner } from '../tree/znodes/ephemeral-type.ts';
+import { answerReceipt } from './keeper-receipt.ts';
 import type { ReplicaState } from './replica-state.ts';
 import { readPath } from './request-path.ts';
 import { digestBytes, hasPathList } from './transaction-bytes.ts';
@@ -318,13 +319,19 @@ export class TransactionApplier {
     }
     reader.position = first;
     let passedError = false;
+    // Number of parts that the last receipt has answered for.
+    let answered = 0;
     for (let i = 0; i < count; i++) {
       const type = reader.readInt() as TransactionCode;
       const length = Math.max(0, reader.readInt());
       const next = reader.position + length;
       passedError ||= type === OpCode.error;
-      if (!failed) this.#applySubTransaction(type, next, reply);
-      else if (reply !== null) {
+      if (answered > 0) {
+        answered--;
+        this.#applySubTransaction(type, next, null);
+      } else if (!failed) {
+        answered = this.#applySubTransaction(type, next, reply);
+      } else if (reply !== null) {
         const untouched = passedError ? ErrorCode.runtimeInconsistency : ErrorCode.ok;
         writeErrorResult(
           reply,
@@ -337,7 +344,8 @@ export class TransactionApplier {
     return ErrorCode.ok;
   }
 
-  #applySubTransaction(type: TransactionCode, end: number, reply: JuteWriter | null): void {
+  /** @returns the number of following parts that have no result of their own */
+  #applySubTransaction(type: TransactionCode, end: number, reply: JuteWriter | null): number {
     const reader = this.#reader;
     const outerEnd = reader.end;
     reader.end = end;
@@ -348,7 +356,10 @@ export class TransactionApplier {
       reply.length = start;
       writeErrorResult(reply, error);
     }
+    const mayBeReceipt = type === OpCode.check && reply !== null;
+    const answered = mayBeReceipt ? answerReceipt(reader, reply, start) : 0;
     reader.end = outerEnd;
+    return answered;
   }
 
   #compareDigest(zxid: Zxid): void {

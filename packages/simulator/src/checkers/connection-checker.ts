@@ -19,9 +19,10 @@ import { describeReply } from '../model/describe-reply.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { answerRead, type ModelRead } from '../model/model-reads.ts';
 import { configPath } from '../model/model-reconfig.ts';
-import type { ModelTree, ModelWrite } from '../model/model-tree.ts';
+import { type ModelTree, type ModelWrite, removedDescendants } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
 import { checkEagerRefusal } from './eager-refusals.ts';
+import { checkKeeperFlags } from './keeper-flags.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
 import { RestoredWatches } from './restored-watches.ts';
@@ -52,6 +53,8 @@ export interface CheckerHost {
   readZxid?: number;
   /** Whether all reads of a member are linearizable. */
   hasLinearizableReads?(host: string): boolean;
+  /** Whether a voter cannot lead with Keeper's writes, for the whole run. */
+  readonly hasVoterWithoutKeeper?: boolean;
   /** Whether a member is an observer that follows a follower. */
   isBehindFollower(host: string): boolean;
   /** Undefined when the member does not serve, or is unknown. */
@@ -107,6 +110,7 @@ export class ConnectionChecker implements ConnectionTap {
   /** The server has no leader and serves its local state. */
   #isReadOnly = false;
   #isGreeted = false;
+  #speaksKeeper = false;
   #wasEndedWhenGreeted = false;
   #wasLocalWhenGreeted = false;
   #askedForSession = '';
@@ -146,6 +150,8 @@ export class ConnectionChecker implements ConnectionTap {
 
   /** Number of its reconfigurations so far. */
   reconfigCount = 0;
+  /** Number of descendants that its recursive removals have asked to delete. */
+  removedCount = 0;
 
   /** When the oldest request without an answer was sent; `Infinity` when there is none. */
   get oldestRequestMs(): number {
@@ -229,6 +235,7 @@ export class ConnectionChecker implements ConnectionTap {
     if ('write' in request) {
       const { write } = request;
       if (write.kind === 'reconfig') this.reconfigCount++;
+      this.removedCount += removedDescendants(this.#host.history.last.tree, write);
       const { caller, name } = this.session;
       const { isGreedy, moves } = this.session;
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);
@@ -404,11 +411,15 @@ export class ConnectionChecker implements ConnectionTap {
       this.#host.onSynced?.(this.name, sentMs);
     }
     if (this.session.isGreedy && boundErrors.has(err)) return;
+    if (read.kind === 'keeperFlags') {
+      this.#speaksKeeper = true;
+      return checkKeeperFlags(reply, this.#host.hasVoterWithoutKeeper === true, what);
+    }
     const { caller } = this.session;
     const isOfMembers = read.kind === 'getData' && read.path === configPath && !isPredicted;
     const body = isOfMembers && err === 0 ? describeMembers(read, reply) : null;
     const fits = shown.find(({ tree }) => this.#mayShow(read, body, tree)) ?? version;
-    const answer = answerRead(fits.tree, read, caller, this.watches);
+    const answer = answerRead(fits.tree, read, caller, this.watches, this.#speaksKeeper);
     if (this.#isReadOnly) {
       this.#host.counts.readOnlyReplies += 1;
       // After a crash, a member can have transactions that were never committed. The model does not
@@ -617,6 +628,9 @@ const treeReads: ReadonlySet<ModelRead['kind']> = new Set([
   'getAllChildrenNumber',
   'getEphemerals',
   'multiRead',
+  'list',
+  'listRecursive',
+  'keeperFlags',
 ] as const);
 
 /** Errors of a request that exceeds a limit. */

@@ -16,6 +16,7 @@ import { applyReconfig, configPath, configured } from '../model/model-reconfig.t
 import {
   applyWrite,
   deleteUnused,
+  isOfKeeper,
   type ModelCaller,
   type ModelChange,
   type ModelNode,
@@ -88,6 +89,8 @@ export class ModelHistory {
   readonly #maxNeverUsedMs: number;
   /** Whether a leader may refuse any write while too many are uncommitted. */
   mayThrottle = false;
+  /** Whether a leader may not know Keeper's writes. */
+  mayLackKeeper = false;
   readonly #sequences = new Map<string, number>();
 
   /** @param maxNeverUsedMs how long containers wait for their first child; 0 for no limit */
@@ -335,7 +338,11 @@ export class ModelHistory {
     const isTooMuch =
       (sent.isGreedy && txnErr === ErrorCode.marshallingError) ||
       (this.mayThrottle && txnErr === ErrorCode.throttledOp);
-    if (isError && (refusals.has(txnErr) || isTooMuch)) {
+    const isUnknown =
+      this.mayLackKeeper &&
+      txnErr === ErrorCode.marshallingError &&
+      (write.kind === 'multi' ? write.parts : [write]).some(isOfKeeper);
+    if (isError && (refusals.has(txnErr) || isTooMuch || isUnknown)) {
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
     const what = (): string => `${formatZxid(zxid)}, ${session} #${cxid} ${JSON.stringify(write)}`;
@@ -347,15 +354,17 @@ export class ModelHistory {
       write.kind === 'reconfig'
         ? applyReconfig(before.tree, write, caller, zxid, time)
         : applyWrite(before.tree, write, caller, zxid, time);
+    // A write of Keeper is logged as a multi, whose errors are in its parts.
+    const modelErr = isOfKeeper(write) ? 0 : outcome.err;
     // The follower forwards something that always fails in its place.
-    const isRefusedByFollower = txnErr === ErrorCode.badArguments && outcome.err !== txnErr;
+    const isRefusedByFollower = txnErr === ErrorCode.badArguments && modelErr !== txnErr;
     if (isRefusedByFollower && sent.isBehindFollower && sent.mayHaveMoved()) {
       const failed = { err: txnErr, isOfMovedSession: true, write, sentMs };
       return { ...unchanged(before, header, session), ...failed };
     }
     const isReconfig = write.kind === 'reconfig' && !isError;
-    demand(outcome.err === txnErr, 'the result of a write follows from the previous state', () => {
-      return `${what()} resulted in ${txnErr}, the model says ${outcome.err}`;
+    demand(modelErr === txnErr, 'the result of a write follows from the previous state', () => {
+      return `${what()} resulted in ${txnErr}, the model says ${modelErr}`;
     });
     if (!isError) {
       this.#checkOrder(session, cxid, what);

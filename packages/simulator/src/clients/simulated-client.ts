@@ -17,7 +17,7 @@ import {
 import { SessionRecord } from '../checkers/session-record.ts';
 import { type ConnectionTap, SimulatedClientPorts } from '../members/client-ports.ts';
 import type { ModelRead } from '../model/model-reads.ts';
-import type { ModelWrite } from '../model/model-tree.ts';
+import { isOfKeeper, type ModelWrite } from '../model/model-tree.ts';
 import type { Operation } from '../model/operations.ts';
 import { encodeRequest } from '../model/random-requests.ts';
 
@@ -335,7 +335,7 @@ function asSent(request: ModelRead | ModelWrite): SentRequest {
 }
 
 function isWrite(request: ModelRead | ModelWrite): request is ModelWrite {
-  return writeKinds.has(request.kind);
+  return writeKinds.has(request.kind) || isOfKeeper(request);
 }
 
 function watchKindOf(request: ModelRead | ModelWrite): WatchKind | null {

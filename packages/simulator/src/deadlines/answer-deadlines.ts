@@ -65,13 +65,16 @@ export class AnswerDeadlines {
     }
   }
 
-  /** Fair service holds a connection for its reconfigurations, for seconds if the quota is tiny. */
+  /**
+   * Fair service holds a connection for its reconfigurations and recursive removals, for seconds if
+   * the quota is tiny.
+   */
   #debtMs(connection: ConnectionChecker): number {
     const limits = this.#memberOf(connection)?.config.limits;
-    if (connection.reconfigCount === 0 || limits === undefined || limits.quotaUnits === 0) return 0;
+    if (limits === undefined || limits.quotaUnits === 0) return 0;
     const longUnits = Math.max(0, reconfigUnits - limits.longRequestUnits);
-    const eachMs = (longUnits * fairServiceLimits.lightDivisor) / limits.quotaUnits;
-    return connection.reconfigCount * eachMs;
+    const units = connection.reconfigCount * longUnits + connection.removedCount * deletionUnits;
+    return (units * fairServiceLimits.lightDivisor) / limits.quotaUnits;
   }
 
   #isBehindGreedySyncs(own: ConnectionChecker): boolean {
@@ -94,6 +97,7 @@ export class AnswerDeadlines {
   }
 }
 
-/** The cost of a reconfiguration in `operations.ts`. */
+/** The costs in `operations.ts`. */
 const reconfigUnits = 256;
+const deletionUnits = 4;
 const calmTicks = 2;

@@ -4,11 +4,17 @@ import { plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
 /** The settings that are chosen on the command line or in a link. A seed draws the rest. */
-export function chosenSettings({ plain, voters, spares }: Choices): Partial<EnsembleSettings> {
+export function chosenSettings({
+  plain,
+  voters,
+  spares,
+  keeper,
+}: Choices): Partial<EnsembleSettings> {
   return {
     ...(plain === true ? plainEnsemble : {}),
     ...(voters === undefined ? {} : { voters: Number(voters), observers: 0 }),
     ...(spares === undefined ? {} : { spares: Number(spares) }),
+    ...(keeper === true ? { keeperExtensions: true } : {}),
   };
 }
 
@@ -17,6 +23,7 @@ interface Choices {
   readonly plain?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly spares?: string | undefined;
+  readonly keeper?: boolean | undefined;
 }
 
 const plainEnsemble: Partial<EnsembleSettings> = {
@@ -27,6 +34,7 @@ const plainEnsemble: Partial<EnsembleSettings> = {
   spares: 0,
   javaIds: [],
   electionHoldMs: 0,
+  keeperExtensions: false,
   tuning: { ensemble: {}, snapshot: {} },
   rare: {},
   firstId: 1,

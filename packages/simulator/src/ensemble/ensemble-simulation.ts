@@ -6,6 +6,7 @@
 
 import { SeededRandom } from '@meerkat/world';
 import { GreedyWorkload, smallWrite } from '../clients/greedy-workload.ts';
+import { KeeperWorkload } from '../clients/keeper-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
@@ -69,6 +70,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   readonly #javaFaults: FaultSchedule;
   readonly #electionFaults: FaultSchedule;
   readonly #workload: Workload;
+  readonly #keeperWorkload: KeeperWorkload;
   /** Draws client actions other than requests. */
   readonly #variety: SeededRandom;
   readonly #changes: MembershipChanges;
@@ -93,6 +95,10 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     const hasEphemerals = !localSessions || localSessionsUpgrading;
     const requests = new SeededRandom(random.below(2 ** 32));
     this.#workload = new Workload(requests, this.tickTimeMs, { hasEphemerals, ttlMsMax: 20_000 });
+    this.#keeperWorkload = new KeeperWorkload(
+      new SeededRandom(seed + keeperSeed + 1),
+      hasEphemerals,
+    );
     this.#variety = new SeededRandom(random.below(2 ** 32));
     this.#faults = new FaultSchedule(new SeededRandom(random.below(2 ** 32)), this);
     this.#javaFaults = new FaultSchedule(new SeededRandom(seed + javaSeed + 1), this, javaFaults);
@@ -243,6 +249,9 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     if (this.#variety.percent(5) && client.authenticate(credentials, digestId)) {
       this.logEvent(`${client.name} authenticates`);
     }
+    const member = this.members.find(({ host }) => host === client.connection?.serverHost);
+    if (member?.config.keeperExtensions === true)
+      client.submit(this.#keeperWorkload.drawBurst(tree));
     // A session may begin with a multi, which upgrades a local session.
     const isFirst = client.record.seenZxid === 0 && client.underWay === 0;
     if (isFirst && this.#variety.percent(30)) client.submit([this.#workload.drawMulti(tree)]);
@@ -429,7 +438,9 @@ export function drawnSettings(
   const tuning = drawTuning(new SeededRandom(seed + tuningSeed), members.tickTimeMs);
   const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
   const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
-  const settings = { ...drawnOnes, tuning, rare, linearizableReads, ...overrides };
+  const keeperExtensions = new SeededRandom(seed + keeperSeed).percent(20);
+  const modes = { linearizableReads, keeperExtensions };
+  const settings = { ...drawnOnes, tuning, rare, ...modes, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
@@ -453,6 +464,7 @@ const tuningSeed = 41_000_003;
 const rareSeed = 43_016_003;
 const operatorSeed = 47_000_003;
 const readsSeed = 53_055_003;
+const keeperSeed = 59_918_966;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

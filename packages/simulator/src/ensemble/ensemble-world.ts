@@ -55,6 +55,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   readonly counts = { replies: 0, writes: 0, events: 0, readOnlyReplies: 0 };
   acknowledgedZxid = 0;
   readZxid = 0;
+  readonly hasVoterWithoutKeeper: boolean;
   readonly leadership: LeadershipChecker;
   readonly sessions: SessionChecker;
   readonly deadlines: Deadlines;
@@ -92,7 +93,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#random = random;
     this.history = new ModelHistory(settings.maxNeverUsedMs);
     this.history.mayThrottle = settings.areTight;
-    const { voters, observers, spares, firstId, tickTimeMs } = settings;
+    const { voters, observers, spares, firstId, tickTimeMs, javaIds = [] } = settings;
+    this.history.mayLackKeeper = javaIds.length > 0;
+    this.hasVoterWithoutKeeper = spares === 0 && javaIds.some((id) => id < firstId + voters);
     const text = `${membersText(settings)}\nversion=0`;
     this.configurations = new Configurations(text, this.oracle);
     const { configurations, history } = this;
@@ -111,7 +114,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.members = Array.from({ length: voters + observers + spares }, (_, i) =>
       this.#newMember(firstId + i),
     );
-    const { firstEpoch, javaIds = [] } = settings;
+    const { firstEpoch } = settings;
     for (const member of this.members)
       if (javaIds.includes(member.id)) member.java = behaveLikeJava;
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);

@@ -45,6 +45,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly closeSessionTxnEnabled: boolean;
   /** Members that behave like Java do not have it. */
   readonly linearizableReads?: boolean;
+  /** The same applies. */
+  readonly keeperExtensions?: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
   readonly containerCheckMs: number;
   /** How long a container may wait for its first child, ms; 0 for no limit. */
@@ -197,6 +199,7 @@ export function memberConfig(
     closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
     digestEnabled: settings.digests,
     extendedTypesEnabled: true,
+    keeperExtensions: settings.keeperExtensions === true && !settings.javaIds?.includes(id),
     readOnlyModeEnabled: settings.readOnly,
     requestThrottle: { ...base.requestThrottle, maxRequests: settings.requestsInProcessMax },
     container: {

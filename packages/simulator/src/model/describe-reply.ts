@@ -1,8 +1,15 @@
 import { assert, formatLong, OpCode, readStat, type Stat } from '@meerkat/protocol';
 import type { Reply } from '@meerkat/world';
-import type { ModelRead } from './model-reads.ts';
+import { labelOf, type ModelRead } from './model-reads.ts';
 import type { ModelWrite } from './model-tree.ts';
-import { readAcls, readMultiResults, readStrings, readText } from './operations.ts';
+import {
+  type MultiResult,
+  readAcls,
+  readMultiResults,
+  readResultBody,
+  readStrings,
+  readText,
+} from './operations.ts';
 
 /** The body of a reply in plain values. */
 export function describeReply(request: ModelRead | ModelWrite, reply: Reply): unknown {
@@ -32,20 +39,28 @@ export function describeReply(request: ModelRead | ModelWrite, reply: Reply): un
     case 'getEphemerals':
       return { paths: readStrings(body) };
     case 'sync':
+    case 'createIfNotExists':
       return { path: body.readString() };
     case 'addWatch':
       return { code: body.readInt() };
     case 'multi':
     case 'multiRead':
-      return {
-        results: readMultiResults(reply).map(({ stat, ...rest }) =>
-          stat === undefined ? rest : { stat: describeStat(stat), ...rest },
-        ),
-      };
+      return { results: readMultiResults(reply).map(describeResult) };
+    case 'list':
+    case 'listRecursive':
+      return describeResult(readResultBody(body, labelOf(request)));
     default:
       assert(body.remaining === 0, 'the reply has no body', body.remaining);
       return {};
   }
+}
+
+function describeResult({ stat, stats, ...rest }: Partial<MultiResult>): unknown {
+  return {
+    ...(stat !== undefined && { stat: describeStat(stat) }),
+    ...(stats !== undefined && { stats: stats.map(describeStat) }),
+    ...rest,
+  };
 }
 
 /** Returns a Stat in the form of the model. */

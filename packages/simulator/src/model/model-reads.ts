@@ -1,4 +1,5 @@
-import { ErrorCode } from '@meerkat/protocol';
+import { ErrorCode, OpCode } from '@meerkat/protocol';
+import type { ListOptions } from './keeper-operations.ts';
 import {
   childrenOf,
   type ModelCaller,
@@ -9,20 +10,29 @@ import {
 } from './model-tree.ts';
 import type { ModelWatches } from './model-watches.ts';
 
+/** A read that Keeper's multiRead may contain. */
+export type KeeperReadPart =
+  | ZnodeRead
+  | ({ readonly kind: 'list'; readonly path: string } & Required<ListOptions>)
+  | { readonly kind: 'listRecursive'; readonly path: string; readonly limit: number };
+
+interface ZnodeRead {
+  readonly kind: 'exists' | 'getData' | 'getChildren' | 'getChildren2';
+  readonly path: string;
+  readonly watch: boolean;
+}
+
 /** A request that changes no znode. */
 export type ModelRead =
-  | {
-      readonly kind: 'exists' | 'getData' | 'getChildren' | 'getChildren2';
-      readonly path: string;
-      readonly watch: boolean;
-    }
+  | KeeperReadPart
+  | { readonly kind: 'keeperFlags' }
   | {
       readonly kind: 'getAcl' | 'getAllChildrenNumber' | 'getEphemerals' | 'sync';
       readonly path: string;
     }
   | {
       readonly kind: 'multiRead';
-      readonly parts: readonly (ModelRead & { kind: 'getData' | 'getChildren' })[];
+      readonly parts: readonly KeeperReadPart[];
     }
   | { readonly kind: 'addWatch'; readonly path: string; readonly mode: number }
   | {
@@ -48,12 +58,17 @@ export interface ModelAnswer {
   readonly events?: readonly string[];
 }
 
-/** Answers a read from the tree as it was then; sets the watches that come with it. */
+/**
+ * Answers a read from the tree as it was then; sets the watches that come with it.
+ *
+ * @param speaksKeeper whether the connection has read Keeper's flags
+ */
 export function answerRead(
   tree: ModelTree,
   read: ModelRead,
   caller: ModelCaller,
   watches: ModelWatches,
+  speaksKeeper = false,
 ): ModelAnswer {
   switch (read.kind) {
     case 'exists':
@@ -61,6 +76,13 @@ export function answerRead(
     case 'getChildren':
     case 'getChildren2':
       return answerZnode(tree, read, caller, watches);
+    case 'list':
+      return answerList(tree, read, caller, watches);
+    case 'listRecursive':
+      return answerRecursiveList(tree, read.path, read.limit, caller);
+    case 'keeperFlags':
+      // The flags do not follow from the tree.
+      return { err: 0 };
     case 'getAcl':
       return answerAcl(tree, read.path, caller);
     case 'getAllChildrenNumber': {
@@ -79,11 +101,14 @@ export function answerRead(
     }
     case 'sync':
       return { err: 0, body: { path: read.path } };
-    case 'multiRead':
-      return {
-        err: 0,
-        body: { results: read.parts.map((part) => multiResult(tree, part, caller)) },
-      };
+    case 'multiRead': {
+      const results = read.parts.map((part) => {
+        if (!speaksKeeper) return multiResult(tree, part, caller);
+        const { err, body } = answerRead(tree, part, caller, watches);
+        return { type: labelOf(part), err, ...(body as object) };
+      });
+      return { err: 0, body: { results } };
+    }
     case 'addWatch':
       watches.add(read.mode === 0 ? 'persistent' : 'recursive', read.path);
       return { err: 0, body: { code: 0 } };
@@ -105,7 +130,7 @@ function named(path: string): string {
 
 function answerZnode(
   tree: ModelTree,
-  { kind, path, watch }: Extract<ModelRead, { watch: boolean }>,
+  { kind, path, watch }: ZnodeRead,
   caller: ModelCaller,
   watches: ModelWatches,
 ): ModelAnswer {
@@ -124,6 +149,56 @@ function answerZnode(
   return { err: 0, body: kind === 'getChildren' ? { children } : { children, stat } };
 }
 
+/** Returns the code of a result in Keeper's multiRead. */
+export function labelOf(part: KeeperReadPart): number {
+  if (part.kind !== 'list') return OpCode[part.kind];
+  return part.withStats || part.withData ? OpCode.listWithStatsAndData : OpCode.getChildren2;
+}
+
+function answerList(
+  tree: ModelTree,
+  { path, watch, filter, withStats, withData }: KeeperReadPart & { kind: 'list' },
+  caller: ModelCaller,
+  watches: ModelWatches,
+): ModelAnswer {
+  const { err } = answerZnode(tree, { kind: 'exists', path, watch: false }, caller, watches);
+  if (err !== 0) return { err };
+  const all = childrenOf(tree, path).map((name) => {
+    const childPath = `${path === '/' ? '' : path}/${name}`;
+    return { name, node: tree.get(childPath) as ModelNode, stat: statOf(tree, childPath) };
+  });
+  const isPlain = filter === 0 && !withStats && !withData;
+  if (!isPlain && all.some(({ node }) => !may(node.acl, 1, caller)))
+    return { err: ErrorCode.noAuth };
+  if (watch) watches.add('child', path);
+  const shown = all.filter(({ node }) => filter === 0 || filter === (node.owner === '' ? 1 : 2));
+  const body = { children: shown.map(({ name }) => name), stat: statOf(tree, path) };
+  if (!withStats && !withData) return { err: 0, body };
+  const stats = withStats ? shown.map(({ stat }) => stat) : [];
+  const values = withData ? shown.map(({ node }) => node.data ?? '') : [];
+  return { err: 0, body: { ...body, stats, values } };
+}
+
+/** A tree has its znodes in the order of their creation, in which siblings are listed. */
+function answerRecursiveList(
+  tree: ModelTree,
+  root: string,
+  limit: number,
+  caller: ModelCaller,
+): ModelAnswer {
+  const node = tree.get(root);
+  if (node === undefined) return { err: ErrorCode.noNode };
+  if (!may(node.acl, 1, caller)) return { err: ErrorCode.noAuth };
+  const paths = [root];
+  for (const parent of paths) {
+    for (const [path, { acl }] of tree) {
+      const isChild = path !== '/' && named(path.slice(0, path.lastIndexOf('/'))) === parent;
+      if (isChild && may(acl, 1, caller)) paths.push(path);
+    }
+  }
+  return { err: 0, body: { paths: paths.slice(1, 1 + limit) } };
+}
+
 function answerAcl(tree: ModelTree, path: string, caller: ModelCaller): ModelAnswer {
   const node = tree.get(named(path));
   if (node === undefined) return { err: ErrorCode.noNode };
@@ -136,11 +211,7 @@ function answerAcl(tree: ModelTree, path: string, caller: ModelCaller): ModelAns
   return { err: 0, body: { acl, stat: statOf(tree, named(path)) } };
 }
 
-function multiResult(
-  tree: ModelTree,
-  part: ModelRead & { kind: 'getData' | 'getChildren'; path: string },
-  caller: ModelCaller,
-): unknown {
+function multiResult(tree: ModelTree, part: KeeperReadPart, caller: ModelCaller): unknown {
   const node: ModelNode | undefined = tree.get(named(part.path));
   if (node === undefined) return { type: -1, err: ErrorCode.noNode };
   if (!may(node.acl, 1, caller)) return { type: -1, err: ErrorCode.noAuth };

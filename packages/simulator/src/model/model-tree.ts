@@ -1,5 +1,6 @@
 import { type Acl, CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { byteLength } from '@meerkat/world';
+import type { ExpectedStat } from './keeper-operations.ts';
 
 /**
  * ZooKeeper's data in the simplest form: a map of paths to immutable records, copied with every
@@ -68,7 +69,42 @@ export type ModelWrite =
       /** The expected version; -1 for any. */
       readonly fromConfig: number;
     }
-  | { readonly kind: 'closeSession' };
+  | { readonly kind: 'closeSession' }
+  | KeeperWrite;
+
+/** A write or check of ClickHouse Keeper. Its kind is the name of its `OpCode`. */
+export type KeeperWrite =
+  | {
+      readonly kind: 'checkNotExists' | 'tryRemove';
+      readonly path: string;
+      readonly version: number;
+    }
+  | {
+      readonly kind: 'checkStat';
+      readonly path: string;
+      readonly version: number;
+      readonly stat: ExpectedStat;
+    }
+  | { readonly kind: 'removeRecursive'; readonly path: string; readonly limit: number }
+  | {
+      readonly kind: 'createIfNotExists';
+      readonly path: string;
+      readonly data: string | null;
+      readonly acl: readonly Acl[];
+      readonly flags: number;
+    };
+
+export function isOfKeeper(request: { readonly kind: string }): request is KeeperWrite {
+  return keeperWrites.includes(request.kind);
+}
+
+const keeperWrites = [
+  'checkNotExists',
+  'checkStat',
+  'createIfNotExists',
+  'tryRemove',
+  'removeRecursive',
+];
 
 /** One change of one znode, as watches see it. */
 export interface ModelChange {
@@ -137,6 +173,7 @@ export function applyWrite(
 ): ModelOutcome {
   const refuse = (err: number): ModelOutcome => ({ err, tree, changes: [] });
   if ('raiseTo' in write && caller.isSuperuser !== true) return refuse(ErrorCode.noAuth);
+  if (isOfKeeper(write)) return applyKeeperWrite(tree, write, caller, zxid, timeMs);
   switch (write.kind) {
     case 'create':
       return applyCreate(tree, write, caller, zxid, timeMs);
@@ -172,6 +209,77 @@ export function applyWrite(
       return { err: 0, tree: after, changes };
     }
   }
+}
+
+function applyKeeperWrite(
+  tree: ModelTree,
+  write: KeeperWrite,
+  caller: ModelCaller,
+  zxid: number,
+  timeMs: number,
+): ModelOutcome {
+  const only = (err: number): ModelOutcome => ({ err, tree, changes: [] });
+  const { path } = write;
+  if (!isValid(path)) return only(ErrorCode.badArguments);
+  if (write.kind === 'removeRecursive') return applyRemoveRecursive(tree, write, caller, zxid);
+  if (write.kind === 'createIfNotExists') {
+    if (write.flags > 1) return only(ErrorCode.badArguments);
+    const create = { ...write, kind: 'create', type: OpCode.create } as const;
+    const outcome = applyCreate(tree, create, caller, zxid, timeMs);
+    return outcome.err === ErrorCode.nodeExists ? { ...only(0), body: { path } } : outcome;
+  }
+  if (write.kind === 'tryRemove') {
+    const outcome = applyDelete(tree, { ...write, kind: 'delete' }, caller, zxid);
+    const tolerated: number[] = [ErrorCode.noNode, ErrorCode.badVersion, ErrorCode.notEmpty];
+    return tolerated.includes(outcome.err) ? only(0) : outcome;
+  }
+  const { err } = applyWrite(tree, { kind: 'check', path, version: write.version }, caller, 0, 0);
+  if (write.kind === 'checkStat') {
+    if (err !== 0) return only(err);
+    const stat = statOf(tree, path);
+    const fits = Object.entries(write.stat).every(
+      ([field, value]) => value === -1 || stat[field] === value,
+    );
+    return only(fits ? 0 : ErrorCode.badVersion);
+  }
+  if (err === ErrorCode.noAuth) return only(err);
+  return only(err === 0 ? ErrorCode.nodeExists : 0);
+}
+
+function applyRemoveRecursive(
+  tree: ModelTree,
+  { path, limit }: KeeperWrite & { kind: 'removeRecursive' },
+  caller: ModelCaller,
+  zxid: number,
+): ModelOutcome {
+  const only = (err: number): ModelOutcome => ({ err, tree, changes: [] });
+  if (special.has(path)) return only(ErrorCode.badArguments);
+  const parent = tree.get(parentOf(path) as string);
+  if (parent !== undefined && !may(parent.acl, 8, caller)) return only(ErrorCode.noAuth);
+  const subtree = [...tree].filter(([each]) => each === path || each.startsWith(`${path}/`));
+  if (subtree.length > limit) return only(ErrorCode.notEmpty);
+  if (subtree.some(([, { acl }]) => !may(acl, 8, caller))) return only(ErrorCode.noAuth);
+  let after = tree;
+  const changes: ModelChange[] = [];
+  for (const each of subtree
+    .map(([name]) => name)
+    .sort()
+    .reverse()) {
+    const removed = removeNode(after, each, zxid);
+    after = removed.tree;
+    changes.push(...removed.changes);
+  }
+  return { err: 0, tree: after, changes };
+}
+
+/** Returns the number of znodes below the roots of a write's recursive removals. */
+export function removedDescendants(tree: ModelTree, write: ModelWrite): number {
+  if (write.kind === 'multi') {
+    return write.parts.reduce((sum, part) => sum + removedDescendants(tree, part), 0);
+  }
+  if (write.kind !== 'removeRecursive') return 0;
+  const prefix = write.path === '/' ? '/' : `${write.path}/`;
+  return Math.min(write.limit, [...tree.keys()].filter((path) => path.startsWith(prefix)).length);
 }
 
 function applyDelete(
@@ -319,6 +427,7 @@ function applyMulti(
 }
 
 function resultTypeOf(part: ModelWrite): number {
+  if (isOfKeeper(part)) return OpCode[part.kind];
   if (part.kind === 'create') {
     return part.type === OpCode.create ? OpCode.create : OpCode.create2;
   }

@@ -192,6 +192,10 @@ export interface MultiResult {
   readonly stat?: Stat;
   readonly data?: string | null;
   readonly children?: readonly string[];
+  readonly paths?: readonly string[];
+  /** Of the children, in their order. */
+  readonly stats?: readonly Stat[];
+  readonly values?: readonly (string | null)[];
 }
 
 /** The results of a multi or a multiRead. */
@@ -200,28 +204,55 @@ export function readMultiResults({ body }: Pick<Reply, 'body'>): MultiResult[] {
   for (;;) {
     const { type, done, err } = readMultiHeader(body);
     if (done) break;
-    results.push({ type, err, ...readResultBody(body, type) });
+    const hasBody = err === 0 || type === OpCode.error;
+    results.push({ type, err, ...(hasBody && readResultBody(body, type)) });
   }
   return results;
 }
 
-function readResultBody(body: JuteReader, type: number): Partial<MultiResult> {
+/** The body of the reply to an operation that a multi or multiRead may contain. */
+export function readResultBody(body: JuteReader, type: number): Partial<MultiResult> {
   switch (type) {
     case OpCode.create:
+    case OpCode.createIfNotExists:
       return { path: body.readString() };
     case OpCode.create2:
       return { path: body.readString(), stat: readStat(body) };
     case OpCode.setData:
+    case OpCode.exists:
       return { stat: readStat(body) };
     case OpCode.getData:
       return { data: readText(body), stat: readStat(body) };
     case OpCode.getChildren:
       return { children: readStrings(body) };
+    case OpCode.getChildren2:
+      return { children: readStrings(body), stat: readStat(body) };
+    case OpCode.listWithStatsAndData:
+      return readDetailedList(body);
+    case OpCode.listRecursive:
+      return { paths: readVector(body, () => body.readString()) };
     case OpCode.error:
       return { err: body.readInt() };
     default:
       return {};
   }
+}
+
+/** Sorts all three vectors by the names. */
+function readDetailedList(body: JuteReader): Partial<MultiResult> {
+  const names = readVector(body, () => body.readString());
+  const children = [...names].sort();
+  const sorted = <Item>(items: Item[]): Item[] =>
+    items.length === names.length
+      ? children.map((name) => items[names.indexOf(name)] as Item)
+      : items;
+  const stat = readStat(body);
+  const stats = sorted(readVector(body, readStat));
+  return { children, stat, stats, values: sorted(readVector(body, readText)) };
+}
+
+function readVector<Item>(body: JuteReader, read: (body: JuteReader) => Item): Item[] {
+  return Array.from({ length: body.readVectorCount(4) }, () => read(body));
 }
 
 /** A vector of strings, sorted. */

@@ -1,7 +1,8 @@
 import { type Acl, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { pick, type SeededRandom } from '@meerkat/world';
+import * as keeper from './keeper-operations.ts';
 import type { ModelRead } from './model-reads.ts';
-import { defaultTtlMs, type ModelWrite } from './model-tree.ts';
+import { defaultTtlMs, isOfKeeper, type KeeperWrite, type ModelWrite } from './model-tree.ts';
 import * as operations from './operations.ts';
 
 /** Draws a request. Uses few paths, so that requests conflict. */
@@ -20,7 +21,14 @@ export function drawRequest(random: SeededRandom, lastZxid: number): ModelRead |
 
 /** The request as a client sends it. */
 export function encodeRequest(request: ModelRead | ModelWrite): operations.Operation {
+  if (isOfKeeper(request)) return encodeKeeperWrite(request);
   switch (request.kind) {
+    case 'keeperFlags':
+      return operations.getData(keeper.flagsPath);
+    case 'list':
+      return keeper.list(request.path, request);
+    case 'listRecursive':
+      return keeper.listRecursive(request.path, request.limit);
     case 'create': {
       const { path, data, acl, flags, type, ttlMs = defaultTtlMs } = request;
       return operations.create(path, { data, acl, flags, type, ttlMs });
@@ -64,6 +72,21 @@ export function encodeRequest(request: ModelRead | ModelWrite): operations.Opera
       return operations.setWatches(request.relativeZxid, request);
     case 'malformed':
       return [OpCode.setData, (writer: JuteWriter) => writer.writeInt(12_345)];
+  }
+}
+
+function encodeKeeperWrite(write: KeeperWrite): operations.Operation {
+  switch (write.kind) {
+    case 'createIfNotExists':
+      return keeper.createIfNotExists(write.path, write);
+    case 'removeRecursive':
+      return keeper.removeRecursive(write.path, write.limit);
+    case 'checkStat':
+      return keeper.checkStat(write.path, write.stat, write.version);
+    case 'checkNotExists':
+      return keeper.checkNotExists(write.path, write.version);
+    case 'tryRemove':
+      return keeper.tryRemove(write.path, write.version);
   }
 }
 

@@ -5,6 +5,7 @@ import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { holdMutants } from './hold-mutants.ts';
 import { javaMutants } from './java-mutants.ts';
+import { keeperMutants } from './keeper-mutants.ts';
 import { livenessMutants } from './liveness-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -308,6 +309,7 @@ export const mutants: readonly Mutant[] = [
   ...standingMutants,
   ...holdMutants,
   ...readMutants,
+  ...keeperMutants,
   ...livenessMutants,
   ...javaMutants,
   ...boundMutants,

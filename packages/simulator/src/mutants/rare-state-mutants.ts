@@ -43,8 +43,8 @@ export const rareStateMutants: readonly Mutant[] = [
     fault: 'a transaction may be twice as long as learners accept',
     detectedBy: { seed: 15 },
     file: 'engine/requests/writes/write-pipeline.js',
-    find: 'if (writer.length <= lengthMax)',
-    replace: 'if (writer.length <= 2 * lengthMax)',
+    find: 'if (writer.length <= context.lengthMax)',
+    replace: 'if (writer.length <= 2 * context.lengthMax)',
   },
   {
     name: 'slot-reused-too-early',

@@ -45,6 +45,7 @@ export class FuzzRun {
         txnLog,
         extendedTypesEnabled: true,
         enforceQuota: true,
+        keeperExtensions: true,
         container: { checkIntervalMs: 5000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 10_000 },
       },
     }).start();

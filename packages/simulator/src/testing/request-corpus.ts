@@ -28,7 +28,8 @@ import {
   writeSetWatches2,
   writeSyncRequest,
 } from '@meerkat/protocol';
-import { raise } from '../model/operations.ts';
+import * as keeper from '../model/keeper-operations.ts';
+import { getData, raise } from '../model/operations.ts';
 
 /** Frames to start from, in wire format: the length in four bytes, then the body. */
 export interface RequestCorpus {
@@ -45,7 +46,7 @@ export interface RequestCorpus {
  */
 export function requestCorpus(): RequestCorpus {
   const handshakes = [handshake(null), handshake(false), handshake(true)];
-  const requests = [...paths.flatMap(requestsOn), ...multis()];
+  const requests = [...paths.flatMap(requestsOn), ...multis(), ...keeperRequests()];
   for (const name of ['java-client', 'kazoo', 'hand-made']) {
     for (const { from, kind, hex } of goldenFrames(name)) {
       if (from !== 'client') continue;
@@ -178,6 +179,32 @@ function otherRequestsOn(path: string): Uint8Array[] {
     requestFrame(14, OpCode.whoAmI),
     requestFrame(-2, OpCode.ping),
   ];
+}
+
+/** Each multiRead follows a read of the flags, which selects its dialect. */
+function keeperRequests(): Uint8Array[] {
+  return ['/', '/a', '/a/b', '/a/'].flatMap((path) => {
+    const reads = [
+      keeper.list(path, { watch: true, filter: 1 }),
+      keeper.list(path, { withStats: true, withData: true }),
+      keeper.listRecursive(path, 5),
+      getData(keeper.flagsPath),
+    ];
+    const writes = [
+      keeper.checkNotExists(path, 7),
+      keeper.createIfNotExists(path),
+      keeper.checkStat(path, { aversion: 0 }),
+      keeper.tryRemove(path, 1),
+      keeper.removeRecursive(path, 3),
+    ];
+    const alone = (parts: readonly MultiPart[]) => parts.map((part) => requestFrame(15, ...part));
+    return [
+      ...alone(reads),
+      multiFrame(OpCode.multiRead, reads),
+      ...alone(writes),
+      multiFrame(OpCode.multi, writes),
+    ];
+  });
 }
 
 /** Multis: none, one of each kind, many operations, kinds mixed, and a multi inside a multi. */

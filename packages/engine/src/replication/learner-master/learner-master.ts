@@ -149,9 +149,10 @@ export class LearnerMaster implements PeerStreamEvents {
       this.#context.endTurn();
     };
     // The id of this member's history may have changed since the learner has connected.
-    const { trust } = this.#context;
+    const { trust, keeperMembers } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
+    if (keeperMembers.hearLearner(learner, this.learners.all())) this.announceHistory();
     const isLost = trust.needsWholeHistory(learner.sid, learner.claim, learner.peerLastZxid);
     if (this.#sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
@@ -193,8 +194,13 @@ export class LearnerMaster implements PeerStreamEvents {
   /** @param configText the configuration of the NEWLEADER that follows; null when none does */
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const { trust, hold, patience } = this.#context;
-    const claim = { ...trust.claim, logsMoves: hold.areMovesLogged, takesProgress: true } as const;
+    const { trust, hold, patience, keeperMembers } = this.#context;
+    const claim = {
+      ...trust.claim,
+      ...keeperMembers.claim,
+      logsMoves: hold.areMovesLogged,
+      takesProgress: true,
+    } as const;
     writeLeaderClaim(learner.outbox, claim, configText, configText !== null && patience.isPadding);
   }
 

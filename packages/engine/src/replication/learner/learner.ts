@@ -361,7 +361,7 @@ export class Learner
   }
 
   #sendFollowerInfo(): void {
-    const { ensemble, epochs, view, state, standBack } = this.#context;
+    const { ensemble, epochs, view, state, standBack, config } = this.#context;
     const { leaderPriority: priority = 0 } = ensemble;
     const own = this.#context.trust.claim;
     // The history of a leader that sends no identity may have other forks.
@@ -376,6 +376,7 @@ export class Learner
       claim: {
         ...own,
         takesHandover: true,
+        ...(config.keeperExtensions === true && { takesKeeperWrites: true }),
         ...(priority > 0 && { priority }),
         ...(standBack.isActive && { neededZxid: standBack.neededZxid(state.lastProcessedZxid) }),
       },
@@ -389,6 +390,7 @@ export class Learner
     const claim = readClaim(data);
     if (claim === null) return this.refuse(packet);
     this.#takeover.identity = claim;
+    this.#context.keeperMembers.hearLeader(claim);
     this.#context.hold.areMovesLogged = claim.logsMoves === true;
     // An observer's claim may come from a follower of ZooKeeper, but then no moves are logged.
     this.#forwardedWrites.doesLeaderConfirmSyncs = !this.#isObserver || claim.logsMoves === true;
@@ -447,7 +449,9 @@ export class Learner
 
   /** Handles DIFF, TRUNC or SNAP. */
   #beginSynchronising(packet: ReceivedPacket): void {
-    const { state } = this.#context;
+    const { state, keeperMembers } = this.#context;
+    // ZooKeeper sends no claim. That of every leader with Keeper's writes allows reports.
+    if (!this.#mayReport) keeperMembers.hearLeader(null);
     const ownZxid = asZxid(state.lastProcessedZxid);
     if (!this.#takeover.begin(packet, ownZxid, this.#epoch)) this.refuse(packet);
   }

@@ -37,6 +37,7 @@ import { Trust } from '../trust/trust.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
 import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
+import { KeeperMembers } from './keeper-members.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
 import { Patience } from './patience.ts';
@@ -63,6 +64,7 @@ export class MemberContext {
   readonly hold: ElectionHold = new ElectionHold(this);
   readonly patience: Patience = new Patience(this);
   readonly standBack: StandBack = new StandBack(this);
+  readonly keeperMembers: KeeperMembers = new KeeperMembers(this);
   readonly preference: Preference;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;
@@ -111,6 +113,7 @@ export class MemberContext {
     // A restarted leader can bring learners up to date from these transactions, without a snapshot.
     this.database.replayed = this.recent;
     this.membership = new Membership(ensemble, ports.disk, this.config.reconfigEnabled);
+    state.offersKeeperWrites = () => this.keeperMembers.hasAllVoters;
   }
 
   /** The configurations that count for quorums. Changes with reconfigurations. */

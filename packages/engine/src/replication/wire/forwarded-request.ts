@@ -6,8 +6,10 @@
  * data = long session, int xid, int opcode, the client's record
  * ```
  */
-import { type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+
+import { isKeeperWrite, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { isWrite } from '../../requests/operations.ts';
+import { proposedType } from '../../requests/writes/lone-keeper-write.ts';
 import type { WriteRequest } from '../../requests/writes/write-route.ts';
 import { int32At } from '../../transactions/transaction-bytes.ts';
 import { PacketType } from './packet-types.ts';
@@ -28,7 +30,7 @@ export function writeRequest(
   end: number,
 ): void {
   const { sessionHi, sessionLo, xid, type } = request;
-  const packet = beginRequest(writer, sessionHi, sessionLo, xid, type);
+  const packet = beginRequest(writer, sessionHi, sessionLo, xid, proposedType(type));
   writer.writeBytes(bytes, start, end);
   endPacket(writer, packet, request.authIds);
 }
@@ -157,7 +159,7 @@ export function isUnanswerable(type: OpCode): boolean {
 
 function isForwarded(type: OpCode): boolean {
   const isOfSession = type === OpCode.createSession || type === OpCode.sync;
-  return isWrite(type) || isOfSession || isUnanswerable(type);
+  return (isWrite(type) && !isKeeperWrite(type)) || isOfSession || isUnanswerable(type);
 }
 
 const anyVersion = -1;

@@ -23,6 +23,10 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly priority?: number;
   /** From a learner that stands back: the end of the history that counts (`stand-back.ts`). */
   readonly neededZxid?: number;
+  /** From a learner: it would prepare Keeper's writes as a leader. */
+  readonly takesKeeperWrites?: true;
+  /** To a learner: the members of which that is known (`KeeperMembers`). */
+  readonly keeperMembers?: readonly number[];
   /** To a learner: the leader logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves?: boolean;
   /** To a learner: the leader understands the packet that reports progress. */
@@ -34,7 +38,7 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
   const fields = text === undefined ? null : parseFields(text);
   const identity = fields === null ? null : identityIn(fields);
   if (fields === null || identity === null) return null;
-  const { epoch, ownEpoch, acceptsLoss, files: given } = fields;
+  const { epoch, ownEpoch, acceptsLoss, keeperMembers, files: given } = fields;
   const files = fileKinds.find((kind) => kind === given);
   if (files === undefined || typeof epoch !== 'number') return null;
   return {
@@ -46,6 +50,8 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
     ...(fields.takesHandover === true && { takesHandover: true }),
     ...(typeof fields.priority === 'number' && { priority: fields.priority }),
     ...(typeof fields.neededZxid === 'number' && { neededZxid: fields.neededZxid }),
+    ...(fields.takesKeeperWrites === true && { takesKeeperWrites: true }),
+    ...(Array.isArray(keeperMembers) && { keeperMembers: keeperMembers.filter(Number.isInteger) }),
     ...(fields.logsMoves === true && { logsMoves: true }),
     ...(fields.takesProgress === true && { takesProgress: true }),
   };

@@ -280,7 +280,7 @@ export function mayRead(state: ReplicaState, connection: ClientConnection, node:
 }
 
 /** Returns the znode at `path`; an error code, which is negative, when it cannot be read. */
-function findReadable(
+export function findReadable(
   state: ReplicaState,
   connection: ClientConnection,
   bytes: Uint8Array,

@@ -1,5 +1,12 @@
 /** Finds requests that need a global session (`QuorumZooKeeperServer.checkUpgradeSession`). */
-import { CreateFlag, JuteError, type JuteReader, OpCode, skipRaiseHeader } from '@meerkat/protocol';
+import {
+  CreateFlag,
+  JuteError,
+  type JuteReader,
+  OpCode,
+  skipKeeperFields,
+  skipRaiseHeader,
+} from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
 
 /**
@@ -9,7 +16,9 @@ import { readAclVector } from '../../access/acl-wire.ts';
  * @param reader positioned at the record, before and after the call
  */
 export function createsEphemeral(type: OpCode, reader: JuteReader): boolean {
-  if (type !== OpCode.create && type !== OpCode.create2 && type !== OpCode.multi) return false;
+  const isCreate =
+    type === OpCode.create || type === OpCode.create2 || type === OpCode.createIfNotExists;
+  if (!isCreate && type !== OpCode.multi) return false;
   const start = reader.position;
   try {
     return type === OpCode.multi ? multiCreatesEphemeral(reader) : isEphemeral(readFlags(reader));
@@ -27,9 +36,11 @@ function multiCreatesEphemeral(reader: JuteReader): boolean {
     const isDone = reader.readBoolean();
     reader.readInt();
     if (isDone) return false;
-    switch (skipRaiseHeader(reader, type)) {
+    const code = skipRaiseHeader(reader, type);
+    switch (code) {
       case OpCode.create:
       case OpCode.create2:
+      case OpCode.createIfNotExists:
         if (isEphemeral(readFlags(reader))) return true;
         break;
       case OpCode.createContainer:
@@ -51,7 +62,8 @@ function multiCreatesEphemeral(reader: JuteReader): boolean {
         reader.readInt();
         break;
       default:
-        return false;
+        reader.skipBuffer();
+        if (!skipKeeperFields(reader, code)) return false;
     }
   }
 }

@@ -2,6 +2,7 @@ import { CreateFlag, checkPath, ErrorCode, OpCode, Perms } from '@meerkat/protoc
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
+import { keeperZnodeAt } from '../../transactions/keeper-znodes.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, isTooDeep, lastSlash } from '../../transactions/request-path.ts';
 import { continueHash } from '../../tree/memory/path-index.ts';
@@ -40,6 +41,13 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   }
   request.setName(context.reader, parent.createCounter);
   if (checkPath(name.bytes, name.start, name.end) !== 0) return ErrorCode.badArguments;
+  // If stored, it would reach servers that do not offer what it announces.
+  if (
+    config.keeperExtensions === true &&
+    keeperZnodeAt(name.bytes, name.start, name.end) !== null
+  ) {
+    return ErrorCode.badArguments;
+  }
   request.hash = continueHash(parentHash, name.bytes, name.start + slash - path.start, name.end);
   const existing = outstanding.find(name.bytes, name.start, name.end, request.hash);
   if (existing !== null) return ErrorCode.nodeExists;

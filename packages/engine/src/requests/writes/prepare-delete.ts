@@ -67,7 +67,8 @@ function isUseless(record: ChangeRecord, { state: { config }, timeMs }: WriteCon
   );
 }
 
-function writeDelete(
+/** Writes the record of a deletion that was checked, and records its effect. */
+export function writeDelete(
   context: WriteContext,
   bytes: Uint8Array,
   start: number,

@@ -1,12 +1,14 @@
 import {
   CreateFlag,
   ErrorCode,
+  isKeeperWrite,
   JuteError,
   type JuteReader,
   type JuteWriter,
   OpCode,
   raiseType,
   readRaiseHeader,
+  skipKeeperFields,
   skipRaiseHeader,
 } from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
@@ -14,6 +16,7 @@ import type { WriteContext } from '../../transactions/replica-state.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
 import { prepareCreate } from './prepare-create.ts';
 import { prepareDelete } from './prepare-delete.ts';
+import { KeeperOperations } from './prepare-keeper.ts';
 import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
 
 /**
@@ -29,35 +32,49 @@ import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
  */
 export function prepareMulti(context: WriteContext): ErrorCode {
   const { reader, writer, state } = context;
-  const count = countOperations(reader, state.limits.multiOperationsMax);
-  writer.writeInt(count);
-  const first = writer.length;
-  for (let i = 0; i < count; i++) {
+  const hasKeeper = state.config.keeperExtensions === true;
+  const count = countOperations(reader, state.limits.multiOperationsMax, hasKeeper);
+  const countAt = writer.reserve(4);
+  let keeper: KeeperOperations | null = null;
+  // The caller refuses a transaction that is too long.
+  for (let i = 0; i < count && writer.length <= context.lengthMax; i++) {
     const named = reader.readInt();
     reader.position += headerRestBytes;
     const raise = named === raiseType ? readRaiseHeader(reader) : null;
     const before = reader.position;
-    const type = skipOperation(reader, (raise?.type ?? named) as OpCode);
+    const type = skipOperation(reader, (raise?.type ?? named) as OpCode, hasKeeper);
     const after = reader.position;
     reader.position = before;
     state.outstanding.beginOperation();
-    writer.writeInt(type);
-    const lengthAt = writer.reserve(4);
-    const error =
-      raise === null ? prepareOperation(context, type) : prepareRaise(context, type, raise.minimum);
+    let error: ErrorCode;
+    if (isKeeperWrite(type)) {
+      keeper ??= new KeeperOperations(context);
+      error = raise === null ? keeper.prepare(type, after) : ErrorCode.badArguments;
+    } else {
+      error = preparePart(context, type as TransactionCode, raise?.minimum);
+    }
     if (error !== ErrorCode.ok) {
       state.outstanding.rollBack();
       if (error === ErrorCode.marshallingError) return error;
-      writer.length = first;
+      writer.length = countAt;
       writeFailure(writer, count, i, error);
       return ErrorCode.ok;
     }
-    writer.view.setInt32(lengthAt, writer.length - lengthAt - 4);
     reader.position = after;
-    // The caller refuses it for its length.
-    if (writer.length > context.lengthMax) return ErrorCode.ok;
   }
+  writer.view.setInt32(countAt, count + (keeper?.changeCount ?? 0));
   return ErrorCode.ok;
+}
+
+/** @param minimum that of a `raise`; undefined for a plain operation */
+function preparePart(context: WriteContext, type: TransactionCode, minimum?: number): ErrorCode {
+  const { writer } = context;
+  writer.writeInt(type);
+  const lengthAt = writer.reserve(4);
+  const error =
+    minimum === undefined ? prepareOperation(context, type) : prepareRaise(context, type, minimum);
+  writer.view.setInt32(lengthAt, writer.length - lengthAt - 4);
+  return error;
 }
 
 /** Prepares an operation that changes the tree: one of a multi, or a request of its own. */
@@ -111,13 +128,14 @@ type CreateCode =
 /** `done` and `err` of a MultiHeader, after its type. */
 const headerRestBytes = 5;
 
-/** Writes `count` error transactions, of 12 bytes each. */
+/** Writes a vector of `count` error transactions, of 12 bytes each. */
 function writeFailure(
   writer: JuteWriter,
   count: number,
   failedIndex: number,
   error: ErrorCode,
 ): void {
+  writer.writeInt(count);
   for (let i = 0; i < count; i++) {
     writer.writeInt(OpCode.error);
     writer.writeInt(4);
@@ -127,7 +145,7 @@ function writeFailure(
 }
 
 /** Reads the whole request first, so that no operation can fail to decode half-way. */
-function countOperations(reader: JuteReader, countMax: number): number {
+function countOperations(reader: JuteReader, countMax: number, hasKeeper: boolean): number {
   const start = reader.position;
   let count = 0;
   for (;;) {
@@ -135,7 +153,7 @@ function countOperations(reader: JuteReader, countMax: number): number {
     const done = reader.readBoolean();
     reader.readInt();
     if (done) break;
-    skipOperation(reader, skipRaiseHeader(reader, type));
+    skipOperation(reader, skipRaiseHeader(reader, type), hasKeeper);
     count++;
     if (count > countMax) throw new JuteError(`A multi has more than ${countMax} operations`);
   }
@@ -146,11 +164,16 @@ function countOperations(reader: JuteReader, countMax: number): number {
 /**
  * Skips one operation.
  *
+ * @param hasKeeper whether Keeper's writes are allowed
  * @returns its operation code. Unlike in a request of its own, the flags of a create decide it
  *   (`Op.Create.getOpcode`)
  */
-function skipOperation(reader: JuteReader, type: OpCode): TransactionCode {
+export function skipOperation(reader: JuteReader, type: OpCode, hasKeeper: boolean): OpCode {
   reader.readString();
+  if (hasKeeper && isKeeperWrite(type)) {
+    if (!skipKeeperFields(reader, type)) skipCreate(reader, OpCode.create);
+    return type;
+  }
   switch (type) {
     case OpCode.create:
     case OpCode.create2:

@@ -22,9 +22,14 @@ import type { ReplicaState, WriteContext } from '../../transactions/replica-stat
 import { reportSessionEnd } from '../../transactions/report-session-end.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
-import { causedBytesMax, mayBeTooLong } from '../../transactions/transaction-size.ts';
+import {
+  causedBytesMax,
+  mayBeTooLong,
+  transactionBytesMax,
+} from '../../transactions/transaction-size.ts';
 import { noNode } from '../../tree/tree.ts';
 import { digestVersion } from '../../tree/znodes/digest.ts';
+import { proposedType } from './lone-keeper-write.ts';
 import { PendingSyncs } from './pending-syncs.ts';
 import { PendingTransactions } from './pending-transactions.ts';
 import { mayReconfigure, prepareConfig } from './prepare-config.ts';
@@ -132,6 +137,7 @@ export class WritePipeline implements WriteRoute {
       reader: new JuteReader(),
       writer: log.writer,
       lengthMax: 0,
+      readableLengthMax: 0,
       zxid: 0,
       timeMs: 0,
       sessionHi: 0,
@@ -172,8 +178,11 @@ export class WritePipeline implements WriteRoute {
     const context = this.#context;
     context.reader = reader;
     context.writer = writer;
-    this.#transactionBytesMax = causedBytesMax(this.#state.limits, request.type, reader.remaining);
+    const { limits } = this.#state;
+    const type = proposedType(request.type);
+    this.#transactionBytesMax = causedBytesMax(limits, type, reader.remaining);
     context.lengthMax = writer.length + this.#transactionBytesMax - digestBytes;
+    context.readableLengthMax = writer.length + transactionBytesMax(limits) - digestBytes;
     context.zxid = zxid;
     context.timeMs = wallMs;
     context.sessionHi = request.sessionHi;
@@ -185,11 +194,11 @@ export class WritePipeline implements WriteRoute {
     writer.writeLongFromDouble(zxid);
     writer.writeLongFromDouble(wallMs);
     const typeAt = writer.reserve(4);
-    writer.view.setInt32(typeAt, request.type);
+    writer.view.setInt32(typeAt, type);
     const sessionError = knownError === ErrorCode.ok ? this.#checkSession(request) : knownError;
     const error =
       sessionError === ErrorCode.ok
-        ? this.#prepareRecord(request.type as TransactionCode, start)
+        ? this.#prepareRecord(type as TransactionCode, start)
         : sessionError;
     const { outstanding } = this.#state;
     if (error !== ErrorCode.ok) {
@@ -370,7 +379,7 @@ export class WritePipeline implements WriteRoute {
   /** Writes the record of a transaction. Refuses one that other servers could not read. */
   #prepareRecord(type: TransactionCode, start: number): ErrorCode {
     const context = this.#context;
-    const { reader, authIds, writer, lengthMax } = context;
+    const { reader, authIds, writer } = context;
     const { outstanding } = context.state;
     outstanding.beginOperation();
     const isLong = mayBeTooLong(reader.remaining, authIds, this.#transactionBytesMax);
@@ -378,7 +387,7 @@ export class WritePipeline implements WriteRoute {
     outstanding.begin();
     try {
       const error = this.#prepareByType(type, start);
-      if (writer.length <= lengthMax) return error;
+      if (writer.length <= context.lengthMax) return error;
       outstanding.rollBack();
       context.known.node = noNode;
       this.#refuseLong(type);
@@ -436,7 +445,7 @@ export class WritePipeline implements WriteRoute {
     const { connection, xid, type, receivedMs, largeBytes } = request;
     const sequence = this.pending.push(connection, xid, type, receivedMs, largeBytes);
     // For a multi, only the last operation would be known.
-    if (type !== OpCode.multi && this.#context.known.node !== noNode) {
+    if (proposedType(type) !== OpCode.multi && this.#context.known.node !== noNode) {
       this.pending.noteKnown(sequence, this.#context.known);
     }
     this.largeBytes += largeBytes;

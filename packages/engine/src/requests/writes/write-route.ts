@@ -53,7 +53,7 @@ export interface WriteRoute {
   /**
    * Accepts a write.
    *
-   * @param reader positioned at the record
+   * @param reader positioned at the record, which is that of `proposedType`
    * @param wallMs time of the transaction, ms since 1970
    * @returns its sequence number among the pending transactions
    * @throws JuteError when the request does not decode; nothing has changed then

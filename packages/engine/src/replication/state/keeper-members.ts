@@ -1,0 +1,67 @@
+import type { QuorumView } from '../../quorum/quorum-view.ts';
+import type { HistoryClaim } from '../wire/history-claim.ts';
+
+/**
+ * The members that can lead with Keeper's writes. A client asks once per connection what it may
+ * send, and keeps its connection through an election. So the writes are offered only while every
+ * voter can.
+ *
+ * A leader learns it from each learner that joins, and passes it on in its claim. The next leader
+ * then also knows it of a voter that is down, usually its predecessor. Nothing is stored: a voter
+ * of which nothing is known counts as one that cannot.
+ */
+export class KeeperMembers {
+  readonly #context: Context;
+  #ids: ReadonlySet<number> = new Set();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Whether all other voters can, including those of a proposed configuration. */
+  get hasAllVoters(): boolean {
+    const { view, ensemble } = this.#context;
+    return view.voters.every((id) => id === ensemble.myId || this.#ids.has(id));
+  }
+
+  /** The addition to a claim for a learner. */
+  get claim(): Pick<HistoryClaim, 'keeperMembers'> {
+    const { config, ensemble } = this.#context;
+    if (config.keeperExtensions !== true) return {};
+    return { keeperMembers: [...new Set([ensemble.myId, ...this.#ids])] };
+  }
+
+  /** Takes over what a leader knows; null for one without a claim. */
+  hearLeader(claim: HistoryClaim | null): void {
+    this.#ids = new Set(claim?.keeperMembers);
+  }
+
+  /**
+   * Records a learner that joins, and forgets the servers that have left.
+   *
+   * @param learners all connected learners, which a reconfiguration may make voters
+   * @returns whether this is news for the other learners
+   */
+  hearLearner({ sid, claim }: Learner, learners: readonly Learner[]): boolean {
+    const { config, view } = this.#context;
+    const isAble = claim?.takesKeeperWrites === true;
+    if (config.keeperExtensions !== true || isAble === this.#ids.has(sid)) return false;
+    const others = [...this.#ids].filter(
+      (id) => id !== sid && (view.member(id) !== null || learners.some((each) => each.sid === id)),
+    );
+    this.#ids = new Set(isAble ? [...others, sid] : others);
+    return true;
+  }
+}
+
+/** The parts of `MemberContext` that it uses. */
+interface Context {
+  readonly config: { readonly keeperExtensions?: boolean };
+  readonly ensemble: { readonly myId: number };
+  readonly view: QuorumView;
+}
+
+interface Learner {
+  readonly sid: number;
+  readonly claim: HistoryClaim | null;
+}

@@ -1,0 +1,151 @@
+import {
+  assert,
+  decodeUtf8,
+  ErrorCode,
+  isSpecialPath,
+  OpCode,
+  Perms,
+  utf8,
+} from '@meerkat/protocol';
+import { keeperLimits } from '../../base/limits.ts';
+import type { ChangeRecord } from '../../transactions/change-record.ts';
+import type { WriteContext } from '../../transactions/replica-state.ts';
+import { readPath } from '../../transactions/request-path.ts';
+import { noNode } from '../../tree/tree.ts';
+import { writeDelete } from './prepare-delete.ts';
+
+/**
+ * Prepares the removeRecursive operations of one multi: a deletion for each znode that the subtree
+ * has after all pending changes.
+ *
+ * A subtree that is too large, for the request or for a transaction, is NOTEMPTY. ClickHouse then
+ * deletes it in pieces.
+ */
+export class SubtreeRemoval {
+  readonly #context: WriteContext;
+  /** Number of znodes that the transaction may still remove. */
+  #roomZnodes: number = keeperLimits.removedZnodesMax;
+  /** The paths that pending changes create, by their parent. Some may be deleted again. */
+  readonly #created = new Map<string, string[]>();
+  /** The place in the pending changes up to which `#created` has them. */
+  #cursor = 0;
+
+  constructor(context: WriteContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Prepares the operation whose record the reader is at. Its path is valid.
+   *
+   * @returns the number of deletions, or an error code, which is negative
+   */
+  prepare(): number {
+    const { reader } = this.#context;
+    const { start, end } = readPath(reader);
+    const limit = reader.readInt() >>> 0;
+    if (isSpecialPath(reader.bytes, start, end)) return ErrorCode.badArguments;
+    const root = decodeUtf8(reader.bytes, start, end);
+    const parent = this.#find(parentOf(root));
+    if (parent !== null && !this.#mayDelete(parent)) return ErrorCode.noAuth;
+    if (this.#find(root) === null) return 0;
+    const paths = this.#collect(root, limit);
+    if (paths === null) return ErrorCode.notEmpty;
+    this.#roomZnodes -= paths.length;
+    // Children come before their parents, in an order that does not depend on what is pending.
+    for (const path of paths.sort().reverse()) if (!this.#delete(path)) return ErrorCode.noAuth;
+    return paths.length;
+  }
+
+  /** Returns the paths of a subtree, and makes room for their deletions; null if it is too large. */
+  #collect(root: string, limit: number): string[] | null {
+    const context = this.#context;
+    const roomBytes = context.readableLengthMax - context.writer.length;
+    const paths = [root];
+    let bytes = 0;
+    for (const path of paths) {
+      context.state.outstanding.beginOperation();
+      const encoded = utf8(path);
+      const record = context.state.outstanding.find(encoded, 0, encoded.length);
+      assert(record !== null, 'a collected znode exists');
+      const count = paths.length + record.childCount;
+      bytes += deletionBytes + encoded.length;
+      if (count > limit) return null;
+      if (count > this.#roomZnodes || bytes > roomBytes) {
+        context.state.onWriteRefused(
+          `a recursive removal is too large for a transaction, which has room for ${keeperLimits.removedZnodesMax} znodes, ` +
+            'and for paths of jute.maxbuffer plus jute.maxbuffer.extrasize. Remove the subtree in pieces',
+        );
+        return null;
+      }
+      if (record.childCount > 0) {
+        for (const child of this.#childrenOf(path, record.childCount)) paths.push(child);
+      }
+    }
+    // Like a closeSession, it repeats paths that were stored before, so its request may be short.
+    context.lengthMax = Math.min(context.readableLengthMax, context.lengthMax + bytes);
+    return paths;
+  }
+
+  /** Returns the paths of all `count` children. */
+  #childrenOf(parent: string, count: number): Set<string> {
+    const { znodes } = this.#context.state.tree;
+    const children = new Set(this.#takeCreated(parent).filter((path) => this.#find(path) !== null));
+    const node = znodes.findString(parent);
+    let child = node === noNode ? noNode : znodes.firstChild(node);
+    for (; child !== noNode && children.size < count; child = znodes.nextSibling(child)) {
+      const path = `${parent}/${znodes.nameOf(child)}`;
+      if (this.#find(path) !== null) children.add(path);
+    }
+    assert(children.size === count, 'each child is pending or in the tree', children.size, count);
+    return children;
+  }
+
+  /** Visits each pending change once per transaction, however many removals that has. */
+  #takeCreated(parent: string): string[] {
+    this.#cursor = this.#context.state.outstanding.forEachCreated(this.#cursor, (record) => {
+      const path = decodeUtf8(record.path, 0, record.pathLength);
+      const siblings = this.#created.get(parentOf(path));
+      if (siblings === undefined) this.#created.set(parentOf(path), [path]);
+      else siblings.push(path);
+    });
+    const paths = this.#created.get(parent) ?? [];
+    this.#created.delete(parent);
+    return paths;
+  }
+
+  /** Returns false if the client may not delete the znode. */
+  #delete(path: string): boolean {
+    const context = this.#context;
+    const { outstanding } = context.state;
+    const bytes = utf8(path);
+    const parent = this.#find(parentOf(path));
+    const record = outstanding.find(bytes, 0, bytes.length);
+    assert(parent !== null && record?.childCount === 0, 'children are deleted first');
+    if (!this.#mayDelete(record)) return false;
+    context.writer.writeInt(OpCode.delete);
+    context.writer.writeInt(4 + bytes.length);
+    writeDelete(context, bytes, 0, bytes.length, parent, record);
+    return true;
+  }
+
+  /** Invalidates the records that were found before. */
+  #find(path: string): ChangeRecord | null {
+    const { outstanding } = this.#context.state;
+    const bytes = utf8(path);
+    outstanding.beginOperation();
+    return outstanding.find(bytes, 0, bytes.length);
+  }
+
+  #mayDelete({ acl }: ChangeRecord): boolean {
+    const { state, authIds } = this.#context;
+    return state.permissions.isPermitted(acl, Perms.delete, authIds);
+  }
+}
+
+/** Returns the path of the parent; empty for the root. */
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/'));
+}
+
+/** Type and length of a part, and the length of its path. */
+const deletionBytes = 12;
