@@ -41,6 +41,7 @@ test('writes beyond the last zxid of an epoch stay pending, and are not logged o
   const { logged, pendingCount } = prepareWrites(lastZxid, 70_000, {
     onPrepared: (_bytes, _start, _end, zxid) => proposed.push(zxid),
     requestRound: () => 0,
+    confirmQuorum() {},
     logMove() {},
     outstandingBytes: 0,
     reconfigure: () => '',
