@@ -58,10 +58,7 @@ export function performRequest(
       return zk.removeWatches(request.path, { type: watchTypes[request.type] ?? 'any' });
     case 'checkWatches':
       return zk.checkWatches(request.path, { type: watchTypes[request.type] ?? 'any' });
-    case 'closeSession':
-    case 'setWatches':
-    case 'reconfig':
-    case 'malformed':
+    default:
       throw new Error(`Cannot send ${request.kind}: the workload has no such request`);
   }
 }

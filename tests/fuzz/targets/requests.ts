@@ -16,7 +16,8 @@ export function requests(): Target {
       const access = { ...defaultReplicaConfig.access, saslEnabled: true, x509Enabled: true };
       // Without ACLs, every client may `raise`.
       const skipAcl = input.length % 4 === 0;
-      const config = { access, skipAcl, extendedTypesEnabled: true, enforceQuota: true };
+      const features = { extendedTypesEnabled: true, enforceQuota: true, keeperExtensions: true };
+      const config = { access, skipAcl, ...features };
       const server = new InProcessServer({ config }).start();
       const client = new ScriptedClient(server);
       client.knowsEvents = false;
