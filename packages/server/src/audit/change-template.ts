@@ -52,9 +52,10 @@ function fieldsAfterPath(format: LineFormat, operation: string, shape: ChangeSha
   if (operation === 'reconfig' && error === ErrorCode.ok) {
     text += field(format, 'znode', '/zookeeper/config');
   }
-  const znodeType = operation === 'create' ? znodeTypes[flags] : undefined;
+  const isCreate = operation.startsWith('create');
+  const znodeType = isCreate ? znodeTypes[flags] : undefined;
   if (znodeType !== undefined) text += field(format, 'znode_type', znodeType);
-  if (hasPath && (operation === 'setAcl' || (operation === 'create' && format.isDetailed))) {
+  if (hasPath && (operation === 'setAcl' || (isCreate && format.isDetailed))) {
     text += format.key('acl') + format.list(acl ?? ['world:anyone:cdrwa']);
   }
   if (error === ErrorCode.ok) return text + field(format, 'result', 'success');
@@ -69,6 +70,11 @@ const operations = new Map<number, string>([
   [OpCode.setData, 'setData'],
   [OpCode.setACL, 'setAcl'],
   [OpCode.check, 'check'],
+  [OpCode.checkNotExists, 'checkNotExists'],
+  [OpCode.checkStat, 'checkStat'],
+  [OpCode.createIfNotExists, 'createIfNotExists'],
+  [OpCode.tryRemove, 'tryRemove'],
+  [OpCode.removeRecursive, 'removeRecursive'],
   [OpCode.multi, 'multiOperation'],
   [OpCode.reconfig, 'reconfig'],
   [AuditType.ephemeralDeleted, 'ephemeralZNodeDeletionOnSessionCloseOrExpire'],

@@ -76,7 +76,7 @@ export class RecordPrinter {
     for (let i = 0; i < count; i++, at = this.#endOf(at)) {
       const isPrinted = hasFailed
         ? this.#format.isDetailed && view.getInt32(at + AuditField.error) === error
-        : view.getInt32(at + AuditField.type) !== OpCode.check;
+        : !checks.includes(view.getInt32(at + AuditField.type));
       if (isPrinted) this.#printChange(at);
     }
     return at;
@@ -157,3 +157,5 @@ export class RecordPrinter {
     this.#lines.clear();
   }
 }
+
+const checks: readonly number[] = [OpCode.check, OpCode.checkNotExists, OpCode.checkStat];

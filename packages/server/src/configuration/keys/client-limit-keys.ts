@@ -1,5 +1,5 @@
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
-import { integer, oneOf } from '../values/readers.ts';
+import { integer, oneOf, strictBoolean } from '../values/readers.ts';
 
 /** Limits on the memory and time that clients use. ZooKeeper has no such keys. */
 export const clientLimitKeys: readonly ConfigurationKey[] = [
@@ -51,5 +51,12 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'on',
     'sends the persistent watches of a client that reconnects the events that they have missed. Only in Meerkat',
     'server.replica.watchReplay',
+  ),
+  supported(
+    'keeperExtensions',
+    strictBoolean,
+    'false',
+    'offers [the operations of ClickHouse Keeper](clickhouse.md). Only in Meerkat',
+    'server.replica.keeperExtensions',
   ),
 ];
