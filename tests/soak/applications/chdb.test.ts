@@ -1,23 +1,14 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Ensemble } from '../../harness/ensemble.ts';
-import { applicationPath, temporaryDirectory } from '../../harness/paths.ts';
-import { pythonPath } from '../../harness/peers.ts';
 import { applicationTest } from '../../support/applications/application-test.ts';
+import { withClickHouse } from '../../support/applications/clickhouse.ts';
 import { disturb } from '../../support/applications/disturbance.ts';
-import { sourcesOf } from '../../support/applications/programs.ts';
 import { SteadyWork } from '../../support/applications/steady-work.ts';
 import { withClient } from '../../support/clients.ts';
-import { Partner } from '../../support/partner.ts';
 
 /*
  * Tests ClickHouse's own client of ZooKeeper, with what chdb offers. It has no table
  * system.zookeeper, and its replicated tables stay read-only, since it has no port for replicas.
  */
-
-/** Returns the rows of a query, with tabs between their values. */
-type Query = (text: string) => Promise<string[]>;
 
 const mapTable = `CREATE TABLE map (key UInt32, value String) ENGINE = KeeperMap('/map') PRIMARY KEY key`;
 
@@ -75,29 +66,3 @@ applicationTest(
       t.diagnostic(`${count} rows`);
     }),
 );
-
-/** Runs `use` with a new process of ClickHouse. */
-function withClickHouse(ensemble: Ensemble, use: (query: Query) => Promise<void>): Promise<void> {
-  const folder = temporaryDirectory('chdb');
-  writeFileSync(join(folder, 'config.xml'), configOf(ensemble));
-  const args = [join(sourcesOf('chdb'), 'queries.py'), applicationPath('chdb'), folder];
-  return Partner.with(pythonPath, args, (clickHouse) =>
-    use(async (text) => JSON.parse(await clickHouse.ask(text)) as string[]),
-  );
-}
-
-function configOf(ensemble: Ensemble): string {
-  const nodes = ensemble.members.map(
-    ({ host, port }) => `<node><host>${host}</host><port>${port}</port></node>`,
-  );
-  return `<clickhouse>
-  <zookeeper>
-    ${nodes.join('')}
-    <availability_zone_autodetect>false</availability_zone_autodetect>
-  </zookeeper>
-  <keeper_map_path_prefix>/maps</keeper_map_path_prefix>
-  <placement><use_imds>false</use_imds></placement>
-  <send_crash_reports><enabled>false</enabled></send_crash_reports>
-</clickhouse>
-`;
-}

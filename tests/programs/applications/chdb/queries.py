@@ -5,13 +5,14 @@ import os
 import sys
 
 packages, folder = sys.argv[1:]
-sys.path.insert(0, packages)
+sys.path[:0] = [f"{packages}/chdb", packages]
 # Keeps the AWS library from asking the cloud's metadata address.
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 
-import chdb
+# `import chdb` opens and closes a connection, after which S3Queue refuses to start.
+import _chdb
 
-connection = chdb.connect(f"{folder}/data?config-file={folder}/config.xml")
+connection = _chdb.connect(f"{folder}/data?config-file={folder}/config.xml")
 print("ready", flush=True)
 for query in sys.stdin:
     try:
