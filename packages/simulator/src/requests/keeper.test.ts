@@ -270,11 +270,11 @@ test('removeRecursive deletes all or nothing, and fires the watch of each znode'
 
 test('removeRecursive sees pending writes and the earlier parts of its multi', () => {
   const { server, client, errorOf, add } = start();
-  add('/a', '/a/old', '/a/gone');
+  add('/a', '/a/old', '/a/gone', `/a/\ufeff${'猫'.repeat(100)}`);
   client.send(...remove('/a/gone'));
   client.send(...create('/a/old/pending'));
   const again = [create('/a'), create('/a/x'), removeRecursive('/a', 2), checkNotExists('/a/x')];
-  const parts = [createIfNotExists('/a/new'), removeRecursive('/a', 4), ...again];
+  const parts = [createIfNotExists('/a/new'), removeRecursive('/a', 5), ...again];
   const results = readMultiResults(client.call(...multi(parts)));
   assert.deepEqual(
     results.map(({ type }) => type),

@@ -1,7 +1,7 @@
 /**
  * A write of Keeper outside a multi travels as a multi of one operation. So members exchange no new
- * kind of request, and a leader that does not know the operation, ZooKeeper's too, fails it like any
- * multi that does not decode. For an unknown request it would drop the learner, or never answer.
+ * kind of request, and a leader that does not know the operation, ZooKeeper's too, fails it like
+ * any multi that does not decode. For an unknown request it would drop the learner, or not answer.
  */
 import {
   ErrorCode,

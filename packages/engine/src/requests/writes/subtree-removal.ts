@@ -3,14 +3,14 @@ import {
   decodeUtf8,
   ErrorCode,
   isSpecialPath,
+  JuteWriter,
   OpCode,
   Perms,
-  utf8,
 } from '@meerkat/protocol';
 import { keeperLimits } from '../../base/limits.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
-import { readPath } from '../../transactions/request-path.ts';
+import { lastSlash, readPath } from '../../transactions/request-path.ts';
 import { noNode } from '../../tree/tree.ts';
 import { writeDelete } from './prepare-delete.ts';
 
@@ -56,19 +56,17 @@ export class SubtreeRemoval {
     return paths.length;
   }
 
-  /** Returns the paths of a subtree, and makes room for their deletions; null if it is too large. */
+  /** Returns the paths of a subtree, and makes room for their deletions; null if too large. */
   #collect(root: string, limit: number): string[] | null {
     const context = this.#context;
     const roomBytes = context.readableLengthMax - context.writer.length;
     const paths = [root];
     let bytes = 0;
     for (const path of paths) {
-      context.state.outstanding.beginOperation();
-      const encoded = utf8(path);
-      const record = context.state.outstanding.find(encoded, 0, encoded.length);
+      const record = this.#find(path);
       assert(record !== null, 'a collected znode exists');
       const count = paths.length + record.childCount;
-      bytes += deletionBytes + encoded.length;
+      bytes += partHeadBytes + encoded.length;
       if (count > limit) return null;
       if (count > this.#roomZnodes || bytes > roomBytes) {
         context.state.onWriteRefused(
@@ -80,13 +78,15 @@ export class SubtreeRemoval {
       if (record.childCount > 0) {
         for (const child of this.#childrenOf(path, record.childCount)) paths.push(child);
       }
+      // Files of other servers can have a name that is not UTF-8, which no request can delete.
+      if (paths.length < count) return null;
     }
     // Like a closeSession, it repeats paths that were stored before, so its request may be short.
     context.lengthMax = Math.min(context.readableLengthMax, context.lengthMax + bytes);
     return paths;
   }
 
-  /** Returns the paths of all `count` children. */
+  /** Returns the paths of the `count` children. */
   #childrenOf(parent: string, count: number): Set<string> {
     const { znodes } = this.#context.state.tree;
     const children = new Set(this.#takeCreated(parent).filter((path) => this.#find(path) !== null));
@@ -96,7 +96,6 @@ export class SubtreeRemoval {
       const path = `${parent}/${znodes.nameOf(child)}`;
       if (this.#find(path) !== null) children.add(path);
     }
-    assert(children.size === count, 'each child is pending or in the tree', children.size, count);
     return children;
   }
 
@@ -116,24 +115,23 @@ export class SubtreeRemoval {
   /** Returns false if the client may not delete the znode. */
   #delete(path: string): boolean {
     const context = this.#context;
-    const { outstanding } = context.state;
-    const bytes = utf8(path);
-    const parent = this.#find(parentOf(path));
-    const record = outstanding.find(bytes, 0, bytes.length);
+    const record = this.#find(path);
+    const { bytes, length } = encoded;
+    const parent = context.state.outstanding.find(bytes, 4, lastSlash(bytes, 4, length));
     assert(parent !== null && record?.childCount === 0, 'children are deleted first');
     if (!this.#mayDelete(record)) return false;
     context.writer.writeInt(OpCode.delete);
-    context.writer.writeInt(4 + bytes.length);
-    writeDelete(context, bytes, 0, bytes.length, parent, record);
+    context.writer.writeInt(length);
+    writeDelete(context, bytes, 4, length, parent, record);
     return true;
   }
 
-  /** Invalidates the records that were found before. */
+  /** Leaves the path in `encoded`, and invalidates the records that were found before. */
   #find(path: string): ChangeRecord | null {
     const { outstanding } = this.#context.state;
-    const bytes = utf8(path);
+    encoded.clear().writeString(path);
     outstanding.beginOperation();
-    return outstanding.find(bytes, 0, bytes.length);
+    return outstanding.find(encoded.bytes, 4, encoded.length);
   }
 
   #mayDelete({ acl }: ChangeRecord): boolean {
@@ -147,5 +145,7 @@ function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/'));
 }
 
-/** Type and length of a part, and the length of its path. */
-const deletionBytes = 12;
+/** A path with its length. Requests are prepared one after the other, so one is enough. */
+const encoded = new JuteWriter(256);
+/** Type and length of a part. */
+const partHeadBytes = 8;
