@@ -8,8 +8,6 @@ import {
   readConnectRequest,
   readConnectResponse,
   readReplyHeader,
-  readSetWatches,
-  readSetWatches2,
   readWatcherEvent,
   SpecialXid,
 } from '@meerkat/protocol';
@@ -26,14 +24,8 @@ import { checkKeeperFlags } from './keeper-flags.ts';
 import type { ModelHistory, ModelVersion } from './model-history.ts';
 import { ReplayChecker, type ReplayReach } from './replay-checker.ts';
 import { RestoredWatches } from './restored-watches.ts';
+import { describeRequest, readRearming, type SentRequest, treeReads } from './sent-request.ts';
 import type { SessionRecord } from './session-record.ts';
-
-/** A request as its client meant it. */
-export type SentRequest =
-  | { readonly read: ModelRead }
-  | { readonly write: ModelWrite }
-  /** The end of the session. */
-  | { readonly end: true };
 
 /** The state that the checkers of all connections share. */
 export interface CheckerHost {
@@ -590,48 +582,6 @@ function describeMembers(read: ModelRead, reply: Reply): { readonly data: string
 function forgetTime(body: unknown): void {
   Object.assign((body as { stat: { mtime: number } }).stat, { mtime: 0 });
 }
-
-/** Returns a short description of a request. */
-function describeRequest(request: SentRequest): string {
-  if ('end' in request) return 'closeSession';
-  const asked = 'read' in request ? request.read : request.write;
-  const watch = 'watch' in asked && asked.watch ? ' and watch' : '';
-  if ('parts' in asked) {
-    return `${asked.kind} [${asked.parts.map((part) => ('path' in part ? `${part.kind} ${part.path}` : part.kind)).join(', ')}]`;
-  }
-  return `${asked.kind}${watch} ${'path' in asked ? asked.path : ''}`;
-}
-
-/** Requests that the client library sends on a new connection. */
-function readRearming(type: OpCode, reader: JuteReader): SentRequest {
-  const lists = type === OpCode.setWatches2 ? readSetWatches2(reader) : readSetWatches(reader);
-  return {
-    read: {
-      kind: 'setWatches',
-      relativeZxid: lists.relativeZxid,
-      data: lists.dataWatches ?? [],
-      exist: lists.existWatches ?? [],
-      child: lists.childWatches ?? [],
-      persistent: 'persistentWatches' in lists ? (lists.persistentWatches ?? []) : [],
-      recursive:
-        'persistentRecursiveWatches' in lists ? (lists.persistentRecursiveWatches ?? []) : [],
-    } as ModelRead,
-  };
-}
-
-const treeReads: ReadonlySet<ModelRead['kind']> = new Set([
-  'exists',
-  'getData',
-  'getAcl',
-  'getChildren',
-  'getChildren2',
-  'getAllChildrenNumber',
-  'getEphemerals',
-  'multiRead',
-  'list',
-  'listRecursive',
-  'keeperFlags',
-] as const);
 
 /** Errors of a request that exceeds a limit. */
 const boundErrors: ReadonlySet<number> = new Set<number>([

@@ -335,14 +335,7 @@ export class ModelHistory {
     if (refusals.has(txnErr)) {
       this.#checkRefusal(txnErr, before, sent, `${formatZxid(zxid)}, ${session} #${cxid}`);
     }
-    const isTooMuch =
-      (sent.isGreedy && txnErr === ErrorCode.marshallingError) ||
-      (this.mayThrottle && txnErr === ErrorCode.throttledOp);
-    const isUnknown =
-      this.mayLackKeeper &&
-      txnErr === ErrorCode.marshallingError &&
-      (write.kind === 'multi' ? write.parts : [write]).some(isOfKeeper);
-    if (isError && (refusals.has(txnErr) || isTooMuch || isUnknown)) {
+    if (isError && (refusals.has(txnErr) || this.#mayRefuse(sent, txnErr))) {
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
     const what = (): string => `${formatZxid(zxid)}, ${session} #${cxid} ${JSON.stringify(write)}`;
@@ -385,6 +378,14 @@ export class ModelHistory {
       write,
       sentMs,
     };
+  }
+
+  /** Whether a leader may refuse a valid write: for its size, for the load, or as unknown. */
+  #mayRefuse({ write, isGreedy }: SentWrite, txnErr: number): boolean {
+    if (txnErr === ErrorCode.throttledOp) return this.mayThrottle;
+    if (txnErr !== ErrorCode.marshallingError) return false;
+    const parts = write.kind === 'multi' ? write.parts : [write];
+    return isGreedy || (this.mayLackKeeper && parts.some(isOfKeeper));
   }
 
   /**

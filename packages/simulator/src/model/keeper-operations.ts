@@ -4,7 +4,7 @@ import { type CreateOptions, create, type Operation, onPathWith } from './operat
 
 export const flagsPath = '/keeper/feature_flags';
 
-/** What a list shows. With `withStats` or `withData` it is a listWithStatsAndData. */
+/** The options of a list. With `withStats` or `withData` it is a listWithStatsAndData. */
 export interface ListOptions {
   readonly watch?: boolean;
   /** 0 for all children, 1 for the persistent, 2 for the ephemeral ones. */

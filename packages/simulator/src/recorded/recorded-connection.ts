@@ -12,8 +12,8 @@ import {
   type CheckerHost,
   ConnectionChecker,
   forEachFrame,
-  type SentRequest,
 } from '../checkers/connection-checker.ts';
+import type { SentRequest } from '../checkers/sent-request.ts';
 import type { SessionRecord } from '../checkers/session-record.ts';
 import { readDigestId, readSentRequest } from './recorded-requests.ts';
 

@@ -12,7 +12,7 @@ import {
   readSetDataRequest,
 } from '@meerkat/protocol';
 import { digestIdOf } from '@meerkat/world';
-import type { SentRequest } from '../checkers/connection-checker.ts';
+import type { SentRequest } from '../checkers/sent-request.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 

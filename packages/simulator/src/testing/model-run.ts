@@ -2,12 +2,9 @@ import assert from 'node:assert/strict';
 import { type Acl, JuteReader, JuteWriter, readStat, Secret } from '@meerkat/protocol';
 import { ScriptedClient, SeededRandom } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
-import {
-  type CheckerHost,
-  ConnectionChecker,
-  type SentRequest,
-} from '../checkers/connection-checker.ts';
+import { type CheckerHost, ConnectionChecker } from '../checkers/connection-checker.ts';
 import { ModelHistory } from '../checkers/model-history.ts';
+import type { SentRequest } from '../checkers/sent-request.ts';
 import { SessionRecord } from '../checkers/session-record.ts';
 import { sessionName } from '../model/describe-reply.ts';
 import type { ModelRead } from '../model/model-reads.ts';
