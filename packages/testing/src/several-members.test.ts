@@ -181,3 +181,16 @@ test('a negative hold is refused', async () => {
     /electionHoldMs is -1, expected/,
   );
 });
+
+test('a linearizable read returns before the event of its watch, and before later calls', async (t) => {
+  const zk = await (await start(t, { members: 3 })).client();
+  await zk.create('/a', 'old');
+  const seen: string[] = [];
+  const watch = () => void seen.push('event');
+  await Promise.all([
+    zk.getData('/a', { linearizable: true, watch }).then(({ text }) => seen.push(text)),
+    zk.setData('/a', 'new').then(() => seen.push('write')),
+    zk.getData('/a').then(({ text }) => seen.push(text)),
+  ]);
+  assert.deepEqual(seen, ['old', 'event', 'write', 'new']);
+});

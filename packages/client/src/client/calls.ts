@@ -82,25 +82,44 @@ export class Calls {
     watcher: Watcher | null,
     options: ReadOptions | undefined,
   ): Promise<Result> {
-    if (options?.linearizable === true && operation.isRead === true) {
-      const plain = { ...options, linearizable: false };
-      const confirmed = this.submit(confirmRead, target, null, null, plain);
-      const read = this.submit(operation, target, body, watcher, plain);
-      return Promise.all([confirmed, read]).then(([, result]) => result);
-    }
     try {
       if (watcher !== null && typeof watcher !== 'function')
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');
       operation.validate?.(body, target.path);
       const request = new Request(operation, target, body, watcher);
-      if (this.#callerStacks) request.callerStack = captureStack();
-      if (options !== undefined || this.#requestTimeoutMs !== undefined)
-        this.setLimits(request, options);
-      this.#session.submit(request);
+      if (options?.linearizable === true && operation.isRead === true) {
+        const confirmation = this.#confirm(request, options);
+        if (confirmation.isSettled) return confirmation.promise as Promise<never>;
+      }
+      this.#send(request, options);
       return request.promise;
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  #send<Body, Result>(request: Request<Body, Result>, options: RequestOptions | undefined): void {
+    if (this.#callerStacks) request.callerStack = captureStack();
+    if (options !== undefined || this.#requestTimeoutMs !== undefined)
+      this.setLimits(request, options);
+    this.#session.submit(request);
+  }
+
+  /**
+   * Sends the request that makes the next read linearizable, and fails that read with it. The caller
+   * gets the read's own promise, so it settles in the order of the replies and events.
+   */
+  #confirm(read: PendingRequest & RequestTarget, options: RequestOptions): Request<null, void> {
+    const confirmation = new Request(confirmRead, read, null, null);
+    confirmation.promise.catch(() => {});
+    this.#send(confirmation, options);
+    if (confirmation.isSettled) return confirmation;
+    const { onSettled } = confirmation;
+    confirmation.onSettled = (error) => {
+      onSettled?.(error);
+      if (error !== null) read.reject(error);
+    };
+    return confirmation;
   }
 
   /**

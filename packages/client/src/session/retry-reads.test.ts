@@ -79,3 +79,16 @@ test('without option retryReads, reads fail like writes', async () => {
   await stream.fail();
   assert.equal(await read, 'ConnectionLossError');
 });
+
+test('a linearizable read is sent again with its confirmation, and fails with that', async () => {
+  const { zk, ports, stream } = await connectedClient(options);
+  const read = outcome(zk.exists('/a', { linearizable: true }));
+  await turn();
+  assert.deepEqual(opcodes(stream), [OpCode.sync, OpCode.exists]);
+  await stream.fail();
+  await ports.pass(0);
+  await ports.stream.acceptHandshake();
+  ports.stream.reply(ports.stream.next().xid, -119);
+  ports.stream.reply(ports.stream.next().xid, -101);
+  assert.equal(await read, 'NotReadOnlyError');
+});
