@@ -7,6 +7,7 @@ export const simulateOptions = {
   voters: { type: 'string' },
   spares: { type: 'string' },
   plain: { type: 'boolean', default: false },
+  linearizable: { type: 'boolean', default: false },
   keeper: { type: 'boolean', default: false },
   fault: { type: 'string' },
   backup: { type: 'boolean', default: false },

@@ -34,6 +34,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
   --plain                                  three voters and three clients with the usual settings
+  --linearizable                           every seed with linearizable reads
   --keeper                                 every seed with the operations of ClickHouse Keeper
   --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
 

@@ -230,6 +230,10 @@ export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 export const keeperLimits = {
   /** Number of znodes that the recursive removals of one request delete. */
   removedZnodesMax: 20_000,
+  /** Removals that fail may visit this many znodes per second. They can be repeated for ever. */
+  failedZnodesPerSecond: 20_000,
+  /** Replaces `removedZnodesMax` while they have visited more. */
+  removedZnodesAfterFailuresMax: 100,
   /** Number of children that the lists of one request visit. */
   listedZnodesMax: 1_000_000,
 } as const;

@@ -46,7 +46,7 @@ export class DeferredRequests {
     this.#view.setInt32(this.#tail + 16, length);
     const kind = mayBeWrite ? Kind.mayBeWrite : Kind.read;
     this.#view.setInt16(this.#tail + 20, error);
-    this.#view.setInt16(this.#tail + 22, round === 0 ? kind : Kind.linearizable);
+    this.#view.setInt16(this.#tail + 22, round === 0 ? kind : kind | Kind.hasRound);
     this.#view.setInt32(this.#tail + 24, round);
     this.#bytes.set(bytes.subarray(start, end), this.#tail + headerBytes);
     this.#tail += headerBytes + length;
@@ -55,9 +55,15 @@ export class DeferredRequests {
   /** Whether the first request may run after transaction `sequence` and that round. */
   isReady(sequence: number, confirmedRound = 0): boolean {
     if (this.#head === this.#tail || this.#view.getFloat64(this.#head) > sequence) return false;
-    if (this.#view.getInt16(this.#head + 22) !== Kind.linearizable) return true;
+    return (this.#kindAt(this.#head, confirmedRound) & Kind.hasRound) === 0;
+  }
+
+  /** A linearizable read becomes an ordinary one when its round is confirmed. */
+  #kindAt(at: number, confirmedRound: number): number {
+    const kind = this.#view.getInt16(at + 22);
+    if ((kind & Kind.hasRound) === 0) return kind;
     // Only the lower 32 bits of a round are stored.
-    return ((confirmedRound - this.#view.getInt32(this.#head + 24)) | 0) >= 0;
+    return ((confirmedRound - this.#view.getInt32(at + 24)) | 0) >= 0 ? kind ^ Kind.hasRound : kind;
   }
 
   /**
@@ -104,12 +110,13 @@ export class DeferredRequests {
     sequence: number,
     readsMax: number,
     submit: (request: ClientRequest) => number | null,
+    confirmedRound = 0,
   ): void {
     let newest = sequence;
     let reads = 0;
     for (let at = this.#head; at < this.#tail; at = this.#behind(at)) {
       this.#view.setFloat64(at, newest);
-      if (this.#view.getInt16(at + 22) === Kind.read) {
+      if (this.#kindAt(at, confirmedRound) === Kind.read) {
         if (++reads > readsMax) break;
         continue;
       }
@@ -172,7 +179,7 @@ export class DeferredRequests {
 }
 
 /** A write that was submitted keeps its place until the reads before it have left. */
-const Kind = { read: 0, mayBeWrite: 1, submitted: 2, linearizable: 3 } as const;
+const Kind = { read: 0, mayBeWrite: 1, submitted: 2, hasRound: 4 } as const;
 /** Before a request: sequence (8), arrival time (8), length (4), error (2), kind (2), round (4). */
 const headerBytes = 28;
 const initialBytes = 1024;

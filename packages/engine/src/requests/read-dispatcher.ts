@@ -10,7 +10,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 import { WatchTable } from '../watches/watch-table.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
-import { hasListedTooMany } from './reads/keeper-lists.ts';
+import { hasListedTooMany, isKeeperList } from './reads/keeper-lists.ts';
 import { isAnswerReady } from './reads/read-operations.ts';
 import { describeRequest } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
@@ -67,9 +67,10 @@ export class ReadDispatcher {
     const isLongRead = isLong(request.type);
     const isBehind = connection.pendingWrites > 0 || connection.deferredCount > 0;
     if (isBehind || this.#order.needsRound(request)) {
-      // The answers to writes cannot wait for many long reads, so the writes wait instead.
-      const blocksWrites =
-        isLongRead && connection.deferredCount >= this.#state.limits.longReadDeferredMax;
+      // The answers to writes cannot wait for many long reads, so the writes wait instead. One of
+      // Keeper's lists can take as long as many.
+      const isMany = connection.deferredCount >= this.#state.limits.longReadDeferredMax;
+      const blocksWrites = isLongRead && (isMany || isKeeperList(request.type, connection));
       waiting.defer(connection, request, blocksWrites);
       return true;
     }

@@ -1,8 +1,8 @@
 /**
  * Requests that cannot be answered yet (`CommitProcessor.java`, `NIOServerCnxn.enableRecv`). They
  * wait for an earlier write of the same connection, for the round of a linearizable read, until the
- * client has read earlier answers, because the connection has used up its quota, or because this turn has spent its time on long
- * requests.
+ * client has read earlier answers, because the connection has used up its quota, or because this
+ * turn has spent its time on long requests.
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
@@ -117,8 +117,8 @@ export class WaitingRequests {
   }
 
   /**
-   * Stores a request until the newest transaction of its connection is applied. A linearizable read also
-   * waits for its round, and later writes wait for it.
+   * Stores a request until the newest transaction of its connection is applied. A linearizable read
+   * also waits for its round, and later writes wait for it.
    *
    * @param error the answer, when it is known already
    */
@@ -232,7 +232,7 @@ export class WaitingRequests {
       const sequence = connection.newestPendingSequence;
       if (sequence === newest) continue;
       const readsMax = connection.deferredWrites > 0 ? this.#limits.passedReadsMax : 0;
-      deferred.submitWrites(this.#request, sequence, readsMax, this.#submitEarly);
+      deferred.submitWrites(this.#request, sequence, readsMax, this.#submitEarly, round);
     }
     this.#draining = null;
   }

@@ -7,6 +7,7 @@ import type { AuditTrail } from '../audit/audit-trail.ts';
 import type { AuthorTracker } from '../audit/author-tracker.ts';
 import type { Limits } from '../base/limits.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
+import type { Budget } from '../connections/budget.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 import type { KnownChange, Tree } from '../tree/tree.ts';
 import type { LongLists } from '../tree/walks/long-lists.ts';
@@ -55,6 +56,8 @@ export interface WriteContext {
   lengthMax: number;
   /** The value up to which a recursive removal may raise `lengthMax`. */
   readableLengthMax: number;
+  /** Limits the work for recursive removals that fail. */
+  readonly failedRemovals: Budget;
   zxid: number;
   /** Time of the transaction, ms since 1970. */
   timeMs: number;

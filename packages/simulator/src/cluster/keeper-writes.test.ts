@@ -12,7 +12,7 @@ import {
   removeRecursive,
   tryRemove,
 } from '../model/keeper-operations.ts';
-import { create, exists, getData, multi, readMultiResults } from '../model/operations.ts';
+import { check, create, exists, getData, multi, readMultiResults } from '../model/operations.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from './scripted-cluster.ts';
 
 type Client = ScriptedClient<ScriptedConnection>;
@@ -158,4 +158,17 @@ test("with linearizableReads, Keeper's reads wait for their round", () => {
   cluster.fabric.setBlocked(cluster.leader.host, near.host, false);
   cluster.until(() => clients.every(({ received }) => received.length > 0));
   for (const client of clients) assert.deepEqual(client.takeSummary(), ['#2']);
+});
+
+test('removals that fail again and again get only small subtrees, until they pause', () => {
+  const { cluster, open } = running({ preAllocSizeKb: 4096 });
+  const client = open(cluster.first('following'));
+  client.call(...create('/t'));
+  client.call(...multi(Array.from({ length: 1000 }, (_, i) => create(`/t/${i}`))));
+  for (let i = 0; i < 40; i++) client.send(...multi([removeRecursive('/t'), check('/none')]));
+  cluster.until(() => client.received.length === 40);
+  client.take();
+  assert.equal(client.call(...removeRecursive('/t')).err, ErrorCode.notEmpty);
+  cluster.advance(1000);
+  assert.equal(client.call(...removeRecursive('/t')).err, ErrorCode.ok);
 });

@@ -126,3 +126,18 @@ test('under a leader that runs ZooKeeper, a round is a transaction', () => {
   assert.deepEqual(client.takeSummary(), ['#1', '#2', '#3']);
   assert.ok([1, 2].includes(leader.lastProcessedZxid - before));
 });
+
+test('reads between pipelined writes do not give each write a commit of its own', () => {
+  const { cluster, near, open } = running();
+  const client = open(near);
+  const commitZxids = new Set<number>();
+  for (let i = 0; i < 90; i++) {
+    client.send(...exists('/'));
+    client.send(...create(`/${i}`));
+  }
+  while (client.received.length < 180) {
+    cluster.advance(1);
+    commitZxids.add(near.lastProcessedZxid);
+  }
+  assert.ok(commitZxids.size < 30, `${commitZxids.size} commits`);
+});

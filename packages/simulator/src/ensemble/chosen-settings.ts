@@ -9,11 +9,13 @@ export function chosenSettings({
   voters,
   spares,
   keeper,
+  linearizable,
 }: Choices): Partial<EnsembleSettings> {
   return {
     ...(plain === true ? plainEnsemble : {}),
     ...(voters === undefined ? {} : { voters: Number(voters), observers: 0 }),
     ...(spares === undefined ? {} : { spares: Number(spares) }),
+    ...(linearizable === true ? { linearizableReads: true } : {}),
     ...(keeper === true ? { keeperExtensions: true } : {}),
   };
 }
@@ -23,6 +25,7 @@ interface Choices {
   readonly plain?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly spares?: string | undefined;
+  readonly linearizable?: boolean | undefined;
   readonly keeper?: boolean | undefined;
 }
 

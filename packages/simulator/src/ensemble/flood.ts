@@ -82,7 +82,12 @@ function probe(world: EnsembleWorld, light: SimulatedClient, onStep = (): void =
 }
 
 function checkLatency({ settings }: EnsembleWorld, { id }: EnsembleMember, waitedMs: number): void {
-  const boundMs = 2 * settings.latencyMs[1] + 2 * freeQuotas * quotaMs;
+  const [, latencyMs] = settings.latencyMs;
+  // A round can pass an observer master, and wait for the sync of a transaction. A linearizable
+  // read waits for the round under way, and for its own.
+  const roundMs = 6 * latencyMs + 20 * settings.diskLatencyMs;
+  const roundsMs = settings.linearizableReads ? 2 * roundMs : 0;
+  const boundMs = 2 * latencyMs + 2 * freeQuotas * quotaMs + roundsMs;
   demand(waitedMs <= boundMs, 'a light client does not wait for a heavy one', () => {
     return `a read at ${id} took ${waitedMs} ms, more than ${boundMs}`;
   });

@@ -262,8 +262,8 @@ export const mutants: readonly Mutant[] = [
     fault: "reads do not wait for the same connection's writes",
     detectedBy: { seed: 1 },
     file: 'engine/requests/read-dispatcher.js',
-    find: 'if (connection.pendingWrites > 0 || connection.deferredCount > 0) {',
-    replace: 'if (connection.deferredCount > 0) {',
+    find: 'const isBehind = connection.pendingWrites > 0 || connection.deferredCount > 0;',
+    replace: 'const isBehind = connection.deferredCount > 0;',
   },
   {
     name: 'sync-not-forwarded',

@@ -75,6 +75,7 @@ export class ForwardedWrites implements WriteRoute {
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
   readonly #outbox: JuteWriter;
+  readonly #myId: number;
   readonly #applier: ForwardingContext['applier'];
   readonly #intake: ForwardingContext['intake'];
   readonly #sessions: SessionTable;
@@ -106,6 +107,7 @@ export class ForwardedWrites implements WriteRoute {
   /** @param outbox packets to the leader, sent at the end of the turn */
   constructor(outbox: JuteWriter, context: ForwardingContext) {
     this.#outbox = outbox;
+    this.#myId = context.config.serverId;
     this.#limits = context.ensemble.limits;
     this.#sizesKeptMax = context.config.limits.forwardedSizesKeptMax;
     this.#observerRequests = new ObserverRequests(
@@ -159,7 +161,7 @@ export class ForwardedWrites implements WriteRoute {
    * a write before the sync makes a leader ask a quorum that would not do so by itself.
    */
   confirmReads(onConfirmed: () => void): void {
-    if (!this.doesLeaderConfirmSyncs) writeFailingRequest(this.#outbox);
+    if (!this.doesLeaderConfirmSyncs) writeFailingRequest(this.#outbox, this.#myId);
     this.sync(onConfirmed);
   }
 

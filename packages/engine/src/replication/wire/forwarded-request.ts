@@ -42,9 +42,12 @@ export function writeSyncRequest(writer: JuteWriter): void {
   endPacket(writer, packet, []);
 }
 
-/** Writes a request of the learner itself that becomes a failed transaction. */
-export function writeFailingRequest(writer: JuteWriter): void {
-  const packet = beginRequest(writer, 0, 0, 0, OpCode.delete);
+/**
+ * Writes a request of the learner itself that becomes a failed transaction. Its xid is the learner's
+ * id, because an observer master of ZooKeeper pairs commits with requests by session and xid.
+ */
+export function writeFailingRequest(writer: JuteWriter, sid: number): void {
+  const packet = beginRequest(writer, 0, 0, sid | 0, OpCode.delete);
   writeRootDeletion(writer);
   endPacket(writer, packet, []);
 }

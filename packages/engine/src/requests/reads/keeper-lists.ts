@@ -2,7 +2,7 @@
  * Keeper's lists. They are written in one turn, so the children that one request may visit are
  * limited: above `listedZnodesMax`, it fails with BADARGUMENTS.
  */
-import { ErrorCode, type JuteReader, type JuteWriter } from '@meerkat/protocol';
+import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { keeperLimits } from '../../base/limits.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
@@ -132,3 +132,13 @@ function writeVector(
 }
 
 const Filter = { all: 0, persistent: 1, ephemeral: 2 } as const;
+
+/** Whether a request is one of these lists, or can contain them. */
+export function isKeeperList(type: OpCode, { speaksKeeper }: ClientConnection): boolean {
+  if (type === OpCode.multiRead) return speaksKeeper;
+  return (
+    type === OpCode.filteredList ||
+    type === OpCode.listWithStatsAndData ||
+    type === OpCode.listRecursive
+  );
+}

@@ -19,12 +19,12 @@ import { SubtreeRemoval } from './subtree-removal.ts';
 export class KeeperOperations {
   /** Number of parts that they have written besides their receipts. */
   changeCount = 0;
+  readonly removal: SubtreeRemoval;
   readonly #context: WriteContext;
-  readonly #removal: SubtreeRemoval;
 
   constructor(context: WriteContext) {
     this.#context = context;
-    this.#removal = new SubtreeRemoval(context);
+    this.removal = new SubtreeRemoval(context);
   }
 
   /** Prepares the operation whose record the reader is at. It decodes, and ends at `recordEnd`. */
@@ -41,7 +41,7 @@ export class KeeperOperations {
     }
     reader.position = recordStart;
     let count: number;
-    if (type === OpCode.removeRecursive) count = this.#removal.prepare();
+    if (type === OpCode.removeRecursive) count = this.removal.prepare();
     else if (type === OpCode.tryRemove) count = tryRemove(context);
     else count = createIfNotExists(context, reader.view.getInt32(recordEnd - 4));
     if (count < 0) return count as ErrorCode;

@@ -55,6 +55,7 @@ export function prepareMulti(context: WriteContext): ErrorCode {
     }
     if (error !== ErrorCode.ok) {
       state.outstanding.rollBack();
+      keeper?.removal.onFailed();
       if (error === ErrorCode.marshallingError) return error;
       writer.length = countAt;
       writeFailure(writer, count, i, error);
@@ -62,6 +63,7 @@ export function prepareMulti(context: WriteContext): ErrorCode {
     }
     reader.position = after;
   }
+  if (writer.length > context.lengthMax) keeper?.removal.onFailed();
   writer.view.setInt32(countAt, count + (keeper?.changeCount ?? 0));
   return ErrorCode.ok;
 }

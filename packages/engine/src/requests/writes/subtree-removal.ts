@@ -24,7 +24,8 @@ import { writeDelete } from './prepare-delete.ts';
 export class SubtreeRemoval {
   readonly #context: WriteContext;
   /** Number of znodes that the transaction may still remove. */
-  #roomZnodes: number = keeperLimits.removedZnodesMax;
+  #roomZnodes: number;
+  #visitedZnodes = 0;
   /** The paths that pending changes create, by their parent. Some may be deleted again. */
   readonly #created = new Map<string, string[]>();
   /** The place in the pending changes up to which `#created` has them. */
@@ -32,6 +33,19 @@ export class SubtreeRemoval {
 
   constructor(context: WriteContext) {
     this.#context = context;
+    const { removedZnodesMax, removedZnodesAfterFailuresMax } = keeperLimits;
+    this.#roomZnodes = this.#spend(0) > 0 ? removedZnodesAfterFailuresMax : removedZnodesMax;
+  }
+
+  /** Charges the work for a transaction that has failed. Other work is paid by earlier creates. */
+  onFailed(): void {
+    this.#spend(this.#visitedZnodes);
+  }
+
+  /** Returns the debt, ms. */
+  #spend(znodes: number): number {
+    const { failedRemovals, timeMs } = this.#context;
+    return failedRemovals.spend((1000 * znodes) / keeperLimits.failedZnodesPerSecond, timeMs, 1000);
   }
 
   /**
@@ -70,12 +84,13 @@ export class SubtreeRemoval {
       if (count > limit) return null;
       if (count > this.#roomZnodes || bytes > roomBytes) {
         context.state.onWriteRefused(
-          `a recursive removal is too large for a transaction, which has room for ${keeperLimits.removedZnodesMax} znodes, ` +
+          `a recursive removal is too large for its transaction, which has room for ${this.#roomZnodes} znodes, ` +
             'and for paths of jute.maxbuffer plus jute.maxbuffer.extrasize. Remove the subtree in pieces',
         );
         return null;
       }
       if (record.childCount > 0) {
+        this.#visitedZnodes += record.childCount;
         for (const child of this.#childrenOf(path, record.childCount)) paths.push(child);
       }
       // Files of other servers can have a name that is not UTF-8, which no request can delete.
@@ -89,13 +104,15 @@ export class SubtreeRemoval {
   /** Returns the paths of the `count` children. */
   #childrenOf(parent: string, count: number): Set<string> {
     const { znodes } = this.#context.state.tree;
-    const children = new Set(this.#takeCreated(parent).filter((path) => this.#find(path) !== null));
+    const children = new Set<string>();
     const node = znodes.findString(parent);
     let child = node === noNode ? noNode : znodes.firstChild(node);
     for (; child !== noNode && children.size < count; child = znodes.nextSibling(child)) {
       const path = `${parent}/${znodes.nameOf(child)}`;
       if (this.#find(path) !== null) children.add(path);
     }
+    if (children.size === count) return children;
+    for (const path of this.#takeCreated(parent)) if (this.#find(path) !== null) children.add(path);
     return children;
   }
 

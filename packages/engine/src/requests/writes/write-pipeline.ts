@@ -14,6 +14,7 @@ import {
 } from '@meerkat/protocol';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { reconfigBytesBeforePermissionMax } from '../../base/limits.ts';
+import { Budget } from '../../connections/budget.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
@@ -138,6 +139,7 @@ export class WritePipeline implements WriteRoute {
       writer: log.writer,
       lengthMax: 0,
       readableLengthMax: 0,
+      failedRemovals: new Budget(1000),
       zxid: 0,
       timeMs: 0,
       sessionHi: 0,
