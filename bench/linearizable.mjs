@@ -18,7 +18,10 @@ export async function linearizable(settings) {
       /** @type {Subject[]} */
       const subjects = [
         ...ensembles.map(({ connectString }) => readsOf(connectString)),
-        ...kinds.map((isOn) => (/** @type {BenchSettings} */ round) => measureEtcdReads(endpoints, round, isOn)),
+        ...kinds.map(
+          (isOn) => (/** @type {BenchSettings} */ round) =>
+            measureEtcdReads(endpoints, round, isOn),
+        ),
       ];
       return alternateRounds(subjects, settings, (subject, round) => subject(round));
     }),
@@ -29,7 +32,12 @@ export async function linearizable(settings) {
       `median of ${settings.rounds} rounds of ${settings.seconds} s`,
     ['reads', 'Meerkat', `etcd ${version}`, 'ratio'],
     [
-      ['ordinary; serializable', whole(ordinary), whole(etcdOrdinary), ratio(ordinary, etcdOrdinary)],
+      [
+        'ordinary; serializable',
+        whole(ordinary),
+        whole(etcdOrdinary),
+        ratio(ordinary, etcdOrdinary),
+      ],
       ['linearizable', whole(current), whole(etcdCurrent), ratio(current, etcdCurrent)],
       ['ratio', ratio(current, ordinary), ratio(etcdCurrent, etcdOrdinary), ''],
     ],

@@ -41,7 +41,10 @@ for (const kind of ['meerkat', 'java'] as const) {
       const timeoutMs = 2000;
       assert.equal((await withoutKey.exists('/a'))?.version, 100);
       await assert.rejects(withKey.exists('/a', { timeoutMs }), RequestTimeoutError);
-      await assert.rejects(withoutKey.exists('/a', { linearizable, timeoutMs }), RequestTimeoutError);
+      await assert.rejects(
+        withoutKey.exists('/a', { linearizable, timeoutMs }),
+        RequestTimeoutError,
+      );
       for (const follower of followers) follower.resume();
       assert.equal((await withKey.exists('/a'))?.version, 100);
       await ensemble.untilEqual();

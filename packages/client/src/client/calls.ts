@@ -106,8 +106,8 @@ export class Calls {
   }
 
   /**
-   * Sends the request that makes the next read linearizable, and fails that read with it. The caller
-   * gets the read's own promise, so it settles in the order of the replies and events.
+   * Sends the request that makes the next read linearizable, and fails that read with it. The
+   * caller gets the read's own promise, so it settles in the order of the replies and events.
    */
   #confirm(read: PendingRequest & RequestTarget, options: RequestOptions): Request<null, void> {
     const confirmation = new Request(confirmRead, read, null, null);

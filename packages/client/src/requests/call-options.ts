@@ -7,8 +7,9 @@ import type { RequestOptions } from './request.ts';
 /** Options of reads. */
 export interface ReadOptions extends RequestOptions {
   /**
-   * Whether the read sees every write that any client could see before it. It waits for a round with
-   * a quorum, and fails with `UnimplementedError` on a server that runs ZooKeeper. Default false.
+   * Whether the read sees every write that any client could see before it. It waits for a round
+   * with a quorum, and fails with `UnimplementedError` on a server that runs ZooKeeper. Default
+   * false.
    */
   readonly linearizable?: boolean;
 }

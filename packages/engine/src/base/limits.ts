@@ -230,7 +230,7 @@ export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 export const keeperLimits = {
   /** Number of znodes that the recursive removals of one request delete. */
   removedZnodesMax: 20_000,
-  /** Removals that fail may visit this many znodes per second. They can be repeated for ever. */
+  /** Removals that fail may visit this many znodes per second. They can be repeated forever. */
   failedZnodesPerSecond: 20_000,
   /** Replaces `removedZnodesMax` while they have visited more. */
   removedZnodesAfterFailuresMax: 100,

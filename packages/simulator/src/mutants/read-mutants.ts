@@ -28,7 +28,7 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     name: 'read-round-outlives-its-leader',
-    fault: 'the reads of a member wait for ever for the round of a lost leader',
+    fault: 'the reads of a member wait forever for the round of a lost leader',
     detectedBy: { script: 'linearizable-reads.test.ts' },
     file: 'engine/requests/request-dispatcher.js',
     find: 'this.waiting.rounds.abandon();',

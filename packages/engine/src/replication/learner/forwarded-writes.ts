@@ -157,8 +157,8 @@ export class ForwardedWrites implements WriteRoute {
   }
 
   /**
-   * See `WriteRoute`. Every leader answers a sync only after its earlier proposals are committed. So
-   * a write before the sync makes a leader ask a quorum that would not do so by itself.
+   * See `WriteRoute`. Every leader answers a sync only after its earlier proposals are committed.
+   * So a write before the sync makes a leader ask a quorum that would not do so by itself.
    */
   confirmReads(onConfirmed: () => void): void {
     if (!this.doesLeaderConfirmSyncs) writeFailingRequest(this.#outbox, this.#myId);

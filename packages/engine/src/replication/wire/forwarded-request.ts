@@ -43,8 +43,9 @@ export function writeSyncRequest(writer: JuteWriter): void {
 }
 
 /**
- * Writes a request of the learner itself that becomes a failed transaction. Its xid is the learner's
- * id, because an observer master of ZooKeeper pairs commits with requests by session and xid.
+ * Writes a request of the learner itself that becomes a failed transaction. Its xid is the
+ * learner's id, because an observer master of ZooKeeper pairs commits with requests by session and
+ * xid.
  */
 export function writeFailingRequest(writer: JuteWriter, sid: number): void {
   const packet = beginRequest(writer, 0, 0, sid | 0, OpCode.delete);
