@@ -38,7 +38,9 @@ export function checkFlood(
   while (heavy.underWay > 0 && isUndisturbed()) {
     const sentMs = world.nowMs();
     const waitedMs = probe(world, light, notice);
-    if (isUndisturbed()) checkLatency(world, member, waitedMs - member.timePausedMs(sentMs));
+    const needed = world.settings.linearizableReads ? world.members : [member];
+    const pausedMs = needed.reduce((sum, each) => sum + each.timePausedMs(sentMs), 0);
+    if (isUndisturbed()) checkLatency(world, member, waitedMs - pausedMs);
     for (let ms = 0; ms < probeGapMs && heavy.underWay > 0; ms++) {
       world.runFor(1);
       notice();
