@@ -1,5 +1,5 @@
+import { Budget } from '../base/budget.ts';
 import { fairServiceLimits, type Limits } from '../base/limits.ts';
-import { Budget } from './budget.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
 
 /**

@@ -12,9 +12,9 @@ import {
   readReconfigRequest,
   type Zxid,
 } from '@meerkat/protocol';
+import { Budget } from '../../base/budget.ts';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { reconfigBytesBeforePermissionMax } from '../../base/limits.ts';
-import { Budget } from '../../connections/budget.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
