@@ -13,7 +13,7 @@ export const keeperMutants: readonly Mutant[] = [
   {
     name: 'removal-exceeds-its-limit',
     fault: 'the root of a subtree does not count towards the limit of a recursive removal',
-    detectedBy: { seed: 13 },
+    detectedBy: { seed: 19 },
     file: 'engine/requests/writes/subtree-removal.js',
     find: 'if (count > limit)',
     replace: 'if (count > limit + 1)',
