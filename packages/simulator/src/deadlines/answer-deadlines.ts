@@ -31,6 +31,9 @@ export class AnswerDeadlines {
     ConnectionChecker,
     { readonly zxid: number; readonly ms: number }
   >();
+  /** By connection: the time for which its client was paused since it last had all answers. */
+  readonly #pausedMs = new WeakMap<ConnectionChecker, number>();
+  #checkedMs = 0;
 
   constructor(
     members: readonly EnsembleMember[],
@@ -51,14 +54,21 @@ export class AnswerDeadlines {
    * @throws Violation when something is overdue
    */
   check(nowMs: number, servedSinceMs: number): void {
-    for (const { connection } of this.#clients) {
+    const stepMs = nowMs - this.#checkedMs;
+    this.#checkedMs = nowMs;
+    for (const { connection, isPaused } of this.#clients) {
       if (connection === null || connection.isOver || !connection.isEstablished) continue;
       const { oldestRequestMs } = connection;
       const isQueued = this.#isBehindGreedySyncs(connection);
       const isCalm = oldestRequestMs > servedSinceMs && !connection.session.isGreedy && !isQueued;
       const calmMs = calmTicks * this.#tickTimeMs + this.#debtMs(connection);
       const boundMs = isCalm ? Math.min(calmMs, this.#stormMs) : this.#stormMs;
-      demand(nowMs - oldestRequestMs <= boundMs, 'every request is answered', () => {
+      // A client reads no answer while it is paused, and pauses can follow each other.
+      const earlierMs = oldestRequestMs < nowMs ? (this.#pausedMs.get(connection) ?? 0) : 0;
+      const pausedMs = earlierMs + (isPaused ? stepMs : 0);
+      this.#pausedMs.set(connection, pausedMs);
+      const allowedMs = isCalm ? boundMs : boundMs + pausedMs;
+      demand(nowMs - oldestRequestMs <= allowedMs, 'every request is answered', () => {
         return `${connection.name} waits for ${nowMs - oldestRequestMs} ms`;
       });
       if (nowMs > servedSinceMs) this.#checkEvents(connection, nowMs);

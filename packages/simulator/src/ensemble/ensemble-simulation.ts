@@ -16,7 +16,7 @@ import { javaFaults } from '../faults/java-faults.ts';
 import { moveOracle, type OracleHost } from '../faults/oracle-faults.ts';
 import { drawHours } from '../faults/process-faults.ts';
 import { purgeFiles } from '../faults/purge.ts';
-import { drawLimits } from '../members/drawn-limits.ts';
+import { type DrawnLimits, drawLimits } from '../members/drawn-limits.ts';
 import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
 import { drawTuning } from '../members/drawn-tuning.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -440,13 +440,20 @@ export function drawnSettings(
   const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
   const keeperExtensions = new SeededRandom(seed + keeperSeed).percent(20);
   const modes = { linearizableReads, keeperExtensions };
-  const settings = { ...drawnOnes, tuning, rare, ...modes, ...overrides };
+  const room = (overrides.keeperExtensions ?? keeperExtensions) ? withRoomForLists(limits) : {};
+  const settings = { ...drawnOnes, tuning, rare, ...modes, ...room, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
   const spares = overrides.spares ?? drawn;
   const javaIds =
     overrides.javaIds ?? drawJavaIds(new SeededRandom(seed + javaSeed), { ...settings, spares });
   // One additional client requests the reconfigurations.
   return { ...settings, spares, javaIds, clients: settings.clients + (spares > 0 ? 1 : 0) };
+}
+
+/** Keeper's reads bring ordinary clients the long values of greedy ones, which must fit. */
+function withRoomForLists({ limits }: DrawnLimits): Pick<DrawnLimits, 'limits'> {
+  const { unsentBytesMax: _, unsentTotalBytesMax: _total, ...others } = limits;
+  return { limits: others };
 }
 
 /** Reconfigurations have a random sequence of their own. */

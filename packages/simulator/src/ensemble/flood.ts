@@ -29,7 +29,8 @@ export function checkFlood(
   probe(world, light);
   const count = floodQuotas * quotaUnits;
   heavy.submit(Array.from({ length: count }, () => read));
-  let firstMs = Number.POSITIVE_INFINITY;
+  // Linearizable reads are taken in at the rate of the quota, and answered round by round.
+  let firstMs = world.settings.linearizableReads ? world.nowMs() : Number.POSITIVE_INFINITY;
   const notice = (): void => {
     if (heavy.underWay < count) firstMs = Math.min(firstMs, world.nowMs());
   };
