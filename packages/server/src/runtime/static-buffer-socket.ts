@@ -9,6 +9,9 @@ import { serverLimits } from '../base/limits.ts';
  */
 const readBuffer: Uint8Array = new Uint8Array(serverLimits.readBufferBytes);
 
+/** The same for decrypted bytes, which arrive while the encrypted ones are still in use. */
+const decryptedBuffer: Uint8Array = new Uint8Array(serverLimits.readBufferBytes);
+
 /** The undocumented handle of an accepted socket, which `new Socket` accepts. */
 export interface StreamHandle {
   useUserBuffer?: (buffer: Uint8Array) => void;
@@ -52,9 +55,10 @@ export function shareReadBuffer(socket: Socket): Socket {
   const handle = (socket as ReadingSocket)._handle;
   const symbols = readBufferSymbols(socket);
   if (symbols === null || handle?.useUserBuffer === undefined) return socket;
-  handle.useUserBuffer(readBuffer);
+  const buffer = 'encrypted' in socket ? decryptedBuffer : readBuffer;
+  handle.useUserBuffer(buffer);
   return Object.assign(socket, {
-    [symbols.buffer]: readBuffer,
+    [symbols.buffer]: buffer,
     [symbols.callback]: onBytes,
     hasStaticBuffer: true,
   });

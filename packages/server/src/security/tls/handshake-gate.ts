@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { StreamReceiver } from '../../base/client-stream.ts';
 import { startReading } from '../../runtime/static-buffer-socket.ts';
+import { writeAtOnce } from '../../runtime/write-at-once.ts';
 
 /**
  * Stands between a socket and OpenSSL, and controls how many bytes of a handshake OpenSSL gets, and
@@ -53,7 +54,11 @@ export class HandshakeGate extends Duplex implements StreamReceiver {
   }
 
   onBytes(bytes: Uint8Array, end: number): void {
-    // OpenSSL decrypts into the same buffer, so it needs a copy.
+    if (this.#guard === null && this.#held.length === 0 && this.#isFlowing) {
+      // OpenSSL copies the bytes during the call.
+      this.emit('data', bytes.subarray(0, end));
+      return;
+    }
     const received = Buffer.from(bytes.subarray(0, end));
     this.#held = this.#held.length === 0 ? received : Buffer.concat([this.#held, received]);
     this.#advance();
@@ -69,6 +74,20 @@ export class HandshakeGate extends Duplex implements StreamReceiver {
 
   onClose(): void {
     this.destroy();
+  }
+
+  /**
+   * Skips the queues of both streams while they are empty. Node's TLS socket, the only writer,
+   * defers its reaction to `done` itself.
+   */
+  override write(chunk: Buffer, done?: unknown, afterEncoding?: unknown): boolean {
+    const isDirect = this.#guard === null && this.writable && this.writableLength === 0;
+    if (!isDirect || typeof done !== 'function')
+      return super.write(chunk, done as BufferEncoding, afterEncoding as () => void);
+    const at = writeAtOnce(this.#socket, chunk, 0, chunk.length);
+    if (at < chunk.length) return super.write(chunk.subarray(at), done as () => void);
+    (done as () => void)();
+    return true;
   }
 
   override _read(): void {}
@@ -91,6 +110,10 @@ export class HandshakeGate extends Duplex implements StreamReceiver {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#socket.destroy();
     done(error);
+  }
+
+  get #isFlowing(): boolean {
+    return this.readableFlowing === true && this.readableLength === 0 && !this.destroyed;
   }
 
   #advance(): void {
