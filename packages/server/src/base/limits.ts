@@ -47,6 +47,13 @@ export interface ServerLimits {
   readonly tlsPauseFactor: number;
   /** Length of that pause, ms. */
   readonly tlsPauseMsMax: number;
+  /**
+   * Time for TLS handshakes in one turn of an I/O thread, ms. Its clients wait that long, but both
+   * threads need less time for a batch of connections than for each alone.
+   */
+  readonly ioHandshakeBatchMs: number;
+  /** Number of handshakes that start in such a turn. Each has two long steps. */
+  readonly ioHandshakeStartsMax: number;
   /** Number of I/O threads for TLS with `ioThreads=auto`. */
   readonly ioTlsThreadsMax: number;
   /** The same for plain connections. */
@@ -227,6 +234,8 @@ export const serverLimits: ServerLimits = {
   tlsSlowStepMs: 5,
   tlsPauseFactor: 9,
   tlsPauseMsMax: 2000,
+  ioHandshakeBatchMs: 10,
+  ioHandshakeStartsMax: 4,
   ioTlsThreadsMax: 4,
   ioPlainThreadsMax: 16,
   ioMovesPerTurnMax: 10,

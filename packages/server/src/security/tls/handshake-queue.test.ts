@@ -3,12 +3,12 @@ import test from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { serverLimits } from '../../base/limits.ts';
 import { ManualClock } from '../../testing/manual-clock.ts';
-import { HandshakeQueue, type QueuedHandshake } from './handshake-queue.ts';
+import { type HandshakeBatch, HandshakeQueue, type QueuedHandshake } from './handshake-queue.ts';
 
 /** A queue of handshakes that never end. The first letter of a name is the address. */
-function setUp({ costMs = 0, busyTurns = (): number => 0 } = {}) {
+function setUp({ costMs = 0, busyTurns = (): number => 0 } = {}, batch?: HandshakeBatch) {
   const clock = new ManualClock();
-  const queue = new HandshakeQueue(clock, 8, busyTurns);
+  const queue = new HandshakeQueue(clock, 8, busyTurns, batch);
   const started: string[] = [];
   const stepped: string[] = [];
   const named = (name: string): QueuedHandshake => ({
@@ -59,6 +59,20 @@ test('started handshakes come first, but cannot keep a new one out', async () =>
   queue.add(named('b'));
   while (!started.includes('b')) await nextTurn();
   assert.equal(stepped.length, serverLimits.tlsStepsPerStartMax);
+});
+
+test('a batch starts several handshakes, but only one while others wait for a step', async () => {
+  const { queue, started, stepped, named } = setUp({ costMs: 1 }, { durationMs: 5, startsMax: 4 });
+  const all = Array.from({ length: 20 }, () => named('a'));
+  for (const handshake of all) queue.add(handshake);
+  await nextTurn();
+  await nextTurn();
+  assert.equal(started.length, 8);
+  for (const handshake of all.slice(0, 8)) queue.onReady(handshake);
+  await nextTurn();
+  assert.deepEqual([stepped.length, started.length], [5, 9]);
+  await nextTurn();
+  assert.deepEqual([stepped.length, started.length], [8, 13]);
 });
 
 test('handshakes get a quarter of the time of a busy server, and all of an idle one', async () => {

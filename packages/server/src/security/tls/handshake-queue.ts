@@ -5,8 +5,8 @@ import { FairQueue } from './fair-queue.ts';
 /**
  * Schedules the steps of TLS handshakes, each of which takes as long as a hundred requests.
  *
- * A turn of the event loop continues a few handshakes whose bytes have arrived, and starts at most
- * one. A handshake that waits for its peer holds no place, so a slow or silent peer delays only
+ * A turn of the event loop continues a few handshakes whose bytes have arrived, and then starts new
+ * ones. A handshake that waits for its peer holds no place, so a slow or silent peer delays only
  * itself.
  */
 export class HandshakeQueue implements TimerListener {
@@ -15,6 +15,7 @@ export class HandshakeQueue implements TimerListener {
   readonly #clock: Clock;
   readonly #stepsMax: number;
   readonly #busyTurns: () => number;
+  readonly #batch: HandshakeBatch;
   readonly #all = new Set<QueuedHandshake>();
   readonly #new = new FairQueue<QueuedHandshake>();
   readonly #ready = new FairQueue<QueuedHandshake>();
@@ -28,7 +29,13 @@ export class HandshakeQueue implements TimerListener {
    * @param stepsMax number of steps in a turn
    * @param busyTurns returns a number that changes in each turn with work for connected clients
    */
-  constructor(clock: Clock, stepsMax: number, busyTurns: () => number) {
+  constructor(
+    clock: Clock,
+    stepsMax: number,
+    busyTurns: () => number,
+    batch: HandshakeBatch = { durationMs: serverLimits.turnMs, startsMax: 1 },
+  ) {
+    this.#batch = batch;
     this.#clock = clock;
     this.#stepsMax = stepsMax;
     this.#busyTurns = busyTurns;
@@ -73,7 +80,7 @@ export class HandshakeQueue implements TimerListener {
     const busyTurns = this.#busyTurns();
     const startMs = this.#clock.monotonicMs();
     if (busyTurns === this.#lastBusyTurns || startMs >= this.#yieldUntilMs) {
-      this.#advance(startMs + serverLimits.turnMs);
+      this.#advance(startMs + this.#batch.durationMs);
       const costMs = this.#clock.monotonicMs() - startMs;
       this.#yieldUntilMs = startMs + costMs / serverLimits.tlsHandshakeShare;
       if (costMs >= serverLimits.tlsLongTurnMs) this.#takeBreak();
@@ -92,7 +99,8 @@ export class HandshakeQueue implements TimerListener {
     // always have another byte must not keep new ones out, though.
     if (this.#ready.size > 0 && this.#stepsSinceStart < serverLimits.tlsStepsPerStartMax) return;
     this.#stepsSinceStart = 0;
-    this.#new.take()?.start();
+    const starts = this.#ready.size > 0 ? 1 : this.#batch.startsMax;
+    for (let left = starts; left > 0; left--) this.#new.take()?.start();
   }
 
   /** In an I/O thread, a request needs several turns. Each could wait for another forged chain. */
@@ -106,6 +114,14 @@ export class HandshakeQueue implements TimerListener {
     this.#isScheduled = true;
     setImmediate(this.#onTurn);
   }
+}
+
+/** The work of one turn. The default suits the engine's thread. */
+export interface HandshakeBatch {
+  /** Time after which no further step begins, ms. */
+  readonly durationMs: number;
+  /** Number of handshakes that start if no other waits for a step. */
+  readonly startsMax: number;
 }
 
 /** A handshake as the queue controls it. */

@@ -1,6 +1,7 @@
 // The program of an I/O thread: TLS with the clients that `ClientTls` passes to it.
 import { assert } from '@meerkat/protocol';
 import { Revocation, TlsContext } from '@meerkat/security/tls';
+import { serverLimits } from '../../base/limits.ts';
 import { NodeClock } from '../../ports/node-clock.ts';
 import { HandshakeQueue } from '../../security/tls/handshake-queue.ts';
 import { Handshaker, type HandshakerEnvironment } from '../../security/tls/handshaker.ts';
@@ -32,7 +33,10 @@ function createAcceptor(context: TlsContext): TlsAcceptor {
   };
   const handshaker = new Handshaker(tls, { clock, log }, revocation, context);
   handshaker.onTimer();
-  const queue = new HandshakeQueue(clock, handshakesMax, () => host.recordCount);
+  const queue = new HandshakeQueue(clock, handshakesMax, () => host.recordCount, {
+    durationMs: serverLimits.ioHandshakeBatchMs,
+    startsMax: serverLimits.ioHandshakeStartsMax,
+  });
   queue.onResize = () => host.setGauge(queue.size);
   return new TlsAcceptor(handshaker, queue, clock, (address, refusal, subject) => {
     host.report({ address, refusal, subject });
