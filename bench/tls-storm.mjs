@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '../tests/dist/harness/ports.js';
 import { RawSession } from './raw-session.mjs';
-import { withDirectory, withEnsemble } from './servers.mjs';
+import { cpuMs, withDirectory, withEnsemble } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
 import { median, milliseconds, printTable, ratio, targetResult, whole } from './table.mjs';
 import { createTlsFiles } from './tls-files.mjs';
@@ -18,7 +18,8 @@ import { createTlsFiles } from './tls-files.mjs';
 
 /** @typedef {Record<'expired' | 'herdCpuMs', number>} Herd */
 
-/** @typedef {Herd & Record<'p50Us' | 'p99Us' | 'backMs' | 'periodMs', number>} Failover */
+/** @typedef {'p50Us' | 'p99Us' | 'backMs' | 'periodMs' | 'serversMs'} Figure */
+/** @typedef {Herd & Record<Figure, number>} Failover */
 
 const plainClients = 20;
 const herdTimeoutMs = 120_000;
@@ -96,12 +97,13 @@ async function failOver(ensemble, warmUpSeconds, untilOver) {
   const ports = ensemble.without(leader).map(({ port }) => port);
   const sessions = Array.from(
     { length: plainClients },
-    (_, i) => new RawSession(ports[i % ports.length] ?? 0, 10_000),
+    (_, i) => new RawSession(ports[i % ports.length] ?? 0, 6000),
   );
   await Promise.all(sessions.map((session) => session.connect()));
   await readUntil(sessions, delay(1000 * warmUpSeconds));
   const back = Promise.all(sessions.map((session) => session.reconnectWhenClosed()));
-  const startMs = performance.now();
+  const usedMs = () => ensemble.without(leader).reduce((sum, one) => sum + cpuMs(one), 0);
+  const [startMs, usedBeforeMs] = [performance.now(), usedMs()];
   leader.signal('SIGKILL');
   const over = untilOver();
   const [backMs, latencies] = await Promise.all([
@@ -109,11 +111,12 @@ async function failOver(ensemble, warmUpSeconds, untilOver) {
     back.then(() => readUntil(sessions, over)),
   ]);
   const periodMs = performance.now() - startMs;
+  const serversMs = usedMs() - usedBeforeMs;
   for (const session of sessions) session.close();
   const herd = await over;
   const expired = herd.expired + sessions.filter((session) => session.hasExpired).length;
   const [p50Us, p99Us] = [latencies.percentileUs(50), latencies.percentileUs(99)];
-  return { ...herd, p50Us, p99Us, backMs, periodMs, expired };
+  return { ...herd, p50Us, p99Us, backMs, periodMs, serversMs, expired };
 }
 
 /**
@@ -133,11 +136,12 @@ function report(calms, storms, tlsClients) {
     [
       ['all TLS clients are back, ms', '-', whole(both('periodMs')[1] ?? 0)],
       ['  their own processor time, ms', '-', whole(both('herdCpuMs')[1] ?? 0)],
+      ['processor time of the members, ms', ...both('serversMs').map(whole)],
       ['all plain clients are back, ms', ...both('backMs').map(whole)],
       ['p50 of their reads', ...both('p50Us').map(milliseconds)],
       ['p99 of their reads', ...both('p99Us').map(milliseconds)],
       ['  ratio', '', ratio(stormUs, calmUs), 'under 2 x', targetResult(stormUs < 2 * calmUs)],
-      ['expired sessions (10 s), all rounds', '-', expired, 0, targetResult(expired === 0)],
+      ['expired sessions (6 s), all rounds', '-', expired, 0, targetResult(expired === 0)],
     ],
   );
 }

@@ -15,7 +15,7 @@
 
 #include "bare_tls.h"
 
-enum { SESSION_TIMEOUT_MS = 10000, RETRY_MS_MAX = 1000, OPENED_AT_ONCE = 50, EVENTS_MAX = 64 };
+enum { SESSION_TIMEOUT_MS = 6000, RETRY_MS_MAX = 1000, OPENED_AT_ONCE = 50, EVENTS_MAX = 64 };
 // Session id, length of the password, password; and their offsets in request and response.
 enum { IDENTITY_BYTES = 28, IDENTITY_IN_REQUEST = 20, IDENTITY_IN_RESPONSE = 12 };
 
