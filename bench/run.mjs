@@ -56,6 +56,7 @@ Scenarios (default: throughput):
   all         all of these
   failures    time without writes after faults of network and disk, beside Java and etcd (Linux)
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
+  secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
   report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
@@ -71,7 +72,7 @@ Options:
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off (all)
-  --systems <a,b>      of failures: meerkat, java, etcd (all)
+  --systems <a,b>      of failures and secure: meerkat, java, etcd (all)
   --logs <directory>   keeps the logs of the members in failures
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
@@ -132,6 +133,7 @@ async function runScenarios(names) {
   const { elections } = await import('./elections.mjs');
   const { failures } = await import('./failures.mjs');
   const { linearizable } = await import('./linearizable.mjs');
+  const { secure } = await import('./secure/secure.mjs');
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
@@ -168,7 +170,7 @@ async function runScenarios(names) {
     ...tls,
   };
   /** @type {typeof scenarios} */
-  const withOthers = { ...scenarios, failures, linearizable, report };
+  const withOthers = { ...scenarios, failures, linearizable, secure, report };
   const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = withOthers[name];

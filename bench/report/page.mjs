@@ -1,5 +1,8 @@
 // Turns the results of a report into Markdown and a picture. The pages are written by hand, except
 // for the blocks between `<!--name-->` and `<!--/name-->`.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../../tools/set-up.mjs';
 import { fixed, formatTable, megabytes, whole } from '../table.mjs';
 import { emptyFollower } from '../tail.mjs';
 import { drawChart } from './chart.mjs';
@@ -9,88 +12,33 @@ import { drawChart } from './chart.mjs';
 /** A smaller advantage is within the noise of a shared machine. */
 const clearFactor = 1.2;
 
-/** The blocks of each page, by name. */
-const pages = {
-  'README.md': { report: headlines },
-  'README.zh-CN.md': { report: chineseHeadlines },
-  'docs/performance.md': { method, behind, ensembles, throughput, floor, costs, tail, footprint },
-};
+const blocks = { method, behind, ensembles, throughput, floor, costs, tail, footprint };
+
+/** @param {Results} results */
+export function writePage(results) {
+  /** @type {[string, string][]} */
+  const texts = Object.entries(blocks).map(([name, render]) => [name, render(results)]);
+  writeBlocks('docs/performance.md', Object.fromEntries(texts));
+  const chart = drawChart('Requests per second of three members', speeds(results.ensembles));
+  writeFileSync(join(root, 'docs/images/performance-throughput.svg'), chart);
+}
 
 /**
- * Returns the new texts of the pages and of the picture, by path.
- * @param {Results} results
- * @param {(path: string) => string} read returns the present text of a page
- * @throws when a page lacks one of its blocks
+ * @param {string} path of a page in the repository
+ * @param {Record<string, string>} texts the new content of its blocks, by name
+ * @throws when the page lacks one of the blocks
  */
-export function renderFiles(results, read) {
-  /** @type {Record<string, string>} */
-  const files = {
-    'docs/images/performance-throughput.svg': drawChart(
-      'Requests per second of three members',
-      speeds(results.ensembles),
-    ),
-  };
-  for (const [path, blocks] of Object.entries(pages)) {
-    let text = read(path);
-    for (const [name, render] of Object.entries(blocks)) {
-      const block = new RegExp(`(?<=<!--${name}-->\n).*(?=<!--/${name}-->)`, 's');
-      if (!block.test(text)) {
-        throw new Error(`Cannot write the report: ${path} lacks <!--${name}--> or its end`);
-      }
-      text = text.replace(block, () => `\n${render(results)}\n\n`);
+export function writeBlocks(path, texts) {
+  let page = readFileSync(join(root, path), 'utf8');
+  for (const [name, text] of Object.entries(texts)) {
+    const block = new RegExp(`(?<=<!--${name}-->\n).*(?=<!--/${name}-->)`, 's');
+    if (!block.test(page)) {
+      throw new Error(`Cannot write the report: ${path} lacks <!--${name}--> or its end`);
     }
-    files[path] = text;
+    page = page.replace(block, () => `\n${text}\n\n`);
   }
-  return files;
-}
-
-/** @param {Results} results */
-function headlines(results) {
-  const { connections } = results.ensembles.settings;
-  const table = headlineTable(results, [
-    'Reads per second',
-    'Durable writes per second',
-    `Memory with ${whole(results.footprint.settings.znodes)} znodes (Java may use a heap of 4 GB)`,
-  ]);
-  return `Measured on three members, with ${connections} connections that send one request at a time:
-${results.machine}.
-
-${table}`;
-}
-
-/** @param {Results} results */
-function chineseHeadlines(results) {
-  const { connections } = results.ensembles.settings;
-  const table = headlineTable(results, [
-    '每秒读请求',
-    '每秒持久化写请求',
-    `${whole(results.footprint.settings.znodes)} 个 znode 占用的内存（Java 堆上限为 4 GB）`,
-  ]);
-  return `以下为三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：
-${results.machine}。
-
-${table}`;
-}
-
-/**
- * @param {Results} results
- * @param {[reads: string, writes: string, memory: string]} labels
- */
-function headlineTable(results, [reads, writes, memory]) {
-  const speedOf = (/** @type {string} */ workload) => {
-    const pair = speeds(results.ensembles).find(({ name }) => name === workload);
-    if (pair === undefined) throw new Error(`Cannot write the report: "${workload}" is missing`);
-    return [pair.java, pair.meerkat].map(whole);
-  };
-  const { java, meerkat } = results.footprint.measured;
-  return formatTable(
-    ['', 'ZooKeeper', 'Meerkat'],
-    [
-      [reads, ...speedOf('getData, one at a time')],
-      [writes, ...speedOf('setData, one at a time')],
-      [memory, megabytes(java.loadedBytes), megabytes(meerkat.loadedBytes)],
-    ],
-  );
+  writeFileSync(join(root, path), page);
+  console.log(`Wrote ${path}`);
 }
 
 /** @param {Results} results */

@@ -1,5 +1,5 @@
-// Measures Meerkat beside the Java server, and writes the figures into docs/performance.md and the
-// other pages that page.mjs lists. Linux only.
+// Measures Meerkat beside the Java server, and writes the figures into docs/performance.md.
+// Linux only.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';
@@ -12,7 +12,7 @@ import { measureTail } from '../tail.mjs';
 import { measureThroughput } from '../throughput.mjs';
 import { measureCosts } from './costs.mjs';
 import { measureFloor } from './floor.mjs';
-import { renderFiles } from './page.mjs';
+import { writePage } from './page.mjs';
 
 const parts = {
   ensembles: measureEnsembles,
@@ -65,14 +65,7 @@ export async function report(settings) {
   }
   const missing = names.filter((name) => !(name in results));
   if (missing.length > 0) console.log(`The page still needs --report-parts ${missing.join()}`);
-  else writePages(/** @type {Results} */ (results));
-}
-
-/** @param {Results} results */
-function writePages(results) {
-  const files = renderFiles(results, (path) => readFileSync(join(root, path), 'utf8'));
-  for (const [path, text] of Object.entries(files)) writeFileSync(join(root, path), text);
-  console.log(`Wrote ${Object.keys(files).join(', ')}`);
+  else writePage(/** @type {Results} */ (results));
 }
 
 /** @returns {Partial<Results>} */
@@ -83,7 +76,7 @@ function readResults() {
   return kept.date === now.date && kept.machine === now.machine ? kept : now;
 }
 
-function describeMachine() {
+export function describeMachine() {
   const versionOf = (/** @type {string[]} */ ...args) =>
     /\d+(\.\d+)+/.exec(spawnSync('java', args, { encoding: 'utf8' }).output.join())?.[0];
   const zooKeeper = versionOf('-cp', zooKeeperClassPath, 'org.apache.zookeeper.Version');

@@ -1,0 +1,159 @@
+// Compares the ensemble of `meerkat init` with ZooKeeper and etcd, and writes the figures into
+// docs/performance.md and the READMEs. Linux only.
+import { readdirSync, readFileSync } from 'node:fs';
+import { buildEtcd } from '../etcd.mjs';
+import { writeBlocks } from '../report/page.mjs';
+import { describeMachine } from '../report/report.mjs';
+import { processorMs, withDirectory } from '../servers.mjs';
+import { alternateRounds } from '../side-by-side.mjs';
+import { fixed, formatTable, median, whole } from '../table.mjs';
+import { createFolder, systems } from './systems.mjs';
+
+/** @typedef {import('../run.mjs').BenchSettings} BenchSettings */
+/** @typedef {import('./systems.mjs').System} System */
+/** @typedef {keyof typeof systems} Name */
+/** @typedef {{ perSecond: number, us: number }} Speed */
+/** @typedef {Record<'get' | 'set', Partial<Record<Name, Speed>>>} Speeds */
+
+/** @type {Name[]} */
+const allNames = ['java', 'etcd', 'meerkat'];
+
+/** @param {BenchSettings} settings */
+export async function secure(settings) {
+  const names = allNames.filter((name) => settings.systems?.includes(name) ?? true);
+  const etcd = names.includes('etcd') ? `, etcd ${await buildEtcd()}` : '';
+  const speeds = await withDirectory(settings.data, async (directory) =>
+    withSystems(names, await createFolder(directory), async (running) => ({
+      get: await compare(running, 'get', settings),
+      set: await compare(running, 'set', settings),
+    })),
+  );
+  const machine = describeMachine() + etcd;
+  const text = `Measured on ${new Date().toISOString().slice(0, 10)} with ${settings.connections} connections, on
+${machine}:
+
+\`\`\`sh
+npm run bench -- ${process.argv.slice(2).join(' ')}
+\`\`\`
+
+${tableWithRatios(speeds)}`;
+  console.log(`\n${text}\n`);
+  if (names.length < allNames.length) return;
+  writeBlocks('docs/performance.md', { secure: text });
+  writeHeadlines(speeds, machine, settings);
+}
+
+/**
+ * Starts the systems one after the other. Those that are not measured stay idle.
+ * @template T
+ * @param {Name[]} names
+ * @param {string} folder
+ * @param {(running: [Name, System][]) => Promise<T>} use
+ * @returns {Promise<T>}
+ */
+function withSystems([name, ...others], folder, use) {
+  if (name === undefined) return use([]);
+  return systems[name](folder, (system) =>
+    withSystems(others, folder, (rest) => use([[name, system], ...rest])),
+  );
+}
+
+/**
+ * @param {[Name, System][]} running
+ * @param {keyof Speeds} mix
+ * @param {BenchSettings} settings
+ */
+async function compare(running, mix, settings) {
+  const results = await alternateRounds(running, settings, async ([name, system], round) => {
+    /** @type {{ timeMs: number, usedMs: number }[]} */
+    const samples = [];
+    const { connections, seconds } = round;
+    const perSecond = await system.measure({ mix, connections, seconds }, () => {
+      const usedMs = system.members.reduce((sum, { pid }) => sum + usedMsOf(`${pid}`), 0);
+      samples.push({ timeMs: performance.now(), usedMs });
+    });
+    const [first, last] = [samples[0], samples.slice(1).at(-1)];
+    if (!first || !last) throw new Error('Cannot measure: --seconds or --warm-up is below 3');
+    const us = (1e6 * (last.usedMs - first.usedMs)) / (last.timeMs - first.timeMs) / perSecond;
+    console.error(`${mix}, ${name}: ${whole(perSecond)} per second, ${whole(us)} µs`);
+    return { perSecond, us };
+  });
+  const medians = results.map((rounds) => ({
+    perSecond: median(rounds.map(({ perSecond }) => perSecond)),
+    us: median(rounds.map(({ us }) => us)),
+  }));
+  return Object.fromEntries(running.map(([name], index) => [name, medians[index]]));
+}
+
+/**
+ * Returns the processor time of a process and its running descendants, ms. Java's compilers are
+ * left out, because a server that runs for days has finished compiling.
+ * @param {string} pid
+ * @returns {number}
+ */
+function usedMsOf(pid) {
+  let usedMs = processorMs(`/proc/${pid}/stat`);
+  for (const id of readdirSync(`/proc/${pid}/task`)) {
+    const task = `/proc/${pid}/task/${id}`;
+    try {
+      if (/^C\d Compiler/.test(readFileSync(`${task}/comm`, 'latin1')))
+        usedMs -= processorMs(`${task}/stat`);
+      for (const child of readFileSync(`${task}/children`, 'latin1').match(/\d+/g) ?? [])
+        usedMs += usedMsOf(child);
+    } catch {
+      // The thread or the child has just ended.
+    }
+  }
+  return usedMs;
+}
+
+/** @param {Speeds} speeds */
+function tableWithRatios(speeds) {
+  const labels = ['Reads per second', 'Writes per second', 'µs per read', 'µs per write'];
+  const rows = figuresOf(speeds).map(([java = 0, etcd = 0, meerkat = 0], index) => [
+    labels[index] ?? '',
+    ...[java, etcd, meerkat].map(whole),
+    ...[java, etcd].map((other) => fixed(meerkat / other, 2)),
+  ]);
+  const head = ['', 'ZooKeeper', 'etcd', 'Meerkat', 'Meerkat / ZooKeeper', 'Meerkat / etcd'];
+  return formatTable(head, rows);
+}
+
+/**
+ * @param {Speeds} speeds
+ * @param {string} machine
+ * @param {BenchSettings} settings
+ */
+function writeHeadlines(speeds, machine, { connections }) {
+  const pages = {
+    'README.md': [
+      `Measured on three members with TLS, and ${connections} connections that send one request at a time:\n${machine}.`,
+      'Reads per second',
+      'Durable writes per second',
+      'Processor time of the servers per read, µs',
+      'Processor time of the servers per write, µs',
+    ],
+    'README.zh-CN.md': [
+      `以下为启用 TLS 的三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：\n${machine}。`,
+      '每秒读请求',
+      '每秒持久化写请求',
+      '每次读请求的服务器处理器时间（µs）',
+      '每次写请求的服务器处理器时间（µs）',
+    ],
+  };
+  for (const [path, [method, ...labels]] of Object.entries(pages)) {
+    const rows = figuresOf(speeds).map((row, index) => [labels[index] ?? '', ...row.map(whole)]);
+    const table = formatTable(['', 'ZooKeeper', 'etcd', 'Meerkat'], rows);
+    writeBlocks(path, { secure: `${method}\n\n${table}` });
+  }
+}
+
+/**
+ * Returns four rows: the rates of reads and writes, and then their processor times.
+ * @param {Speeds} speeds
+ */
+function figuresOf({ get, set }) {
+  return /** @type {const} */ (['perSecond', 'us']).flatMap((key) =>
+    [get, set].map((speeds) => allNames.map((name) => speeds[name]?.[key] ?? Number.NaN)),
+  );
+}
