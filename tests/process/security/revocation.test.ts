@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { peerTest } from '../../harness/peers.ts';
 import { LoneLeader } from '../../support/security/lone-leader.ts';
+import { expired, TestAuthority } from '../../support/security/pki.ts';
 import { respond, serve, withList } from '../../support/security/revocation-sources.ts';
 import { ask, pki, TlsServer } from '../../support/security/tls-server.ts';
 
@@ -71,3 +72,45 @@ peerTest('a list that is late admits clients for 15 minutes', ['openssl'], async
   advance(14 * 60_000 + 1000);
   await server.refuses(client.tls, /the list of CN=Test CA has expired/);
 });
+
+peerTest(
+  'a chain that was admitted is refused after its issuer expires',
+  ['openssl'],
+  async (t) => {
+    const { authority } = pki();
+    const notAfter = new Date(Date.now() + 3_600_000);
+    const issuer = new TestAuthority('Issuer', { issuer: authority, notAfter });
+    const lists = authority.revocationList();
+    appendFileSync(lists, readFileSync(issuer.revocationList()));
+    const chainFrom = (signer: TestAuthority) => {
+      const { tls } = signer.issue('bob');
+      return { ...tls, cert: tls.cert + issuer.cert };
+    };
+    const bob = chainFrom(issuer);
+    const advance = takeClock(t);
+    const server = await TlsServer.start(t, { 'ssl.crlFile': lists, ioThreads: 0 });
+    await server.admits(bob);
+    await server.refuses(chainFrom(new TestAuthority('Issuer')), /signed by an authority/);
+    await server.admits(bob);
+    advance(3_601_000);
+    await server.refuses(bob, /a valid issuer is missing/);
+  },
+);
+
+for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+  peerTest(
+    `no session of ${maxVersion} is resumed, so an expired certificate cannot hide behind one`,
+    ['openssl'],
+    async (t) => {
+      const { authority, alice } = pki();
+      const server = await TlsServer.start(t);
+      const first = server.dial({ ...alice.tls, maxVersion });
+      const [[session]] = await Promise.all([
+        once(first, 'session') as Promise<[Buffer]>,
+        ask(first, 'ruok'),
+      ]);
+      const { tls } = authority.issue('alice', expired);
+      await server.refuses({ ...tls, maxVersion, session }, /expired/);
+    },
+  );
+}

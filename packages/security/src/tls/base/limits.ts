@@ -2,6 +2,8 @@
 export const tlsLimits = {
   /** Number of certificates in a chain. */
   chainLengthMax: 10,
+  /** Number of chains whose paths to the trust store are cached. */
+  chainsMax: 256,
   /** Number of iterations with which a store derives a key from its password, as in Java. */
   passwordIterationsMax: 5_000_000,
   /** Depth of nested values in a PKCS#12 store. */

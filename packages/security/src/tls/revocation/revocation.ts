@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { fileLimits } from '@meerkat/protocol/node';
+import { cached } from '../base/cached.ts';
 import { tlsLimits } from '../base/limits.ts';
 import { TlsSettingError, type TlsSettings } from '../base/tls-settings.ts';
 import type { KeyAndChain } from '../stores/index.ts';
@@ -183,19 +184,4 @@ export class Revocation {
     };
     return new Renewed(download, this.#wallMs, source);
   }
-}
-
-/** Finds or creates an entry. A full cache drops the least recently used one. */
-function cached<Value>(
-  cache: Map<string, Value>,
-  key: string,
-  sizeMax: number,
-  create: () => Value,
-): Value {
-  const value = cache.get(key) ?? create();
-  cache.delete(key);
-  cache.set(key, value);
-  const [oldest = key] = cache.keys();
-  if (cache.size > sizeMax) cache.delete(oldest);
-  return value;
 }

@@ -6,6 +6,8 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { errorText } from '@meerkat/protocol';
+import { cached } from '../base/cached.ts';
+import { tlsLimits } from '../base/limits.ts';
 import { isValidAt, type Role } from '../x509/certificate-fields.ts';
 import { PeerCertificate } from '../x509/peer-certificate.ts';
 import { findPaths, type Path } from './find-path.ts';
@@ -32,6 +34,8 @@ export class Trust {
   readonly #storeName: string;
   /** For handshakes in progress, which are asked repeatedly. */
   readonly #isInvalid = new WeakMap<TLSSocket, boolean>();
+  /** By the bytes of a chain. Paths depend only on signatures, not on the time or revocations. */
+  readonly #paths = new Map<string, readonly Path[]>();
 
   /**
    * @param trusted null for the authorities of Node, which only OpenSSL knows
@@ -121,9 +125,15 @@ export class Trust {
     );
   }
 
-  #pathsOf(socket: TLSSocket): Path[] {
-    const chain = chainOf(socket, true).map((raw) => new X509Certificate(raw));
-    return findPaths(chain, this.#trusted ?? []);
+  #pathsOf(socket: TLSSocket): readonly Path[] {
+    const chain = chainOf(socket, true);
+    const key = chain.map((raw) => raw.toString('base64')).join();
+    return cached(this.#paths, key, tlsLimits.chainsMax, () =>
+      findPaths(
+        chain.map((raw) => new X509Certificate(raw)),
+        this.#trusted ?? [],
+      ),
+    );
   }
 }
 
