@@ -2,7 +2,7 @@ import { crc32UpdateView } from '../base/checksums.ts';
 import { Column, Extra, rowStart } from './memory/node-layout.ts';
 import { highHalf, type NodeId } from './memory/node-table.ts';
 import { DigestSum, pathStateOf, persistedDigest } from './znodes/digest.ts';
-import { digestDifference } from './znodes/digest-difference.ts';
+import { digestDifference, versionDifference } from './znodes/digest-difference.ts';
 import type { ZnodeChange } from './znodes/znode-change.ts';
 import { persistedStatBytes, type ZnodeEncoder } from './znodes/znode-encoder.ts';
 import type { ZnodeStore } from './znodes/znode-store.ts';
@@ -82,6 +82,20 @@ export class DigestTracker {
     if (!this.tracks(node)) return;
     const bits = aversion ^ this.#store.nodes.extra(node, Extra.aversion);
     this.set(node, this.of(node) ^ digestDifference(0, 0, 0, bits));
+  }
+
+  /** Updates the digest before a znode gets this version, and no other change. */
+  beforeVersion(node: NodeId, version: number): void {
+    if (!this.tracks(node)) return;
+    const bits = version ^ this.#store.nodes.get(node, Column.version);
+    this.set(node, this.of(node) ^ versionDifference(bits));
+  }
+
+  /** Updates the digest before a znode gets this create counter, and no other change. */
+  beforeCreateCounter(node: NodeId, createCounter: number): void {
+    if (!this.tracks(node)) return;
+    const bits = createCounter ^ this.#store.nodes.extra(node, Extra.createCounter);
+    this.set(node, this.of(node) ^ digestDifference(0, 0, bits, 0));
   }
 
   /** Calls `change`, which may set any part of a znode's stat, and updates the digest. */

@@ -295,11 +295,19 @@ export class Tree {
   /** Overwrites a part of a znode's stat. Only for a tree that no replica serves. */
   overwriteStat(node: NodeId, field: StatField, value: number): void {
     const { nodes } = this.#store;
-    this.digest.changeStat(node, () => {
-      if (field === 'mtime') nodes.setStamp(node, Stamp.modified, this.znodes.mzxid(node), value);
-      else if (field === 'version') nodes.set(node, Column.version, value);
-      else nodes.setExtra(node, Extra[field], value);
-    });
+    if (field === 'version') {
+      this.digest.beforeVersion(node, value);
+      nodes.set(node, Column.version, value);
+    } else if (field === 'aversion') {
+      this.digest.beforeAversion(node, value);
+      nodes.setExtra(node, Extra.aversion, value);
+    } else if (field === 'createCounter') {
+      this.digest.beforeCreateCounter(node, value);
+      nodes.setExtra(node, Extra.createCounter, value);
+    } else {
+      const mzxid = this.znodes.mzxid(node);
+      this.digest.changeStat(node, () => nodes.setStamp(node, Stamp.modified, mzxid, value));
+    }
   }
 
   #clear(): void {

@@ -54,9 +54,11 @@ test('an overwritten part of a stat counts in the digest', () => {
   const tree = new Tree(defaultOptions);
   tree.createNode(ZnodeChange.of('/a', utf8('data'), { zxid: 7 }));
   for (const field of ['mtime', 'version', 'aversion', 'createCounter'] as const) {
-    tree.overwriteStat(tree.changedNode, field, 1234);
-    assert.equal(tree.znodes[field](tree.changedNode), 1234);
-    assertSurvivesSnapshot(tree);
+    for (const value of [1234, 2 ** 31 - 1, 0]) {
+      tree.overwriteStat(tree.changedNode, field, value);
+      assert.equal(tree.znodes[field](tree.changedNode), value);
+      assertSurvivesSnapshot(tree);
+    }
   }
 });
 

@@ -15,8 +15,13 @@ export function digestDifference(
   return effect(0, pzxidHi) ^ effect(1, pzxidLo) ^ effect(2, createCounter) ^ effect(3, aversion);
 }
 
-/** For each argument, the number of 32-bit integers that follow it in `nodeDigest`. */
-const intsAfter: readonly number[] = [10, 9, 3, 2];
+/** The same for the version. */
+export function versionDifference(version: number): number {
+  return effect(4, version);
+}
+
+/** For each of these five, the number of 32-bit integers that follow it in `nodeDigest`. */
+const intsAfter: readonly number[] = [10, 9, 3, 2, 4];
 
 /** The effect of each value of each byte of each argument. */
 const effects: Int32Array = makeEffects();
