@@ -102,7 +102,7 @@ async function write(
     if (!(error instanceof AdminError) || error.code !== 'OPERATIONTIMEOUT') throw error;
     // A path could now stand for the undo itself.
     throw new ArchiveError(
-      `${error.message}\nSome or all of it may be written. This shows what is left: ${undoCommandLine(body, options)}`,
+      `${error.message}\nSome or all of it may be written. To list the missing parts: ${undoCommandLine(body, options)}`,
     );
   }
 }

@@ -145,5 +145,5 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
   if (!(error instanceof RefusedPartError))
     return new ApiError('CANNOTUNDO', message, 'Nothing is written.');
   const done = error.writtenParts === 0 ? 'Nothing is' : 'The parts before it are';
-  return new ApiError('CANNOTUNDO', message, `${done} written. A new preview shows what is left.`);
+  return new ApiError('CANNOTUNDO', message, `${done} written. A new preview lists the rest.`);
 }
