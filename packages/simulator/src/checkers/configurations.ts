@@ -67,6 +67,12 @@ export class Configurations {
     return this.#newest.voters.has(id);
   }
 
+  /** Whether a member has voted in the previous configuration, and that one has this version. */
+  hasJustLeft(id: number, version: number | undefined): boolean {
+    const previous = this.#history.at(-2);
+    return previous?.voters.has(id) === true && previous.members.version === version;
+  }
+
   /**
    * Whether a member belongs to it and does not vote: it learns of a change only when it is
    * committed.

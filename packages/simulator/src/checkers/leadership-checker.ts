@@ -20,6 +20,8 @@ export class LeadershipChecker {
   readonly #servedIn = new Map<number, number>();
   /** The voters that have elected the leaders whose history ended with `lastZxid`. */
   #electors = { lastZxid: -1, ids: new Set<number>() };
+  /** The version of the configuration with which each member has last begun to look. */
+  readonly #lookedWith = new Map<number, number>();
 
   constructor(history: AgreedHistory, configurations: Configurations) {
     this.#history = history;
@@ -43,7 +45,7 @@ export class LeadershipChecker {
 
   /** @throws Violation when the role is impossible */
   onRole(member: EnsembleMember, role: MemberRole, { epoch }: RoleDetail): void {
-    if (role === 'looking') return;
+    if (role === 'looking') return this.#onLooking(member);
     if (role === 'leading') this.#onLeading(member, epoch);
     demand(this.#leaders.has(epoch), 'learners serve when their leader does', () => {
       return `${member.id} is ${role} in epoch ${epoch}, which has no leader yet`;
@@ -59,7 +61,7 @@ export class LeadershipChecker {
    * Records that a member starts to lead.
    * It may activate a configuration that excludes it, and then step down. So may a later one, if
    * the leader that has activated it has crashed before any transaction or learner showed that.
-   * Each former voter may do so once.
+   * Each former voter may do so once. So may one that has missed the commit of the last change.
    *
    * @param voters those before the initial history of its epoch was committed
    * @throws Violation when it is not a voter
@@ -70,7 +72,10 @@ export class LeadershipChecker {
       this.#electors = { lastZxid, ids: new Set() };
     }
     for (const voter of voters) this.#electors.ids.add(voter);
-    const isVoter = this.#electors.ids.delete(id) || this.#configurations.isVoter(id);
+    const isVoter =
+      this.#electors.ids.delete(id) ||
+      this.#configurations.isVoter(id) ||
+      this.#configurations.hasJustLeft(id, this.#lookedWith.get(id));
     demand(isVoter, 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
@@ -83,6 +88,7 @@ export class LeadershipChecker {
 
   /** Checks a member that has recovered from its disk. */
   onRecovered(member: EnsembleMember): void {
+    this.#onLooking(member);
     if (member.config.ensemble === null || member.isDamaged) return;
     const zxid = Math.max(0, member.historyZxid);
     const current = readEpoch(member, 'currentEpoch');
@@ -100,6 +106,10 @@ export class LeadershipChecker {
     demand(zxid >= needed, 'an epoch on disk comes with its history', () => {
       return `${member.id} restarts with epoch ${current} at ${formatZxid(zxid)}, which began after ${formatZxid(needed)}`;
     });
+  }
+
+  #onLooking({ id, members }: EnsembleMember): void {
+    this.#lookedWith.set(id, members?.version ?? 0);
   }
 
   #onLeading(member: EnsembleMember, epoch: number): void {
