@@ -61,8 +61,8 @@ Scenarios (default: throughput):
 
 Options:
   --rounds <n>         rounds of each measurement (3)
-  --seconds <s>        measured in each (8)
-  --warm-up <s>        before that (3)
+  --seconds <s>        measured in each (8; secure: 11)
+  --warm-up <s>        before that (3; secure: 120, and a shorter one writes no figures)
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
@@ -88,8 +88,8 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '8' },
-    'warm-up': { type: 'string', default: '3' },
+    seconds: { type: 'string' },
+    'warm-up': { type: 'string' },
     connections: { type: 'string', default: '50' },
     generator: { type: 'string' },
     only: { type: 'string' },
@@ -133,7 +133,7 @@ async function runScenarios(names) {
   const { elections } = await import('./elections.mjs');
   const { failures } = await import('./failures.mjs');
   const { linearizable } = await import('./linearizable.mjs');
-  const { secure } = await import('./secure/secure.mjs');
+  const { secure, secureTimes } = await import('./secure/secure.mjs');
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { archiver, fullBackup } = await import('./backup.mjs');
@@ -171,17 +171,16 @@ async function runScenarios(names) {
   };
   /** @type {typeof scenarios} */
   const withOthers = { ...scenarios, failures, linearizable, secure, report };
-  const settings = readSettings();
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = withOthers[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
-    await scenario(settings);
+    await scenario(readSettings(name === 'secure' ? secureTimes : undefined));
   }
 }
 
 /** @returns {BenchSettings} */
-function readSettings() {
+function readSettings(times = { seconds: 8, warmUpSeconds: 3 }) {
   const { only } = values;
   if (only !== undefined && only !== 'java' && only !== 'meerkat') {
     throw new Error(`Cannot run the benchmarks: --only is ${only}, expected java or meerkat`);
@@ -190,8 +189,8 @@ function readSettings() {
     data: resolve(values.data),
     reportParts: values['report-parts']?.split(','),
     rounds: Number(values.rounds),
-    seconds: Number(values.seconds),
-    warmUpSeconds: Number(values['warm-up']),
+    seconds: Number(values.seconds ?? times.seconds),
+    warmUpSeconds: Number(values['warm-up'] ?? times.warmUpSeconds),
     connections: Number(values.connections),
     sessions: Number(values.sessions),
     failovers: Number(values.failovers),

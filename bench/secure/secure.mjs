@@ -18,6 +18,14 @@ import { createFolder, systems } from './systems.mjs';
 /** @type {Name[]} */
 const allNames = ['java', 'etcd', 'meerkat'];
 
+/**
+ * The defaults. Java's compilers need that long a warm-up on two cores. The samples of a round span
+ * one second less than it takes, and so exactly one upload of the backup.
+ */
+export const secureTimes = { seconds: 11, warmUpSeconds: 120 };
+/** Enough for the other systems. */
+const otherWarmUpSecondsMax = 30;
+
 /** @param {BenchSettings} settings */
 export async function secure(settings) {
   const names = allNames.filter((name) => settings.systems?.includes(name) ?? true);
@@ -38,7 +46,7 @@ npm run bench -- ${process.argv.slice(2).join(' ')}
 
 ${tableWithRatios(speeds)}`;
   console.log(`\n${text}\n`);
-  if (names.length < allNames.length) return;
+  if (names.length < allNames.length || settings.warmUpSeconds < secureTimes.warmUpSeconds) return;
   writeBlocks('docs/performance.md', { secure: text });
   writeHeadlines(speeds, machine, settings);
 }
@@ -67,7 +75,9 @@ async function compare(running, mix, settings) {
   const results = await alternateRounds(running, settings, async ([name, system], round) => {
     /** @type {{ timeMs: number, usedMs: number }[]} */
     const samples = [];
-    const { connections, seconds } = round;
+    const { connections } = round;
+    const isShortened = round !== settings && name !== 'java';
+    const seconds = isShortened ? Math.min(round.seconds, otherWarmUpSecondsMax) : round.seconds;
     const perSecond = await system.measure({ mix, connections, seconds }, () => {
       const usedMs = system.members.reduce((sum, { pid }) => sum + usedMsOf(`${pid}`), 0);
       samples.push({ timeMs: performance.now(), usedMs });

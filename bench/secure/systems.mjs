@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { dialOf, parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
 import { javaServerArguments } from '../../tests/dist/harness/peers.js';
@@ -59,7 +60,7 @@ export const systems = {
       Number(/^secureClientPort=(\d+)/m.exec(readFileSync(configOf(folder, id), 'utf8'))?.[1]),
     );
     const members = ids.map((id) => new RunningProgram(['server', configOf(folder, id)], folder));
-    return withMembers(members, { folder, ports, leadInOfWritesMs: backupIntervalMs }, use);
+    return withMembers(members, { folder, ports, writeMarginMs: backupIntervalMs }, use);
   },
 
   async java(folder, use) {
@@ -87,7 +88,7 @@ export const systems = {
       return new RunningProgram(args, join(config, '..'), ['java']);
     });
     const clientPorts = ports.map(({ client }) => client);
-    return withMembers(members, { folder, ports: clientPorts, leadInOfWritesMs: 1000 }, use);
+    return withMembers(members, { folder, ports: clientPorts, writeMarginMs: 1000 }, use);
   },
 
   etcd(folder, use) {
@@ -113,10 +114,11 @@ export const systems = {
  * Waits until members of ZooKeeper or Meerkat serve, and stops them afterwards.
  * @template T
  * @param {RunningProgram[]} members
- * @param {{ folder: string, ports: number[], leadInOfWritesMs: number }} options
+ * @param {{ folder: string, ports: number[], writeMarginMs: number }} options with the time
+ * that the work of a write can lag behind it
  * @param {(system: System) => Promise<T>} use
  */
-async function withMembers(members, { folder, ports, leadInOfWritesMs }, use) {
+async function withMembers(members, { folder, ports, writeMarginMs }, use) {
   try {
     const dial = await dialOf(join(folder, 'clients', user, 'client.properties'));
     const hosts = ports.map((port) => ({ host: '127.0.0.1', port }));
@@ -130,7 +132,7 @@ async function withMembers(members, { folder, ports, leadInOfWritesMs }, use) {
       members,
       async measure({ mix, connections, seconds }, onMeasuring) {
         const times = {
-          warmUpMs: mix === 'set' ? leadInOfWritesMs : 1000,
+          warmUpMs: mix === 'set' ? writeMarginMs : 1000,
           durationMs: 1000 * seconds,
         };
         const result = await runLoad(
@@ -139,6 +141,8 @@ async function withMembers(members, { folder, ports, leadInOfWritesMs }, use) {
         );
         const failed = result.errorCount + result.requestsLost;
         if (failed > 0) throw new Error(`Cannot measure: ${failed} requests failed`);
+        // That work must not fall into the round of another system.
+        if (mix === 'set') await delay(writeMarginMs);
         return result.operationsPerSecond;
       },
     });
