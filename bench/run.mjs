@@ -62,7 +62,7 @@ Scenarios (default: throughput):
 Options:
   --rounds <n>         rounds of each measurement (3)
   --seconds <s>        measured in each (8; secure: 11)
-  --warm-up <s>        before that (3; secure: 120, and a shorter one writes no figures)
+  --warm-up <s>        before that (3; secure: 20); repeated in comparisons while Java compiles
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone

@@ -1,6 +1,7 @@
 // Measures several servers in short alternating rounds, because the speed of a shared machine
 // changes within a minute. All servers stay alive, so that their compilers have finished.
 import { join } from 'node:path';
+import { timesOf } from './process-times.mjs';
 import { startServer, withDirectory } from './servers.mjs';
 
 /** @import { ServerProcess } from '../tests/dist/harness/server-process.js' */
@@ -16,6 +17,10 @@ import { startServer, withDirectory } from './servers.mjs';
  * @template Result
  * @typedef {(server: ServerProcess, seconds: number, index: number) => Promise<Result>} Measure
  */
+
+/** The share of a core below which Java's compilers count as finished. */
+const compilingShareMax = 0.05;
+const warmUpMsMax = 180_000;
 
 /**
  * Starts the servers. Only the measured one runs: the others could be writing a snapshot.
@@ -55,11 +60,31 @@ export function withSideBySide(variants, settings, use) {
  */
 export async function alternateRounds(subjects, settings, measure) {
   const warmUp = { ...settings, seconds: settings.warmUpSeconds };
-  if (warmUp.seconds > 0) for (const subject of subjects) await measure(subject, warmUp);
+  if (warmUp.seconds > 0)
+    for (const subject of subjects) await untilCompiled(() => measure(subject, warmUp));
   const series = subjects.map((subject) => ({ subject, results: /** @type {Result[]} */ ([]) }));
   for (let round = 0; round < settings.rounds; round++) {
     for (const { subject, results } of round % 2 === 0 ? series : series.toReversed())
       results.push(await measure(subject, settings));
   }
   return series.map(({ results }) => results);
+}
+
+/**
+ * Repeats a load while Java compiles. Three members with TLS need minutes for that on two cores,
+ * and answer a third of the reads at first.
+ * @param {() => Promise<unknown>} load
+ */
+async function untilCompiled(load) {
+  const firstMs = performance.now();
+  for (;;) {
+    const [startMs, before] = [performance.now(), timesOf(process.pid)];
+    await load();
+    const usedMs = timesOf(process.pid).compilersMs - before.compilersMs;
+    if (usedMs <= compilingShareMax * (performance.now() - startMs)) return;
+    if (performance.now() - firstMs < warmUpMsMax) continue;
+    return console.error(
+      `Java still compiles after the longest warm-up: ${usedMs} ms in its last load`,
+    );
+  }
 }

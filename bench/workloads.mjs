@@ -29,11 +29,6 @@ import { targetsOf } from './targets.mjs';
 export async function measureWorkloads(workloads, settings, compare) {
   const targets = targetsOf(settings.only);
   const rows = [];
-  // The compilers of three JVMs on two cores need longer than the warm-up of one workload.
-  for (const depth of [1, 20, 1]) {
-    const load = { mix: 'mix50', connections: settings.connections, depth, warmUpSeconds: 1 };
-    await compare(({ connectString: address }, seconds) => measure({ ...load, address, seconds }));
-  }
   for (const { name, target, ...own } of workloads) {
     const load = { connections: settings.connections, depth: 1, warmUpSeconds: 1, ...own };
     const results = await compare(async ({ connectString: address }, seconds) => {

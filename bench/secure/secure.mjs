@@ -1,10 +1,10 @@
 // Compares the ensemble of `meerkat init` with ZooKeeper and etcd, and writes the figures into
 // docs/performance.md and the READMEs. Linux only.
-import { readdirSync, readFileSync } from 'node:fs';
 import { buildEtcd } from '../etcd.mjs';
+import { timesOf } from '../process-times.mjs';
 import { writeBlocks } from '../report/page.mjs';
 import { describeMachine } from '../report/report.mjs';
-import { processorMs, withDirectory } from '../servers.mjs';
+import { withDirectory } from '../servers.mjs';
 import { alternateRounds } from '../side-by-side.mjs';
 import { fixed, formatTable, median, whole } from '../table.mjs';
 import { createFolder, systems } from './systems.mjs';
@@ -18,13 +18,8 @@ import { createFolder, systems } from './systems.mjs';
 /** @type {Name[]} */
 const allNames = ['java', 'etcd', 'meerkat'];
 
-/**
- * The defaults. Java's compilers need that long a warm-up on two cores. The samples of a round span
- * one second less than it takes, and so exactly one upload of the backup.
- */
-export const secureTimes = { seconds: 11, warmUpSeconds: 120 };
-/** Enough for the other systems. */
-const otherWarmUpSecondsMax = 30;
+/** The defaults. The samples of a round then span 10 s, and so one upload of the backup. */
+export const secureTimes = { seconds: 11, warmUpSeconds: 20 };
 
 /** @param {BenchSettings} settings */
 export async function secure(settings) {
@@ -46,7 +41,7 @@ npm run bench -- ${process.argv.slice(2).join(' ')}
 
 ${tableWithRatios(speeds)}`;
   console.log(`\n${text}\n`);
-  if (names.length < allNames.length || settings.warmUpSeconds < secureTimes.warmUpSeconds) return;
+  if (names.length < allNames.length) return;
   writeBlocks('docs/performance.md', { secure: text });
   writeHeadlines(speeds, machine, settings);
 }
@@ -75,11 +70,9 @@ async function compare(running, mix, settings) {
   const results = await alternateRounds(running, settings, async ([name, system], round) => {
     /** @type {{ timeMs: number, usedMs: number }[]} */
     const samples = [];
-    const { connections } = round;
-    const isShortened = round !== settings && name !== 'java';
-    const seconds = isShortened ? Math.min(round.seconds, otherWarmUpSecondsMax) : round.seconds;
+    const { connections, seconds } = round;
     const perSecond = await system.measure({ mix, connections, seconds }, () => {
-      const usedMs = system.members.reduce((sum, { pid }) => sum + usedMsOf(`${pid}`), 0);
+      const usedMs = system.members.reduce((sum, { pid }) => sum + usedMsOf(pid), 0);
       samples.push({ timeMs: performance.now(), usedMs });
     });
     const [first, last] = [samples[0], samples.slice(1).at(-1)];
@@ -96,25 +89,12 @@ async function compare(running, mix, settings) {
 }
 
 /**
- * Returns the processor time of a process and its running descendants, ms. Java's compilers are
- * left out, because a server that runs for days has finished compiling.
- * @param {string} pid
- * @returns {number}
+ * Java's compilers are left out, because a server that runs for days has finished compiling.
+ * @param {number | undefined} pid
  */
 function usedMsOf(pid) {
-  let usedMs = processorMs(`/proc/${pid}/stat`);
-  for (const id of readdirSync(`/proc/${pid}/task`)) {
-    const task = `/proc/${pid}/task/${id}`;
-    try {
-      if (/^C\d Compiler/.test(readFileSync(`${task}/comm`, 'latin1')))
-        usedMs -= processorMs(`${task}/stat`);
-      for (const child of readFileSync(`${task}/children`, 'latin1').match(/\d+/g) ?? [])
-        usedMs += usedMsOf(child);
-    } catch {
-      // The thread or the child has just ended.
-    }
-  }
-  return usedMs;
+  const { allMs, compilersMs } = timesOf(pid);
+  return allMs - compilersMs;
 }
 
 /** @param {Speeds} speeds */
