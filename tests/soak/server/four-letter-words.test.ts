@@ -77,6 +77,7 @@ const own = [
   'zk_meerkat_io_thread_failures',
   'zk_meerkat_io_thread_connections',
   'zk_meerkat_io_thread_moves',
+  'zk_meerkat_sync_overdue_seconds',
 ];
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(
