@@ -42,6 +42,18 @@ export function doubtOf(
     );
   }
   const isMember = config.ensemble !== null;
+  const file = [snapshots, logs]
+    .map((directory) => `${directory}/${historyIdFile}`)
+    .find((path) => disk.sizeBytes(path) >= 0);
+  // Without the file, the others would pass for those of ZooKeeper, which may vote.
+  if (isMember && file !== undefined && (record ?? ofLogs) === null) {
+    return new StorageError(
+      'historyIdDamaged',
+      { file },
+      `The file ${historyIdFile} is damaged, so the history of the data is unknown`,
+      remedyOf(config, 'Check the disk.'),
+    );
+  }
   if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
     return logsMissing(
       config,
@@ -73,7 +85,7 @@ export function doubtOf(
 
 /** Whether an operator can accept a database in spite of this error. */
 export function isAcceptable({ kind }: StorageError): boolean {
-  return kind === 'digestMismatch' || kind === 'logsMissing';
+  return kind === 'digestMismatch' || kind === 'logsMissing' || kind === 'historyIdDamaged';
 }
 
 /**

@@ -290,6 +290,17 @@ test('a damaged file historyId costs a snapshot, and one of a later format stops
   assert.match(cluster.notices.at(-1) ?? '', /has format 2, but this release reads format 1/);
 });
 
+test('voters whose files historyId are all damaged wait for accept-loss, and keep the tree', () => {
+  const cluster = stopped();
+  for (const { disk, snapshotDirectory } of cluster.members)
+    disk.corrupt(`${snapshotDirectory}/historyId`, 25, 0x78);
+  start(cluster, 1, 2, 3);
+  assert.deepEqual(served(cluster, '/'), []);
+  assert.match(waitText(cluster, 1), /historyId is damaged.*accept-loss.* here/);
+  decide(cluster, 1, 'accept');
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);
+});
+
 test('a damaged file historyId costs an observer a snapshot too', () => {
   const cluster = new ScriptedCluster({ config: autocreate, observers: 1 }).start();
   write(cluster, '/kept');
@@ -303,7 +314,7 @@ test('a damaged file historyId costs an observer a snapshot too', () => {
   assert.match(syncAtNextStart(), /observer 4 at \w+ gets a DIFF/);
   observer.crash('kill');
   observer.disk.corrupt(`${observer.snapshotDirectory}/historyId`, 25, 0x78);
-  assert.match(syncAtNextStart(), /observer 4 at \w+ gets a SNAP/);
+  assert.match(syncAtNextStart(), /observer 4 at \S+ gets a SNAP/);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
 });
 

@@ -219,6 +219,26 @@ test('a member that has run as a standalone server keeps its writes, and erases 
   assert.ok(hasBytes(cluster.member(1), 'version-2', '/alone'));
 });
 
+test('nor does it erase any when a byte of its historyId is damaged, in either part or directory', () => {
+  for (const config of [autocreate, { ...autocreate, dataLogDir: '/logs' }]) {
+    for (const at of [0, 100, -100, -3, -1]) {
+      const cluster = new ScriptedCluster({ config }).start();
+      const member = cluster.member(1);
+      write(cluster, '/before');
+      kill(cluster, 1);
+      write(cluster, '/acknowledged');
+      kill(cluster, 2, 3);
+      runAlone(cluster, member, '/a', '/b', '/c', '/alone');
+      const path = `${member.snapshotDirectory}/historyId`;
+      member.disk.corrupt(path, at < 0 ? member.disk.contentOf(path).length + at : at, 0x78);
+      start(cluster, 1, 2);
+      assert.deepEqual(served(cluster, '/'), [], `byte ${at}`);
+      start(cluster, 3);
+      assert.deepEqual(served(cluster, '/acknowledged').slice(-2), [2, 3], `byte ${at}`);
+    }
+  }
+});
+
 test('a run as a standalone server after a run of ZooKeeper erases no writes either', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start();
   const member = cluster.member(1);

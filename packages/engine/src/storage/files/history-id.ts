@@ -113,6 +113,8 @@ export function readHistoryRecord(
   });
   if (first === null) return null;
   requireKnownFormat(file, first.version ?? null);
+  // The first part alone would pass for a file of 0.3.0, which has no forks.
+  if (second === null && lines.slice(2).join('').trim() !== '') return null;
   const fields = { ...first, ...(second?.version === lineageVersion && second) };
   const { epoch, address, durableZxids, fuzzyZxid, acceptedZxid } = fields;
   const identity = identityIn(fields);

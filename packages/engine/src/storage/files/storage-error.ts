@@ -17,6 +17,7 @@
  * | `digestMismatch` | the recovered tree has another digest than its last transaction |
  * | `logsMissing` | the directory of the logs is new, or the newest logs are gone |
  * | `historiesMixed` | the two data directories have different history ids |
+ * | `historyIdDamaged` | a member has a file `historyId`, but none that can be read |
  * | `formatUnknown` | a later release has written a file in a format of its own |
  * | `truncateImpossible` | the log cannot be cut after the requested transaction |
  */
@@ -34,6 +35,7 @@ export type StorageErrorKind =
   | 'digestMismatch'
   | 'logsMissing'
   | 'historiesMixed'
+  | 'historyIdDamaged'
   | 'formatUnknown'
   | 'truncateImpossible';
 
