@@ -77,16 +77,16 @@ export class Journey {
   async backUp(ids: readonly number[]): Promise<void> {
     await this.#untilBackedUp();
     await this.#askWriter('resume');
-    const status = async () =>
-      (await this.#try(operator, 'sleep 1; meerkat status')).replace(/\s+/g, ' ');
+    const expected =
+      /backup is \d.{0,12} old\. Its last drill passed \d.{0,12} ago\.(?! No archiver)/;
+    let status = '';
     await until(
       'status shows the backup and its drill',
       async () => {
-        return /The backup is [^.]+ old\. Its last drill passed [^.]+ ago\.(?! No archiver)/.test(
-          await status(),
-        );
+        status = await this.#try(operator, 'sleep 1; meerkat status');
+        return expected.test(status.replace(/\s+/g, ' '));
       },
-      { deadlineMs: 180_000 },
+      { deadlineMs: 180_000, detail: () => status },
     );
     for (const id of ids) await this.#follow(id, 'Watch', 1);
   }
