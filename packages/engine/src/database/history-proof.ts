@@ -42,18 +42,12 @@ export function doubtOf(
     );
   }
   const isMember = config.ensemble !== null;
-  const file = [snapshots, logs]
-    .map((directory) => `${directory}/${historyIdFile}`)
-    .find((path) => disk.sizeBytes(path) >= 0);
-  // Without the file, the others would pass for those of ZooKeeper, which may vote.
-  if (isMember && file !== undefined && (record ?? ofLogs) === null) {
-    return new StorageError(
-      'historyIdDamaged',
-      { file },
-      `The file ${historyIdFile} is damaged, so the history of the data is unknown`,
-      remedyOf(config, 'Check the disk.'),
-    );
-  }
+  const exists = (path: string): boolean => disk.sizeBytes(path) >= 0;
+  const file = [snapshots, logs].map((directory) => `${directory}/${historyIdFile}`).find(exists);
+  // Without the file, those of a member would pass for ZooKeeper's, which may vote.
+  const areOfMember = isMember || exists(`${snapshots}/currentEpoch`);
+  if (areOfMember && file !== undefined && (record ?? ofLogs) === null)
+    return historyIdDamaged(config, file);
   if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
     return logsMissing(
       config,
@@ -103,6 +97,19 @@ function logsMissing(config: ReplicaConfig, directory: string, what: string): St
     { file: directory },
     what,
     remedyOf(config, 'Check dataLogDir and its volume, or put the missing logs back.'),
+  );
+}
+
+function historyIdDamaged(config: ReplicaConfig, file: string): StorageError {
+  const command = lossCommand('accept', config);
+  return new StorageError(
+    'historyIdDamaged',
+    { file },
+    `The file ${historyIdFile} is damaged, so the history of the data is unknown`,
+    config.ensemble === null
+      ? `These are the files of a member. To use them outside of its ensemble, run ${command}.`
+      : 'Meerkat takes the data of its leader instead, if the other voters are a quorum. Only if no ' +
+          `voter has an intact file, run ${command}.`,
   );
 }
 

@@ -239,6 +239,21 @@ test('nor does it erase any when a byte of its historyId is damaged, in either p
   }
 });
 
+test("a standalone server does not replace the damaged historyId among a member's files", () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
+  const member = cluster.member(1);
+  kill(cluster, 1, 2, 3);
+  runAlone(cluster, member, '/alone');
+  member.disk.corrupt(`${member.snapshotDirectory}/historyId`, 25, 0x78);
+  member.config = { ...member.config, ensemble: null };
+  assert.equal(member.start(), false);
+  cluster.advance(1);
+  assert.match(cluster.notices.at(-1) ?? '', /historyId is damaged.*outside of its ensemble/);
+  kill(cluster, 1);
+  decide(cluster, 1, 'accept');
+  assert.equal(member.start(), true);
+});
+
 test('a run as a standalone server after a run of ZooKeeper erases no writes either', () => {
   const cluster = new ScriptedCluster({ config: autocreate }).start();
   const member = cluster.member(1);

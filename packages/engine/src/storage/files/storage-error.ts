@@ -17,7 +17,7 @@
  * | `digestMismatch` | the recovered tree has another digest than its last transaction |
  * | `logsMissing` | the directory of the logs is new, or the newest logs are gone |
  * | `historiesMixed` | the two data directories have different history ids |
- * | `historyIdDamaged` | a member has a file `historyId`, but none that can be read |
+ * | `historyIdDamaged` | the files of a member have a `historyId`, but none that can be read |
  * | `formatUnknown` | a later release has written a file in a format of its own |
  * | `truncateImpossible` | the log cannot be cut after the requested transaction |
  */
