@@ -20,7 +20,7 @@ import { startServer, withDirectory } from './servers.mjs';
 
 /** The share of a core below which Java's compilers count as finished. */
 const compilingShareMax = 0.05;
-const warmUpMsMax = 180_000;
+const warmUpMsMax = 300_000;
 
 /**
  * Starts the servers. Only the measured one runs: the others could be writing a snapshot.
@@ -83,8 +83,6 @@ async function untilCompiled(load) {
     const usedMs = timesOf(process.pid).compilersMs - before.compilersMs;
     if (usedMs <= compilingShareMax * (performance.now() - startMs)) return;
     if (performance.now() - firstMs < warmUpMsMax) continue;
-    return console.error(
-      `Java still compiles after the longest warm-up: ${usedMs} ms in its last load`,
-    );
+    throw new Error('Cannot measure: Java still compiles after five minutes. Use an idle machine');
   }
 }

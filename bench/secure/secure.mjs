@@ -41,7 +41,7 @@ npm run bench -- ${process.argv.slice(2).join(' ')}
 
 ${tableWithRatios(speeds)}`;
   console.log(`\n${text}\n`);
-  if (names.length < allNames.length) return;
+  if (names.length < allNames.length || settings.warmUpSeconds === 0) return;
   writeBlocks('docs/performance.md', { secure: text });
   writeHeadlines(speeds, machine, settings);
 }
