@@ -43,7 +43,7 @@ export const experiments: readonly Experiment[] = [
   },
   {
     fault: 'stale-leader-serves',
-    seed: 7,
+    seed: 4,
     title: { en: 'Once a leader, always a leader', zh: 'Leader 永不退位' },
     change: {
       en: 'A leader keeps its role although it no longer hears from a majority.',

@@ -96,7 +96,8 @@ peerTest('two members behind a drawn line refuse writes', ['chromium'], async (t
   await stepUntil(card(page, 'zkCli').getByText('Connected to'));
   await enter(page, 'create /accepted x');
   await stepUntil(shell.getByText('Created /accepted'));
-  assert.deepEqual(await zxids(page), Array(5).fill('1.2'));
+  // ConnectionLoss leaves the outcome open: the healed link has delivered the first write too.
+  assert.deepEqual(await zxids(page), Array(5).fill('1.3'));
 });
 
 peerTest('a link after ten actions opens the same moment', ['chromium'], async (t) => {
