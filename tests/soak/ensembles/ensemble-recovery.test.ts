@@ -28,6 +28,8 @@ const pairs: readonly (readonly [learner: Target, leader: Target])[] = onlyJava
       ['meerkat', 'meerkat'],
     ];
 
+const damages = Object.entries({ log: damageLog, historyId: damageHistoryId });
+
 for (const [learner, leader] of pairs) {
   const peers = peersOf([learner, leader]);
 
@@ -79,9 +81,9 @@ for (const [learner, leader] of pairs) {
   );
 
   // A Java member does not start with a damaged log.
-  if (learner === 'meerkat') {
+  for (const [file, damage] of learner === 'meerkat' ? damages : []) {
     peerTest(
-      `a ${learner} member with a damaged log receives a snapshot from a ${leader} leader`,
+      `a ${learner} member with a damaged ${file} receives a snapshot from a ${leader} leader`,
       peers,
       async (t) => {
         const ensemble = await Ensemble.of(t, { voters: [learner, leader, leader] });
@@ -90,7 +92,7 @@ for (const [learner, leader] of pairs) {
         await ensemble.untilEqual();
         const member = ensemble.member(1);
         await member.kill();
-        damageLog(member);
+        damage(member);
         await write(ensemble, '/meanwhile', 10);
         member.start();
         await member.untilMode('follower');
@@ -103,8 +105,10 @@ for (const [learner, leader] of pairs) {
         await ensemble.untilEqual();
         await assertSameTrees(ensemble);
         await member.kill();
+        const before = member.log.length;
         member.start();
         await member.untilMode('follower');
+        assert.doesNotMatch(member.log.slice(before), /is damaged/);
         await assertSameTrees(ensemble);
       },
     );
@@ -181,6 +185,10 @@ function damageLog(member: ServerProcess): void {
   assert.ok(at > 0, 'the log has the transaction');
   bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   writeFileSync(path, bytes);
+}
+
+function damageHistoryId(member: ServerProcess): void {
+  writeFileSync(join(member.dataDirectory, 'version-2', 'historyId'), 'damaged');
 }
 
 /** Creates a znode with `count` children through any running member. */

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+
+test('a secure ensemble waits beside a damaged historyId, until accept-loss on the intact voter', async (t) => {
+  const ensemble = new InitEnsemble();
+  t.after(() => ensemble.close());
+  await ensemble.start();
+  const before = await ensemble.connect('orders', 1);
+  await before.create('/before');
+  await before.close();
+  await Promise.all([...ensemble.members.values()].map((member) => member.close()));
+  writeFileSync(join(ensemble.machine(2), 'data/version-2/historyId'), 'damaged');
+
+  const [one, two] = [1, 2].map((id) => {
+    const member = new RunningProgram(['server', 'zoo.cfg'], ensemble.machine(id));
+    ensemble.members.set(id, member);
+    return member;
+  });
+  await one?.printed(/server 2 has lost the data.*waits for server 3/);
+  await two?.printed(/historyId is damaged.*accept-loss.* on server 1/);
+  assert.doesNotMatch(`${one?.output}${two?.output}`, /serves clients/);
+
+  await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(1) });
+  await two?.printed(/serves clients/);
+  await (await ensemble.connect('orders', 2)).create('/before/after');
+  await ensemble.restart(3);
+  const zk = await ensemble.connect('orders', 3);
+  assert.deepEqual(await zk.getChildren('/before'), ['after']);
+});
