@@ -185,7 +185,11 @@ test('the commands for a lost majority continue from the last member, and discar
   await ensemble.kill();
 
   for (const member of [two, three]) member.wipe();
-  for (const member of [one, two, three]) member.start();
+  // Step 1. An empty majority that cannot hear this member begins another history.
+  const earlier = one.log.length;
+  one.start();
+  await one.until('it can be heard', async () => one.log.includes('port is open', earlier));
+  for (const member of [two, three]) member.start();
   await one.until('it waits', async () => /servers 2, 3 have lost the data/.test(one.log));
   await assert.rejects(reader.runNext([one]), /has no leader: .*lost the data/);
   await reader.runNext([one]);
