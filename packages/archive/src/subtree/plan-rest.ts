@@ -4,7 +4,7 @@ import { type Curtain, closedAcl } from './curtain.ts';
 import { type Edit, isSameAcl } from './edit.ts';
 import { type EditPlan, fitEdits } from './edit-plan.ts';
 import { type Journal, mayBeWritten, type Progress, rollBackJournal } from './journal.ts';
-import { type LiveTree, Present } from './live-tree.ts';
+import { type LiveTree, type LiveZnode, Present } from './live-tree.ts';
 import { isUnwritten } from './marks.ts';
 
 /** The rest of an interrupted run. Its conflicts include those that earlier runs have skipped. */
@@ -138,19 +138,26 @@ async function lookBehindCurtain(
   if (root === undefined || isSameAcl(root.acl, acl)) return plan.curtain;
   // An administrator has set another ACL, which stays.
   if (!isSameAcl(root.acl, closedAcl(plan.curtain))) return null;
-  const own = ownData(plan, root.version, writesMax);
+  const own = ownData(plan, root, writesMax);
   const hidden = own === undefined ? dataOfOthers : own;
   present.znodes.set(path, { ...root, acl, data: root.data === undefined ? hidden : root.data });
   return { path, acl, isClosed: true };
 }
 
-/** Returns the root's data before its edit, after it, or after its roll-back; else undefined. */
-function ownData(plan: EditPlan, version: number, writesMax: number) {
+/**
+ * Returns the root's data before its edit, after it, or after its roll-back; else undefined. The
+ * version of a root that another client has created again says nothing.
+ */
+function ownData(plan: EditPlan, { czxid, version, aversion }: LiveZnode, writesMax: number) {
   const edit = plan.edits.find(({ path }) => path === plan.curtain?.path);
+  // A run creates the root closed. That of another client was closed by a setACL.
   if (edit?.type === 'create')
-    return writesMax > 0 && version === 0 ? edit.content.data : undefined;
+    return writesMax > 0 && version === 0 && aversion === 0 ? edit.content.data : undefined;
   if (edit?.type !== 'set') return undefined;
-  const writes = version - (plan.present.get(edit.path)?.version ?? 0);
+  const planned = plan.present.get(edit.path);
+  // The first journals have no czxid.
+  if ((planned?.czxid ?? czxid) !== czxid) return undefined;
+  const writes = version - (planned?.version ?? 0);
   return writes <= writesMax ? [edit.from, edit.to, edit.from][writes] : undefined;
 }
 

@@ -224,6 +224,41 @@ scripted('a write behind the curtain is not taken for that of a lost request', a
   assert.equal((await zk.getData('/app')).text, 'newer');
 });
 
+/** Another client replaces `/app`. Then a resume closes the curtain, and is interrupted. */
+async function replaceRootAndHideIt(script: Script): Promise<void> {
+  await script.zk.deleteTree('/app');
+  await script.zk.create('/app', 'newer');
+  await script.run('resume', ['request', 2]);
+}
+
+scripted('a resume keeps the data of a replaced root behind the curtain', async (script) => {
+  const { zk } = script;
+  await script.create('/app', '/app/a', '/app/b');
+  await script.accident(
+    async () => {
+      await zk.deleteTree('/app');
+      await zk.create('/app', 'wrong');
+    },
+    { curtain: true },
+  );
+  await script.run('begin', ['request', 1]);
+  await replaceRootAndHideIt(script);
+  assert.deepEqual(await script.finish('resume'), ['/app']);
+  assert.deepEqual(await script.names(), ['a', 'b']);
+  assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
+scripted('a roll-back keeps a replaced root behind the curtain', async (script) => {
+  const { zk } = script;
+  await script.create('/app', '/app/a', '/app/b', '/app/c');
+  await script.accident(() => zk.deleteTree('/app'), { curtain: true });
+  await script.run('begin', ['request', 2]);
+  await replaceRootAndHideIt(script);
+  assert.deepEqual(await script.finish('rollBack'), ['/app']);
+  assert.deepEqual(await script.names(), []);
+  assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
 scripted('a znode that is created again with the expected version stops a plan', async (script) => {
   const { zk } = script;
   await wrongValues(script);
