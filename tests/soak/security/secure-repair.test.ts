@@ -23,6 +23,9 @@ test('a secure ensemble waits beside a damaged historyId, until accept-loss on t
   });
   await one?.printed(/server 2 has lost the data.*waits for server 3/);
   await two?.printed(/historyId is damaged.*accept-loss.* on server 1/);
+  const inVain = await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(2) });
+  assert.match(inVain.stdout, /A voter with an intact file refuses that offer/);
+  await one?.printed(/no leader for 9 s/);
   assert.doesNotMatch(`${one?.output}${two?.output}`, /serves clients/);
 
   await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(1) });

@@ -103,5 +103,7 @@ function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string 
   const tree = `its tree at ${formatZxid(recovery.lastZxid)}`;
   const inSpite = doubt === null ? '' : `, in spite of this: ${doubt.fault}`;
   if (replica.ensemble === null) return `the server continues with ${tree}${inSpite}`;
-  return `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
+  const offer = `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
+  if (doubt?.kind !== 'historyIdDamaged') return offer;
+  return `${offer}. A voter with an intact file refuses that offer; if one runs, repeat the command there`;
 }
