@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
+import { until } from '../../harness/until.ts';
 import { InitEnsemble } from '../../support/security/init-ensemble.ts';
 
 test('a secure ensemble waits beside a damaged historyId, until accept-loss on the intact voter', async (t) => {
@@ -24,8 +25,12 @@ test('a secure ensemble waits beside a damaged historyId, until accept-loss on t
   await one?.printed(/server 2 has lost the data.*waits for server 3/);
   await two?.printed(/historyId is damaged.*accept-loss.* on server 1/);
   const inVain = await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(2) });
-  assert.match(inVain.stdout, /A voter with an intact file refuses that offer/);
-  await one?.printed(/no leader for 9 s/);
+  assert.match(inVain.stdout, /Voters with an intact historyId refuse this tree/);
+  const earlier = one?.output.length;
+  await until(
+    'it still waits',
+    () => one?.output.includes('has had no leader for', earlier) ?? false,
+  );
   assert.doesNotMatch(`${one?.output}${two?.output}`, /serves clients/);
 
   await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(1) });

@@ -105,5 +105,5 @@ function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string 
   if (replica.ensemble === null) return `the server continues with ${tree}${inSpite}`;
   const offer = `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
   if (doubt?.kind !== 'historyIdDamaged') return offer;
-  return `${offer}. A voter with an intact file refuses that offer; if one runs, repeat the command there`;
+  return `${offer}. Voters with an intact historyId refuse this tree. If there is such a voter, run the command there too`;
 }
