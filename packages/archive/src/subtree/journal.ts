@@ -1,3 +1,4 @@
+import type { Zxid } from '@meerkat/protocol';
 import { compareEdits, invertEdit, type Numbers } from './edit.ts';
 import type { EditPlan } from './edit-plan.ts';
 import type { Mark } from './marks.ts';
@@ -26,6 +27,8 @@ export interface Progress {
   readonly unwritten?: ReadonlySet<number>;
   /** The reasons why edits were skipped. */
   readonly skipped?: ReadonlyMap<number, string>;
+  /** The answered part that has created the root of the curtain. */
+  readonly rootZxid?: Zxid | undefined;
   /** The progress of `rollBackJournal`. */
   readonly back?: Progress;
 }

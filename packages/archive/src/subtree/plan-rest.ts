@@ -25,7 +25,7 @@ export async function planResume(tree: LiveTree, journal: Journal): Promise<Rest
     throw new ArchiveError('Cannot resume: a roll-back has begun. Finish it with --roll-back.');
   const present = await Present.synced(tree);
   const progress = await examineLastPart(journal, present);
-  const curtain = await lookBehindCurtain(present, plan, rootWrites(plan, progress));
+  const curtain = await lookBehindCurtain(present, journal, rootWrites(plan, progress));
   const rest = await fitRest(plan, progress, present);
   const hasRoot =
     curtain !== null &&
@@ -48,7 +48,7 @@ export async function planRollBack(tree: LiveTree, journal: Journal): Promise<Re
   // An earlier release has recorded nothing of its roll-back.
   const backWrites = isRollingBack && !forward.back ? 1 : rootWrites(inverse.plan, back);
   const writes = rootWrites(journal.plan, forward) * (1 + backWrites);
-  const curtain = await lookBehindCurtain(present, journal.plan, writes);
+  const curtain = await lookBehindCurtain(present, journal, writes);
   const rest = await fitRest(inverse.plan, back, present);
   return {
     ...rest,
@@ -128,9 +128,10 @@ function rootWrites({ edits, curtain }: EditPlan, progress: Progress): number {
  */
 async function lookBehindCurtain(
   present: Present,
-  plan: EditPlan,
+  journal: Journal,
   writesMax: number,
 ): Promise<Curtain | null> {
+  const { plan } = journal;
   if (plan.curtain === null) return null;
   const { path, acl } = plan.curtain;
   await present.read([path]);
@@ -138,26 +139,28 @@ async function lookBehindCurtain(
   if (root === undefined || isSameAcl(root.acl, acl)) return plan.curtain;
   // An administrator has set another ACL, which stays.
   if (!isSameAcl(root.acl, closedAcl(plan.curtain))) return null;
-  const own = ownData(plan, root, writesMax);
+  const own = isReplaced(journal, path, root) ? undefined : ownData(plan, root.version, writesMax);
   const hidden = own === undefined ? dataOfOthers : own;
   present.znodes.set(path, { ...root, acl, data: root.data === undefined ? hidden : root.data });
   return { path, acl, isClosed: true };
 }
 
-/**
- * Returns the root's data before its edit, after it, or after its roll-back; else undefined. The
- * version of a root that another client has created again says nothing.
- */
-function ownData(plan: EditPlan, { czxid, version, aversion }: LiveZnode, writesMax: number) {
-  const edit = plan.edits.find(({ path }) => path === plan.curtain?.path);
-  // A run creates the root closed. That of another client was closed by a setACL.
-  if (edit?.type === 'create')
-    return writesMax > 0 && version === 0 && aversion === 0 ? edit.content.data : undefined;
-  if (edit?.type !== 'set') return undefined;
-  const planned = plan.present.get(edit.path);
+/** Whether another client has created the root. Its version then says nothing. */
+function isReplaced({ plan, progress }: Journal, path: string, root: LiveZnode): boolean {
+  const planned = plan.present.get(path);
   // The first journals have no czxid.
-  if ((planned?.czxid ?? czxid) !== czxid) return undefined;
-  const writes = version - (planned?.version ?? 0);
+  if (planned !== undefined) return root.czxid !== (planned.czxid ?? root.czxid);
+  // A run creates the root closed, so without its reply, only a setACL shows another creator.
+  return progress.rootZxid === undefined ? root.aversion > 0 : root.czxid !== progress.rootZxid;
+}
+
+/** Returns the root's data before its edit, after it, or after its roll-back; else undefined. */
+function ownData(plan: EditPlan, version: number, writesMax: number) {
+  const edit = plan.edits.find(({ path }) => path === plan.curtain?.path);
+  if (edit?.type === 'create')
+    return writesMax > 0 && version === 0 ? edit.content.data : undefined;
+  if (edit?.type !== 'set') return undefined;
+  const writes = version - (plan.present.get(edit.path)?.version ?? 0);
   return writes <= writesMax ? [edit.from, edit.to, edit.from][writes] : undefined;
 }
 

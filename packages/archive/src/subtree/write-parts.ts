@@ -67,13 +67,19 @@ async function writeRecorded(
   journal: Journal,
 ) {
   const before = journal.progress;
-  const { edits } = journal.plan;
+  const { edits, curtain } = journal.plan;
   let end = before.written;
   while (end < edits.length && compareEdits(edits[end] as Edit, lastEdit) <= 0) end++;
   const sent = Math.max(before.sent, end);
   journal.save({ ...before, sent, marks });
   const outcome = await tree.write(writes);
-  journal.save('code' in outcome ? before : { ...before, written: end, sent, marks: undefined });
+  if ('code' in outcome) {
+    journal.save(before);
+    return outcome;
+  }
+  const createsRoot = writes.some(({ op, path }) => op === 'create' && path === curtain?.path);
+  const rootZxid = createsRoot ? outcome.zxid : before.rootZxid;
+  journal.save({ ...before, written: end, sent, marks: undefined, rootZxid });
   return outcome;
 }
 

@@ -248,15 +248,62 @@ scripted('a resume keeps the data of a replaced root behind the curtain', async 
   assert.equal((await zk.getData('/app')).text, 'newer');
 });
 
-scripted('a roll-back keeps a replaced root behind the curtain', async (script) => {
-  const { zk } = script;
+/** The plan creates `/app` closed, and then each child in a part of its own. */
+async function deletedRoot(script: Script): Promise<void> {
   await script.create('/app', '/app/a', '/app/b', '/app/c');
-  await script.accident(() => zk.deleteTree('/app'), { curtain: true });
+  await script.accident(() => script.zk.deleteTree('/app'), { curtain: true });
+}
+
+for (const at of [
+  ['reply', 1],
+  ['request', 2],
+] as const) {
+  scripted(`a roll-back keeps a replaced, hidden root after a lost ${at[0]}`, async (script) => {
+    await deletedRoot(script);
+    await script.run('begin', at);
+    await replaceRootAndHideIt(script);
+    assert.deepEqual(await script.finish('rollBack'), ['/app']);
+    assert.deepEqual(await script.names(), []);
+    assert.equal((await script.zk.getData('/app')).text, 'newer');
+  });
+}
+
+scripted('a roll-back keeps a root that was replaced with the closed ACL', async (script) => {
+  const { zk } = script;
+  await deletedRoot(script);
   await script.run('begin', ['request', 2]);
-  await replaceRootAndHideIt(script);
+  await zk.sync();
+  const { acl } = await zk.getAcl('/app');
+  await zk.delete('/app');
+  await zk.create('/app', 'newer', { acl });
   assert.deepEqual(await script.finish('rollBack'), ['/app']);
-  assert.deepEqual(await script.names(), []);
+  await zk.sync();
   assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
+scripted('a roll-back deletes its root although the curtain was opened by hand', async (script) => {
+  const { zk } = script;
+  await deletedRoot(script);
+  await script.run('begin', ['request', 2]);
+  await zk.setAcl('/app', openAcl);
+  await script.run('resume', ['request', 2]);
+  assert.deepEqual(await script.finish('rollBack'), []);
+  await zk.sync();
+  assert.equal(await zk.exists('/app'), null);
+});
+
+scripted('a resume writes the hidden root of a journal without czxids', async (script) => {
+  const { zk } = script;
+  await script.create('/app', '/app/a');
+  const damage = () => Promise.all([zk.setData('/app', 'wrong'), zk.delete('/app/a')]);
+  await script.accident(damage, { curtain: true });
+  await script.run('begin', ['request', 2]);
+  const { plan, progress } = script.folder.readJournal() as Journal;
+  for (const znode of plan.present.values()) Object.assign(znode, { czxid: undefined });
+  script.folder.beginJournal(plan).save(progress);
+  assert.deepEqual(await script.finish('resume'), []);
+  await zk.sync();
+  assert.equal((await zk.getData('/app')).text, large('/app'));
 });
 
 scripted('a znode that is created again with the expected version stops a plan', async (script) => {
