@@ -48,5 +48,7 @@ export async function startSeaweedFs(): Promise<SeaweedFs> {
     );
   };
   await until('SeaweedFS stores objects', isReady, { detail: () => weed.output });
+  // It adds all but the first volume of a bucket 15 s after its start, and writes wait for them.
+  await weed.printed(/Registered Volume 7 /);
   return { environment, close: () => weed.close('SIGKILL') };
 }
