@@ -70,17 +70,25 @@ test('the failures of a proxy name it, but not its password', async (t) => {
   await fails({}, /it has answered HTTP 404/, 1);
 });
 
-test('a silent proxy ends the attempt, and its connection is closed', async (t) => {
-  const { proxy, variables } = await start(t);
-  const AWS_ENDPOINT_URL = `https://127.0.0.1:${await freePort()}`;
-  const closed = new Promise((resolve) => {
-    proxy.onConnect = (socket) => resolve(once(socket.resume(), 'end'));
+for (const [peer, answer] of [
+  ['proxy', ''],
+  ['store behind a proxy', 'HTTP/1.1 200 OK\r\n\r\n'],
+] as const) {
+  test(`a silent ${peer} ends the attempt, and its connection is closed`, async (t) => {
+    const { proxy, variables } = await start(t);
+    const AWS_ENDPOINT_URL = `https://127.0.0.1:${await freePort()}`;
+    const closed = new Promise((resolve) => {
+      proxy.onConnect = (socket) => {
+        socket.write(answer);
+        resolve(once(socket.resume(), 'end'));
+      };
+    });
+    const settings = { ...variables, AWS_ENDPOINT_URL, AWS_MAX_ATTEMPTS: '1' };
+    const store = await openBucket(settings, undefined, 1000);
+    await assert.rejects(store.get('a'), /through the proxy .*: no answer within 1000 ms/);
+    await closed;
   });
-  const settings = { ...variables, AWS_ENDPOINT_URL, AWS_MAX_ATTEMPTS: '1' };
-  const store = await openBucket(settings, undefined, 1000);
-  await assert.rejects(store.get('a'), /through the proxy .*: no answer within 1000 ms/);
-  await closed;
-});
+}
 
 async function start(
   t: TestContext,

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { type ClientRequest, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
@@ -76,6 +77,13 @@ class TunnelAgent extends HttpsProxyAgent<string> {
     };
     const socket = await new HttpsProxyAgent(this.proxy, { signal: silence.signal })
       .connect(request, { ...options, ...identity })
+      .then(async (opened) => {
+        // After an abort, the socket's own error comes late.
+        opened.on('error', () => {});
+        // Node 26 drops a socket with unread bytes, such as those of a handshake that has begun.
+        if (status === 200) await once(opened, 'secureConnect', { signal: silence.signal });
+        return opened;
+      })
       .catch((error: unknown) => {
         if (!silence.signal.aborted) throw error;
         const message = `no answer within ${this.#silenceMsMax} ms`;
