@@ -35,9 +35,9 @@ class Member {
   foreign = '';
   connects = 0;
 
-  constructor(myId: number, config: string, oracle: Oracle | null = null) {
+  constructor(myId: number, config: string, oracle: Oracle | null = null, own = timing) {
     this.view = new QuorumView(quorumVerifierOf(parseQuorumConfig(config), oracle));
-    this.election = new FastLeaderElection(myId, this.view, timing, this.clock, {
+    this.election = new FastLeaderElection(myId, this.view, own, this.clock, {
       send: (sid, frame) => {
         const said = decodeNotification(frame, 4, frame.length);
         assert.ok(!('malformed' in said));
@@ -553,6 +553,17 @@ test('a member joins a leader that has a quorum with it, but not at once if that
   one.election.startLooking(fresh);
   one.hear(3, { state: leading });
   assert.equal(one.elected, `${following} 3 @1 by 1,3`);
+  one.election.startLooking({ ...fresh, silentLeader: 3 });
+  one.hear(3, { state: leading });
+  assert.equal(one.election.state, looking);
+  one.clock.advance(1400);
+  one.hear(3, { state: leading });
+  assert.equal(one.election.state, following);
+});
+
+test('a member joins its silent leader again also if the interval of its votes cannot grow', () => {
+  const config = [1, 2, 3].map((id) => `server.${id}=host${id}:2888:3888`).join('\n');
+  const one = new Member(1, config, null, { ...timing, notificationIntervalMaxMs: 200 });
   one.election.startLooking({ ...fresh, silentLeader: 3 });
   one.hear(3, { state: leading });
   assert.equal(one.election.state, looking);

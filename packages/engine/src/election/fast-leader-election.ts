@@ -55,6 +55,7 @@ export class FastLeaderElection implements TimerListener {
   readonly #settledVotes = new Map<number, Vote>();
   /** Voters whose votes are ignored in this round. */
   readonly #ignored = new Set<number>();
+  /** Doubles with each repetition of the vote, also beyond the longest wait, so it shows lateness. */
   #intervalMs = 0;
   #timer = 0;
   #timerToken = 0;
@@ -273,7 +274,7 @@ export class FastLeaderElection implements TimerListener {
     }
     if (this.#outputs.hasEmptyQueue()) this.#sendProposal();
     else this.#outputs.connectAll();
-    this.#intervalMs = Math.min(this.#intervalMs * 2, this.#timing.notificationIntervalMaxMs);
+    this.#intervalMs *= 2;
     // Without messages, only the oracle can have changed its answer.
     const tracker = this.#trackerOfProposal();
     if (this.#hasOwnVote() && tracker.hasAllQuorums()) this.#elect(tracker);
@@ -569,7 +570,7 @@ export class FastLeaderElection implements TimerListener {
 
   #waitForVotes(): void {
     this.#phase = 'waiting';
-    this.#startTimer(this.#intervalMs);
+    this.#startTimer(Math.min(this.#intervalMs, this.#timing.notificationIntervalMaxMs));
   }
 
   #startTimer(delayMs: number): void {
