@@ -426,9 +426,9 @@ export function drawnSettings(
   const limits = drawLimits(new SeededRandom(seed + limitsSeed));
   const members = drawSettings(random);
   // Sessions whose end does not name their znodes cannot be replayed over a snapshot that was
-  // written or sent meanwhile [ZOOKEEPER-3145].
+  // written or sent meanwhile [ZOOKEEPER-3145]. Small pieces alone make a stream take turns.
   const { snapshotSliceBytes, snapshotDelayMs } = plainStorage;
-  const { streamAheadBytes: _, ...ensembleLimits } = limits.ensembleLimits;
+  const { streamAheadBytes: _, streamPieceBytes: __, ...ensembleLimits } = limits.ensembleLimits;
   const atOnce = members.closeSessionTxnEnabled
     ? {}
     : { snapshotSliceBytes, snapshotDelayMs, ensembleLimits };
