@@ -275,6 +275,24 @@ test('a record that overwrote another one is not mistaken for the end of its epo
   assert.throws(() => data.recover(), { kind: 'logGap' });
 });
 
+test('an earlier record in the place of the last one of an epoch is not taken for a repetition', () => {
+  const two = 2 * 2 ** 32;
+  for (const snapshotZxid of [0, 2, 3]) {
+    const data = new Directory();
+    data.snapshot(snapshotZxid);
+    const path = data.log(range(1, 4));
+    data.log([two + 1]);
+    const second = data.disk.contentOf(path).slice(16 + recordBytes(1), 16 + 2 * recordBytes(1));
+    for (const [i, byte] of second.entries())
+      data.disk.corrupt(path, 16 + 3 * recordBytes(1) + i, byte);
+    data.refuses('logGap');
+  }
+  const repeated = new Directory();
+  repeated.snapshot(0);
+  for (const zxids of [range(1, 4), range(3, 4), [two + 1]]) repeated.log(zxids);
+  assert.equal(repeated.recover().lastZxid, two + 1);
+});
+
 test('a record that was never written is not mistaken for the end of its epoch', () => {
   const [one, two] = [2 ** 32, 2 * 2 ** 32];
   const data = new Directory();

@@ -214,6 +214,29 @@ test('a late record that was not sent is reported as missing', () => {
   assert.throws(() => read(range), StorageError);
 });
 
+const lostEnds: Record<string, (content: Uint8Array, third: number) => void> = {
+  'has a wrong checksum': (content, third) => content.fill(8, third + 50, third + 51),
+  'was never written': (content, third) => content.fill(0, third, third + recordBytes),
+  'was overwritten by an earlier one': (content, third) => {
+    content.copyWithin(third, 16, 16 + recordBytes);
+    content.copyWithin(third + recordBytes, 16, 16 + recordBytes);
+  },
+};
+
+for (const [what, damage] of Object.entries(lostEnds)) {
+  test(`a new epoch does not hide a record that ${what}`, () => {
+    const files = new Files().add(numbers(1, 4)).add([inEpoch(1, 1), inEpoch(1, 2)]);
+    assert.equal(read(rangeOf(files, 1)).length, 5);
+    damage(files.contents.get('log.1') as Uint8Array, 16 + 2 * recordBytes);
+    assert.throws(() => read(rangeOf(files, 1)), { kind: 'logGap' });
+    assert.equal(rangeOf(files, 2).isJoined, false);
+    const beforeMemory = rangeOf(files, 1, 4);
+    assert.deepEqual(read(beforeMemory), [2]);
+    assert.throws(() => beforeMemory.checkJoins(inEpoch(1, 1)), { kind: 'logGap' });
+    assert.deepEqual(read(rangeOf(files, inEpoch(1, 1))), [inEpoch(1, 2)]);
+  });
+}
+
 test('the newest file ends at its last complete record', () => {
   const whole = new Files().add(numbers(1, 10)).contents.get('log.1') ?? new Uint8Array(0);
   for (let length = 0; length <= whole.length; length += 7) {

@@ -4,8 +4,8 @@ import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../../storage/files/file-names.ts';
 import { StorageError, type StorageErrorPlace } from '../../storage/files/storage-error.ts';
 import { isZero, LogFileReader } from '../../storage/log/log-file-reader.ts';
-import { follows } from '../../storage/log/log-format.ts';
 import { logsFrom, type RecordSink } from '../../storage/log/log-replay.ts';
+import { classifyTail } from '../../storage/log/log-tail.ts';
 import { ReadOrder } from '../../storage/log/read-order.ts';
 import { digestIn, type RecordedDigest } from '../../transactions/transaction-bytes.ts';
 
@@ -113,11 +113,13 @@ export class LogRange {
       const hasRecord = this.#openNextFile(isChecked);
       const zxid = this.#nextZxid();
       if (hasRecord && zxid <= this.#afterZxid) {
+        this.#order.onPassed(zxid);
         if (zxid > this.beforeZxid) this.#skipTo(zxid);
       } else if (this.#reader?.isSound !== false) {
         this.#endSearch();
       } else {
         // The file ends here, as for every reader that checks records.
+        this.#order.onUnreadable();
         this.#reader.close();
         this.#reader = null;
       }
@@ -178,7 +180,7 @@ export class LogRange {
       if (reader.zxid > this.lastZxid) this.#give(reader, sink);
       else if (reader.zxid > this.#afterZxid && !this.#order.has(reader.zxid)) {
         throw gapError(this.#placeOf(reader), this.lastZxid, reader.zxid);
-      }
+      } else this.#order.onPassed(reader.zxid);
       this.#isEnded = !this.#openNextFile() || this.#nextZxid() > this.#throughZxid;
     }
     return !this.#isEnded;
@@ -191,7 +193,7 @@ export class LogRange {
    */
   checkJoins(next: Zxid): void {
     assert(this.#isEnded, 'the reader is at the end of the log', this.lastZxid, next);
-    if (follows(this.lastZxid, next)) return;
+    if (this.#order.isNext(this.lastZxid, next)) return;
     throw gapError({ file: this.#path() }, this.lastZxid, next);
   }
 
@@ -214,7 +216,7 @@ export class LogRange {
 
   #give(reader: LogFileReader, sink: RecordSink): void {
     const { zxid } = reader;
-    if (!follows(this.beforeZxid, zxid) && zxid !== this.lastZxid + 1) {
+    if (!this.#order.isNext(this.beforeZxid, zxid) && zxid !== this.lastZxid + 1) {
       throw gapError(this.#placeOf(reader), this.beforeZxid, zxid);
     }
     sink(reader.bytes, reader.start, reader.end, zxid);
@@ -234,7 +236,8 @@ export class LogRange {
     const next = this.#nextZxid();
     if (next < 0 || next > this.#throughZxid) this.#isEnded = true;
     const isPassed = before === after || (counterOf(after) === 0 && before >= 0);
-    this.#isJoined = next === after + 1 || (isPassed && (next < 0 || follows(before, next)));
+    this.#isJoined =
+      next === after + 1 || (isPassed && (next < 0 || this.#order.isNext(before, next)));
   }
 
   /** The record at the reader's position; -1 when there is none. */
@@ -254,6 +257,7 @@ export class LogRange {
     for (;;) {
       if (this.#reader?.next(isChecked) === true) return true;
       if (this.#reader?.ending === 'foreign') throw this.#foreignHeader();
+      if (this.#reader !== null && this.#endsEarly(this.#reader)) this.#order.onUnreadable();
       this.#reader?.close();
       this.#reader = null;
       const file = this.#files[this.#index + 1];
@@ -261,6 +265,13 @@ export class LogRange {
       this.#index++;
       this.#reader = new LogFileReader(this.#disk, file.path, null, this.#limits);
     }
+  }
+
+  /** Whether more follows the last record that was read. The newest file may still grow. */
+  #endsEarly({ ending, offset }: LogFileReader): boolean {
+    if (ending === 'mismatch') return true;
+    if (this.#index === this.#files.length - 1) return false;
+    return classifyTail(this.#disk, this.#path(), offset, false, probeBytes).kind !== 'clean';
   }
 
   #foreignHeader(): StorageError {

@@ -10,7 +10,7 @@ import type { Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../files/file-names.ts';
 import { StorageError } from '../files/storage-error.ts';
 import { LogFileReader } from './log-file-reader.ts';
-import { fileHeaderBytes, follows } from './log-format.ts';
+import { fileHeaderBytes } from './log-format.ts';
 import { classifyTail } from './log-tail.ts';
 import { ReadOrder } from './read-order.ts';
 
@@ -201,6 +201,7 @@ class Replay {
     const { zxid } = reader;
     if (zxid <= this.lastZxid) {
       const { fromZxid, skipRecord } = this.#options;
+      this.#order.onPassed(zxid);
       if (zxid <= fromZxid) return skipRecord?.(reader.bytes, reader.start, reader.end, zxid);
       // After a damaged end, even a known record may be in the place of a missing one.
       if (this.#brokenEnd !== null || !this.#order.has(zxid)) throw this.#gap(file, reader);
@@ -232,7 +233,8 @@ class Replay {
    * of a new epoch would hide it.
    */
   #isNext(zxid: Zxid): boolean {
-    return this.#brokenEnd === null ? follows(this.lastZxid, zxid) : zxid === this.lastZxid + 1;
+    const { lastZxid } = this;
+    return this.#brokenEnd === null ? this.#order.isNext(lastZxid, zxid) : zxid === lastZxid + 1;
   }
 
   #gap(file: DataFile, reader: LogFileReader): StorageError {

@@ -1,14 +1,20 @@
 import { epochOf, type Zxid } from '@meerkat/protocol';
+import { follows } from './log-format.ts';
 
 /**
  * Recognises records that were read before: servers sometimes log a transaction twice. Stores how
  * far each epoch was read. A late record that was never read is no repetition: another record was
  * in its place.
+ *
+ * Zxids do not show where an epoch ends. So a new epoch may only come right after the newest record.
  */
 export class ReadOrder {
   readonly #ends = new Map<number, Zxid>();
   #epoch = -1;
   #end: Zxid;
+  /** The highest zxid in the files so far, and whether nothing else has come after it. */
+  #newest = -1;
+  #isAtNewest = true;
 
   /** @param fromZxid the state before the first record */
   constructor(fromZxid: Zxid) {
@@ -22,6 +28,23 @@ export class ReadOrder {
     if (epoch !== this.#epoch) this.#ends.set(this.#epoch, this.#end);
     this.#epoch = epoch;
     this.#end = zxid;
+    this.onPassed(zxid);
+  }
+
+  /** Notes a record that the reader does not need. */
+  onPassed(zxid: Zxid): void {
+    this.#isAtNewest = zxid >= this.#newest;
+    if (this.#isAtNewest) this.#newest = zxid;
+  }
+
+  /** Notes bytes that may have been a record. */
+  onUnreadable(): void {
+    this.#isAtNewest = false;
+  }
+
+  /** Whether no transaction can be missing between the last one and the next record. */
+  isNext(last: Zxid, next: Zxid): boolean {
+    return this.#isAtNewest ? follows(last, next) : next === last + 1;
   }
 
   /** Whether a record that is not newer than the last one was read before. */
