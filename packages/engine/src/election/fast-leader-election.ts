@@ -55,7 +55,7 @@ export class FastLeaderElection implements TimerListener {
   readonly #settledVotes = new Map<number, Vote>();
   /** Voters whose votes are ignored in this round. */
   readonly #ignored = new Set<number>();
-  /** Doubles with each repetition of the vote, also beyond the longest wait, so it shows lateness. */
+  /** Doubles with each repeated vote, also beyond the longest wait, so that it shows lateness. */
   #intervalMs = 0;
   #timer = 0;
   #timerToken = 0;

@@ -287,10 +287,12 @@ test('an earlier record in the place of the last one of an epoch is not taken fo
       data.disk.corrupt(path, 16 + 3 * recordBytes(1) + i, byte);
     data.refuses('logGap');
   }
-  const repeated = new Directory();
-  repeated.snapshot(0);
-  for (const zxids of [range(1, 4), range(3, 4), [two + 1]]) repeated.log(zxids);
-  assert.equal(repeated.recover().lastZxid, two + 1);
+  for (const again of [range(3, 4), range(2, 3)]) {
+    const repeated = new Directory();
+    repeated.snapshot(0);
+    for (const zxids of [range(1, 4), again, [two + 1]]) repeated.log(zxids);
+    assert.equal(repeated.recover().lastZxid, two + 1);
+  }
 });
 
 test('a record that was never written is not mistaken for the end of its epoch', () => {

@@ -229,13 +229,33 @@ for (const [what, damage] of Object.entries(lostEnds)) {
     assert.equal(read(rangeOf(files, 1)).length, 5);
     damage(files.contents.get('log.1') as Uint8Array, 16 + 2 * recordBytes);
     assert.throws(() => read(rangeOf(files, 1)), { kind: 'logGap' });
-    assert.equal(rangeOf(files, 2).isJoined, false);
+    const searched = rangeOf(files, 2);
+    assert.equal(searched.isJoined, false);
+    assert.equal(searched.reopened(inEpoch(1, 2)).isJoined, false);
     const beforeMemory = rangeOf(files, 1, 4);
     assert.deepEqual(read(beforeMemory), [2]);
     assert.throws(() => beforeMemory.checkJoins(inEpoch(1, 1)), { kind: 'logGap' });
     assert.deepEqual(read(rangeOf(files, inEpoch(1, 1))), [inEpoch(1, 2)]);
+
+    const single = new Files().add(numbers(1, 4));
+    damage(single.contents.get('log.1') as Uint8Array, 16 + 2 * recordBytes);
+    const newest = rangeOf(single, 1);
+    assert.deepEqual(read(newest), [2]);
+    assert.throws(() => newest.checkJoins(inEpoch(1, 1)), { kind: 'logGap' });
   });
 }
+
+test('a new epoch does not hide a long hole, damage before a repetition, or a later record', () => {
+  const hole = new Files().add(numbers(1, 200)).add([inEpoch(1, 1)]);
+  hole.contents.get('log.1')?.fill(0, 16 + 2 * recordBytes, 16 + 190 * recordBytes);
+  assert.throws(() => read(rangeOf(hole, 1)), { kind: 'logGap' });
+  const repeated = new Files().add(numbers(1, 4)).add([3, inEpoch(1, 1)]);
+  repeated.contents.get('log.1')?.fill(8, 66 + 3 * recordBytes, 67 + 3 * recordBytes);
+  assert.throws(() => read(rangeOf(repeated, 1)), { kind: 'logGap' });
+  const later = rangeOf(new Files().add([1, 2, 3, inEpoch(1, 2)]), 1, inEpoch(1, 0));
+  assert.deepEqual(read(later), [2, 3]);
+  assert.throws(() => later.checkJoins(inEpoch(1, 1)), { kind: 'logGap' });
+});
 
 test('the newest file ends at its last complete record', () => {
   const whole = new Files().add(numbers(1, 10)).contents.get('log.1') ?? new Uint8Array(0);

@@ -1,4 +1,5 @@
 import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { defaultLimits } from '../../base/limits.ts';
 import { type Disk, DiskError } from '../../base/ports.ts';
 import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
 import { type DataFile, listLogs } from '../../storage/files/file-names.ts';
@@ -35,7 +36,7 @@ export class LogRange {
   readonly #afterZxid: Zxid;
   readonly #throughZxid: Zxid;
   readonly #files: readonly DataFile[];
-  readonly #order: ReadOrder;
+  #order: ReadOrder;
   /** Index of the file that `#reader` reads. */
   #index = -1;
   #reader: LogFileReader | null = null;
@@ -86,6 +87,7 @@ export class LogRange {
     const found = this.#reader;
     const path = this.#path();
     this.close();
+    range.#order = this.#order;
     range.beforeZxid = this.beforeZxid;
     range.afterDigest = this.afterDigest;
     range.digestZxid = this.digestZxid;
@@ -193,6 +195,8 @@ export class LogRange {
    */
   checkJoins(next: Zxid): void {
     assert(this.#isEnded, 'the reader is at the end of the log', this.lastZxid, next);
+    // The range may have ended at a later record that is in the place of another one.
+    if (this.#reader !== null && this.#reader.zxid !== next) this.#order.onUnreadable();
     if (this.#order.isNext(this.lastZxid, next)) return;
     throw gapError({ file: this.#path() }, this.lastZxid, next);
   }
@@ -267,11 +271,10 @@ export class LogRange {
     }
   }
 
-  /** Whether more follows the last record that was read. The newest file may still grow. */
-  #endsEarly({ ending, offset }: LogFileReader): boolean {
-    if (ending === 'mismatch') return true;
-    if (this.#index === this.#files.length - 1) return false;
-    return classifyTail(this.#disk, this.#path(), offset, false, probeBytes).kind !== 'clean';
+  /** Whether more follows the last record that was read, if only one that is being written. */
+  #endsEarly({ offset }: LogFileReader): boolean {
+    const { logGroupBytesMax } = defaultLimits;
+    return classifyTail(this.#disk, this.#path(), offset, false, logGroupBytesMax).kind !== 'clean';
   }
 
   #foreignHeader(): StorageError {

@@ -6,15 +6,18 @@ import { follows } from './log-format.ts';
  * far each epoch was read. A late record that was never read is no repetition: another record was
  * in its place.
  *
- * Zxids do not show where an epoch ends. So a new epoch may only come right after the newest record.
+ * Zxids do not show where an epoch ends. So no new epoch may follow a place at which a record may
+ * have been: unreadable bytes, or a single old record. A repetition is a run of records.
  */
 export class ReadOrder {
   readonly #ends = new Map<number, Zxid>();
   #epoch = -1;
   #end: Zxid;
-  /** The highest zxid in the files so far, and whether nothing else has come after it. */
+  /** The highest zxid in the files so far, and the last one. */
   #newest = -1;
-  #isAtNewest = true;
+  #previous = -1;
+  #isPreviousStray = false;
+  #isUnreadableAfterNewest = false;
 
   /** @param fromZxid the state before the first record */
   constructor(fromZxid: Zxid) {
@@ -33,18 +36,22 @@ export class ReadOrder {
 
   /** Notes a record that the reader does not need. */
   onPassed(zxid: Zxid): void {
-    this.#isAtNewest = zxid >= this.#newest;
-    if (this.#isAtNewest) this.#newest = zxid;
+    this.#isPreviousStray = zxid < this.#newest && zxid !== this.#previous + 1;
+    this.#previous = zxid;
+    if (zxid <= this.#newest) return;
+    this.#newest = zxid;
+    this.#isUnreadableAfterNewest = false;
   }
 
   /** Notes bytes that may have been a record. */
   onUnreadable(): void {
-    this.#isAtNewest = false;
+    this.#isUnreadableAfterNewest = true;
   }
 
   /** Whether no transaction can be missing between the last one and the next record. */
   isNext(last: Zxid, next: Zxid): boolean {
-    return this.#isAtNewest ? follows(last, next) : next === last + 1;
+    if (this.#isPreviousStray || this.#isUnreadableAfterNewest) return next === last + 1;
+    return follows(last, next);
   }
 
   /** Whether a record that is not newer than the last one was read before. */
