@@ -553,21 +553,20 @@ test('a member joins a leader that has a quorum with it, but not at once if that
   one.election.startLooking(fresh);
   one.hear(3, { state: leading });
   assert.equal(one.elected, `${following} 3 @1 by 1,3`);
-  one.election.startLooking({ ...fresh, silentLeader: 3 });
-  one.hear(3, { state: leading });
-  assert.equal(one.election.state, looking);
-  one.clock.advance(1400);
-  one.hear(3, { state: leading });
-  assert.equal(one.election.state, following);
+  assertJoinsSilentLeaderLate(one);
 });
 
 test('a member joins its silent leader again also if the interval of its votes cannot grow', () => {
   const config = [1, 2, 3].map((id) => `server.${id}=host${id}:2888:3888`).join('\n');
-  const one = new Member(1, config, null, { ...timing, notificationIntervalMaxMs: 200 });
+  const fixed = { ...timing, notificationIntervalMaxMs: 200 };
+  assertJoinsSilentLeaderLate(new Member(1, config, null, fixed));
+});
+
+function assertJoinsSilentLeaderLate(one: Member): void {
   one.election.startLooking({ ...fresh, silentLeader: 3 });
   one.hear(3, { state: leading });
   assert.equal(one.election.state, looking);
   one.clock.advance(1400);
   one.hear(3, { state: leading });
   assert.equal(one.election.state, following);
-});
+}

@@ -254,13 +254,15 @@ test('no client notices a reconfiguration that makes the leader an observer', ()
 test('a local session is upgraded once, although the leader dies in between', () => {
   const { cluster, leader, near } = running({ localSessions: true, localSessionsUpgrading: true });
   const client = open(cluster, near);
+  // Without any transaction, the next leader would send a snapshot.
+  client.call(...setData('/', 'x'));
   cluster.fabric.setBlocked(near.host, leader.host, true);
   client.send(...ephemeral('/e'));
   cluster.advance(20);
   killWithPackets(cluster, leader);
   cluster.fabric.heal();
   cluster.advance(500);
-  assert.deepEqual(client.takeSummary(), ['#1']);
+  assert.deepEqual(client.takeSummary(), ['#2']);
   client.call(OpCode.closeSession);
   assert.deepEqual(rootOf(open(cluster, near)), []);
 });

@@ -125,8 +125,7 @@ test('a server with a duplicate id does not replace the active one', () => {
   cluster.member(1).crash('power');
   cluster.fabric.setBlocked('host1', 'host3', true);
   cluster.advanceTicks(2);
-  const successor = new HostilePeer(cluster, 'elsewhere');
-  successor.dial('host3', hello(1), ackEpoch(0, 0), packet(PacketType.ack, zxidOf(1, 0)));
+  const successor = servingAs1(cluster, 'elsewhere');
   assert.equal(successor.isClosed, false, cluster.notices.join('\n'));
 });
 
@@ -285,7 +284,8 @@ test('a packet other than the expected ACKEPOCH or ACK of NEWLEADER is refused',
   for (const [messages, why] of cases) {
     const cluster = servingCluster([2, 3]);
     const peer = new HostilePeer(cluster, 'host1');
-    peer.dial('host3', hello(1), ...messages);
+    peer.dial('host3', hello(1));
+    for (const message of messages) peer.send(message);
     const lines = cluster.takeNotices().filter((line) => !/syncing|stream ended/.test(line));
     cluster.notices.push(...lines);
     assertDisconnected(cluster, peer, why);

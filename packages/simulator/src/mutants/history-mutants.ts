@@ -11,6 +11,14 @@ export const historyMutants: readonly Mutant[] = [
     replace: 'false',
   },
   {
+    name: 'forgetful-voter-joins-at-once',
+    fault: 'a voter that has lost its files gives a quorum to a leader that was replaced',
+    detectedBy: { script: 'forgotten-epoch.test.ts' },
+    file: 'engine/replication/leader/learner-admission.js',
+    find: '!this.#mayHaveForgotten(link)',
+    replace: 'true',
+  },
+  {
     name: 'history-ids-ignored',
     fault: 'members with different history ids elect each other',
     detectedBy: { script: 'standings.test.ts' },

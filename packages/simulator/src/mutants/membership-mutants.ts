@@ -31,8 +31,8 @@ export const membershipMutants: readonly Mutant[] = [
     name: 'new-config-served-before-commit',
     fault: 'a learner that joins during a reconfiguration serves with the proposed configuration',
     detectedBy: { script: 'membership.test.ts' },
-    file: 'engine/replication/leader/leader.js',
-    find: 'this.#isEstablished ? current : lastSeen',
+    file: 'engine/replication/leader/learner-admission.js',
+    find: 'this.#leader.isEstablished ? current : lastSeen',
     replace: 'lastSeen',
   },
   {

@@ -66,10 +66,14 @@ test('no snapshot begins while the znode of the configuration is older than the 
   const [follower] = ensemble.theFollowers();
   const until = (what: string, isSo: () => boolean): number =>
     ensemble.runUntil(isSo, 60_000, what, () => `member ${follower.id}`);
-  ensemble.propose(ensemble.adminAt(leader), joining(leader, 'participant'));
-  until('the proposal arrives', () => follower.replica?.member?.view.lastSeen !== null);
   const others = ensemble.belonging.filter((member) => member !== follower);
+  const admin = ensemble.adminAt(leader);
+  // The commit must not arrive with the proposal.
+  for (const member of others) member.diskDelayMs = 500;
+  ensemble.propose(admin, joining(leader, 'participant'));
+  until('the proposal arrives', () => follower.replica?.member?.view.lastSeen !== null);
   ensemble.crashAll(others);
+  for (const member of others) member.diskDelayMs = 0;
   until('the proposal is applied', () => follower.replica?.member?.proposal !== null);
   assert.equal(follower.replica?.beginSnapshot(), false);
   ensemble.begin(others).untilServing();

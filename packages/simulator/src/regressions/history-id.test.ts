@@ -86,6 +86,7 @@ test('files without an id open as they are, and get one', () => {
   for (const member of cluster.members) {
     member.disk.remove(`${member.snapshotDirectory}/historyId`);
   }
+  cluster.takeNotices();
   start(cluster, 1, 2);
   start(cluster, 3);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);

@@ -285,12 +285,12 @@ test('a snapshot that becomes durable after its leader has failed counts in the 
     });
     ensemble.clock.after(2000, () => renameLater(from, to, done));
   };
-  ensemble.runUntil(
-    () => !old.isUp,
-    20_000,
-    'the snapshot is sent',
-    () => '',
-  );
+  const until = (what: string, isSo: () => boolean): number =>
+    ensemble.runUntil(isSo, 20_000, what, () => '');
+  until('the late member has voted', () => late.replica?.member?.proposal === null);
+  // The empty member connects before the epoch is proposed, so it need not wait for the late one.
+  late.pause(500);
+  until('the snapshot is sent', () => !old.isUp);
   ensemble.start(late);
   ensemble.untilServing([late, wiped]);
   assert.equal(ensemble.theLeader().id, wiped.id);

@@ -59,7 +59,8 @@ export function commit(cluster: ScriptedCluster, name: string): void {
 /** A peer that has come as far as serving, as member 1. */
 export function servingAs1(cluster: ScriptedCluster, host = 'host1'): HostilePeer {
   const peer = new HostilePeer(cluster, host);
-  peer.dial('host3', hello(1), ackEpoch(0, 0), packet(PacketType.ack, zxidOf(1, 0)));
+  peer.dial('host3', hello(1), ackEpoch(0, 0));
+  peer.send(packet(PacketType.ack, zxidOf(1, 0)));
   assert.equal(peer.isClosed, false, cluster.notices.join('\n'));
   cluster.takeNotices();
   return peer;

@@ -40,6 +40,7 @@ import { LaterEpochReports } from './later-epoch-reports.ts';
 import { LeaderBroadcast } from './leader-broadcast.ts';
 import { LeaderHistory } from './leader-history.ts';
 import { LeaderWatch, type WatchedLeader } from './leader-watch.ts';
+import { LearnerAdmission } from './learner-admission.ts';
 
 type LeaderState =
   | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
@@ -61,6 +62,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #deadlines: LearnerDeadlines;
   readonly #broadcast: LeaderBroadcast;
   readonly #history: LeaderHistory;
+  readonly #admission: LearnerAdmission;
   readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
   readonly #watch: LeaderWatch;
@@ -97,6 +99,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
+    this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this);
     this.#laterEpochs = new LaterEpochReports(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
@@ -119,6 +122,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** Whether the new epoch still has to be accepted by a quorum. */
   get isDiscovering(): boolean {
     return this.#state.kind === 'epoch' || this.#state.kind === 'promise';
+  }
+
+  /** Whether a quorum has got the history, and the role has not ended. */
+  get isEstablished(): boolean {
+    return this.#isActive || this.#state.kind === 'finishing';
   }
 
   /** Size of the last, smallest and largest proposal, bytes. */
@@ -144,7 +152,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    */
   stop(onFinished: () => void): void {
     const { hold } = this.#context;
-    if (!this.#isEstablished) return onFinished();
+    if (!this.isEstablished) return onFinished();
     if (!this.#isActive || hold.limitMs <= 0)
       return this.#becomeFinishing(this.#handover, onFinished);
     this.#broadcast.ping();
@@ -202,18 +210,18 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   /** See `RunningEpoch`. */
   confirmQuorum(onConfirmed: () => void): void {
-    this.#broadcast.confirmQuorum(onConfirmed);
+    this.#broadcast.confirmQuorum(() => this.#context.attempt(onConfirmed));
   }
 
   /** Handles the vote of a voter, after `Patience` has. */
   onVote(sid: number, vote: Notification): void {
-    if (!this.#isEstablished) this.#watch.silence.check();
+    if (!this.isEstablished) this.#watch.silence.check();
     this.#handover?.onVote(sid, vote);
   }
 
   /** See `WatchedLeader`. */
   onQuorumSilent(): void {
-    if (this.#isEstablished) return this.#end({ code: 'quorumLost' });
+    if (this.isEstablished) return this.#end({ code: 'quorumLost' });
     this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
   }
 
@@ -259,13 +267,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
     if (foreign !== null) return foreign;
     if (trust.isListed(link.sid, link.acceptedEpoch)) {
-      if (!this.#isEstablished) return 'its disk holds the history of another ensemble';
+      if (!this.isEstablished) return 'its disk holds the history of another ensemble';
       // Like ZooKeeper's leader, sends the epoch: the voter learns that a quorum runs without it,
       // and disconnects.
       link.sendEpoch(this.epoch);
       return null;
     }
-    const isLater = this.#isEstablished && hasLaterEpoch(link, this.epoch, this.#context);
+    const isLater = this.isEstablished && hasLaterEpoch(link, this.epoch, this.#context);
     if (isLater) return this.#handleLaterEpoch(link);
     this.#master.replaceOlder(link);
     this.#agreement.addAcceptedEpoch(
@@ -300,14 +308,14 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       }
     }
     if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
-    else this.#synchronise(link);
+    else this.#admission.admit(link);
   }
 
   onSynced(link: LearnerHandler): void {
     this.#master.endSynchronising(link);
     this.#laterEpochs.onJoined(link.sid);
     this.#context.trust.hearLearner(link.sid, 'data');
-    if (!this.#isEstablished) return this.#serveWhenSynced();
+    if (!this.isEstablished) return this.#serveWhenSynced();
     this.#history.recordJoined();
     this.#startServing(link);
   }
@@ -354,7 +362,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const isWholeTick = this.#deadlines.onHalfTick();
     this.#master.disconnectOverdue(this.#context.recent.newestZxid);
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
-    if (this.#isEstablished) {
+    if (this.isEstablished) {
       if (isWholeTick && !this.#watch.hasQuorum()) return this.onQuorumSilent();
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
@@ -449,6 +457,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     epochs.accept(this.epoch);
     this.#watch.silence.start();
     this.#state = { kind: 'promise' };
+    this.#admission.onProposed();
     this.#agreement.addAcceptance(ensemble.myId);
     this.#sendLeaderInfo();
     this.#synchroniseWhenAccepted();
@@ -469,7 +478,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
     this.#sendLeaderInfo();
     for (const link of this.#learners.all()) {
-      if (link.stage === LearnerStage.promised) this.#synchronise(link);
+      if (link.stage === LearnerStage.promised) this.#admission.admit(link);
     }
     this.#serveWhenSynced();
   }
@@ -489,6 +498,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.synced) this.#startServing(link);
     }
+    this.#admission.onEstablished();
   }
 
   /**
@@ -510,7 +520,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    * (`FollowerWait`) and a successor has taken over, possibly at once.
    */
   #becomeFinishing(handover: Handover | null, onFinished: () => void): void {
-    assert(this.#isEstablished, 'only a leader that has served has something to finish');
+    assert(this.isEstablished, 'only a leader that has served has something to finish');
     assert(this.#isActive || handover === this.#handover, 'a leader hands over once');
     this.#state = { kind: 'finishing', handover, onFinished };
     if (!this.#mustWait()) return onFinished();
@@ -530,11 +540,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#followers.close();
     handover?.close();
     this.#master.close();
-  }
-
-  /** Whether a quorum has got the history, and the role has not ended. */
-  get #isEstablished(): boolean {
-    return this.#isActive || this.#state.kind === 'finishing';
   }
 
   /** Whether this leader is established, and is not finishing. */
@@ -570,16 +575,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    */
   #mustAccept(link: LearnerHandler): boolean {
     return this.#state.kind !== 'promise' || mayVote(link, this.#context.view);
-  }
-
-  #synchronise(link: LearnerHandler): void {
-    this.#history.takeFinalId(link);
-    // A proposed configuration comes with its proposal: it must not be in force anywhere before it
-    // is committed.
-    this.#master.synchronise(link, this.epochZxid, () => {
-      const { current, lastSeen } = this.#context.membership;
-      return this.#isEstablished ? current : lastSeen;
-    });
   }
 
   #startServing(link: LearnerHandler): void {

@@ -58,6 +58,10 @@
  *      quorum, and are a quorum of each such list. Without them, it stands only as a reserve.
  *  20  The vote of a looking voter whose list lacks this member does not count. It is only an
  *      answer, with the result of the last election.
+ *
+ *      In a running epoch
+ *  21  A voter that is new or not kept may have forgotten a later epoch. If it connects after an
+ *      epoch was proposed, it joins only when a quorum without it has answered the leader since.
  * ```
  *
  * A voter is kept again when a leader has synchronised it. The functions here read no disk, clock

@@ -206,6 +206,13 @@ export class Trust {
     return admit(this.#standings(), sids);
   }
 
+  /** Whether a learner is a voter that may have accepted an epoch that its files do not show. */
+  mayHaveForgotten(sid: number, claim: HistoryClaim | null, lastZxid: number): boolean {
+    if (!this.#member.view.isVoter(sid)) return false;
+    const shown = claim ?? (lastZxid > 0 ? null : emptyClaim);
+    return filesOf(sid, shown, witnessesOf(this.#evidence()), false) !== 'kept';
+  }
+
   /** Whether the history of a voter could be that of the next epoch. */
   isEligible(sid: number): boolean {
     const voter = this.#standings().voters.get(sid);

@@ -1,0 +1,78 @@
+/**
+ * Decides when a learner that has accepted the epoch gets the history.
+ *
+ * A leader can be replaced without knowing it. A voter that has accepted the later epoch refuses
+ * it, unless it has lost that promise with its files. So such a voter gets the history only when
+ * the others have answered a question that was asked after it has connected: the proposal of the
+ * epoch, or a PING (row 21 of `standings.ts`).
+ */
+import type { Zxid } from '@meerkat/protocol';
+import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { LearnerMaster } from '../learner-master/learner-master.ts';
+import type { MemberContext } from '../state/member-context.ts';
+import type { RunningEpoch } from '../trust/trust.ts';
+import type { LeaderHistory } from './leader-history.ts';
+
+/** The leader that admits the learners. */
+export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum'> {
+  readonly epochZxid: Zxid;
+  /** Whether a quorum has got the history, and the role has not ended. */
+  readonly isEstablished: boolean;
+}
+
+export class LearnerAdmission {
+  readonly #context: MemberContext;
+  readonly #master: LearnerMaster;
+  readonly #history: LeaderHistory;
+  readonly #leader: AdmittingLeader;
+  readonly #beforeProposal = new WeakSet<LearnerHandler>();
+  /** By voter: the link that waits until the leader is established. */
+  readonly #early = new Map<number, LearnerHandler>();
+
+  constructor(
+    context: MemberContext,
+    master: LearnerMaster,
+    history: LeaderHistory,
+    leader: AdmittingLeader,
+  ) {
+    this.#context = context;
+    this.#master = master;
+    this.#history = history;
+    this.#leader = leader;
+  }
+
+  /** Notes the learners that are connected when the epoch is proposed. */
+  onProposed(): void {
+    for (const link of this.#master.learners.all()) {
+      if (link.stage === LearnerStage.epoch) this.#beforeProposal.add(link);
+    }
+  }
+
+  /** Admits a learner that has accepted the epoch, as a quorum has. */
+  admit(link: LearnerHandler): void {
+    if (this.#beforeProposal.has(link) || !this.#mayHaveForgotten(link)) this.#synchronise(link);
+    else if (this.#leader.isEstablished) this.#leader.confirmQuorum(() => this.#synchronise(link));
+    else this.#early.set(link.sid, link);
+  }
+
+  /** Asks the quorum for the voters that have come before there was one. */
+  onEstablished(): void {
+    for (const link of this.#early.values()) this.admit(link);
+    this.#early.clear();
+  }
+
+  #mayHaveForgotten({ sid, claim, peerLastZxid }: LearnerHandler): boolean {
+    return this.#context.trust.mayHaveForgotten(sid, claim, peerLastZxid);
+  }
+
+  #synchronise(link: LearnerHandler): void {
+    if (link.stage === LearnerStage.closed) return;
+    this.#history.takeFinalId(link);
+    // A proposed configuration comes with its proposal: it must not be in force anywhere before it
+    // is committed.
+    this.#master.synchronise(link, this.#leader.epochZxid, () => {
+      const { current, lastSeen } = this.#context.membership;
+      return this.#leader.isEstablished ? current : lastSeen;
+    });
+  }
+}
