@@ -294,7 +294,8 @@ export class EnsembleMember {
     } finally {
       this.isStarting = false;
     }
-    this.mismatchesOnDamagedDisk = this.isDamaged ? replica.applier.digestMismatches : 0;
+    this.mismatchesOnDamagedDisk = 0;
+    this.#onFilesRead();
     peers.onTurnEnd = () => {
       replica.onTurnEnd();
       this.recordZxid();
@@ -426,7 +427,10 @@ export class EnsembleMember {
           },
           onEnsembleNotice: (kind, peer, text) => {
             this.#note(`${kind}${peer === null ? '' : ` of ${peer}`}: ${text}`);
-            if (kind === 'history not trusted') this.#events.onDistrusted?.(this, text);
+            if (kind === 'history not trusted') {
+              this.#onFilesRead();
+              this.#events.onDistrusted?.(this, text);
+            }
             if (linkLosses.has(kind)) this.#events.onLinkLost?.(this, text);
           },
           onFirstElection: () => this.onWaiting?.(0),
@@ -524,6 +528,11 @@ export class EnsembleMember {
       this.#hasExited = true;
       this.#events.onEnded(this, why, isDataLost);
     });
+  }
+
+  /** A member reads its files at the start, and again if it cannot store its leader's snapshot. */
+  #onFilesRead(): void {
+    if (this.isDamaged) this.mismatchesOnDamagedDisk = this.replica?.applier.digestMismatches ?? 0;
   }
 
   #note(text: string): void {

@@ -14,6 +14,7 @@ import {
   waitText,
   write,
 } from '../testing/wrong-disks.ts';
+import { ScriptedEnsemble } from './scripted-ensemble.ts';
 
 /**
  * Three members with one log for `/first` and, in the next epoch, one for `later`. All are down.
@@ -50,6 +51,31 @@ test('a member whose tree contradicts its log does not vote, and takes the state
   assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
   assert.ok(hasBytes(member, 'version-2.replaced-1', '/second'));
   assert.match(cluster.notices.join('\n'), /^3: files replaced: .*version-2\.replaced-1/m);
+});
+
+test('a member with a lost log still distrusts its files when it cannot store a snapshot', () => {
+  const ensemble = new ScriptedEnsemble({ snapCount: 1000 });
+  const member = ensemble.members[0] as EnsembleMember;
+  for (const id of [1, 2, 3]) {
+    ensemble.begin().write(ensemble.client(id, ensemble.theLeader()), `epoch${id}-`, 3);
+    if (id === 1) member.replica?.beginSnapshot();
+    ensemble.runFor(100);
+    ensemble.crashAll(ensemble.members);
+  }
+  ensemble.damageDisk(member, ({ disk, logDirectory }) => {
+    disk.remove(listLogs(disk, logDirectory).at(-2)?.path ?? '');
+  });
+  ensemble.start(member);
+  const mismatches = member.mismatchesOnDamagedDisk;
+  assert.ok(mismatches > 0);
+  member.diskFault = ({ kind }) => {
+    if (kind !== 'sync') return null;
+    member.diskFault = () => null;
+    return 'EIO';
+  };
+  ensemble.begin();
+  assert.equal(member.mismatchesOnDamagedDisk, 2 * mismatches);
+  ensemble.finish();
 });
 
 test('a lost log is noticed without a digest after it', () => {
