@@ -30,7 +30,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-damaged-end',
     fault: 'the archiver takes a damaged record at the end of an epoch for the end of its log',
-    detectedBy: { seed: 22 },
+    detectedBy: { seed: 26 },
     file: 'archive/archiver/member-log.js',
     find: '!ended.some(isDamaged)',
     replace: 'true',

@@ -33,7 +33,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'first-useless-stays',
     fault: 'each check skips the first unused znode',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 7 },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat)',
     replace: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat).slice(1)',

@@ -16,7 +16,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'proxy-taken-for-leader',
     fault: 'a stream that ends before the handshake ends the role',
-    detectedBy: { seed: 49 },
+    detectedBy: { script: 'unclean-failures.test.ts' },
     file: 'engine/replication/learner/learner.js',
     find: "this.#phase === 'registering' && this.#heardMs === 0",
     replace: 'false',
@@ -52,7 +52,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'uncommitted-proposals-count',
     fault: 'a failed leader supports no candidate that lacks its uncommitted proposals',
-    detectedBy: { seed: 18 },
+    detectedBy: { seed: 22 },
     file: 'engine/replication/state/stand-back.js',
     find: 'return Math.min(lastZxid, zxid);',
     replace: 'return lastZxid;',
@@ -61,7 +61,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joining-waits-for-init-limit',
     fault: 'members wait for a silent leader as long as ZooKeeper does',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/state/patience.js',
     find: 'return this.#member.view.voters.some(',
     replace: 'return true || this.#member.view.voters.some(',
@@ -79,7 +79,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'handshake-not-padded',
     fault: 'a member with a wrong MTU begins to lead',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 49 },
     file: 'engine/replication/wire/history-claim.js',
     find: 'isPadded ? ethernetFrameBytes : 0',
     replace: '0',
@@ -88,7 +88,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-quorum-noticed-late',
     fault: 'a leader notices a silent quorum only when it has dropped its followers',
-    detectedBy: { seed: 11 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'this.#leader.onQuorumSilent();',
     replace: 'if (this.#leader.servingSinceMs === 0) this.#leader.onQuorumSilent();',
@@ -97,7 +97,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joiner-does-not-count-itself',
     fault: 'a member joins no leader whose other followers it cannot hear',
-    detectedBy: { seed: 313 },
+    detectedBy: { seed: 514 },
     file: 'engine/election/fast-leader-election.js',
     find: 'isSupporter: this.#hasOwnVote()',
     replace: 'isSupporter: false',
@@ -106,7 +106,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-leader-joined-again',
     fault: 'followers return in turns to a leader that was silent to all of them',
-    detectedBy: { seed: 856 },
+    detectedBy: { seed: 1373 },
     file: 'engine/election/fast-leader-election.js',
     find: 'vote.leader === silentLeader && !this.#isLate',
     replace: 'false',
@@ -123,7 +123,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'hung-disk-ignored',
     fault: 'a member collects all transactions for a disk that hangs',
-    detectedBy: { seed: 12 },
+    detectedBy: { seed: 13 },
     file: 'engine/replication/state/member-context.js',
     find: '!isOverdue && pendingBytes <= unloggedBytesMax',
     replace: 'true',

@@ -124,7 +124,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncation-in-memory-only',
     fault: 'TRUNC reloads the database without truncating the log',
-    detectedBy: { seed: 7 },
+    detectedBy: { seed: 13 },
     file: 'engine/database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point)',
     replace: 'point',
@@ -140,7 +140,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshot-onto-old-tree',
     fault: 'a snapshot from the leader is loaded on top of the old state',
-    detectedBy: { seed: 4 },
+    detectedBy: { seed: 5 },
     file: 'engine/database/database.js',
     find: 'this.#state.tree.reset();\n        this.#state.sessions.clear();',
     replace: 'this.#state.tree.reset();',
@@ -172,7 +172,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'election-by-id',
     fault: 'votes are compared by id alone',
-    detectedBy: { seed: 31 },
+    detectedBy: { seed: 34 },
     file: 'engine/election/vote.js',
     find: 'if (a.zxid !== b.zxid)\n        return a.zxid > b.zxid;',
     replace: '',
@@ -300,7 +300,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'client-forgets-watches',
     fault: 'the client library does not set its watches again on a new connection',
-    detectedBy: { seed: 5 },
+    detectedBy: { seed: 8 },
     file: 'client/session/session-requests.js',
     find: 'if (rearmWatches)',
     replace: 'if (!rearmWatches)',

@@ -5,7 +5,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'vote-before-fsync',
     fault: 'a member stands for election before its log is durable',
-    detectedBy: { seed: 9 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/settle-history.js',
     find: 'storage.barrier((error) => (error === null ? onDurable() : undefined));',
     replace: 'onDurable();',
@@ -37,7 +37,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'container-check-by-wall-clock',
     fault: 'a leader stops looking for unused znodes when its wall clock goes back by hours',
-    detectedBy: { seed: 18 },
+    detectedBy: { seed: 24 },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#deleteContainers(nowMs));',
     replace: 'this.#deleteContainers(this.#clock.wallMs()));',

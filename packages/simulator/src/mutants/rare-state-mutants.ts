@@ -58,7 +58,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'snapshot-not-synced',
     fault: 'a snapshot gets its name before it is durable itself',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 4 },
     file: 'engine/storage/snapshot/snapshot-writer.js',
     find: 'run.file.sync(this.#onSynced);',
     replace: 'this.#onSynced(null);',

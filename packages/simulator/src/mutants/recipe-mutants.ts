@@ -41,7 +41,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'count-again',
     fault: 'an addition is repeated although it may have happened',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 18 },
     file: 'client/recipes/values/atomic-value.js',
     find: 'return;\n        throw error;',
     replace: 'return;',
@@ -77,7 +77,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'reserved-time-ignored',
     fault: 'the next holder of a worker id ignores the reserved time',
-    detectedBy: { seed: 30 },
+    detectedBy: { seed: 32 },
     file: 'client/recipes/ids/snowflake-ids.js',
     find: 'Math.max(before.untilMs, epochMs)',
     replace: 'epochMs',
@@ -86,7 +86,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'given-back-unseen',
     fault: "a release deletes another client's znode",
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 17 },
     file: 'client/recipes/primitives/znodes.js',
     find: 'if (!isOwn(await syncAndRead(zk, path)))',
     replace: 'if (false)',
@@ -113,7 +113,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'record-stays',
     fault: 'the znodes of a transaction remain if its coordinator fails',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 4 },
     file: 'client/recipes/transactions/transaction-participant.js',
     find: "=== 'unacknowledged'",
     replace: "=== 'never'",
@@ -194,7 +194,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'config-stored-twice',
     fault: 'a configuration is stored again if the answer was lost',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 6 },
     file: 'client/recipes/config/config-history.js',
     find: 'return record.id === id;',
     replace: 'return false;',

@@ -5,7 +5,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',
     fault: 'the writes of a plan expect any version',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 22 },
     file: 'archive/subtree/schedule.js',
     find: 'const version = this.#plan.present.get(path)?.version ?? 0;',
     replace: 'const version = -1;',
@@ -13,7 +13,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-replacement',
     fault: 'a part is sent although one of its znodes was deleted and created again',
-    detectedBy: { seed: 129 },
+    detectedBy: { seed: 156 },
     file: 'archive/subtree/write-parts.js',
     find: 'if (replaced !== undefined)',
     replace: 'if (false)',
@@ -53,7 +53,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-repeated',
     fault: 'a part without a reply counts as not written',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 9 },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'true',
@@ -61,7 +61,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-dropped',
     fault: 'a part without a reply counts as written',
-    detectedBy: { seed: 25 },
+    detectedBy: { seed: 30 },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'false',
@@ -69,7 +69,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'skipped-forgotten',
     fault: 'a resume does not report what earlier runs have skipped',
-    detectedBy: { seed: 26 },
+    detectedBy: { seed: 50 },
     file: 'archive/subtree/plan-rest.js',
     find: 'progress.skipped ?? []',
     replace: '[]',
@@ -77,7 +77,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 28 },
     file: 'archive/subtree/run-plan.js',
     find: 'if (progress.session === undefined)',
     replace: 'if (true)',
@@ -85,7 +85,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'curtain-stays',
     fault: 'a roll-back does not open the curtain',
-    detectedBy: { seed: 20 },
+    detectedBy: { seed: 23 },
     file: 'archive/subtree/plan-rest.js',
     find: 'curtain: curtain?.isClosed ? curtain : null,',
     replace: 'curtain: null,',
@@ -93,7 +93,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'acl-versions-forgotten',
     fault: 'a resume does not raise the ACL versions of the znodes of earlier runs',
-    detectedBy: { seed: 12 },
+    detectedBy: { seed: 14 },
     file: 'archive/subtree/schedule.js',
     find: 'plan.earlierEdits ?? []',
     replace: '[]',
