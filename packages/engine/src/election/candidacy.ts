@@ -70,18 +70,23 @@ export function voteOfReserve(
 /**
  * Whether a member prefers candidate `a` to `b`. A voter without weight is no candidate. But a
  * proposed configuration may give it one, and then needs its vote. So it gives way to every
- * candidate with the same history, and may be elected if it has the longest.
+ * candidate with the same history, and may be elected if it has the longest. A member that has
+ * missed that proposal learns of it from a voter with a weight that votes for such a candidate.
+ *
+ * @param supporter the voter that votes for `a`
  */
 export function isPreferred(
   a: Candidate,
   b: Candidate,
   { current, lastSeen }: QuorumView,
+  supporter: number,
 ): boolean {
   const weight = current.weightOf(a.leader);
   const isTie = a.peerEpoch === b.peerEpoch && a.zxid === b.zxid;
   if (isTie && weight > 0 !== current.weightOf(b.leader) > 0) return weight > 0;
   const isToWeigh = lastSeen !== null && isVoter(lastSeen.config, a.leader);
-  return isBetter(a, b, weight + (isToWeigh ? lastSeen.weightOf(a.leader) : 0));
+  const proposedWeight = isToWeigh ? lastSeen.weightOf(a.leader) : 0;
+  return isBetter(a, b, weight + proposedWeight + current.weightOf(supporter));
 }
 
 /** Whether a vote is for member `myId`, with more history than it has in round `electionEpoch`. */

@@ -432,6 +432,13 @@ test('a voter that only the proposed configuration gives a weight completes its 
   assert.equal(first.elected, `${following} 3 @2 by 1,2,3`);
 });
 
+test('a member that has missed such a proposal follows the vote of a voter with a weight', () => {
+  const longest = { leader: 3, zxid: 9 };
+  const one = member(1, fresh, `${three}\ngroup.1=1:2:3\nweight.3=0`).hear(3, longest);
+  assert.equal(one.election.proposal.leader, 1);
+  assert.equal(one.hear(2, longest).elected, `${following} 3 @1 by 1,2,3`);
+});
+
 test('two members that refuse each other as candidates do not answer each other forever', () => {
   const one = member(1, fresh, `${three}\ngroup.1=1:2:3\nweight.3=0`).hear(3, { zxid: 9 });
   one.takeSent();

@@ -324,16 +324,16 @@ export class FastLeaderElection implements TimerListener {
     if (lacksDatabase || electionEpoch < this.#electionEpoch) return this.#keepWaiting();
     if (electionEpoch > this.#electionEpoch) {
       const initial = this.#initialCandidate();
-      const isTheirsBetter = this.#isBetter(notification, initial);
+      const isTheirsBetter = this.#isBetter(notification, initial, sid);
       // A round that no other member knows is no reason to abandon one that is nearly decided.
       this.#votes.delete(sid);
       const isDecided = this.#phase === 'finalizing' && this.#trackerOfProposal().hasAllQuorums();
-      if (isDecided && !this.#isBetter(notification, this.#proposal)) return;
+      if (isDecided && !this.#isBetter(notification, this.#proposal, sid)) return;
       this.#electionEpoch = electionEpoch;
       this.#votes.clear();
       if (isReserveCandidate(initial)) this.#propose(this.#asReserve(initial, notification));
       else this.#propose(isTheirsBetter ? notification : initial);
-    } else if (this.#isBetter(notification, this.#proposal)) {
+    } else if (this.#isBetter(notification, this.#proposal, sid)) {
       this.#propose(notification);
     } else if (isReserveCandidate(this.#proposal)) {
       const proposal = this.#asReserve(this.#proposal, notification);
@@ -529,8 +529,8 @@ export class FastLeaderElection implements TimerListener {
     return voteOfReserve(this.#myId, this.#candidateState, own, candidate);
   }
 
-  #isBetter(a: Candidate, b: Candidate): boolean {
-    return isPreferred(a, b, this.#view);
+  #isBetter(a: Candidate, b: Candidate, supporter = a.leader): boolean {
+    return isPreferred(a, b, this.#view, supporter);
   }
 
   #trackerOfProposal(): QuorumTracker {
