@@ -53,6 +53,7 @@ export function isReserveCandidate({ leader, zxid }: Candidate): boolean {
  * taken part in an epoch has everything that the epoch began with, regardless of its last
  * transaction.
  *
+ * @param weight see `weightOfCandidate`
  * @returns `own` if it has more, and stands back
  */
 export function voteOfReserve(
@@ -60,33 +61,43 @@ export function voteOfReserve(
   { standsBack }: CandidateState,
   own: Candidate,
   candidate: Candidate,
+  weight: number,
 ): Candidate {
   const zxid = Math.max(candidate.zxid, candidate.peerEpoch * zxidsOfEpoch);
   const hasLess = isBetter({ ...own, leader: candidate.leader }, { ...candidate, zxid }, 1);
-  if (!hasLess) return candidate;
+  if (weight > 0 && !hasLess) return candidate;
   return standsBack === true ? own : { ...own, leader: myId };
 }
 
 /**
- * Whether a member prefers candidate `a` to `b`. A voter without weight is no candidate. But a
- * proposed configuration may give it one, and then needs its vote. So it gives way to every
- * candidate with the same history, and may be elected if it has the longest. A member that has
- * missed that proposal learns of it from a voter with a weight that votes for such a candidate.
- *
- * @param supporter the voter that votes for `a`
+ * Returns the weight of the candidate that voter `supporter` votes for. A voter without weight is
+ * no candidate. But a proposed configuration may give it one, and then needs its vote. A member
+ * that has missed that proposal learns of it when a voter with a weight votes for such a candidate.
+ */
+export function weightOfCandidate(
+  { leader }: Candidate,
+  supporter: number,
+  { current, lastSeen }: QuorumView,
+): number {
+  const isProposed = lastSeen !== null && isVoter(lastSeen.config, leader);
+  const proposedWeight = isProposed ? lastSeen.weightOf(leader) : 0;
+  return current.weightOf(leader) + proposedWeight + current.weightOf(supporter);
+}
+
+/**
+ * Whether a member prefers candidate `a`, which `supporter` votes for, to `b`. One without weight
+ * in the current configuration gives way to every candidate with the same history.
  */
 export function isPreferred(
   a: Candidate,
   b: Candidate,
-  { current, lastSeen }: QuorumView,
+  view: QuorumView,
   supporter: number,
 ): boolean {
-  const weight = current.weightOf(a.leader);
+  const hasWeight = view.current.weightOf(a.leader) > 0;
   const isTie = a.peerEpoch === b.peerEpoch && a.zxid === b.zxid;
-  if (isTie && weight > 0 !== current.weightOf(b.leader) > 0) return weight > 0;
-  const isToWeigh = lastSeen !== null && isVoter(lastSeen.config, a.leader);
-  const proposedWeight = isToWeigh ? lastSeen.weightOf(a.leader) : 0;
-  return isBetter(a, b, weight + proposedWeight + current.weightOf(supporter));
+  if (isTie && hasWeight !== view.current.weightOf(b.leader) > 0) return hasWeight;
+  return isBetter(a, b, weightOfCandidate(a, supporter, view));
 }
 
 /** Whether a vote is for member `myId`, with more history than it has in round `electionEpoch`. */

@@ -439,6 +439,11 @@ test('a member that has missed such a proposal follows the vote of a voter with 
   assert.equal(one.hear(2, longest).elected, `${following} 3 @1 by 1,2,3`);
 });
 
+test('a reserve does not vote for a server without weight', () => {
+  const one = member(1, { ...fresh, isReserve: true }, `${three}\ngroup.1=1:2:3\nweight.3=0`);
+  assert.equal(one.hear(3, { zxid: 9 }).election.proposal.leader, 1);
+});
+
 test('two members that refuse each other as candidates do not answer each other forever', () => {
   const one = member(1, fresh, `${three}\ngroup.1=1:2:3\nweight.3=0`).hear(3, { zxid: 9 });
   one.takeSent();

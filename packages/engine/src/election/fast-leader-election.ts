@@ -24,6 +24,7 @@ import {
   isReserveCandidate,
   voteOfReserve,
   votingZxid,
+  weightOfCandidate,
 } from './candidacy.ts';
 import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
 import { encodeNotification, type Notification, voteOf } from './notification.ts';
@@ -331,12 +332,12 @@ export class FastLeaderElection implements TimerListener {
       if (isDecided && !this.#isBetter(notification, this.#proposal, sid)) return;
       this.#electionEpoch = electionEpoch;
       this.#votes.clear();
-      if (isReserveCandidate(initial)) this.#propose(this.#asReserve(initial, notification));
+      if (isReserveCandidate(initial)) this.#propose(this.#asReserve(initial, notification, sid));
       else this.#propose(isTheirsBetter ? notification : initial);
     } else if (this.#isBetter(notification, this.#proposal, sid)) {
       this.#propose(notification);
     } else if (isReserveCandidate(this.#proposal)) {
-      const proposal = this.#asReserve(this.#proposal, notification);
+      const proposal = this.#asReserve(this.#proposal, notification, sid);
       if (proposal !== this.#proposal) this.#propose(proposal);
     } else if (this.#isBetter(this.#proposal, notification) || !this.#votes.has(sid)) {
       // The sender does not know this member's vote in this round. In Java it waits until the vote
@@ -525,8 +526,9 @@ export class FastLeaderElection implements TimerListener {
     });
   }
 
-  #asReserve(own: Candidate, candidate: Candidate): Candidate {
-    return voteOfReserve(this.#myId, this.#candidateState, own, candidate);
+  #asReserve(own: Candidate, candidate: Candidate, supporter: number): Candidate {
+    const weight = weightOfCandidate(candidate, supporter, this.#view);
+    return voteOfReserve(this.#myId, this.#candidateState, own, candidate, weight);
   }
 
   #isBetter(a: Candidate, b: Candidate, supporter = a.leader): boolean {
