@@ -84,6 +84,7 @@ export class RequestFlow implements FrameReceiver {
     connection.backlog ??= new Backlog(connection, this.#host.clock.nowMs, this.#state.limits);
     // Reading shows when the client leaves.
     if (this.#awaitsLeader(connection)) connection.backlog.mayGrow = true;
+    else if (connection.phase === ConnectionPhase.open) this.#touchBeforeWait(connection);
     connection.backlog.append(bytes.subarray(at, end));
     this.#backlogged.add(connection);
     if (!connection.backlog.mayGrow) this.#backpressure.pause(connection);
@@ -142,6 +143,12 @@ export class RequestFlow implements FrameReceiver {
     return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
   }
 
+  /** A request extends its session when it arrives, because it may wait long, or never run. */
+  #touchBeforeWait(connection: ClientConnection): void {
+    const { session } = connection;
+    if (session?.closing === false) this.#dispatcher.touchSession(connection, session);
+  }
+
   #onRequest(connection: ClientConnection, request: ClientRequest): void {
     const { start, end } = request;
     const { config, tree } = this.#state;
@@ -157,9 +164,7 @@ export class RequestFlow implements FrameReceiver {
       this.#host.refuse(connection, 'large-request', `a request of ${end - start} bytes`);
     } else if (this.#throttle.mustWait(this.#dispatcher.inProcess)) {
       this.#host.counters.throttleWaits++;
-      // The request can wait for longer than the session timeout.
-      const { session } = connection;
-      if (session?.closing === false) this.#dispatcher.touchSession(connection, session);
+      this.#touchBeforeWait(connection);
       this.#throttle.push(connection, request.reader.bytes.slice(start, end), request.receivedMs);
       this.#backpressure.pause(connection);
     } else {

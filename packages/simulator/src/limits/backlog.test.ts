@@ -4,7 +4,7 @@ import { defaultLimits } from '@meerkat/engine';
 import { OpCode, SpecialXid } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
-import { exists, getData, setData } from '../model/operations.ts';
+import { ephemeral, exists, getData, setData } from '../model/operations.ts';
 
 const timeOut = 6000;
 const data = new Uint8Array(100_000);
@@ -69,6 +69,34 @@ for (const [reads, hasWrite] of [
     assert.deepEqual([...others, ...client.takeSummary()], expected);
   });
 }
+
+test('a held request extends its session, also if its connection ends before it runs', () => {
+  const limits = { ...defaultLimits, quotaUnits: 1 };
+  const server = new InProcessServer({
+    limits,
+    config: { tickTimeMs: 100, minSessionTimeoutMs: 2000 },
+  }).start();
+  const light = ScriptedClient.open(server, { timeOut: 2000 }, '10.0.0.2');
+  const heavy = ScriptedClient.open(server, { timeOut: 2000 });
+  const run = (ms: number): void => {
+    for (let left = ms; left > 0; left -= 20) {
+      light.send(...exists('/'));
+      server.advance(20);
+    }
+  };
+  heavy.call(...ephemeral('/alive'));
+  run(100);
+  heavy.send(...setData('/', new Uint8Array(900_000)));
+  run(300);
+  heavy.take();
+  heavy.send(...getData('/'));
+  run(20);
+  assert.deepEqual(heavy.takeSummary(), []);
+  heavy.connection.close();
+  run(1940);
+  light.take();
+  assert.equal(light.call(...exists('/alive')).err, 0);
+});
 
 test('the search for pings leaves a flood in the network', () => {
   const reader = new HeavyReader();
