@@ -105,13 +105,19 @@ class Witness extends WireClient {
 
   /** Waits for the next watch event and returns it as `type path`. Pings keep the session alive. */
   async untilEvent(): Promise<string> {
-    const pinging = setInterval(() => this.connection.send(pingRequest), 200);
+    let unanswered = 0;
+    const pinging = setInterval(() => {
+      unanswered++;
+      this.connection.send(pingRequest);
+    }, 200);
     try {
       for (;;) {
-        const event = this.events.shift();
+        // The next call would take the answer to a ping for its own.
+        const event = unanswered === 0 ? this.events.shift() : undefined;
         if (event !== undefined) return `${event.type} ${event.path}`;
         const frame = await this.connection.next();
         if (frame.kind === 'event') this.events.push(frame.event);
+        else unanswered--;
       }
     } finally {
       clearInterval(pinging);
