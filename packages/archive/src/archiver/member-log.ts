@@ -1,13 +1,15 @@
 import { LogFileReader, type LogSource, listLogs, listSnapshots } from '@meerkat/engine';
-import { counterOf, epochOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, epochOf, JuteWriter, makeZxid, type Zxid } from '@meerkat/protocol';
 import { type Election, type LinkEvidence, linkBetween } from '../base/gaps.ts';
 import { backupLimits } from '../base/limits.ts';
 import { hidesRecords } from '../base/log-end.ts';
 import { checkElection } from '../source/elections.ts';
+import { lastRecordThrough } from '../source/read-records.ts';
 import type { Source } from '../source/source.ts';
 import { type LogPosition, type Segment, SegmentBuilder } from '../store/segment.ts';
 import {
   type ArchivedMember,
+  ForkError,
   forkAt,
   type MemberProgress,
   memberSource,
@@ -135,12 +137,17 @@ export class MemberLog {
   async #hasGap(after: LogPosition, progress: MemberProgress): Promise<boolean> {
     const elections: Election[] = [];
     let lastZxid = after.zxid;
-    const end = this.walk(after, progress, ({ zxid }) => {
-      if (zxid !== lastZxid + 1) elections.push({ lastZxid, firstZxid: zxid });
-      lastZxid = zxid;
-      return epochOf(zxid) < epochOf(progress.zxid);
-    });
-    if (end === 'gap') return true;
+    try {
+      const end = this.walk(after, progress, ({ zxid }) => {
+        if (zxid !== lastZxid + 1) elections.push({ lastZxid, firstZxid: zxid });
+        lastZxid = zxid;
+        return epochOf(zxid) < epochOf(progress.zxid);
+      });
+      if (end === 'gap') return true;
+    } catch (error) {
+      if (error instanceof ForkError && (await this.#isInHiddenGap(after, progress))) return true;
+      throw error;
+    }
     for (const election of elections) {
       const result = await checkElection(this.#source, election);
       if (result === 'gap') return true;
@@ -148,6 +155,19 @@ export class MemberLog {
       this.#unverifiedZxid = Math.max(this.#unverifiedZxid, election.firstZxid);
     }
     return false;
+  }
+
+  /** Whether the logs lack a position because they have lost the end of its epoch. */
+  async #isInHiddenGap(position: LogPosition, progress: MemberProgress): Promise<boolean> {
+    const last = await lastRecordThrough(await this.#source.logs(), position.zxid, () => true);
+    if (last === null || last.zxid === position.zxid) return false;
+    let firstZxid = 0;
+    this.walk({ zxid: asZxid(last.zxid), record: null }, progress, ({ zxid }) => {
+      firstZxid = zxid;
+      return false;
+    });
+    if (firstZxid === 0) return false;
+    return (await checkElection(this.#source, { lastZxid: last.zxid, firstZxid })) === 'gap';
   }
 
   /** @param ended the logs that have ended since `last` */

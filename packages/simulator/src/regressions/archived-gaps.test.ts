@@ -285,3 +285,17 @@ test('an archiver reports an election at which the store lacks its transactions'
     return true;
   });
 });
+
+test('a log that has lost the last stored transaction is no fork, and another one continues', async () => {
+  const { sound, withoutEndAfter, lastZxid, archiverOf } = await setUp(
+    setData('/a', 'new'),
+    create('/c'),
+  );
+  const sick = archiverOf(withoutEndAfter(lastZxid - 1));
+  for (let round = 0; round < 6; round++) {
+    assert.equal((await sick.runRound()).storedZxid, lastZxid);
+  }
+  const archiver = archiverOf(sound);
+  await archiver.archiveNow();
+  assert.equal((await archiver.runRound()).storedZxid, firstZxid);
+});
