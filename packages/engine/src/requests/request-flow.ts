@@ -143,7 +143,7 @@ export class RequestFlow implements FrameReceiver {
     return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
   }
 
-  /** A request extends its session when it arrives, because it may wait long, or never run. */
+  /** A request extends its session when it is read, because it may wait long, or never run. */
   #touchBeforeWait(connection: ClientConnection): void {
     const { session } = connection;
     if (session?.closing === false) this.#dispatcher.touchSession(connection, session);
