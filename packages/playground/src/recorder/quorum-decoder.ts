@@ -62,9 +62,7 @@ class Direction implements PacketReceiver {
 
   onPacket(packet: ReceivedPacket): void {
     this.isRaw = packet.type === PacketType.snap;
-    // The lessons explain ZooKeeper's protocol, which has no history ids and no reports of
-    // progress.
-    if (packet.type === PacketType.claim || packet.type === PacketType.progress) return;
+    if (hiddenTypes.includes(packet.type)) return;
     this.#messages.push(this.#describe(packet));
   }
 
@@ -81,6 +79,12 @@ class Direction implements PacketReceiver {
 
 /** The path "/" and the signature, each after its length. The first byte occurs only once. */
 const snapshotEnd = utf8('\x01/\0\0\0\x0aBenWasHere');
+/** The lessons explain ZooKeeper's protocol, which lacks these packets. */
+const hiddenTypes: readonly number[] = [
+  PacketType.claim,
+  PacketType.progress,
+  PacketType.confirmEpoch,
+];
 const sessionAndXidBytes = 12;
 const packetNames = namesByCode(PacketType);
 const packetLimits = {

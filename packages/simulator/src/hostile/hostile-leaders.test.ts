@@ -123,6 +123,9 @@ test('a learner refuses packets that violate the protocol, in every phase', () =
       [...serving, proposal(zxidOf(1, 1)), packet(PacketType.commit, zxidOf(1, 2))],
       /commitUnexpected 4294967298 4294967297$/,
     ],
+    // A question about the epoch before it is proposed, and after the history has begun.
+    [[packet(PacketType.confirmEpoch, 1)], /packetUnexpected 104 registering$/],
+    [[...begun, packet(PacketType.confirmEpoch, 1)], /packetUnexpected 104 syncing$/],
     // Gaps, decreasing zxids, and two transactions with one zxid.
     [[...begun, proposal(zxidOf(1, 2))], /proposalsMissing 0 4294967298$/],
     [

@@ -303,6 +303,15 @@ test('a peer that acknowledges an unknown proposal is disconnected, and nothing 
   assertDisconnected(cluster, peer, /acknowledges 0x100000002, which was never proposed/);
 });
 
+test('a peer that confirms the epoch without a question is disconnected', () => {
+  for (const arrival of [-1, 0, 1]) {
+    const cluster = servingCluster([2, 3]);
+    const peer = servingAs1(cluster);
+    peer.send(packet(PacketType.confirmEpoch, arrival));
+    assertDisconnected(cluster, peer, /confirms the epoch, but was not asked to/);
+  }
+});
+
 test('a REQUEST that is malformed fails or disconnects its learner, and the next ones are served', () => {
   const head = (type: number): Uint8Array => {
     const writer = new JuteWriter(16);

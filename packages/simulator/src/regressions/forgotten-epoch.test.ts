@@ -71,3 +71,47 @@ test('an emptied voter joins a leader that has a quorum without it, in the same 
   assert.equal(emptied.epoch, epoch);
   assert.deepEqual(served(cluster, '/before'), [1, 2, 3]);
 });
+
+/**
+ * Member 5 proposes an epoch to members 3 and 4. Member 3 hangs, and member 4 accepts it. Member 2
+ * has voted, but pauses before it connects.
+ */
+function proposeWithoutLateVoter() {
+  const cluster = new ScriptedCluster({ voters: 5 }).start();
+  write(cluster, '/before');
+  cluster.advance(100);
+  for (const member of cluster.members) member.crash('kill');
+  const [late, hung, early, leader] = [2, 3, 4, 5].map((id) => cluster.member(id));
+  assert.ok(late && hung && early && leader);
+  const storedEpoch = (name: string): number => {
+    const bytes = new Map(leader.disk.durableFiles(leader.snapshotDirectory)).get(name);
+    return Number(new TextDecoder().decode(bytes));
+  };
+  const epoch = storedEpoch('currentEpoch') + 1;
+  for (const member of [late, hung, early, leader]) member.start();
+  cluster.until(() => late.replica?.member?.leaderId === leader.id);
+  late.pause(cluster.tickTimeMs);
+  cluster.until(() => storedEpoch('acceptedEpoch') === epoch);
+  hung.pause(100 * cluster.tickTimeMs);
+  cluster.advance(10);
+  const hasEntered = (): boolean => storedEpoch('currentEpoch') === epoch;
+  assert.equal(hasEntered(), false);
+  return { cluster, late, early, leader, hasEntered };
+}
+
+test('a late voter gives no quorum together with an acceptance that may be lost', () => {
+  const { cluster, late, early, leader, hasEntered } = proposeWithoutLateVoter();
+  cluster.isolate(early);
+  early.crash('kill');
+  early.wipe();
+  late.resume();
+  cluster.until(() => leader.replica?.member?.leaderId !== leader.id);
+  assert.equal(hasEntered(), false);
+});
+
+test('a late voter takes the place of a hung one, without another election', () => {
+  const { cluster, late, early, leader, hasEntered } = proposeWithoutLateVoter();
+  late.resume();
+  cluster.until(() => [late, early, leader].every(({ isServing }) => isServing), 50);
+  assert.equal(hasEntered(), true);
+});

@@ -90,3 +90,47 @@ test('during a reconfiguration an epoch needs a quorum of both configurations', 
   assert.ok(agreement.isChosen && agreement.isAccepted);
   assert.equal(agreement.epoch, 8);
 });
+
+test('an acceptance counts beside a later voter when it was confirmed after that one has come', () => {
+  const agreement = begin();
+  const asked: string[] = [];
+  const accept = (sid: number) => {
+    const askToConfirm = (arrival: number) => asked.push(`${sid} after ${arrival}`);
+    const link = { confirmedArrival: 0, askToConfirm };
+    agreement.addAcceptance(sid, link);
+    agreement.askToConfirm();
+    return link;
+  };
+  for (const sid of [3, 1, 2, 4]) agreement.addAcceptedEpoch(sid, 4, true);
+  agreement.addAcceptance(3);
+  const early = accept(1);
+  agreement.addAcceptedEpoch(5, 4, true);
+  assert.deepEqual(asked, []);
+  accept(5);
+  assert.deepEqual(asked, ['1 after 2']);
+  early.confirmedArrival = 1;
+  assert.equal(agreement.isAccepted, false);
+  early.confirmedArrival = 2;
+  assert.equal(agreement.isAccepted, true);
+});
+
+test('late voters do not fork while an intact one only has to confirm its acceptance', () => {
+  const agreement = new EpochAgreement(3, (sids) => {
+    if (sids.has(1) && sids.size >= 3) return 'continues';
+    return sids.has(4) && sids.has(5) ? 'forks' : 'refused';
+  });
+  const intact = { confirmedArrival: 0, askToConfirm: () => {} };
+  for (const sid of [3, 1, 2, 4, 5]) agreement.addAcceptedEpoch(sid, 4, true);
+  agreement.addAcceptance(1, intact);
+  for (const sid of [3, 4, 5]) agreement.addAcceptance(sid);
+  assert.equal(agreement.isAccepted, false);
+  intact.confirmedArrival = 2;
+  assert.deepEqual([agreement.isAccepted, agreement.isFork], [true, false]);
+});
+
+test('the acceptance of a voter that cannot be asked again counts beside a later voter', () => {
+  const agreement = begin();
+  for (const sid of [3, 1, 2, 4]) agreement.addAcceptedEpoch(sid, 4, true);
+  for (const sid of [3, 1, 4]) agreement.addAcceptance(sid);
+  assert.equal(agreement.isAccepted, true);
+});

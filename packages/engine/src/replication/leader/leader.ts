@@ -304,11 +304,15 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // The claims are checked when the quorum is counted, by all that is known then.
       const mayCount = link.claim !== null || link.peerLastZxid !== -1;
       if (mayCount && isFirstAcceptance(link, currentEpoch, this.epoch, view)) {
-        this.#agreement.addAcceptance(link.sid);
+        this.#agreement.addAcceptance(link.sid, link.claim?.confirmsEpoch ? link : null);
       }
     }
     if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
     else this.#admission.admit(link);
+  }
+
+  onEpochConfirmed(): void {
+    this.#synchroniseWhenAccepted();
   }
 
   onSynced(link: LearnerHandler): void {
@@ -425,7 +429,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#state.kind !== 'promise') return;
     const { trust } = this.#context;
     for (const [sid, reason] of this.#ahead) if (trust.isEligible(sid)) return this.#end(reason);
-    if (!this.#agreement.isAccepted) return;
+    if (!this.#agreement.isAccepted) return this.#agreement.askToConfirm();
     if (trust.mayLead) this.#becomeSync();
     else this.#end({ code: 'historyLost' });
   }

@@ -117,6 +117,32 @@ test('an answer without a PING confirms no later round', () => {
   assert.equal(link.answeredRound, 2);
 });
 
+test('a learner is asked once for an arrival, and confirms no other one', () => {
+  const broken: string[] = [];
+  const link = linkOf(new Network(), {
+    onHello: () => null,
+    onEpochAccepted: () => {},
+    onBroken: (_link, reason) => broken.push(reason),
+  });
+  const receive = (write: (packets: JuteWriter) => void): void => {
+    const packets = new JuteWriter();
+    write(packets);
+    link.received(packets.bytes, 0, packets.length);
+  };
+  receive((to) => writeLearnerInfo(to, { ...link.info, sid: 2, protocolVersion: zabVersion }));
+  link.sendEpoch(1);
+  receive((to) => writeAckEpoch(to, { lastZxid: asZxid(0), currentEpoch: 0, digest: null }));
+  link.askToConfirm(2);
+  const { length } = link.outbox;
+  link.askToConfirm(2);
+  assert.equal(link.outbox.length, length);
+  receive((to) => writeBarePacket(to, PacketType.confirmEpoch, 2));
+  assert.deepEqual([link.confirmedArrival, broken], [2, []]);
+  receive((to) => writeBarePacket(to, PacketType.confirmEpoch, 3));
+  assert.equal(link.confirmedArrival, 2);
+  assert.deepEqual(broken, ['it confirms the epoch, but was not asked to']);
+});
+
 test('a learner reads too slowly when more than the limit waits for it', () => {
   const network = new Network();
   const link = linkOf(network, {}, 1000);

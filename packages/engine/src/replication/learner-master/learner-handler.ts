@@ -71,6 +71,8 @@ export interface LearnerHandlerEvents {
   onHello(link: LearnerHandler): string | null;
   /** The learner has accepted the epoch. `currentEpoch` is -1 when it had accepted it before. */
   onEpochAccepted(link: LearnerHandler, currentEpoch: number): void;
+  /** The learner has answered `askToConfirm`. */
+  onEpochConfirmed?(): void;
   /** The learner has acknowledged NEWLEADER: its history is durable. */
   onSynced(link: LearnerHandler): void;
   onRequest(link: LearnerHandler, packet: ReceivedPacket): void;
@@ -125,6 +127,8 @@ export class LearnerHandler implements PacketReceiver {
   #joinedRound = 0;
   #answeredRound = 0;
   #askedRound = 0;
+  #askedArrival = 0;
+  #confirmedArrival = 0;
   #progressReports = 0;
   #isSentAway = false;
   #isPaused = false;
@@ -214,6 +218,11 @@ export class LearnerHandler implements PacketReceiver {
     return this.#askedRound;
   }
 
+  /** See `ConfirmingLink`. */
+  get confirmedArrival(): number {
+    return this.#confirmedArrival;
+  }
+
   /** Number of its reports of progress. ZooKeeper's learners send none. */
   get progressReports(): number {
     return this.#progressReports;
@@ -262,6 +271,13 @@ export class LearnerHandler implements PacketReceiver {
   sendEpoch(epoch: number): void {
     this.#advance(LearnerStage.ackEpoch);
     writeLeaderInfo(this.outbox, epoch);
+  }
+
+  /** Asks once for each arrival whether the learner still holds the epoch (`EpochAgreement`). */
+  askToConfirm(arrival: number): void {
+    if (this.#stage !== LearnerStage.promised || arrival <= this.#askedArrival) return;
+    this.#askedArrival = arrival;
+    writeBarePacket(this.outbox, PacketType.confirmEpoch, arrival);
   }
 
   /** Sends the history before all packets that are written from now on. */
@@ -350,6 +366,7 @@ export class LearnerHandler implements PacketReceiver {
       this.#progressReports++;
       return;
     }
+    if (packet.type === PacketType.confirmEpoch) return this.#onConfirmEpoch(packet);
     switch (this.#stage) {
       case LearnerStage.hello:
         return this.#onFollowerInfo(packet);
@@ -439,6 +456,15 @@ export class LearnerHandler implements PacketReceiver {
     this.#events.onEpochAccepted(this, ack.currentEpoch);
   }
 
+  /** The answer can arrive after other voters have completed the quorum. */
+  #onConfirmEpoch(packet: ReceivedPacket): void {
+    if (packet.zxid <= this.#confirmedArrival || packet.zxid > this.#askedArrival) {
+      return this.#events.onBroken(this, 'it confirms the epoch, but was not asked to');
+    }
+    this.#confirmedArrival = packet.zxid;
+    this.#events.onEpochConfirmed?.();
+  }
+
   #onAckNewLeader(packet: ReceivedPacket): void {
     if (packet.type !== PacketType.ack || packet.zxid !== this.#events.epochZxid) {
       return this.#refuse(packet, 'an ACK of NEWLEADER');
@@ -468,6 +494,7 @@ export class LearnerHandler implements PacketReceiver {
       case PacketType.followerInfo:
       case PacketType.observerInfo:
       case PacketType.ackEpoch:
+      case PacketType.confirmEpoch:
       case PacketType.progress:
         return;
       default:

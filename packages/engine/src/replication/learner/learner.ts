@@ -317,6 +317,9 @@ export class Learner
       case 'registering':
         return this.#onLeaderInfo(packet);
       case 'promised':
+        if (packet.type === PacketType.confirmEpoch) {
+          return writeBarePacket(this.#outbox, PacketType.confirmEpoch, packet.zxid);
+        }
         return this.#beginSynchronising(packet);
       case 'syncing':
       case 'synced':
@@ -376,6 +379,7 @@ export class Learner
       claim: {
         ...own,
         takesHandover: true,
+        confirmsEpoch: true,
         ...(config.keeperExtensions === true && { takesKeeperWrites: true }),
         ...(priority > 0 && { priority }),
         ...(standBack.isActive && { neededZxid: standBack.neededZxid(state.lastProcessedZxid) }),
@@ -493,6 +497,7 @@ export class Learner
         return this.disconnect({ code: 'handedOver', leader: this.#leader, successor }, successor);
       }
       case PacketType.leaderInfo:
+      case PacketType.confirmEpoch:
       case PacketType.claim:
       case PacketType.diff:
       case PacketType.trunc:

@@ -62,6 +62,11 @@
  *      In a running epoch
  *  21  A voter that is new or not kept may have forgotten a later epoch. If it connects after an
  *      epoch was proposed, it joins only when a quorum without it has answered the leader since.
+ *
+ *      In a new epoch
+ *  22  A voter may have forgotten this epoch since it has accepted it. Beside a voter that has
+ *      connected after the proposal, it counts only when it has answered the leader since.
+ *      ZooKeeper and 0.3.0 cannot be asked, and count without an answer.
  * ```
  *
  * A voter is kept again when a leader has synchronised it. The functions here read no disk, clock

@@ -19,6 +19,8 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly acceptsLoss: boolean;
   /** From a learner: it understands the packet of a handover. */
   readonly takesHandover?: true;
+  /** From a learner: it answers the packet that asks whether it still holds the new epoch. */
+  readonly confirmsEpoch?: true;
   /** From a learner: its `leaderPriority`, unless that is 0. */
   readonly priority?: number;
   /** From a learner that stands back: the end of the history that counts (`stand-back.ts`). */
@@ -48,6 +50,7 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
     ownEpoch: typeof ownEpoch === 'number' ? ownEpoch : null,
     acceptsLoss: acceptsLoss === true,
     ...(fields.takesHandover === true && { takesHandover: true }),
+    ...(fields.confirmsEpoch === true && { confirmsEpoch: true }),
     ...(typeof fields.priority === 'number' && { priority: fields.priority }),
     ...(typeof fields.neededZxid === 'number' && { neededZxid: fields.neededZxid }),
     ...(fields.takesKeeperWrites === true && { takesKeeperWrites: true }),

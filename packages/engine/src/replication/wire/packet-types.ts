@@ -8,6 +8,7 @@
  * FOLLOWERINFO or OBSERVERINFO  ──────>
  *                               <──────  LEADERINFO
  * ACKEPOCH                      ──────>
+ * [CONFIRMEPOCH]                <─────>  [CONFIRMEPOCH]
  *                               <──────  [CLAIM], DIFF or TRUNC or SNAP, the history, NEWLEADER
  * ACK                           ──────>
  *                               <──────  UPTODATE
@@ -28,6 +29,8 @@ const toLeader = {
   observerInfo: 16,
   /** Accepts the epoch. Zxid: the learner's last. Data: its current epoch or -1, [digest]. */
   ackEpoch: 18,
+  /** Answers the leader's question, with its zxid. No data. */
+  confirmEpoch: 104,
   /** The learner has received or stored more of the history. Zxid: 0. Data: empty. */
   progress: 103,
 
@@ -51,6 +54,8 @@ const toLearner = {
   // sync-packets.ts
   /** Proposes the epoch. Zxid: its start. Data: protocol. */
   leaderInfo: 17,
+  /** Asks whether the learner still holds the epoch. Zxid: the number of an arrival. No data. */
+  confirmEpoch: 104,
   /** Identifies the history. Zxid: 0. Data: claim; before a sync also the config of NEWLEADER. */
   claim: 101,
   /** The learner keeps its history. Zxid: the leader's last commit. Data: empty. */

@@ -66,6 +66,7 @@ function fieldsOf(name: string, zxid: number, data: JuteReader): string {
     case 'HANDOVER':
       return `to ${data.readLongAsDouble()}`;
     case 'CLAIM':
+    case 'CONFIRMEPOCH':
       return '';
     default:
       return zxid < 0 ? '' : zxidText(zxid);
