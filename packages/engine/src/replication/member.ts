@@ -43,6 +43,7 @@ import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { MemberStatus } from './member-status.ts';
+import { claimTextOf, missedProposalIn } from './missed-proposal.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
 import { MemberContext, type MemberParts, type RoleEvents } from './state/member-context.ts';
@@ -401,6 +402,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         if (this.#state.kind === 'electing') elector.lookForLeader(this.#candidateState());
       }
       if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);
+      this.#takeMissedProposal(sid, vote);
     }
     elector.count(sid, vote, trust.weigh(sid, vote));
   }
@@ -432,6 +434,18 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (isJoining && config.version < this.#recoveredVersion) return;
     const change = membership.activate(config);
     if (change !== null) this.onMembersChanged(change);
+  }
+
+  /** The vote can arrive while this member waits in vain for the epoch of its sender. */
+  #takeMissedProposal(sid: number, vote: Notification): void {
+    const { running, context } = this;
+    const isElecting = (): boolean => this.#state.kind === 'electing';
+    if (!isElecting() && !(running instanceof Learner && running.isDiscovering)) return;
+    const proposed = missedProposalIn(sid, vote, context);
+    if (proposed === null) return;
+    context.attempt(() => context.membership.propose(proposed));
+    if (!isElecting() || !context.membership.isChanging) return;
+    this.#elector.setView(this.view, this.#candidateState());
   }
 
   /** Loads the files again, as an operator has decided, then looks for a leader. */
@@ -501,7 +515,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   }
 
   #newElector(): Elector {
-    const { ensemble, clock, peers, trust } = this.context;
+    const { ensemble, clock, peers } = this.context;
     const own = this.view.member(ensemble.myId)?.addresses ?? [];
     const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
     const listenAddresses = own.map(({ host, electionPort }) => ({
@@ -516,7 +530,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         onVote: (sid, vote) => this.#onVote(elector, sid, vote),
         onUnreachable: (sid) => this.#onUnreachable(elector, sid),
         onElected: (election) => this.#becomeJoining(election),
-        claimText: () => JSON.stringify(trust.claim),
+        claimText: () => claimTextOf(elector.proposal, this.context),
         onListenFailed: (failure) => this.context.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
         onNotice: ({ kind, sid, text }) => this.context.notice(kind, sid, text),

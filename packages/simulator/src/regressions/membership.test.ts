@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
-import { getData, sync } from './scripted-ensemble.ts';
+import type { ModelReconfig } from '../model/model-reconfig.ts';
+import { create, getData, sync } from './scripted-ensemble.ts';
 import { joining, leaving, reconfig, ScriptedMembership } from './scripted-membership.ts';
 
 test('a member that has joined answers members that look for the leader', () => {
@@ -179,6 +180,71 @@ test('a member that proposed a change alone joins the others, which continued wi
   ensemble.crashAll(ensemble.belonging);
   ensemble.begin();
   assert.ok(!ensemble.configurations.has(joiners[0]?.id ?? 0));
+  ensemble.finish();
+});
+
+/**
+ * The leader proposes a change and one more write, and is then cut off. The first new voter gets
+ * both, one follower gets the change, and the other followers get nothing.
+ */
+function interruptChange(
+  ensemble: ScriptedMembership,
+  changeOf: (leader: EnsembleMember, joiners: EnsembleMember[]) => ModelReconfig,
+) {
+  const leader = ensemble.theLeader();
+  const [informed, ...missing] = ensemble.theFollowers();
+  const joiners = [ensemble.join('participant'), ensemble.join('participant')];
+  for (const joiner of joiners) ensemble.change(leaving(joiner));
+  ensemble.untilServing(joiners);
+  const admin = ensemble.adminAt(leader);
+  const writer = ensemble.client(1, leader);
+  for (const { host } of missing) ensemble.fabric.setBlocked(leader.host, host, true);
+  ensemble.fabric.setBlocked(informed.host, leader.host, true);
+  ensemble.propose(admin, changeOf(leader, joiners));
+  ensemble.runFor(50);
+  ensemble.fabric.setBlocked(leader.host, informed.host, true);
+  writer.submit([create('/later')]);
+  ensemble.runFor(50);
+  ensemble.cutOff(leader);
+  const [joiner, otherJoiner] = joiners as [EnsembleMember, EnsembleMember];
+  ensemble.crash(otherJoiner, 'kill');
+  return { informed, missing, joiner };
+}
+
+test('a voter that has missed a proposal votes for its new voter, which has the longest history', () => {
+  for (let seed = 1; seed <= 8; seed++) {
+    const ensemble = new ScriptedMembership({ spares: 2 }, seed).begin();
+    const { informed, missing, joiner } = interruptChange(ensemble, (_leader, [first]) =>
+      joining(first as EnsembleMember, 'participant'),
+    );
+    ensemble.crashAll(ensemble.members, 'kill');
+    const beganMs = ensemble.nowMs();
+    ensemble.begin([informed, ...missing, joiner]);
+    assert.ok(ensemble.nowMs() - beganMs < 10_000, 'they do not wait for the former leader');
+    assert.ok(ensemble.configurations.has(joiner.id));
+    assert.ok(ensemble.history.last.tree.get('/later'));
+    ensemble.fabric.heal();
+    ensemble.finish();
+  }
+});
+
+test('a proposal whose voters are no quorum is not passed on, and the others elect without it', () => {
+  const ensemble = new ScriptedMembership({ voters: 5, spares: 2 }).begin();
+  const { informed, missing, joiner } = interruptChange(ensemble, (leader, joiners) => {
+    const lines = [leader, ...joiners].map(
+      ({ id }) => `server.${id}=${memberLine(id, 'participant')}`,
+    );
+    return reconfig({ newMembers: lines.join() });
+  });
+  const [late] = missing;
+  // The links to the former leader stay open, but silent.
+  ensemble.crash(late, 'kill');
+  ensemble.runFor(30_000);
+  assert.equal(informed.replica?.member?.proposal?.leader, joiner.id);
+  ensemble.begin([late]);
+  ensemble.untilServing(missing);
+  assert.ok(!ensemble.configurations.has(joiner.id));
+  ensemble.fabric.heal();
   ensemble.finish();
 });
 

@@ -60,6 +60,12 @@ export function parseClaim(text: string | undefined): HistoryClaim | null {
   };
 }
 
+/** Returns the proposed configuration in the claim of a vote (`missed-proposal.ts`), or null. */
+export function proposedConfigIn(text: string | undefined): string | null {
+  const proposed = text === undefined ? null : parseFields(text)?.proposed;
+  return typeof proposed === 'string' ? proposed : null;
+}
+
 /**
  * Appends a claim to a packet.
  *

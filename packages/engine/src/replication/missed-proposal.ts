@@ -1,0 +1,44 @@
+/**
+ * Passes a proposed configuration on with votes. Its new voter can have the longest history. Those
+ * who know of it then vote for that one, and may need a voter that has missed the proposal, and so
+ * knows no such candidate. That voter takes the proposal as if its leader's packet had arrived.
+ */
+import { type Candidate, type Notification, PeerState } from '../election/index.ts';
+import { formatQuorumConfig, isVoter, type QuorumConfig } from '../quorum/quorum-config.ts';
+import type { MemberContext } from './state/member-context.ts';
+import { readConfigText } from './state/membership.ts';
+import { proposedConfigIn } from './wire/history-claim.ts';
+
+/** Returns the claim for a vote, with the proposed configuration if only that has the candidate. */
+export function claimTextOf(
+  { leader }: Candidate,
+  { trust, view, ensemble }: MemberContext,
+): string {
+  const { current, lastSeen } = view;
+  const isNew = view.isVoter(leader) && !isVoter(current.config, leader);
+  if (lastSeen === null || !isNew) return JSON.stringify(trust.claim);
+  // Those who have missed a proposal without a quorum must remain free to elect without it.
+  const takers = view.voters.filter((sid) => {
+    const heard = trust.claims.heard.get(sid);
+    // ZooKeeper and 0.3.0 take no proposal, and claim no `ownEpoch`.
+    return sid === ensemble.myId || (heard?.isPresent && typeof heard.claim?.ownEpoch === 'number');
+  });
+  if (trust.admit(takers) === 'refused') return JSON.stringify(trust.claim);
+  return JSON.stringify({ ...trust.claim, proposed: formatQuorumConfig(lastSeen.config) });
+}
+
+/** Returns the proposed configuration in a voter's vote, if this member has to take it. */
+export function missedProposalIn(
+  sid: number,
+  vote: Notification,
+  { view, membership, epochs, trust }: MemberContext,
+): QuorumConfig | null {
+  if (vote.state !== PeerState.looking || view.isVoter(vote.leader)) return null;
+  const text = proposedConfigIn(vote.claimText);
+  if (text === null || trust.weigh(sid, vote) !== 'count') return null;
+  // It must neither replace nor skip a configuration that may be in force.
+  const base = readConfigText(vote.configText ?? '');
+  if (membership.isChanging || base?.version !== membership.current.version) return null;
+  // A later epoch than the candidate's has begun without the proposal.
+  return vote.peerEpoch < epochs.currentEpoch ? null : readConfigText(text);
+}
