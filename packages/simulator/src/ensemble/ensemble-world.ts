@@ -352,8 +352,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#membership.onTold(member, text);
         this.#wire.syncs.onMembersChanged(this.nowMs());
       },
-      onLinkLost: ({ id, role }, why) => {
-        checkLinkLoss(`${id}: ${why}`);
+      onLinkLost: ({ id, role, isDamaged }, why) => {
+        checkLinkLoss(`${id}: ${why}`, isDamaged);
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))

@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Violation } from '@meerkat/world';
+import { checkLinkLoss } from './link-losses.ts';
+
+test('only a member with a wrong disk may have another tree after a TRUNC', () => {
+  const why = '1: historyDifferent 25769803780';
+  assert.doesNotThrow(() => checkLinkLoss(why, true));
+  assert.throws(() => checkLinkLoss(why, false), Violation);
+});
+
+test('a wrong disk excuses no refused packet', () => {
+  assert.throws(() => checkLinkLoss('1: packetUnexpected 104 syncing', true), Violation);
+});
