@@ -284,6 +284,37 @@ test('without forceSync groups are reported before they are durable, and a barri
   assert.equal(passedMs, 11);
 });
 
+test('a barrier waits for its own records, but not for a log that is never idle', () => {
+  for (const sync of [true, false]) {
+    for (const groupBytesMax of [200, 4096]) {
+      const { clock, disk, groups, log, append } = setUp({ sync, groupBytesMax });
+      /** At each barrier: the last record that was reported, and the last one that is durable. */
+      const passed: number[][] = [];
+      const pass = (): void => {
+        const copy = new SimulatedDisk(clock, {});
+        copy.makeDirectory(directory);
+        for (const [name, bytes] of disk.durableFiles(directory)) {
+          copy.place(`${directory}/${name}`, bytes);
+        }
+        const reported = Number(groups.groups.at(-1)?.split(' ').at(-1));
+        passed.push([reported, zxidsOf(copy, 'log.1').at(-1) ?? 0]);
+      };
+      append(1, 5);
+      log.flush();
+      for (let zxid = 6; zxid < 500; zxid += 5) {
+        append(zxid, zxid + 4);
+        log.flush();
+        if (zxid === 6 || zxid === 26) log.barrier(pass);
+        clock.step();
+      }
+      assert.ok(log.pendingCount > 0);
+      assert.equal(passed.length, 2);
+      assert.ok(passed[0]?.every((zxid) => zxid >= 10));
+      assert.ok(passed[1]?.every((zxid) => zxid >= 30));
+    }
+  }
+});
+
 test('closing makes pending records durable', () => {
   for (const sync of [true, false]) {
     const { clock, disk, groups, log, append } = setUp({ sync });

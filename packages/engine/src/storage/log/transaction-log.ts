@@ -44,6 +44,8 @@ export class TransactionLog {
   #flushRequested = false;
   #rollRequested = false;
   #lastZxid: Zxid;
+  /** The last record that the disk has taken. */
+  #writtenZxid: Zxid;
 
   #file: WritableFile | null = null;
   #path = '';
@@ -61,7 +63,8 @@ export class TransactionLog {
   #stepStartMs = 0;
   /** Number of former files that are not closed yet. */
   #retiring = 0;
-  #barriers: DiskDone[] = [];
+  /** In the order of their zxids, each of which is the last record that it waits for. */
+  readonly #barriers: { readonly zxid: Zxid; readonly done: DiskDone }[] = [];
   #closeDone: DiskDone | null = null;
   #failure: DiskError | null = null;
   /** Time until groups were durable, ms; empty without `sync` (`FileTxnLog`: `fsynctime`). */
@@ -85,6 +88,7 @@ export class TransactionLog {
     this.#listener = listener;
     this.#clock = clock;
     this.#lastZxid = options.lastZxid;
+    this.#writtenZxid = options.lastZxid;
   }
 
   /**
@@ -179,10 +183,11 @@ export class TransactionLog {
 
   /**
    * Calls `done` when all records appended so far are durable, even if `sync` is off. Snapshots
-   * need that before they get their names. `done` can be called immediately.
+   * need that before they get their names. Later records do not delay it, since a busy log is never
+   * empty. `done` can be called immediately.
    */
   barrier(done: DiskDone): void {
-    this.#barriers.push(done);
+    this.#barriers.push({ zxid: this.#lastZxid, done });
     this.#flushRequested = true;
     this.#startNextStep();
   }
@@ -203,11 +208,10 @@ export class TransactionLog {
     if (this.#failure !== null) return this.#refuse(this.#failure);
     if (this.#step !== 'idle') return;
     if (this.#paddingDue && this.#pad()) return;
+    if (this.#isBarrierReached) return this.#passBarriers();
     if (this.#leaving.count === 0 && this.#flushRequested) this.#swap();
     if (this.#leaving.count > 0) return this.#writePart();
-    // Barriers are released after their records were reported.
     if (this.#settling.count > 0) return;
-    if (this.#barriers.length > 0) return this.#passBarriers();
     if (this.#closeDone !== null && this.#retiring === 0) this.#closeFile();
   }
 
@@ -339,6 +343,7 @@ export class TransactionLog {
     this.groupSizes.add(group.partCount);
     const written = group.partEnd - group.partStart;
     this.#position += this.#position === 0 ? written + fileHeaderBytes : written;
+    this.#writtenZxid = group.partLastZxid;
     this.#lastGroupBytes = written;
     this.#paddedBytes = Math.max(this.#paddedBytes, this.#position);
     this.#filledBytes = Math.max(this.#filledBytes, this.#position);
@@ -397,8 +402,14 @@ export class TransactionLog {
     return true;
   }
 
+  get #isBarrierReached(): boolean {
+    const first = this.#barriers.at(0);
+    return first !== undefined && first.zxid <= this.#writtenZxid;
+  }
+
   #passBarriers(): void {
-    if (this.#retiring > 0) return;
+    // Barriers are released after their records were reported.
+    if (this.#settling.count > 0) return;
     if (this.#options.sync || this.#file === null) {
       this.#releaseBarriers(null);
       return this.#startNextStep();
@@ -407,10 +418,12 @@ export class TransactionLog {
     this.#file.sync(this.#onStepDone);
   }
 
+  /** Releases the barriers whose records are written; all after an error. */
   #releaseBarriers(error: DiskError | null): void {
-    const barriers = this.#barriers;
-    this.#barriers = [];
-    for (const done of barriers) done(error);
+    const reached = this.#barriers.filter(
+      ({ zxid }) => error !== null || zxid <= this.#writtenZxid,
+    );
+    for (const { done } of this.#barriers.splice(0, reached.length)) done(error);
   }
 
   #closeFile(): void {
