@@ -211,13 +211,24 @@ export class WritePipeline implements WriteRoute {
       writer.writeInt(digestVersion);
       writer.writeLong(outstanding.digestHi, outstanding.digestLo);
     }
-    this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
-    this.#log.endRecord(start, zxid);
+    this.#endRecord(start, zxid);
     this.lastZxid = zxid;
     this.#state.authors?.onPrepared(request, zxid);
     const sequence = this.#enqueue(request);
     if (context.unnamedPaths.length > 0) this.#closeRemainingPaths(request, wallMs);
     return sequence;
+  }
+
+  #endRecord(start: number, zxid: Zxid): void {
+    const { writer } = this.#log;
+    try {
+      this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
+    } catch (error) {
+      // The file of a proposed configuration cannot be written. The log still writes its group.
+      this.#log.cancelRecord(start);
+      throw error;
+    }
+    this.#log.endRecord(start, zxid);
   }
 
   /** Writes another closeSession for the paths that the first one had no room for. */
