@@ -248,6 +248,44 @@ test('a proposal whose voters are no quorum is not passed on, and the others ele
   ensemble.finish();
 });
 
+test('a leader does not wait forever for a proposed voter that has come back as an observer', () => {
+  const ensemble = new ScriptedMembership({ voters: 3 }).begin();
+  const leader = ensemble.theLeader();
+  const joiner = ensemble.join('participant');
+  const admin = ensemble.adminAt(leader);
+  const lines = [leader, joiner].map(({ id }) => `server.${id}=${memberLine(id, 'participant')}`);
+  // It learns of its role as an observer when the leader has already counted on it as a follower.
+  ensemble.fabric.setBlocked(leader.host, joiner.host, true);
+  ensemble.change(joining(joiner, 'observer'));
+  ensemble.propose(admin, reconfig({ newMembers: lines.join() }));
+  ensemble.runFor(50);
+  assert.equal(leader.replica?.member?.view.lastSeen?.voters.length, 2);
+  ensemble.fabric.heal();
+  ensemble.runFor(20 * ensemble.tickTimeMs);
+  assert.equal(ensemble.configurations.inForce.lines.size, 2);
+  ensemble.finish();
+});
+
+test('a leader that cannot store a proposed configuration writes no half record to its log', () => {
+  const ensemble = new ScriptedMembership().begin();
+  const leader = ensemble.theLeader();
+  const [follower] = ensemble.theFollowers();
+  const admin = ensemble.adminAt(follower);
+  const before = ensemble.configurations.inForce.version;
+  leader.diskFault = ({ path }) => (path.includes('.next') ? 'ENOSPC' : null);
+  admin.submit([create('/in-the-same-group')]);
+  ensemble.propose(admin, joining(follower, 'participant', 10));
+  ensemble.runUntil(
+    () => !leader.isUp,
+    1000,
+    'a leader with a full disk stops',
+    () => '',
+  );
+  leader.diskFault = () => null;
+  assert.equal(ensemble.configurations.inForce.version, before);
+  ensemble.finish();
+});
+
 test('a follower that becomes a member listens for observers', () => {
   const settings = { voters: 3, observers: 1, observerMasters: true };
   const ensemble = new ScriptedMembership(settings).begin();

@@ -77,9 +77,10 @@ export class LeaderWatch implements SilenceWatcher {
   syncedVoters(): Set<number> {
     const synced = new Set([this.#context.ensemble.myId]);
     // An observer counts where the proposed configuration makes it a voter
-    // (`Leader.waitForNewLeaderAck`).
-    for (const { stage, sid } of this.#master.learners.all()) {
-      if (stage >= LearnerStage.synced) synced.add(sid);
+    // (`Leader.waitForNewLeaderAck`), but only for NEWLEADER: it acknowledges no proposal.
+    const isServing = this.#leader.servingSinceMs > 0;
+    for (const { stage, sid, type } of this.#master.learners.all()) {
+      if (stage >= LearnerStage.synced && (type === 'participant' || !isServing)) synced.add(sid);
     }
     return synced;
   }
