@@ -29,12 +29,26 @@ const page = await build({
 const worker = await build({
   ...options,
   entryPoints: [{ in: 'src/worker/main.ts', out: 'worker' }],
+  plugins: [withoutWebAssembly()],
 });
 const seedWorkers = await buildSeedWorkers(outdir, values);
 replaceFiles(outdir, [
   ...[...page.outputFiles, ...worker.outputFiles, ...seedWorkers].map(minifiedAgain),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);
+
+/**
+ * Leaves out the compiled checksums, which pay only for megabytes. The engine then computes the
+ * same sums in JavaScript, as in a browser without SIMD.
+ * @returns {import('esbuild').Plugin}
+ */
+function withoutWebAssembly() {
+  const contents = "export const checksumsModuleHex = '';";
+  return {
+    name: 'without-web-assembly',
+    setup: (plugin) => plugin.onLoad({ filter: /simd[\\/]generated\.js$/ }, () => ({ contents })),
+  };
+}
 
 /**
  * Oxc's minifier saves another two percent after esbuild's. SWC's saves one more, but is slow, so
