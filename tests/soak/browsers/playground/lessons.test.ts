@@ -184,7 +184,8 @@ async function englishWords(page: Page): Promise<string[]> {
 const ownWords = new Set(
   [
     'Meerkat ZooKeeper Java English zk zkCli Leader Follower epoch zxid myid Stat',
-    'VOTE FOLLOWERINFO LEADERINFO ACKEPOCH DIFF NEWLEADER UPTODATE REQUEST PROPOSAL ACK COMMIT',
+    'VOTE FOLLOWERINFO LEADERINFO ACKEPOCH DIFF SNAP NEWLEADER UPTODATE',
+    'REQUEST PROPOSAL ACK COMMIT',
     'createSession create setData set ls Created ensemble CONNECTING CONNECTED',
     'WATCHER WatchedEvent state SyncConnected Disconnected type None path null electionHoldMs',
   ].flatMap((line) => line.split(' ')),
