@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Violation } from '@meerkat/world';
 import { checkLinkLoss } from './link-losses.ts';
 
-test('only a member with a wrong disk may have another tree after a TRUNC', () => {
+test('only a wrong disk beside ZooKeeper may have another tree after a TRUNC', () => {
   const why = '1: historyDifferent 25769803780';
   assert.doesNotThrow(() => checkLinkLoss(why, true));
   assert.throws(() => checkLinkLoss(why, false), Violation);

@@ -5,12 +5,12 @@ import { Violation } from '@meerkat/world';
  * ends only for one of the reasons listed here. A new reason of the engine that does not blame a
  * packet belongs in the list.
  *
- * @param hasWrongDisk whether the member has files that no leader has corrected yet
+ * @param mayJoinForked whether the member has a wrong disk, in an ensemble with ZooKeeper members
  * @throws Violation when a member has another reason
  */
-export function checkLinkLoss(why: string, hasWrongDisk: boolean): void {
+export function checkLinkLoss(why: string, mayJoinForked: boolean): void {
   // A leader that runs ZooKeeper admits any history, so only the digest of a TRUNC shows a fork.
-  if (hasWrongDisk && why.includes('historyDifferent')) return;
+  if (mayJoinForked && why.includes('historyDifferent')) return;
   if (networkReasons.test(why) || ensembleReasons.test(why) || diskReasons.test(why)) return;
   throw new Violation('members accept the packets of other members', why);
 }

@@ -353,7 +353,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#wire.syncs.onMembersChanged(this.nowMs());
       },
       onLinkLost: ({ id, role, isDamaged }, why) => {
-        checkLinkLoss(`${id}: ${why}`, isDamaged);
+        checkLinkLoss(`${id}: ${why}`, isDamaged && this.members.some(({ isJava }) => isJava));
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))
