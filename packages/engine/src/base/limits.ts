@@ -395,7 +395,7 @@ export interface EnsembleLimits {
   readonly forwardedIdBytesMax: number;
   /**
    * How far a voter's accepted epoch may be ahead of the leader's, so that a new epoch lets the
-   * voter join.
+   * voter join at once. See `epochsAheadDoublingsMax`.
    */
   readonly epochsAheadMax: number;
   /** The last epoch: zxids are exact up to 2^53. ZooKeeper counts up to 2^31. */
@@ -468,6 +468,12 @@ export const pathDepthMax = 10_000;
 
 /** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
 export const lineageMarksMax = 16;
+
+/**
+ * How often `epochsAheadMax` doubles at most: once for each role that has ended since the leader
+ * last served. A voter whose report is confirmed gets the whole bound, an eighth of all epochs.
+ */
+export const epochsAheadDoublingsMax = 8;
 
 /**
  * Epochs that a fork skips, so that it is later than the elections that only absent members have

@@ -9,7 +9,6 @@ import type { MemberContext } from './state/member-context.ts';
 export class JoinAttempts {
   readonly #context: MemberContext;
   readonly #masters: ObserverMasterChoice;
-  #failures = 0;
   #masterId: number | null = null;
 
   constructor(context: MemberContext) {
@@ -23,19 +22,19 @@ export class JoinAttempts {
   }
 
   onServing(): void {
-    this.#failures = 0;
+    this.#context.failedRoles = 0;
   }
 
   onRoleEnded(): void {
-    this.#failures++;
+    this.#context.failedRoles++;
   }
 
   /** Returns the follower that a new learner observes through; null for the leader. */
   chooseMaster(leader: number, isObserver: boolean): number | null {
-    const { ensemble, view } = this.#context;
+    const { ensemble, view, failedRoles } = this.#context;
     this.#masterId =
       isObserver && ensemble.observerMasterPort !== 0
-        ? this.#masters.next(votersOf(view.current.config), leader, this.#failures)
+        ? this.#masters.next(votersOf(view.current.config), leader, failedRoles)
         : null;
     return this.#masterId;
   }
@@ -54,9 +53,10 @@ export class JoinAttempts {
 
   /** The pause after repeated failures, at most a tick. */
   #failurePauseMs(): number {
-    if (this.#failures <= failuresFree) return 0;
-    const doublings = Math.min(this.#failures - failuresFree, 10);
-    return Math.min(failurePauseMsMin * 2 ** doublings, this.#context.config.tickTimeMs);
+    const { failedRoles, config } = this.#context;
+    if (failedRoles <= failuresFree) return 0;
+    const doublings = Math.min(failedRoles - failuresFree, 10);
+    return Math.min(failurePauseMsMin * 2 ** doublings, config.tickTimeMs);
   }
 }
 

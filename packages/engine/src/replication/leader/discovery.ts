@@ -1,5 +1,6 @@
 /** The conclusions of a new leader from a learner's FOLLOWERINFO and ACKEPOCH. */
 import { epochOf } from '@meerkat/protocol';
+import { epochsAheadDoublingsMax } from '../../base/limits.ts';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
@@ -57,5 +58,6 @@ export function hasLaterEpoch(
   { view, ensemble }: Pick<MemberContext, 'view' | 'ensemble'>,
 ): boolean {
   const ahead = link.acceptedEpoch - epoch;
-  return mayVote(link, view) && ahead > 0 && ahead <= ensemble.limits.epochsAheadMax;
+  const aheadMax = ensemble.limits.epochsAheadMax * 2 ** epochsAheadDoublingsMax;
+  return mayVote(link, view) && ahead > 0 && ahead <= aheadMax;
 }

@@ -260,9 +260,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** See `LearnerHandlerEvents`. */
   onHello(link: LearnerHandler): string | null {
     const rival = this.#master.activeRivalOf(link);
-    const refusal = learnerRefusal(this.#context, link, rival, this.#state.kind === 'epoch');
+    const { trust, view } = this.#context;
+    const isVoter = mayVote(link, view);
+    const setsEpoch = isVoter && this.#state.kind === 'epoch';
+    const refusal = learnerRefusal(this.#context, link, rival, setsEpoch);
     if (refusal !== null) return refusal;
-    const { trust } = this.#context;
     trust.hearLearner(link.sid, link.claim ?? 'unknown');
     const foreign = trust.refusalOf(link.claim, !this.isDiscovering);
     if (foreign !== null) return foreign;
@@ -276,11 +278,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const isLater = this.isEstablished && hasLaterEpoch(link, this.epoch, this.#context);
     if (isLater) return this.#handleLaterEpoch(link);
     this.#master.replaceOlder(link);
-    this.#agreement.addAcceptedEpoch(
-      link.sid,
-      link.acceptedEpoch,
-      mayVote(link, this.#context.view),
-    );
+    this.#agreement.addAcceptedEpoch(link.sid, link.acceptedEpoch, isVoter);
     if (this.#state.kind === 'epoch') this.#proposeEpochWhenAgreed();
     else if (this.#mustAccept(link)) link.sendEpoch(this.epoch);
     return null;

@@ -2,21 +2,22 @@
  * The reasons why a leader refuses a learner (`LearnerHandler.run`, `Leader.getEpochToPropose`).
  * The texts tell the operator what to change.
  */
+import { epochsAheadDoublingsMax } from '../../base/limits.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { LearnerHandler } from './learner-handler.ts';
 
 /**
  * @param rival an active connection with the same server id; null when there is none
- * @param isEpochOpen whether the epoch is not agreed on yet
+ * @param setsEpoch whether the next epoch would have to be later than the learner's
  * @returns null when the learner is accepted
  */
 export function learnerRefusal(
   context: MemberContext,
   link: LearnerHandler,
   rival: LearnerHandler | null,
-  isEpochOpen: boolean,
+  setsEpoch: boolean,
 ): string | null {
-  const { view, ensemble, epochs, peers } = context;
+  const { view, ensemble, epochs, peers, failedRoles } = context;
   const unproved = peers.checkPeer(link.stream, view.expectedServer(link.sid));
   if (unproved !== null) return unproved;
   if (link.sid === ensemble.myId) {
@@ -38,12 +39,13 @@ export function learnerRefusal(
       `on ${link.address.host} another id, in its file myid and in the server lines`
     );
   }
-  const mayVote = link.type === 'participant' && view.isVoter(link.sid);
-  const aheadMax = epochs.acceptedEpoch + ensemble.limits.epochsAheadMax;
-  if (isEpochOpen && mayVote && link.acceptedEpoch > aheadMax) {
+  // Elections that do not end use up epochs too, so the leader believes more after each failure.
+  const doublings = Math.min(failedRoles, epochsAheadDoublingsMax);
+  const aheadMax = ensemble.limits.epochsAheadMax * 2 ** doublings;
+  if (setsEpoch && link.acceptedEpoch - epochs.acceptedEpoch > aheadMax) {
     return (
       `its accepted epoch ${link.acceptedEpoch} is far later than ${epochs.acceptedEpoch}. ` +
-      'Its data directory belongs to another ensemble, or its file acceptedEpoch is damaged'
+      'Its data directory may belong to another ensemble, or its acceptedEpoch may be damaged'
     );
   }
   return null;

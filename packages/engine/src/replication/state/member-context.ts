@@ -72,6 +72,8 @@ export class MemberContext {
   readonly membership: Membership;
   /** Zxid of the last durable transaction. Roles only read it. */
   durableZxid: Zxid = asZxid(0);
+  /** Number of roles that have ended since the member last served. Roles only read it. */
+  failedRoles = 0;
   readonly #parts: MemberParts;
   readonly #roleEvents: RoleEvents;
 
