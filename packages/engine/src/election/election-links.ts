@@ -143,14 +143,15 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   }
 
   /**
-   * Dials each voter again that has said nothing on its link since the last call. A link is idle
-   * while there is a leader, so a firewall may have forgotten it. It stays until the new one is
-   * open, on which both sides repeat their last message.
+   * Dials each voter again that has said nothing since the last call, with or without a link. A
+   * link is idle while there is a leader, so a firewall may have forgotten it. It stays until the
+   * new one is open, on which both sides repeat their last message.
    */
   replaceSilent(): void {
     for (const peer of this.#peers.values()) {
-      const isSilent = peer.link !== null && !peer.hasSpoken && this.#view.isVoter(peer.sid);
-      if (isSilent && peer.dialling === null) this.#startDialling(peer);
+      const isSilent = !peer.hasSpoken && this.#view.isVoter(peer.sid);
+      const isDialledLater = peer.link === null && peer.timer !== 0;
+      if (isSilent && !isDialledLater && peer.dialling === null) this.#startDialling(peer);
     }
     this.listenAnew();
   }
@@ -257,7 +258,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
   onTimer(id: number): void {
     if (id < 0) {
       const peer = this.#peers.get(-1 - id);
-      if (peer !== undefined && peer.pendingMessage !== null) this.connect(peer.sid);
+      if (peer === undefined) return;
+      peer.timer = 0;
+      if (peer.pendingMessage !== null) this.connect(peer.sid);
       return;
     }
     const stream = this.#streams.get(id);

@@ -311,3 +311,25 @@ test('the number of unknown connections is limited', () => {
   const named = Array.from({ length: 150 }, (_, i) => world.intruder(1, hello(1000 + i)));
   assert.equal(named.filter(({ isClosed }) => isClosed).length, 50);
 });
+
+for (const [looking, other] of [
+  [1, 2],
+  [2, 1],
+] as const) {
+  test(`server ${looking} dials a silent voter whose link has closed, although no message waits`, () => {
+    const world = new World();
+    const { links } = world.server(looking);
+    const { links: stopped, network } = world.server(other);
+    links.send(other, frame('vote'));
+    world.settle();
+    stopped.close();
+    world.settle();
+    network.crash();
+    world.server(other);
+    assert.equal(links.isLinked(other), false);
+    world.take();
+    links.replaceSilent();
+    world.settle();
+    assert.ok(world.take().includes(`${other} from ${looking}: vote`));
+  });
+}
