@@ -480,7 +480,15 @@ export class EnsembleMember {
     const apply = applier.apply.bind(applier);
     applier.apply = (bytes, start, end, reply, known) => {
       const before = state.lastProcessedZxid;
-      const error = apply(bytes, start, end, reply, known ?? null);
+      let error: ReturnType<typeof apply>;
+      try {
+        error = apply(bytes, start, end, reply, known ?? null);
+      } catch (thrown) {
+        // Watch events may have left before the crash, so the transaction counts as committed.
+        const isSeen = thrown instanceof ProcessDied && this.isServing;
+        if (isSeen) this.#events.onApplied(this, bytes, start, end, before);
+        throw thrown;
+      }
       this.#events.onApplied(this, bytes, start, end, before);
       this.recordZxid();
       return error;
