@@ -1,16 +1,19 @@
-// Compares the restart and the throughput with another build, in alternating rounds. Exits with 1
-// if this one has lost more than 10 %.
+// Compares the restart and the throughput with another build. Exits with 1 if this one has lost
+// more than 10 %. Each round starts new servers of both builds, and loads them in short turns.
 //
 //   node bench/release.mjs [rounds] [built checkout]     default: the newest release
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { buildRelease, releases } from '../tests/dist/support/releases.js';
 import { createZnodes } from './large-tree.mjs';
-import { measure } from './load.mjs';
 import { startEnsemble, startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, whole } from './table.mjs';
+
+/** @typedef {[own: number, other: number]} Pair */
+/** @typedef {{ ports: number[], kill(): Promise<void> }} Servers */
 
 const [rounds = '12', checkout] = process.argv.slice(2);
 if (!/^[1-9]\d*$/.test(rounds)) {
@@ -27,6 +30,19 @@ const loads = [
   { name: 'setData, 50 pipelined', mix: 'set', depth: 50 },
   { name: 'setData, one at a time', mix: 'set', depth: 1 },
 ];
+const warmUpTurns = 5;
+const measuredTurns = 8;
+const turnOptions = {
+  connections: 50,
+  payloadBytes: 100,
+  keys: 1000,
+  warmUpMs: 50,
+  durationMs: 150,
+  root: '/bench',
+  multiOperations: 1,
+  sessionTimeoutMs: 30_000,
+  keep: true,
+};
 /** @type {string[][]} */
 const rows = [];
 
@@ -37,68 +53,115 @@ async function newestRelease() {
 }
 
 /**
- * Adds a row. The first two rounds warm up, and do not count.
- * @param {string} name
- * @param {'ms' | '1/s'} unit
- * @param {(build: number) => Promise<number>} run
+ * Returns the builds in the order that they have in a round or turn.
+ * @param {number} number
+ * @returns {(0 | 1)[]}
  */
-async function compare(name, unit, run) {
-  /** @type {[number[], number[]]} */
-  const [own, other] = [[], []];
-  for (let round = -2; round < Number(rounds); round++) {
-    for (const build of round % 2 === 0 ? [0, 1] : [1, 0]) {
-      const value = await run(build);
-      if (round >= 0) (build === 0 ? own : other).push(value);
-    }
-  }
-  const speeds = own.map((value, i) => (value / (other[i] ?? 0)) ** (unit === 'ms' ? -1 : 1));
-  const range = `${fixed(Math.min(...speeds), 2)} to ${fixed(Math.max(...speeds), 2)}`;
-  const isKept = median(speeds) >= speedMin;
-  if (!isKept) process.exitCode = 1;
-  const figures = [whole(median(own)), whole(median(other)), fixed(median(speeds), 2), range];
-  rows.push([`${name}, ${unit}`, ...figures, isKept ? '' : 'lost']);
+function orderOf(number) {
+  return number % 2 === 0 ? [0, 1] : [1, 0];
 }
 
 /**
- * @param {string} subject
- * @param {{ connectString: string, kill(): Promise<void> }[]} servers one of each build
+ * @param {string} name
+ * @param {'ms' | '1/s'} unit
+ * @param {Pair[]} pairs one for each round
  */
-async function compareThroughput(subject, servers) {
-  try {
-    for (const { name, mix, depth } of loads) {
-      const load = { mix, connections: 50, depth, warmUpSeconds: 0.3, seconds: 1 };
-      await compare(`${subject}, ${name}`, '1/s', async (build) => {
-        const address = servers[build]?.connectString ?? '';
-        return (await measure({ ...load, address })).operationsPerSecond;
-      });
+function addRow(name, unit, pairs) {
+  const speeds = pairs.map(([own, other]) => (unit === 'ms' ? other / own : own / other));
+  const range = `${fixed(Math.min(...speeds), 2)} to ${fixed(Math.max(...speeds), 2)}`;
+  const isKept = median(speeds) >= speedMin;
+  if (!isKept) process.exitCode = 1;
+  const figures = orderOf(0).map((build) => whole(median(pairs.map((pair) => pair[build]))));
+  rows.push([
+    `${name}, ${unit}`,
+    ...figures,
+    fixed(median(speeds), 2),
+    range,
+    isKept ? '' : 'lost',
+  ]);
+}
+
+/**
+ * Returns each build's mean rate in one round. The speed of a shared machine changes within a
+ * second, so the turns are short. The load runs here: a new process would spend a turn compiling.
+ * @param {Servers[]} started by build
+ * @param {(typeof loads)[number]} load
+ * @param {number} round
+ */
+async function measureRound(started, { name, mix, depth }, round) {
+  /** @type {Pair} */
+  const rates = [0, 0];
+  for (let turn = -warmUpTurns; turn < measuredTurns; turn++) {
+    for (const build of orderOf(round + turn)) {
+      const hosts = (started[build]?.ports ?? []).map((port) => ({ host: '127.0.0.1', port }));
+      const result = await runLoad({ ...turnOptions, hosts, mix: parseMix(mix), depth });
+      if (result.errorCount + result.connectionsLost > 0) {
+        const cause = result.lastLoss || JSON.stringify(result.errors);
+        throw new Error(`Cannot measure ${name} of ${builds[build]}: requests failed: ${cause}`);
+      }
+      if (turn >= 0) rates[build] += result.operationsPerSecond / measuredTurns;
     }
-  } finally {
-    for (const server of servers) await server.kill();
   }
+  if (!rates.includes(0)) return rates;
+  throw new Error(`Cannot measure ${name} of ${builds[rates.indexOf(0)]}: no reply has arrived`);
+}
+
+/**
+ * Two processes of one build differ by several percent for as long as they run, so each round
+ * starts its own.
+ * @param {string} subject
+ * @param {(directory: string, executable: string | undefined) => Promise<Servers>} start
+ */
+async function compareThroughput(subject, start) {
+  const series = loads.map((load) => ({ load, pairs: /** @type {Pair[]} */ ([]) }));
+  for (let round = 0; round < Number(rounds); round++) {
+    await withDirectory(tmpdir(), async (directory) => {
+      /** @type {Servers[]} */
+      const started = [];
+      try {
+        for (const build of orderOf(round)) {
+          started[build] = await start(join(directory, `${build}`), builds[build]);
+        }
+        for (const { load, pairs } of series) pairs.push(await measureRound(started, load, round));
+      } finally {
+        for (const servers of Object.values(started)) await servers.kill();
+      }
+    });
+  }
+  for (const { load, pairs } of series) addRow(`${subject}, ${load.name}`, '1/s', pairs);
 }
 
 await withDirectory(tmpdir(), async (directory) => {
-  /** @type {(name: string, build: number) => ReturnType<typeof startServer>} */
-  const start = (name, build) => {
-    const dataDirectory = join(directory, `${name}-${build}`);
+  const start = (/** @type {number} */ build) => {
+    const dataDirectory = join(directory, `${build}`);
     return startServer({ target: 'meerkat', executable: builds[build], dataDirectory });
   };
   // The other build writes the files, so that both can read them.
-  const writer = await start('restart', 1);
+  const writer = await start(1);
   await createZnodes(writer, znodes);
   await writer.stop();
-  cpSync(join(directory, 'restart-1'), join(directory, 'restart-0'), { recursive: true });
-  await compare(`restart with ${whole(znodes)} znodes`, 'ms', async (build) => {
-    const server = await start('restart', build);
-    await server.kill();
-    return server.startMs;
-  });
-  await compareThroughput('standalone', [await start('alone', 0), await start('alone', 1)]);
-  const ensembles = [];
-  for (const [build, executable] of builds.entries()) {
-    const folder = join(directory, `ensemble-${build}`);
-    ensembles.push(await startEnsemble('meerkat', folder, undefined, undefined, executable));
+  cpSync(join(directory, '1'), join(directory, '0'), { recursive: true });
+  /** @type {Pair[]} */
+  const pairs = [];
+  // The first two rounds warm up, and do not count.
+  for (let round = -2; round < Number(rounds); round++) {
+    /** @type {Pair} */
+    const timesMs = [0, 0];
+    for (const build of orderOf(round)) {
+      const server = await start(build);
+      await server.kill();
+      timesMs[build] = server.startMs;
+    }
+    if (round >= 0) pairs.push(timesMs);
   }
-  await compareThroughput('three members', ensembles);
+  addRow(`restart with ${whole(znodes)} znodes`, 'ms', pairs);
+});
+await compareThroughput('standalone', async (dataDirectory, executable) => {
+  const server = await startServer({ target: 'meerkat', executable, dataDirectory });
+  return { ports: [server.port], kill: () => server.kill() };
+});
+await compareThroughput('three members', async (directory, executable) => {
+  const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, executable);
+  return { ports: ensemble.members.map(({ port }) => port), kill: () => ensemble.kill() };
 });
 printTable(`Median of ${rounds} rounds`, ['work', 'this', 'other', 'speed', 'range', ''], rows);
