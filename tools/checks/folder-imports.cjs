@@ -22,7 +22,7 @@ const engine = {
   tree: ['base', 'tree/memory', 'tree/quotas', 'tree/walks', 'tree/znodes'],
   watches: ['base', 'tree/znodes'],
   sessions: ['base'],
-  'storage/files': ['base'],
+  'storage/files': ['base', 'quorum'],
   'storage/log': ['base', 'simd', 'storage/files'],
   'storage/snapshot': ['base', 'storage/files', 'storage/log'],
   storage: ['base', 'storage/files', 'storage/log', 'storage/snapshot'],

@@ -1,38 +1,70 @@
-/* The rule of lists: the voters change by restarts. A write is acknowledged, any lists and disks are
-   changed, and any voters elect. README.md explains the rest. */
-mtype = { None, OtherLists, QuorumsToo, Remembering, Passing, Sparing };
+/* The rule of lists: the voters change by restarts. Each leader has one of three lists, and reaches any of its
+   voters. README.md explains the rest. */
+mtype = { None, Stored, Promise, Synced, Attempts, Meeting };
 #define ON(rule) (WITHOUT != rule)
-#define LAST (REMOVED + KEPT + ADDED - 1)
-#define OLD ((1 << REMOVED + KEPT) - 1)
-#define NEW (((1 << KEPT + ADDED) - 1) << REMOVED)
+#define LAST (N - 1)
 #define IN(v, set) ((set) >> (v) & 1)
-#define COUNT(set) (IN(0, set) + IN(1, set) + IN(2, set) + IN(3, set) + IN(4, set) + IN(5, set) + IN(6, set))
-#define QUORUM(set, list) (2 * COUNT((set) & (list)) > COUNT(list))
-#define MEETS(set, list) (!QUORUM(~(set), list))
-#define ENOUGH(set) (MEETS(set, own) && (!isKnown || MEETS(set, other)) || !ON(QuorumsToo) && QUORUM(set, own))
+#define COUNT(set) (IN(0, set) + IN(1, set) + IN(2, set) + IN(3, set) + IN(4, set))
+#define LIST(k) ((k) == 0 -> FIRST : ((k) == 1 -> SECOND : THIRD))
+#define QUORUM(set, k) (2 * COUNT((set) & LIST(k)) > COUNT(LIST(k)))
+#define MEETS(set, k) (!QUORUM(~(set), k))
+#define OF(test, set, ks, k) (!IN(k, ks) || test(set, k))
+#define ALL(test, set, ks) (OF(test, set, ks, 0) && OF(test, set, ks, 1) && OF(test, set, ks, 2))
 
-inline choose(set) { for (i : 0 .. LAST) { if :: set = set | 1 << i :: true fi } }
+byte accepted[N], epoch[N], stored[N], holders, lost;
+/* Ghosts: the leader that may still write, the last epoch that has served, and the epochs that a leader has entered. */
+byte writerEpoch, writerList, served, entered;
+bit isWritten, keepsWrites;
 
-active proctype change() {
-  byte i, leader, restarted, own, other, holders, intact, heard, compared;
-  bit isShown, wasShown, wasShownToFollower, isKnown, keepsWrites, rowL4;
-  choose(holders);
-end1: QUORUM(holders, OLD) || QUORUM(holders, NEW);
-  choose(restarted); restarted = restarted & NEW | NEW & ~OLD;
-  select(leader : 0 .. LAST);
-  own = (IN(leader, restarted) -> NEW : OLD); other = (own == NEW -> OLD : NEW);
-  choose(heard); heard = heard & own;
-  choose(intact); intact = intact & heard;
-end2: IN(leader, intact) && QUORUM(heard, own);
-  isShown = (heard & (own == NEW -> ~restarted : restarted)) != 0;
-  restarted = 0; /* only saves states */
-  if :: wasShown = 1 :: true fi; /* by a voter that was restarted during the wait */
-  if :: wasShownToFollower = 1 :: true fi; /* by a voter that the leader has not heard */
-  isKnown = ON(OtherLists) && (isShown || ON(Remembering) && wasShown || ON(Passing) && wasShownToFollower);
-  compared = intact; /* the voters whose histories the leader compares with its own */
-  if :: isShown && (!ON(Sparing) || QUORUM(intact, other) && ENOUGH(intact & other)) -> compared = intact & other
-  :: true fi; /* a voter may have been heard too late to count */
-end3: ENOUGH((ON(Sparing) -> compared : intact));
-  rowL4 = !isShown && !wasShown && !wasShownToFollower && (REMOVED + ADDED > 1 || !QUORUM(intact, own));
-  keepsWrites = compared & holders || rowL4; assert(keepsWrites)
+inline choose(set, from) { set = 0; for (i : 0 .. LAST) { if :: IN(i, from) -> set = set | 1 << i :: true fi } }
+inline enter(v) { epoch[v] = next; stored[v] = lists; lost = lost & ~(1 << v); holders = holders & ~(1 << v) | IN(leader, holders) << v }
+
+active proctype ensemble() {
+  byte i, leader, own, heard, synced, told, next, lists, elections, mishaps;
+  d_step { for (i : 0 .. LAST) { stored[i] = IN(i, FIRST); epoch[i] = IN(i, FIRST); accepted[i] = IN(i, FIRST) }; writerEpoch = 1; served = 1 }
+end: do
+  :: elections < ELECTIONS -> atomic {
+    elections++;
+    select(own : 0 .. 2); select(leader : 0 .. LAST);
+    choose(heard, LIST(own));
+    lists = (ON(Stored) -> stored[leader] : 0) | 1 << own;
+    next = 0;
+    for (i : 0 .. LAST) {
+      /* A leader ends if an intact voter has a longer history. */
+end1: !IN(i, heard & ~lost) || 2 * epoch[i] + IN(i, holders) <= 2 * epoch[leader] + IN(leader, holders);
+      next = (IN(i, heard) && accepted[i] >= next -> accepted[i] + 1 : next)
+    }
+end2: IN(leader, heard & ~lost) && epoch[leader] > 0 && QUORUM(heard, own);
+end3: ALL(MEETS, heard & ~lost, (ON(Meeting) -> lists : 1 << own)) && (!ON(Promise) || ALL(QUORUM, heard, lists));
+    keepsWrites = !IN(next, entered); assert(keepsWrites);
+    for (i : 0 .. LAST) { accepted[i] = (IN(i, heard) -> next : accepted[i]) }
+    entered = entered | 1 << next;
+    choose(synced, heard);
+    if :: !ON(Attempts) -> lists = 1 << own :: else fi;
+    for (i : 0 .. LAST) { if :: IN(i, synced) -> enter(i) :: else fi }
+    if
+    :: IN(leader, synced) && ALL(QUORUM, synced, (ON(Synced) -> lists : 1 << own)) ->
+      keepsWrites = !isWritten || next < writerEpoch || IN(leader, holders); assert(keepsWrites);
+      served = (next > served -> next : served);
+      choose(told, synced);
+      for (i : 0 .. LAST) { stored[i] = (IN(i, told) -> 1 << own : stored[i]) }
+      if :: !isWritten -> writerEpoch = next; writerList = own :: true fi
+    :: true
+    fi;
+    leader = 0; own = 0; heard = 0; synced = 0; told = 0; next = 0; lists = 0
+  }
+  :: !isWritten -> atomic {
+    choose(heard, LIST(writerList) & ~lost);
+    for (i : 0 .. LAST) {
+end4: !IN(i, heard) || accepted[i] == writerEpoch && epoch[i] == writerEpoch
+    }
+end5: QUORUM(heard, writerList);
+    keepsWrites = served == writerEpoch; assert(keepsWrites);
+    isWritten = 1; holders = heard; heard = 0
+  }
+  :: mishaps < MISHAPS -> atomic {
+    mishaps++; select(i : 0 .. LAST);
+    lost = lost | 1 << i; holders = holders & ~(1 << i); epoch[i] = 0; stored[i] = 0
+  }
+  od
 }

@@ -14,9 +14,9 @@ const defaults = {
   FOUNDED: 1,
   COPIES: 0,
   AUTOCREATE: 0,
-  KEPT: 3,
-  REMOVED: 0,
-  ADDED: 0,
+  FIRST: 0,
+  SECOND: 0,
+  THIRD: 0,
   WITHOUT: 'None',
 };
 type Bounds = Partial<typeof defaults>;
@@ -26,9 +26,11 @@ type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects';
 
 const timeoutMs = 600_000;
 
-const growth = { model: 'lists.pml', KEPT: 4, ADDED: 1 };
-const replacement = { model: 'lists.pml', KEPT: 2, REMOVED: 1, ADDED: 1 };
-const shrinking = { model: 'lists.pml', KEPT: 3, REMOVED: 2 };
+/** Each list is a set of voters, with one bit for each. */
+const lists = { model: 'lists.pml', N: 4, ELECTIONS: 2, MISHAPS: 1 };
+const removals = { ...lists, FIRST: 0b1111, SECOND: 0b0111, THIRD: 0b1110 };
+const replacement = { ...lists, FIRST: 0b0111, SECOND: 0b1011, THIRD: 0b1111 };
+const five = { ...lists, N: 5, MISHAPS: 0 };
 
 const searches: Record<string, Bounds> = {
   'three voters that are founded from first files': { FOUNDED: 0 },
@@ -38,15 +40,25 @@ const searches: Record<string, Bounds> = {
   'three voters with one copy in three elections': { COPIES: 1, MISHAPS: 1 },
   'two voters': { N: 2, FOUNDED: 0, COPIES: 1, ELECTIONS: 4, MISHAPS: 3 },
   'four voters': { N: 4, ELECTIONS: 2, MISHAPS: 4 },
-  'two voters that grow to three': { ...growth, KEPT: 2 },
-  'three voters that grow to four': { ...growth, KEPT: 3 },
-  'four voters that grow to five': growth,
-  'three voters that grow to five': { ...growth, KEPT: 3, ADDED: 2 },
-  'four voters that shrink to three': { ...shrinking, REMOVED: 1 },
-  'five voters that shrink to three': shrinking,
-  'three voters of which one is replaced': replacement,
-  'three voters of which two are replaced': { ...replacement, KEPT: 1, REMOVED: 2, ADDED: 2 },
-  'five voters of which one is replaced': { ...replacement, KEPT: 4 },
+  'four voters of which two different ones are removed': removals,
+  'the same in three elections': { ...removals, ELECTIONS: 3, MISHAPS: 0 },
+  'three voters of which one is replaced, or that grow to four': replacement,
+  'the same lists in three elections': { ...replacement, ELECTIONS: 3, MISHAPS: 0 },
+  'two voters that grow to three or shrink to one': {
+    ...lists,
+    N: 3,
+    FIRST: 3,
+    SECOND: 7,
+    THIRD: 1,
+    ELECTIONS: 4,
+  },
+  'five voters that shrink to either three': { ...five, FIRST: 31, SECOND: 7, THIRD: 28 },
+  'three voters that grow to five, or of which two are replaced': {
+    ...five,
+    FIRST: 7,
+    SECOND: 31,
+    THIRD: 28,
+  },
 };
 
 const oneCopy = { COPIES: 1, ELECTIONS: 2, MISHAPS: 1 };
@@ -69,34 +81,29 @@ const omissions: readonly (readonly [string, Property, Bounds])[] = [
   ['an intact voter that lacks a fork stops an election', 'elects', { WITHOUT: 'Lacking' }],
   ['a leader that takes a learner of another fork erases it', 'keepsForks', { WITHOUT: 'Refusal' }],
   [
-    'half of one list loses a write of another',
+    'without stored lists, two lists lose a write',
     'keepsWrites',
-    { ...growth, WITHOUT: 'OtherLists' },
+    { ...removals, WITHOUT: 'Stored' },
   ],
   [
-    'a quorum that ignores the other list loses a write when a voter is replaced',
+    'if half of the old list can promise, an epoch has two leaders',
     'keepsWrites',
-    { ...replacement, WITHOUT: 'QuorumsToo' },
+    { ...removals, WITHOUT: 'Promise' },
   ],
   [
-    'a quorum that ignores the other list loses a write when two voters are removed',
+    'a leader that serves before the old list knows the new one loses a write',
     'keepsWrites',
-    { ...shrinking, WITHOUT: 'QuorumsToo' },
+    { ...removals, WITHOUT: 'Synced' },
   ],
   [
-    'a leader that forgets the list of a restarted voter loses a write',
+    'an epoch that drops the old list before it serves loses a write',
     'keepsWrites',
-    { ...replacement, WITHOUT: 'Remembering' },
+    { ...removals, WITHOUT: 'Attempts' },
   ],
   [
-    'a list that only a follower has heard loses a write',
+    'lost disks that count for the old list lose a write',
     'keepsWrites',
-    { ...shrinking, WITHOUT: 'Passing' },
-  ],
-  [
-    'an unlisted voter that always stands back loses a write',
-    'keepsWrites',
-    { ...growth, WITHOUT: 'Sparing' },
+    { ...removals, WITHOUT: 'Meeting' },
   ],
 ];
 

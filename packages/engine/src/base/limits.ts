@@ -499,8 +499,14 @@ export const pathDepthMax = 10_000;
 /** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
 export const lineageMarksMax = 16;
 
-/** Number of other lists that a member remembers of a voter, and passes on in its claim. */
-export const otherListsMax = 4;
+/**
+ * Number of lists that a history stores. Each leader that fails before it serves can add one, and
+ * only `accept-loss` elects beyond it. The claim has to fit into `helloBytesMax`.
+ */
+export const storedListsMax = 8;
+
+/** Size of the file `historyId` with its updates, bytes. Beyond it, the file is written anew. */
+export const historyFileBytesMax: number = 32 * 1024;
 
 /**
  * How often `epochsAheadMax` doubles at most: once for each role that has ended since the leader

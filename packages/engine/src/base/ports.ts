@@ -220,7 +220,8 @@ export interface Disk {
   replaceSmallFile(path: string, bytes: Uint8Array): void;
   /**
    * Does the same for several files, in the background. All temporary files are synced together.
-   * The files of a step are renamed together, once those of the step before are durable.
+   * The files of a step are renamed together, once those of the step before are durable. A file
+   * with an `inPlaceOffset` is written in its step instead, with one sync.
    */
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void;
   /** Removes a file. */
@@ -263,6 +264,18 @@ export interface Disk {
 export interface SmallFile {
   readonly path: string;
   readonly bytes: Uint8Array;
+  /** Whether its readers ignore an incomplete addition at its end. */
+  readonly mayGrow?: boolean;
+}
+
+/**
+ * Returns the offset from which a file can be overwritten, so that any part of that write leaves
+ * the old or the new content; -1 if it has to be replaced.
+ */
+export function inPlaceOffset(old: Uint8Array, { bytes, mayGrow }: SmallFile): number {
+  const differing = old.findIndex((byte, at) => byte !== bytes[at]);
+  if (bytes.length !== old.length) return mayGrow === true && differing < 0 ? old.length : -1;
+  return differing < 0 ? 0 : differing === old.length - 1 ? differing : -1;
 }
 
 /** Options of `Disk.create`. */

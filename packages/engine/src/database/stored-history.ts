@@ -2,7 +2,7 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { assert, formatZxid, utf8 } from '@meerkat/protocol';
+import { assert, decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -14,6 +14,7 @@ import {
   type HistoryRecord,
   historyFiles,
   historyIdFile,
+  historyText,
   isLossDecided,
   listLogs,
   listSetAside,
@@ -33,6 +34,7 @@ import {
   StorageError,
   setAsideText,
   trimSetAside,
+  updatedHistoryText,
   versionDirectory,
   writeHistoryRecord,
 } from '../storage/index.ts';
@@ -52,8 +54,8 @@ export class StoredHistory {
   #record: HistoryRecord | null = null;
   /** The last record before those that are being written. */
   #stored: HistoryRecord | null = null;
-  /** Whether both directories have `#record`, once `files` has ended. */
-  #isWritten = false;
+  /** The file with `#record` in both directories, once `files` has ended; null if one lacks it. */
+  #text: string | null = null;
 
   /** @param notice receives events that an operator has to know of */
   constructor(ports: Ports, config: ReplicaConfig, notice: (kind: string, text: string) => void) {
@@ -81,18 +83,20 @@ export class StoredHistory {
   }
 
   /**
-   * Changes the record, durably. Writes nothing when it stays the same, or while the files are not
-   * trusted: a record beside them would make the next start trust them. The change then stays in
-   * memory, and is written with the first one after they are replaced.
+   * Changes the record, durably, and drops the updates of its file. Writes nothing if that stays
+   * the same, or while the files are not trusted: a record beside them would make the next start
+   * trust them. The change then stays in memory, and is written with the first one after they are
+   * replaced.
    */
   update(change: Partial<HistoryRecord>): void {
     const record = { ...(this.#record ?? noRecord), ...change };
-    if (this.#isWritten && isSame(record, this.#record)) return;
+    const text = historyText(record);
+    if (text === this.#text) return;
     const isTrusted = this.doubt === null;
     assert(!this.files.isBusy, 'no older record is being written');
     if (isTrusted) writeHistoryRecord(this.#disk, this.#directories, record);
     this.#record = record;
-    this.#isWritten = isTrusted;
+    this.#text = isTrusted ? text : null;
   }
 
   /**
@@ -104,20 +108,35 @@ export class StoredHistory {
   updateLater(change: Partial<HistoryRecord> | null, next?: SmallFile): void {
     this.#stored = this.stored;
     if (change === null) return next && this.files.replace([[next]]);
-    const [before, record] = [this.#record, { ...(this.#record ?? noRecord), ...change }];
-    const isDue = this.doubt === null && !(this.#isWritten && isSame(record, before));
-    const files = isDue ? historyFiles(this.#directories, record) : [];
-    const hasId = this.#isWritten && record.id === before?.id;
-    const steps = [...(hasId ? [files] : files.map((file) => [file])), next ? [next] : []];
-    if (isDue || this.doubt !== null) this.#record = record;
-    this.#isWritten = this.doubt === null;
-    if (!isDue && next === undefined) return;
-    this.files.replace(
-      steps.filter(({ length }) => length > 0),
-      () => {
-        this.#stored = record;
-      },
-    );
+    const [before, written] = [this.#record ?? noRecord, this.#text];
+    const record = { ...before, ...change };
+    if (written !== null && this.doubt === null && isSame(record, before)) {
+      return this.updateLater(null, next);
+    }
+    const text = updatedHistoryText(written ?? '', before, record);
+    this.#record = record;
+    this.#text = this.doubt === null ? text : null;
+    if (this.#text === null) return this.updateLater(null, next);
+    const files = historyFiles(this.#directories, text);
+    const hasId = written !== null && record.id === before.id;
+    const steps = [...(hasId ? [files] : files.map((file) => [file])), ...(next ? [[next]] : [])];
+    this.files.replace(steps, () => {
+      this.#stored = record;
+    });
+  }
+
+  /**
+   * Writes the record and the epochs again through `files`. An earlier process may have changed
+   * them in place, and have ended before the sync.
+   */
+  syncLater(): void {
+    this.#stored = this.stored;
+    const paths = this.#existing([historyIdFile, 'currentEpoch', 'acceptedEpoch']);
+    const files = paths.flatMap((path) => {
+      const bytes = this.#disk.readSmallFile(path);
+      return bytes === null ? [] : { path, bytes };
+    });
+    if (files.length > 0) this.files.replace([files]);
   }
 
   /**
@@ -162,8 +181,8 @@ export class StoredHistory {
       if (!(error instanceof StorageError)) throw error;
     }
     if (epoch <= (this.#record ?? noRecord).epoch) return;
-    const unknown = { marks: [], keepers: [], durableZxids: [], owner: null, aloneZxid: -1 };
-    this.update({ epoch, isFinal: false, ...unknown });
+    const unknown = { marks: [], keepers: [], lists: [], durableZxids: [], owner: null };
+    this.update({ epoch, isFinal: false, ...unknown, aloneZxid: -1 });
   }
 
   /** Call it before the files are cut after `zxid`, so that a crash then looks like no loss. */
@@ -201,7 +220,9 @@ export class StoredHistory {
     const ofSnapshots = readHistoryRecord(disk, snapshots);
     const ofLogs = readHistoryRecord(disk, logs);
     this.#record = areMixed(ofSnapshots, ofLogs) ? null : (ofSnapshots ?? ofLogs);
-    this.#isWritten = isSame(ofSnapshots, ofLogs);
+    const bytes = disk.readSmallFile(`${snapshots}/${historyIdFile}`);
+    const isWritten = bytes !== null && ofSnapshots !== null && isSame(ofSnapshots, ofLogs);
+    this.#text = isWritten ? decodeUtf8(bytes, 0, bytes.length) : null;
     const hasData = listSnapshots(disk, snapshots).length + listLogs(disk, logs).length > 0;
     const found = ofSnapshots ?? ofLogs;
     if (hasData || found === null) return;
@@ -216,6 +237,7 @@ export class StoredHistory {
     }
     for (const path of this.#existing([historyIdFile])) disk.remove(path);
     this.#record = null;
+    this.#text = null;
   }
 
   /**
@@ -280,5 +302,5 @@ export class StoredHistory {
 }
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
+  return (a && historyText(a)) === (b && historyText(b));
 }

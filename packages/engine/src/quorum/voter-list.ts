@@ -1,4 +1,6 @@
-/** The part of a configuration that decides about quorums, as JSON for other members. */
+/**
+ * The part of a configuration that decides about quorums, as JSON for claims and for `historyId`.
+ */
 import type { QuorumMember } from './member.ts';
 import { type QuorumVerifier, quorumVerifierOf } from './quorum-verifier.ts';
 
@@ -20,17 +22,9 @@ export function voterListOf(verifier: QuorumVerifier): VoterList {
   };
 }
 
-/**
- * Returns the first lists that differ from `own` and from each other in their version or quorums.
- */
-export function distinctLists(
-  lists: readonly QuorumVerifier[],
-  own: QuorumVerifier,
-  countMax: number,
-): QuorumVerifier[] {
-  if (lists.length === 0) return [];
-  const texts = [own, ...lists].map((list) => JSON.stringify(voterListOf(list)));
-  return lists.filter((_, at) => texts.indexOf(texts[at + 1] as string) > at).slice(0, countMax);
+/** Whether two lists have the same quorums, whatever their versions. */
+export function isSameList(a: VoterList, b: VoterList): boolean {
+  return JSON.stringify([a.voters, a.groups]) === JSON.stringify([b.voters, b.groups]);
 }
 
 /** Returns the verifier of a list. Its members have no addresses. */

@@ -153,8 +153,12 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context.durableZxid = report.lastZxid;
     this.#recoveredVersion = this.context.state.tree.configVersion;
     this.context.settleTree();
-    this.#elector.listen();
-    this.#becomeElecting();
+    this.context.storage.history.syncLater();
+    this.context.whenStored(() => {
+      if (this.#state.kind === 'closed') return;
+      this.#elector.listen();
+      this.#becomeElecting();
+    });
   }
 
   /**

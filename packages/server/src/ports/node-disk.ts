@@ -1,6 +1,5 @@
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
-import { promisify } from 'node:util';
 import {
   type Compression,
   type CreateOptions,
@@ -19,6 +18,7 @@ import { fileModes } from './file-modes.ts';
 import { createDirectories } from './make-directories.ts';
 import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
+import { replaceTogether } from './small-files.ts';
 
 interface FileOptions extends Partial<CreateOptions> {
   readonly replace: boolean;
@@ -217,39 +217,6 @@ export class NodeDisk implements Disk {
     } finally {
       this.#onBlocked(false);
     }
-  }
-}
-
-async function replaceTogether(steps: readonly (readonly SmallFile[])[]): Promise<void> {
-  await forAll(steps.flat(), async ({ path, bytes }) => {
-    const file = await fs.promises.open(`${path}.tmp`, 'w', fileModes.file);
-    try {
-      await file.writeFile(bytes);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-  });
-  for (const files of steps) {
-    await forAll(files, async ({ path }) => {
-      await fs.promises.rename(`${path}.tmp`, path);
-      await promisify(syncDirectoryLater)(dirname(path));
-    });
-  }
-}
-
-/**
- * Runs an action for all files at once, and waits for all of them.
- * @throws DiskError
- */
-async function forAll(
-  files: readonly SmallFile[],
-  action: (file: SmallFile) => Promise<void>,
-): Promise<void> {
-  const results = await Promise.allSettled(files.map(action));
-  for (const [at, result] of results.entries()) {
-    if (result.status === 'rejected')
-      throw toDiskError(result.reason, files[at]?.path ?? '', 'replace');
   }
 }
 

@@ -23,6 +23,10 @@ interface InForce {
  * depend on how members agree.
  */
 export class Configurations {
+  /** The lists that members have got by restarts, beside that of the ensemble. */
+  readonly otherLists: Electorate[] = [];
+  /** By epoch: the list of its leader, if that was one of those. */
+  readonly #otherListOf = new Map<number, Electorate>();
   readonly #history: InForce[];
   readonly #oracle: ModelOracle | null;
   /** By version: configurations that members reported as active before the commit was known. */
@@ -91,6 +95,8 @@ export class Configurations {
    * one that it activates.
    */
   neededFor(zxid: number): readonly Electorate[] {
+    const other = this.#otherListOf.get(Math.floor(zxid / 2 ** 32));
+    if (other !== undefined) return [other];
     const before = this.#history.findLastIndex(({ from }) => from < zxid);
     const needed = this.#history.slice(Math.max(0, before)).filter(({ from }) => from <= zxid);
     return needed.map(({ voters }) => voters);
@@ -101,6 +107,7 @@ export class Configurations {
     const claims = [...this.#claims].filter(([version]) => version > this.inForce.version);
     return [
       this.#newest.voters,
+      ...this.otherLists,
       ...claims.map(([, text]) => new Electorate(readMembers(text))),
       ...this.#asked.map(({ members }) => new Electorate(members)),
     ];
@@ -112,9 +119,19 @@ export class Configurations {
     return this.inForce.lines.get(id) ?? asked?.members.lines.get(id);
   }
 
+  /** Records the leader of an epoch, with its `EnsembleMember.otherList`. */
+  onLeading(epoch: number, otherList: Electorate | null): void {
+    if (otherList !== null) this.#otherListOf.set(epoch, otherList);
+  }
+
   /** Records a request for these members. */
   noteAsked(members: ModelMembers, atMs: number): void {
     this.#asked.push({ atMs, members });
+  }
+
+  /** Records that no request is under way any more. */
+  forgetAsked(): void {
+    this.#asked = [];
   }
 
   /**

@@ -58,18 +58,18 @@ export class IsolationChecker {
       );
     }
     // A leader that is no longer a voter must step down too.
-    if (!this.#configurations.isVoter(member.id)) return false;
+    if (member.otherList === null && !this.#configurations.isVoter(member.id)) return false;
     const reached = this.#members.filter(
       (each) => each === member || (each.isUp && this.#areInTouch(member, each)),
     );
-    return this.#configurations.isQuorum(reached.map(({ id }) => id));
+    return (member.otherList ?? this.#configurations).isQuorum(reached.map(({ id }) => id));
   }
 
   /** The blocked directions between a member and its leaders or followers. */
   #cutOf(member: EnsembleMember): string {
     const others =
       member.role === 'leading'
-        ? this.#members.filter((each) => each.isVoter)
+        ? this.#members.filter((each) => each.isVoter || this.#configurations.otherLists.length > 0)
         : [this.#masterOf(member) ?? this.#members.filter(({ role }) => role === 'leading')].flat();
     return others
       .flatMap(({ host }) => [

@@ -59,7 +59,7 @@ export class ServiceChecker {
       if (nowMs - (this.#servedMs.get(member) ?? 0) <= this.#patienceMs) continue;
       // A member with a wrong disk may have to wait for an empty one.
       if (!member.isUp || member.isServing || member.isDamaged) continue;
-      if (!this.#configurations.has(member.id)) continue;
+      if (!this.#configurations.has(member.id) || !this.#isInEachList(member)) continue;
       // A member cannot take a snapshot from its leader while its disk is full.
       if (member.diskFault === fullDisk) continue;
       const group = this.#groupOf(member);
@@ -80,10 +80,10 @@ export class ServiceChecker {
    */
   #isReconfiguring(): boolean {
     const { version } = this.#configurations.inForce;
-    return this.#members.some(({ id, replica, extraVoters }) => {
+    return this.#members.some(({ id, replica }) => {
       const membership = replica?.member?.context.membership;
       if (membership === undefined) return false;
-      if (extraVoters !== 0 || membership.lastSeen.version > version) return true;
+      if (membership.lastSeen.version > version) return true;
       return this.#configurations.has(id) && membership.current.version !== version;
     });
   }
@@ -133,7 +133,15 @@ export class ServiceChecker {
     const counted = working.filter((member) => {
       return areNewKnown || epochOf(member) > 0 || !member.config.snapshot.dbAutocreate;
     });
-    return this.#configurations.isQuorum(counted.map(({ id }) => id));
+    const ids = counted.filter((each) => this.#isInEachList(each)).map(({ id }) => id);
+    const { otherLists } = this.#configurations;
+    return [this.#configurations, ...otherLists].every((voters) => voters.isQuorum(ids));
+  }
+
+  /** While the lines differ, the promise is for the voters that all lists have. */
+  #isInEachList({ id }: EnsembleMember): boolean {
+    const { otherLists, voters } = this.#configurations;
+    return otherLists.every((list) => list.has(id) && voters.has(id));
   }
 
   #isWhole({ host: a }: EnsembleMember, { host: b }: EnsembleMember): boolean {

@@ -38,7 +38,9 @@ export class SyncQuorums {
       const ids = this.#members
         .filter((each) => each === leader || (heard?.get(each.host) ?? 0) >= sentMs)
         .map(({ id }) => id);
-      return this.#configurations.isQuorum(ids);
+      return [this.#configurations, ...this.#configurations.otherLists].some((each) =>
+        each.isQuorum(ids),
+      );
     });
     demand(isConfirmed, 'a quorum confirms every sync', () => {
       return `${connection} is answered, but no leader has heard a quorum since ${sentMs} ms`;

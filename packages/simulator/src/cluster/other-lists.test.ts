@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseQuorumConfig } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import { textOf } from '@meerkat/world';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { setBlocked } from '../faults/fault.ts';
 import { electionPort, quorumPort } from '../members/ensemble-member.ts';
-import { memberLine } from '../members/ensemble-settings.ts';
+import { votersText } from '../members/ensemble-settings.ts';
 import { create, exists } from '../model/operations.ts';
 import { autocreate, decide, served, waitText } from '../testing/wrong-disks.ts';
 
@@ -41,6 +43,14 @@ class Change {
     this.settle();
   }
 
+  /** Cuts these members off from all others. */
+  cutOff(ids: readonly number[]): void {
+    const hosts = (isInside: boolean): string[] =>
+      this.cluster.members.flatMap(({ id, host }) => (ids.includes(id) === isInside ? host : []));
+    this.#steps += ` cut off ${ids.join()};`;
+    setBlocked(this.cluster, hosts(true), hosts(false), true);
+  }
+
   /** Lets the members elect, and writes. */
   settle(): void {
     const { cluster } = this;
@@ -66,8 +76,7 @@ class Change {
 
   #start(id: number, list: readonly number[]): void {
     const member = this.cluster.member(id);
-    const lines = list.map((each) => `server.${each}=${memberLine(each, 'participant')}`);
-    const members = parseQuorumConfig(lines.join('\n'));
+    const members = parseQuorumConfig(votersText(list));
     const { config } = member;
     member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
     this.#steps += ` start ${id};`;
@@ -175,9 +184,81 @@ test('a member that waits for another list names its voters, and accept-loss end
   const { cluster } = change;
   assert.match(waitText(cluster, 1), /^servers 2, 3 can have acknowledged writes.*accept-loss/);
   change.stop(2, 3);
-  assert.match(waitText(cluster, 1), /waits for server 2, .*accept-loss/);
+  assert.match(waitText(cluster, 1), /waits for .*server 2.*accept-loss/);
   assert.deepEqual(served(cluster, '/'), []);
   decide(cluster, 1, 'accept');
   change.settle();
   assert.deepEqual(served(cluster, '/0'), [1, 4]);
+});
+
+for (const [what, old, next, apart] of [
+  ['a voter is replaced', three, replaced, [1, 4]],
+  ['five voters become three', five, three, [1, 2]],
+  ['three voters become five', three, five, [1, 4, 5]],
+  ['three voters become one', three, [1], [1]],
+] as const) {
+  test(`a quorum of the new list does not elect in a partition while ${what}`, () => {
+    const change = new Change(old, 3);
+    change.cutOff(apart);
+    for (const id of apart) change.restart(id, next);
+    assert.equal(change.cluster.leader.id, 3);
+    change.cluster.fabric.heal();
+    change.stop(...apart);
+    for (const id of old.filter((each) => apart.some((other) => other === each)))
+      change.restart(id, old);
+    change.assertServed(old);
+  });
+}
+
+test('two halves of four voters do not elect with two different lists', () => {
+  const change = new Change([1, 2, 3, 4], 4);
+  change.cutOff([1, 2]);
+  for (const id of [1, 2]) change.restart(id, three);
+  for (const id of [3, 4]) change.restart(id, [2, 3, 4]);
+  assert.deepEqual(served(change.cluster, '/'), []);
+});
+
+test('a leader with a new list does not serve before a quorum of the old list has stored it', () => {
+  const change = new Change(five, 5);
+  const { cluster } = change;
+  change.stop(...five);
+  // It promises the epoch, and fails before it enters it.
+  cluster.member(1).diskFault = ({ path, bytes }) =>
+    path.endsWith('historyId') && textOf(bytes ?? new Uint8Array()).includes('"voters":[1,2,3]')
+      ? 'EIO'
+      : null;
+  for (const id of three) change.restart(id, three);
+  assert.match(cluster.ended.join(), /^1: .*EIO/);
+  cluster.member(1).diskFault = () => null;
+  change.cutOff([2, 3]);
+  for (const id of [1, 4, 5]) change.restart(id, five);
+  change.assertServed([1, 4, 5]);
+});
+
+test('a mistaken list that has had no leader is taken back without a wait', () => {
+  const change = new Change(three, 3);
+  change.restart(1, [1, 2, 3, 4, 5, 6, 7]);
+  change.stop(3);
+  change.restart(1, three);
+  change.assertServed([1, 2]);
+});
+
+test('a member that has missed two changes of the lines does not make the others wait', () => {
+  const change = new Change(three, 3);
+  change.stop(3);
+  for (const id of [4, 1, 2]) change.restart(id, replaced);
+  for (const id of [1, 4]) change.restart(id, [1, 4]);
+  change.stop(1, 2, 4);
+  for (const id of [3, 4, 1]) change.restart(id, [1, 3, 4]);
+  change.assertServed([1, 3, 4]);
+});
+
+test('lines that keep no quorum of the old ones wait, and say how to go on', () => {
+  const change = new Change(three, 3);
+  change.stop(...three);
+  change.restart(1, [1]);
+  assert.match(waitText(change.cluster, 1), /put the old ones back.*accept-loss/);
+  decide(change.cluster, 1, 'accept');
+  change.settle();
+  change.assertServed([1]);
 });

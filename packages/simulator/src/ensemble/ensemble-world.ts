@@ -243,8 +243,6 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const { configurations } = this;
     // Among voters that know of no history, an empty disk founds one.
     if (this.settings.dbAutocreate && !isKnownToAll(member, this)) return false;
-    // Half of a shorter list does not meet every quorum of the longer one.
-    if (this.members.some(({ extraVoters }) => extraVoters < 0)) return false;
     const damaged = this.members.filter((each) => {
       const isMissing = each.isDamaged || each.isEmpty || configurations.isObserver(each.id);
       return isMissing && each !== member;
@@ -492,8 +490,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.#exhaustedEpochs++;
       this.#service.begin(this.nowMs());
     }
+    if (role === 'leading') this.configurations.onLeading(detail.epoch, member.otherList);
     if (role !== 'looking') {
-      const { voters } = this.configurations;
+      const voters = member.otherList?.ids ?? this.configurations.voters;
       const last = this.leadership.lastBefore(member.historyZxid);
       if (last !== -1) this.agreed.served(`member ${member.id}`, last);
       checkOrdersOf(member);

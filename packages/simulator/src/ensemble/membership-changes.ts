@@ -23,6 +23,7 @@ export class MembershipChanges {
   readonly counts: Map<string, number> = new Map();
   readonly #random: SeededRandom;
   readonly #world: EnsembleWorld;
+  readonly #kinds: readonly string[];
   readonly #startLater: (member: EnsembleMember) => void;
   /** Members outside the ensemble that must keep running. */
   readonly #kept = new Set<EnsembleMember>();
@@ -33,12 +34,17 @@ export class MembershipChanges {
    */
   readonly #changesInTheEnd: boolean;
 
-  /** @param startLater starts a member that is down, sooner or later */
+  /**
+   * @param startLater starts a member that is down, sooner or later
+   * @param drawnKinds the changes that are asked for
+   */
   constructor(
     random: SeededRandom,
     world: EnsembleWorld,
     startLater: (member: EnsembleMember) => void,
+    drawnKinds: readonly string[] = kinds,
   ) {
+    this.#kinds = drawnKinds;
     this.#random = random;
     this.#changesInTheEnd = random.percent(60);
     this.#world = world;
@@ -165,7 +171,7 @@ export class MembershipChanges {
     const { inForce } = this.#world.configurations;
     // With groups, only a non-incremental reconfiguration is possible.
     const isWhole = inForce.groups !== null && random.percent(80);
-    const kind = isWhole ? 'all members' : pick(random, kinds);
+    const kind = isWhole ? 'all members' : pick(random, this.#kinds);
     const next: Draft = { version: 0, lines: new Map(inForce.lines), groups: inForce.groups };
     const request = drawers[kind]?.(this, random, next) ?? null;
     if (request === null || !this.#mayBe(next)) return null;
@@ -352,7 +358,7 @@ function unchanged(members: ModelMembers): ModelReconfig {
 }
 
 /** Puts the voters into groups, some of them without a weight. */
-function drawGroups(random: SeededRandom, members: ModelMembers): ModelMembers['groups'] {
+export function drawGroups(random: SeededRandom, members: ModelMembers): ModelMembers['groups'] {
   const count = 1 + random.below(3);
   const groups = [...new Electorate(members).ids].map((id) => {
     const weight = random.percent(15) ? 0 : 1 + random.below(2);

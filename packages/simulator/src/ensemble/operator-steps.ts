@@ -2,16 +2,17 @@
  * Takes the steps of an operator at any moment, beside all other faults. The explorer searches the
  * same steps exhaustively, but only among members that have come to rest.
  */
-import { isLossDecided, lossMarkerPath, parseQuorumConfig } from '@meerkat/engine';
+import { isLossDecided, lossMarkerPath } from '@meerkat/engine';
 import type { SeededRandom } from '@meerkat/world';
 import { durableEnd } from '../checkers/durable-end.ts';
 import { readEpoch } from '../checkers/leadership-checker.ts';
+import { setBlocked } from '../faults/fault.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { memberLine, membersText } from '../members/ensemble-settings.ts';
 import { create } from '../model/operations.ts';
 import { isKnownToAll, replaceFiles } from './data-files.ts';
 import type { EnsembleWorld } from './ensemble-world.ts';
 import { filesAfterRunAlone, makeFirstFiles, rewriteAsRelease030 } from './made-disks.ts';
+import { OtherLists } from './other-lists.ts';
 import type { ReplacedDisks } from './replaced-disks.ts';
 
 export class OperatorSteps {
@@ -21,8 +22,8 @@ export class OperatorSteps {
   readonly #world: EnsembleWorld;
   readonly #disks: ReplacedDisks;
   readonly #isOn: boolean;
-  /** Whether the other list has a voter more or less. The quorums of both could be apart. */
-  readonly #extraVoters: number;
+  readonly #lists: OtherLists;
+  readonly #hasPriorities: boolean;
 
   constructor(random: SeededRandom, world: EnsembleWorld, disks: ReplacedDisks) {
     this.#random = random;
@@ -30,27 +31,31 @@ export class OperatorSteps {
     this.#disks = disks;
     const { voters } = world.settings;
     this.#isOn = voters >= 3 && random.percent(30);
-    // Each quorum of the other list is then also one of the ensemble's list, as the checkers need.
-    this.#extraVoters = voters % 2 === 1 && random.percent(50) ? -1 : 1;
+    this.#hasPriorities = random.percent(25);
+    this.#lists = new OtherLists(random, world);
   }
 
   /** May take a step. */
   act(): void {
     const { members } = this.#world;
     const member = members[this.#random.below(members.length)];
-    if (!this.#isOn || member === undefined || member.isDamaged) return;
+    if (member === undefined || member.isDamaged) return;
+    if (this.#hasPriorities && this.#random.percent(15))
+      this.#setPriority(member, this.#random.below(3));
+    if (!this.#isOn) return;
     const draw = this.#random.below(100);
     if (draw < 15) this.#giveFirstFiles(member);
     else if (draw < 30) this.#runAlone(member);
     else if (draw < 40) this.#runRelease030(member);
-    else if (draw < 70) this.#toggleList(member);
+    else if (draw < 65) this.#changeLists();
+    else if (draw < 70) this.#lists.takeBack([member]);
     else this.#loseMajority();
   }
 
-  /** Gives all members the list of the ensemble. */
+  /** Gives all members the list of the ensemble, and takes their priorities away. */
   stop(): void {
-    for (const member of this.#world.members)
-      if (member.extraVoters !== 0) this.#setList(member, 0);
+    this.#lists.takeBack(this.#world.members);
+    for (const member of this.#world.members) this.#setPriority(member, 0);
   }
 
   #giveFirstFiles(member: EnsembleMember): void {
@@ -72,36 +77,41 @@ export class OperatorSteps {
     this.#disks.give(member, { kind: 'run as a standalone server', isForeign: true, install });
   }
 
-  /** That release forgets what tells a wrong disk from a right one, so there must be none. */
+  /**
+   * That release forgets what tells a wrong disk from a right one, and the lists, so there must be
+   * neither.
+   */
   #runRelease030(member: EnsembleMember): void {
-    if (this.#world.members.some(({ isDamaged }) => isDamaged)) return;
+    const { members, configurations } = this.#world;
+    if (members.some(({ isDamaged }) => isDamaged) || configurations.otherLists.length > 0) return;
     this.#world.crash(member, 'power');
     rewriteAsRelease030(member);
     this.#note('a run of 0.3.0', `${member.id} has run 0.3.0`);
   }
 
-  #toggleList(member: EnsembleMember): void {
-    const { settings, members } = this.#world;
-    if (settings.spares > 0 || members.some(({ isJava }) => isJava)) return;
-    const isLast = member.id === settings.firstId + settings.voters - 1;
-    if (this.#extraVoters < 0 && (isLast || members.some(({ isDamaged }) => isDamaged))) return;
-    this.#setList(member, member.extraVoters === 0 ? this.#extraVoters : 0);
+  /** Half of the time, the members with the new lines do not hear the others for a while. */
+  #changeLists(): void {
+    const world = this.#world;
+    const hosts = this.#lists.change().map(({ host }) => host);
+    if (hosts.length === 0) return;
+    const isApart = this.#random.percent(50);
+    this.#note('another list', `${hosts.join()} have another list${isApart ? ', apart' : ''}`);
+    if (!isApart) return;
+    const others = world.members.flatMap(({ host }) => (hosts.includes(host) ? [] : host));
+    setBlocked(world, hosts, others, true);
+    world.after(this.#random.below(15 * world.tickTimeMs), () =>
+      setBlocked(world, hosts, others, false),
+    );
   }
 
-  /** Restarts a member without the last voter, with a voter that never runs, or with neither. */
-  #setList(member: EnsembleMember, extraVoters: number): void {
-    const { settings, members } = this.#world;
+  #setPriority(member: EnsembleMember, leaderPriority: number): void {
     const { ensemble } = member.config;
-    if (ensemble === null) return;
-    const lines = membersText(settings).split('\n');
-    const id = settings.firstId + members.length;
-    if (extraVoters < 0) lines.splice(settings.voters - 1, 1);
-    if (extraVoters > 0) lines.push(`server.${id}=${memberLine(id, 'participant')}`);
+    if (ensemble === null || member.isJava) return;
+    if (leaderPriority === (ensemble.leaderPriority ?? 0)) return;
     this.#world.crash(member, 'kill');
-    member.extraVoters = extraVoters;
-    member.members = parseQuorumConfig(lines.join('\n'));
-    member.config = { ...member.config, ensemble: { ...ensemble, members: member.members } };
-    this.#note('another list', `${member.id} lists ${settings.voters + extraVoters} voters`);
+    const limits = { ...ensemble.limits, preferredAfterMs: this.#world.tickTimeMs };
+    member.config = { ...member.config, ensemble: { ...ensemble, leaderPriority, limits } };
+    this.#note('a priority', `${member.id} has the priority ${leaderPriority}`);
   }
 
   /**
@@ -113,7 +123,7 @@ export class OperatorSteps {
     const { members, settings, configurations } = world;
     // With `db.autocreate`, or beside ZooKeeper, an empty majority founds another history.
     if (settings.dbAutocreate || settings.spares > 0) return;
-    if (members.some((each) => each.isDamaged || each.isJava || each.extraVoters !== 0)) return;
+    if (members.some((each) => each.isDamaged || each.isJava || each.otherList !== null)) return;
     if (world.agreed.length === 0) return;
     const voters = members.filter(({ id }) => configurations.isVoter(id));
     for (const voter of voters) world.crash(voter, 'power');

@@ -1,6 +1,6 @@
 /** Lists the steps that an operator can take in a state. */
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { Step, StepKind } from './scenario.ts';
+import { hasTwoLists, listOf, type Step, type StepKind } from './scenario.ts';
 import type { Site } from './site.ts';
 import { machineOf } from './truth.ts';
 
@@ -37,8 +37,8 @@ function stepsWhileDown(site: Site, member: EnsembleMember): Step[] {
   const { origin, epoch, isOfOtherProgram } = machineOf(truth, member.id).content;
   const isStartable = site.startable.includes(member);
   // A server does not start with a list that lacks itself.
-  const mayChangeList = member.id <= setup.voters + setup.observers || !isStartable;
-  const list = stepsIf(member, { list: setup.lists === 'growing' && mayChangeList });
+  const next = listOf(setup, !machineOf(truth, member.id).hasOtherList);
+  const list = stepsIf(member, { list: hasTwoLists(setup) && next.includes(member.id) });
   if (!isStartable) return list;
   const { older, 'older-epoch': ofEpoch } = site.copies.get(member.id) ?? {};
   const hasDatabase = origin !== 'empty' || setup.origin === 'autocreate';

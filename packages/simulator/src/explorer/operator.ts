@@ -50,7 +50,7 @@ function operateOn(site: Site, member: EnsembleMember, step: Step): void {
     case 'reconfig':
       return changeRole(site, member.id);
     case 'list':
-      machine.listsSpare = !machine.listsSpare;
+      machine.hasOtherList = !machine.hasOtherList;
       break;
     case 'zookeeper':
     case 'release-0.3.0':

@@ -1,6 +1,6 @@
 /** Compares each loss and each wait with the table in `docs/recovery.md`. */
 import type { Row } from './rows.ts';
-import type { Setup } from './scenario.ts';
+import { hasTwoLists, listOf, type Setup } from './scenario.ts';
 import {
   areForeign,
   type Content,
@@ -14,14 +14,13 @@ import {
 export interface Running {
   readonly machine: Machine;
   readonly isServing: boolean;
+  readonly isLeading: boolean;
   /** The voters of its list. */
   readonly voters: readonly number[];
   readonly listVersion: number;
   readonly runsZooKeeper: boolean;
   /** The members that it has met during its wait, also those that are down now. */
   readonly met: readonly Machine[];
-  /** The lists of voters that have run during its wait, if lists change by restarts. */
-  readonly metLists: readonly (readonly number[])[];
   /** The reason that it gives for a wait. */
   readonly text: string;
 }
@@ -69,7 +68,7 @@ export function checkAbsent(scene: Scene, leader: Running, served: Content): Res
     if (staysOut(member.machine.content, served)) {
       result.rows.push('foreignDiskStaysOut');
       if (isSilent(member) && !leader.runsZooKeeper) result.faults.push(silentWait);
-    } else if (scene.setup.lists === 'growing' && !listEachOther(leader, member)) {
+    } else if (hasTwoLists(scene.setup) && !listEachOther(leader, member)) {
       result.rows.push('listsDiffer');
     } else result.faults.push('a member of this history does not join the leader');
   }
@@ -84,6 +83,9 @@ export function checkService(scene: Scene, served: Content): Result {
   if (lost.length > 0 && row === null) result.faults.push('an acknowledged write is lost');
   const serving = scene.running.filter(({ isServing }) => isServing);
   const voters = runningVoters(scene).filter(({ isServing }) => isServing);
+  if (scene.running.filter(({ isLeading }) => isLeading).length > 1) {
+    result.faults.push('two members lead');
+  }
   for (const { machine, runsZooKeeper } of serving) {
     const { content, hasServed } = machine;
     const isErased = missingIn(served.writes, content.writes).length > 0;
@@ -98,12 +100,8 @@ export function checkService(scene: Scene, served: Content): Result {
 }
 
 function reasonToWait(scene: Scene, group: readonly Running[]): Row | { fault: string } {
-  const { setup, truth, running } = scene;
-  const isQuorumOf = ({ voters }: Running): boolean =>
-    2 * group.filter((each) => isKept(each) && voters.includes(each.machine.id)).length >
-    voters.length;
-  const haveOneList = new Set(running.map(({ voters }) => voters.join())).size === 1;
-  if (setup.lists === 'growing' && !haveOneList && !running.every(isQuorumOf)) return 'listsDiffer';
+  const { setup, truth } = scene;
+  if (isListMissed(scene)) return 'listsDiffer';
   if (!isQuorum(scene, group)) return 'noQuorum';
   const decided = group.filter((each) => !isBetweenHistories(scene, each, group));
   if (!isQuorum(scene, decided)) return 'twoHistories';
@@ -118,9 +116,6 @@ function reasonToWait(scene: Scene, group: readonly Running[]): Row | { fault: s
   const intact = group.filter((each) => isIntact(each) || isNewAmongAll(scene, each, group));
   const isEnough = group.some((each) => each.runsZooKeeper) ? isQuorum : meetsEveryQuorum;
   if (isEnough(scene, intact)) {
-    const isMissed = (list: readonly number[]): boolean =>
-      2 * intact.filter(({ machine }) => list.includes(machine.id)).length < list.length;
-    if (group.some(({ metLists }) => metLists.some(isMissed))) return 'listsDiffer';
     return { fault: 'it waits although the intact voters meet every quorum' };
   }
   const withNew = group.filter((each) => isIntact(each) || isNew(each, group));
@@ -142,20 +137,25 @@ function reasonToLose(scene: Scene, served: Content, lost: readonly string[]): R
   const serving = voters.filter(({ isServing }) => isServing);
   if (serving.some((each) => isUnnoticedCopy(each, serving))) return 'olderCopy';
   if (served.writes.some((write) => scene.truth.lostByCopy.includes(write))) return 'olderCopy';
-  if (isOtherListUnheard(scene)) return 'otherListUnheard';
   return isWrongDiskUnnoticed(serving) ? 'otherProgram' : null;
 }
 
 /**
- * Whether half of a list has kept its disks during a change, and its running voters all have it.
+ * Whether the lines differ between the running members, or from those of the last leader, and the
+ * intact voters are no quorum of each list. A voter counts if all lists have it, or if it is added.
  */
-function isOtherListUnheard({ truth, running }: Scene): boolean {
-  if (!truth.machines.some(({ listsSpare }) => listsSpare)) return false;
-  return running.some(({ voters }) => {
-    const listed = running.filter(({ machine }) => voters.includes(machine.id));
-    const haveIt = listed.every((each) => each.voters.length === voters.length);
-    return haveIt && 2 * listed.filter(isKept).length === voters.length;
-  });
+function isListMissed({ setup, truth, running }: Scene): boolean {
+  if (!hasTwoLists(setup)) return false;
+  const machines = running.flatMap(({ machine, met }) => [machine, ...met]);
+  const lists = [truth.voters, ...machines.map(({ hasOtherList }) => listOf(setup, hasOtherList))];
+  if (new Set(lists.map(String)).size === 1) return false;
+  const counts = (id: number): boolean =>
+    lists.every((list) => list.includes(id)) ||
+    (setup.lists === 'growing' && !truth.voters.includes(id));
+  const ids = running.filter(isKept).map(({ machine }) => machine.id);
+  return lists.some(
+    (list) => 2 * list.filter((id) => ids.includes(id) && counts(id)).length <= list.length,
+  );
 }
 
 /** A restored quorum takes in the members from before, also those of an unfinished restore. */

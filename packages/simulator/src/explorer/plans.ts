@@ -1,9 +1,10 @@
 /** The searches of the gate and of the soak. */
-import { oneOf, parseSetup, type Setup, stepKinds } from './scenario.ts';
+import { hasTwoLists, oneOf, parseSetup, type Setup, stepKinds } from './scenario.ts';
 import type { Plan } from './search.ts';
 
 /** The states in which a search can begin, by name. */
-function rootsOf({ voters, lists }: Setup): Record<string, string> {
+function rootsOf(setup: Setup): Record<string, string> {
+  const { voters, lists } = setup;
   const halfGrown = `start all, list ${voters + 1}, kill 1, list 1`;
   return {
     new: '',
@@ -12,6 +13,7 @@ function rootsOf({ voters, lists }: Setup): Record<string, string> {
     // The first leader has the highest id.
     'missed-write': 'start all, kill 1, kill all',
     'missed-epoch': `start all, kill ${voters}, write, kill all`,
+    ...(hasTwoLists(setup) && { 'one-restarted': 'start all, kill 1, list 1' }),
     ...(lists === 'growing' && {
       'half-grown': halfGrown,
       'growth-undone': `${halfGrown}, kill ${voters}, kill 1, list 1, kill 1`,
@@ -57,6 +59,7 @@ export const gatePlans: readonly string[] = [
   '2+1; steps alone-write restore release-0.3.0; depth 2; from stopped',
   '2 autocreate growing; steps list; depth 2; from half-grown',
   '2 autocreate growing; steps wipe; disks 1; depth 2; from growth-undone',
+  '3 autocreate replacing; steps list; depth 2; from one-restarted',
   '4 init dynamic; steps reconfig; depth 1; from serving',
   '2; steps wipe; depth 2; crashes 2; disks 1; from stopped',
 ];
@@ -82,6 +85,9 @@ export const soakPlans: readonly string[] = [
   '2 autocreate growing; steps list wipe; disks 1; depth 5; from serving half-grown growth-undone',
   '3 autocreate growing; steps list wipe; disks 1; depth 4; from serving half-grown',
   '4 autocreate growing; steps list; depth 3; from half-grown',
+  '3 autocreate replacing; steps list; depth 6; from one-restarted',
+  '3 autocreate replacing; steps list wipe; disks 1; depth 4; from one-restarted',
+  '5 autocreate shrinking; steps list; depth 4; from one-restarted',
   '4; steps wipe foreign accept; depth 4; from missed-epoch',
   '4+1 init; steps first clone; disks 1; depth 3; from missed-epoch',
   '5; steps wipe accept; disks 3; depth 4; from missed-epoch',

@@ -6,11 +6,10 @@ export const rows = {
   tooFewIntact: 'A quorum could have lacked all running intact voters',
   newVoterNeeded: 'The quorum needs a voter that is not known to have joined',
   twoHistories: 'The quorum needs a voter that cannot tell',
-  listsDiffer: 'The running members have different `server.N` lines',
+  listsDiffer: 'The `server.N` lines differ',
   acceptedLoss: 'An operator runs `accept-loss`',
   otherHistory: 'A majority comes back empty',
   olderCopy: 'A voter gets an older copy of its own disk',
-  otherListUnheard: 'The lines change by restarts',
   otherProgram: 'A wrong or empty disk',
 } as const;
 

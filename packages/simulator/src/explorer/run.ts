@@ -157,6 +157,7 @@ export class Run {
     truth.lostByCopy = missingIn(writes, [...truth.lostByCopy, ...lost]);
     truth.promised = writes;
     truth.marks = served.marks;
+    truth.voters = this.site.look(leader).voters;
     return result;
   }
 
@@ -194,13 +195,11 @@ export class Run {
   }
 
   #recordMeetings(): void {
-    const { cluster, met, metLists, up, scene } = this.site;
+    const { cluster, met, up } = this.site;
     const now = up.map((other) => [other.id, other.isServing] as const);
-    const lists = scene.setup.lists === 'growing' ? scene.running.map((m) => m.voters.join()) : [];
     for (const { id, isUp, isServing } of cluster.members) {
       const isWaiting = isUp && !isServing;
       met.set(id, new Map(isWaiting ? [...(met.get(id) ?? []), ...now] : []));
-      metLists.set(id, new Set(isWaiting ? [...(metLists.get(id) ?? []), ...lists] : []));
     }
   }
 }

@@ -25,7 +25,7 @@ export const stepKinds = [
   'zookeeper',
   // 0.3.0 has written `historyId` last.
   'release-0.3.0',
-  // It changes between the lists with and without the spare member.
+  // It changes between the two lists of the setup.
   'list',
   // It runs as a standalone server, for a client that reads or writes, and stays down.
   'alone',
@@ -49,8 +49,8 @@ export interface Step {
 /** The first disks: empty with `db.autocreate=true`, or from `meerkat init` with `false`. */
 export const origins = ['autocreate', 'init', 'init-0.3.0'] as const;
 
-/** How the list of members can change. `growing` has a spare member, with the next id. */
-export const listKinds = ['fixed', 'dynamic', 'growing'] as const;
+/** How the list of members can change: not at all, by `reconfig`, or by restarts (`listOf`). */
+export const listKinds = ['fixed', 'dynamic', 'growing', 'replacing', 'shrinking'] as const;
 
 export interface Setup {
   readonly voters: number;
@@ -67,6 +67,22 @@ export interface Scenario {
 export function formatStep({ kind, ids, crashAt }: Step): string {
   const members = ids.length === 0 && kind !== 'write' ? ['all'] : ids;
   return [kind, ...members, ...(crashAt === undefined ? [] : [`!${crashAt}`])].join(' ');
+}
+
+/** Whether the operator restarts members with other `server.N` lines. */
+export function hasTwoLists({ lists }: Setup): boolean {
+  return lists !== 'fixed' && lists !== 'dynamic';
+}
+
+/**
+ * Returns the voters of the first list, or of the other one. That has a spare member with the next
+ * id as well, or in the place of the last voter, or it lacks the last two voters.
+ */
+export function listOf({ voters, lists }: Setup, isOther: boolean): number[] {
+  const first = Array.from({ length: voters }, (_, i) => i + 1);
+  if (!isOther) return first;
+  if (lists === 'shrinking') return first.slice(0, -2);
+  return [...(lists === 'replacing' ? first.slice(0, -1) : first), voters + 1];
 }
 
 export function formatSetup({ voters, observers, origin, lists }: Setup): string {

@@ -4,11 +4,11 @@ import { type DataFiles, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { ConfigurationFiles } from '../members/configuration-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { dataDirOf, membersText, quietSettings } from '../members/ensemble-settings.ts';
+import { dataDirOf, quietSettings, votersText } from '../members/ensemble-settings.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
 import { firstFiles, loadWholeDisk, wholeDiskOf } from './disks.ts';
 import type { Running, Scene } from './oracle.ts';
-import type { Setup } from './scenario.ts';
+import { hasTwoLists, listOf, type Setup } from './scenario.ts';
 import { type Content, copyTruth, firstTruth, machineOf, type Truth } from './truth.ts';
 
 /** A copy of a member's data. */
@@ -48,8 +48,6 @@ export class Site {
   readonly copies: Map<number, Copies>;
   /** By waiting member: the others that it has met during its wait, and whether they served. */
   readonly met: Map<number, Map<number, boolean>> = new Map();
-  /** By waiting member: the lists of voters that have run during its wait. */
-  readonly metLists: Map<number, Set<string>> = new Map();
   stepCount: number;
 
   constructor({ setup, truth, disks, copies, stepCount }: SavedSite) {
@@ -96,10 +94,10 @@ export class Site {
 
   /** The members that `start all` starts: a spare one only when it has been given its list. */
   get startable(): EnsembleMember[] {
-    const { voters, observers } = this.setup;
-    return this.cluster.members.filter(
-      ({ id, isUp }) => !isUp && (id <= voters + observers || machineOf(this.truth, id).listsSpare),
-    );
+    const { setup, truth } = this;
+    const isListed = (id: number): boolean =>
+      !hasTwoLists(setup) || listOf(setup, machineOf(truth, id).hasOtherList).includes(id);
+    return this.cluster.members.filter(({ id, isUp }) => !isUp && isListed(id));
   }
 
   get leader(): EnsembleMember | undefined {
@@ -116,27 +114,26 @@ export class Site {
     return {
       machine: machineOf(this.truth, id),
       isServing,
+      isLeading: member.role === 'leading',
       voters: listed
         .flatMap(([sid, { type }]) => (type === 'participant' ? sid : []))
         .sort((a, b) => a - b),
       listVersion: this.setup.lists === 'dynamic' ? (members?.version ?? 0) : 0,
       runsZooKeeper: runsJava,
       met: [...(this.met.get(id)?.keys() ?? [])].map((each) => machineOf(this.truth, each)),
-      metLists: [...(this.metLists.get(id) ?? [])].map((list) => list.split(',').map(Number)),
       text: replica?.member?.waitText ?? '',
     };
   }
 
   start(member: EnsembleMember, asZooKeeper = false): void {
-    this.metLists.delete(member.id);
     const { config } = member;
     if (config.ensemble === null) return;
     // See `sendsNoLogs`.
     const snapshotSizeFactor = asZooKeeper ? -1 : quietSettings.snapshotSizeFactor;
     const ensemble = { ...config.ensemble, snapshotSizeFactor };
-    if (this.setup.lists === 'growing') {
-      const voters = this.setup.voters + Number(machineOf(this.truth, member.id).listsSpare);
-      ensemble.members = parseQuorumConfig(membersText({ ...quietSettings, voters }));
+    if (hasTwoLists(this.setup)) {
+      const voters = listOf(this.setup, machineOf(this.truth, member.id).hasOtherList);
+      ensemble.members = parseQuorumConfig(votersText(voters));
       member.members = ensemble.members;
     }
     member.config = { ...config, ensemble };

@@ -3,9 +3,11 @@
  * state that it has seen.
  */
 import { createHash } from 'node:crypto';
+import { parseFields } from '@meerkat/engine';
 import { textOf } from '@meerkat/world';
 import { type DataFiles, filesOf } from '../ensemble/data-files.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { hasTwoLists, listOf } from './scenario.ts';
 import type { Copy, Site } from './site.ts';
 import { type Content, type Mark, machineOf } from './truth.ts';
 
@@ -33,6 +35,7 @@ type Fields = Partial<Pick<Content, 'id' | 'formerId' | 'marks' | 'epoch' | 'own
   readonly quorumEpoch?: number;
   readonly joined?: readonly number[];
   readonly keepers?: readonly number[];
+  readonly lists?: readonly { readonly voters: readonly number[] }[];
 };
 
 interface Disk {
@@ -76,14 +79,16 @@ export function stateKey(site: Site, { hasCopies, isSymmetric }: KeyOptions): st
   const all = [sorted.map((part) => describe(names, part)), writesOf(site, contents)];
   const served = site.truth.marks.map(([, tag]) => names.text(tag));
   return createHash('sha1')
-    .update(JSON.stringify([all, served]))
+    .update(JSON.stringify([all, served, renamed(site.truth.voters, names)]))
     .digest('base64');
 }
 
 function processOf(site: Site, member: EnsembleMember, names: Names): unknown[] {
   const { machine, voters, runsZooKeeper, text, listVersion } = site.look(member);
-  const isListed = member.id <= site.setup.voters;
-  const lists = [isListed, machine.listsSpare, renamed(voters, names)];
+  const isListed = [false, hasTwoLists(site.setup)].map((isOther) =>
+    listOf(site.setup, isOther).includes(member.id),
+  );
+  const lists = [isListed, machine.hasOtherList, renamed(voters, names)];
   const isNewest = site.cluster.members.every((m) => site.look(m).listVersion <= listVersion);
   const lasting = [
     machine.hasServed,
@@ -95,23 +100,15 @@ function processOf(site: Site, member: EnsembleMember, names: Names): unknown[] 
   const gone = [...(site.met.get(member.id) ?? [])]
     .filter(([id]) => !site.cluster.member(id).isUp)
     .map(([id, hasServed]) => `${names.member(id)} ${hasServed}`);
-  const sizes = site.look(member).metLists.map(({ length }) => length);
   const words = text.replace(/\w*\d\w*/g, '');
-  return [
-    lasting,
-    member.role,
-    runsZooKeeper,
-    machine.isAccepting,
-    gone.sort(),
-    sizes.sort((a, b) => a - b),
-    words,
-  ];
+  return [lasting, member.role, runsZooKeeper, machine.isAccepting, gone.sort(), words];
 }
 
 function readDisk({ files, content }: Copy): Disk {
+  // A power failure can leave a part of a line.
   const lines = textIn(files, 'historyId').split('\n');
   const record: Fields = {};
-  for (const line of lines) if (line.startsWith('{')) Object.assign(record, JSON.parse(line));
+  for (const line of lines) Object.assign(record, parseFields(line));
   return {
     content,
     record,
@@ -132,7 +129,7 @@ function diskOf({ content, record, epochs, others }: Disk, names: Names): unknow
 
 function fieldsOf(fields: Fields, names: Names): unknown[] {
   const { id = null, formerId = null, marks = [], owner = null, memory = {} } = fields;
-  const { epoch = 0, quorumEpoch = 0, isFinal, joined = [], keepers = [] } = fields;
+  const { epoch = 0, quorumEpoch = 0, isFinal, joined = [], keepers = [], lists = [] } = fields;
   const markOf = ([at, tag]: Mark): unknown => [names.epoch(at), names.text(tag)];
   const remembered = Object.entries(memory).map(
     ([sid, at]) => `${names.member(Number(sid))} ${names.epoch(at)}`,
@@ -141,7 +138,7 @@ function fieldsOf(fields: Fields, names: Names): unknown[] {
     [names.text(id), names.text(formerId), isFinal, marks.map(markOf)],
     [names.epoch(epoch), names.epoch(quorumEpoch), remembered.sort()],
     [owner === null ? null : names.member(owner)],
-    [joined, keepers].map((ids) => renamed(ids, names)),
+    [joined, keepers, ...lists.map(({ voters }) => voters)].map((ids) => renamed(ids, names)),
   ];
 }
 

@@ -4,7 +4,7 @@
  */
 import { assert } from '@meerkat/protocol';
 import { foreignEpoch } from './disks.ts';
-import type { Setup } from './scenario.ts';
+import { listOf, type Setup } from './scenario.ts';
 
 /** An epoch that has not continued the one before from its quorum, and a name for that event. */
 export type Mark = readonly [epoch: number, tag: string];
@@ -41,8 +41,8 @@ export interface Machine {
   hasServed: boolean;
   /** Whether its process has got `accept-loss`, and has not served since. */
   isAccepting: boolean;
-  /** Whether it has the list with the spare member. */
-  listsSpare: boolean;
+  /** See `listOf`. */
+  hasOtherList: boolean;
   /** Whether ZooKeeper has set up its disk, which lacks an id that a majority still keeps. */
   lacksId: boolean;
 }
@@ -57,6 +57,8 @@ export interface Truth {
   lostByCopy: readonly string[];
   /** The marks of the history that has acknowledged it. */
   marks: readonly Mark[];
+  /** The list of the leader that has acknowledged it. */
+  voters: readonly number[];
 }
 
 export const emptyContent: Content = {
@@ -113,16 +115,18 @@ export function standaloneContent(
 }
 
 export function firstTruth(setup: Setup): Truth {
-  const length = setup.voters + setup.observers + Number(setup.lists === 'growing');
+  const hasSpare = setup.lists === 'growing' || setup.lists === 'replacing';
+  const length = setup.voters + setup.observers + Number(hasSpare);
   const machines = Array.from({ length }, (_, i) => ({
     id: i + 1,
     content: setup.origin === 'autocreate' ? emptyContent : firstContent(setup),
     hasServed: false,
     isAccepting: false,
-    listsSpare: false,
+    hasOtherList: false,
     lacksId: false,
   }));
-  return { machines, hasCrashed: false, promised: [], lostByCopy: [], marks: [] };
+  const voters = listOf(setup, false);
+  return { machines, hasCrashed: false, promised: [], lostByCopy: [], marks: [], voters };
 }
 
 export function copyTruth(truth: Truth): Truth {

@@ -50,7 +50,7 @@ export function allHosts({ members, clients }: FaultHost): string[] {
 
 /** Blocks or unblocks all traffic between two sides. */
 export function setBlocked(
-  { fabric }: FaultHost,
+  { fabric }: Pick<FaultHost, 'fabric'>,
   left: readonly string[],
   right: readonly string[],
   isBlocked: boolean,

@@ -13,12 +13,14 @@ import {
   type SimulatedPeerNetwork,
 } from '@meerkat/world';
 import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
+import { OtherLists } from '../ensemble/other-lists.ts';
 import { runSeeds, type SeedRuns } from '../ensemble/seed-runs.ts';
 import { healthyBytesPerMs, healthySyncMs, slowSeed } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
 import { LockHolder } from './lock-holder.ts';
 import { PermanentFaults } from './permanent-faults.ts';
+import { reconfigure } from './reconfigure.ts';
 import { Writer } from './writer.ts';
 
 export class LivenessSimulation extends EnsembleWorld {
@@ -33,6 +35,7 @@ export class LivenessSimulation extends EnsembleWorld {
   readonly #network: SimulatedPeerNetwork;
   readonly #holders: LockHolder[] = [];
   readonly #boundMs: number;
+  readonly #lists: OtherLists;
 
   /** @param overrides settings that are not drawn */
   constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
@@ -43,10 +46,12 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#slow = new SeededRandom(seed + slowSeed);
     this.#isSlow = this.#slow.percent(50);
     this.#faults = new PermanentFaults(this, random, this.#isSlow ? this.#slow : null);
-    this.#boundMs = defaultEnsembleConfig.syncLimitTicks * this.tickTimeMs + 2000;
+    const { syncLimitTicks } = { ...defaultEnsembleConfig, ...this.settings.rare?.ensemble };
+    this.#boundMs = syncLimitTicks * this.tickTimeMs + 2000;
+    this.#lists = new OtherLists(random, this);
     const network = this.fabric.networkOf('writers', new ProcessClock(this.clock));
     this.#network = network;
-    this.#writers = this.members.map(({ host }) => new Writer(this, network, host, random));
+    this.#writers = this.members.map((member) => new Writer(this, network, member, random));
     for (const member of random.percent(25) ? this.members : []) {
       const { ensemble } = member.config;
       const leaderPriority = random.below(3);
@@ -59,8 +64,10 @@ export class LivenessSimulation extends EnsembleWorld {
   /** @throws Violation when a guarantee was broken */
   run(): void {
     const random = this.#random;
-    for (const member of this.members) this.start(member);
+    for (const member of this.#belonging) this.start(member);
     this.#untilAllServe();
+    if (this.settings.spares > 0) reconfigure(this, random);
+    else if (random.percent(25)) this.#changeLists();
     this.fabric.obstacles = this.#faults;
     this.#faults.isProxied = random.percent(30);
     for (let steps = random.below(4); steps > 0; steps--) this.#disturb();
@@ -70,17 +77,44 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#heal();
   }
 
+  get #belonging(): EnsembleMember[] {
+    return this.members.filter(({ id }) => this.configurations.has(id));
+  }
+
+  /** The voters that each list has which may be in force. */
+  get #commonVoters(): EnsembleMember[] {
+    const { possible } = this.configurations;
+    return this.members.filter(({ id }) => possible.every((voters) => voters.has(id)));
+  }
+
+  #isQuorum(members: readonly EnsembleMember[]): boolean {
+    const ids = members.map(({ id }) => id);
+    return this.configurations.possible.every((voters) => voters.isQuorum(ids));
+  }
+
+  /** Leaves some members with other lines, unless the promise would not hold without any fault. */
+  #changeLists(): void {
+    this.#writeFor(100);
+    const changed = this.#lists.change();
+    if (!this.#isQuorum(this.#commonVoters)) {
+      this.#lists.takeBack(changed);
+      this.configurations.otherLists.length = 0;
+    }
+    for (const member of changed) this.start(member);
+    this.#untilAllServe();
+  }
+
   #harmMinority(): void {
     const random = this.#random;
     if (this.#slow.percent(50)) this.#takeLocks();
     const healthy = this.#strikeOutsideOfQuorum();
     this.#burst();
-    this.#demandWrites();
+    this.#demandWrites(healthy);
     // A fault of a follower may show only at the next election.
     for (let steps = 1 + random.below(2); steps > 0; steps--) {
       this.#shake(healthy);
       this.#burst();
-      this.#demandWrites();
+      this.#demandWrites(healthy);
     }
   }
 
@@ -89,8 +123,9 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
     const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
-    const leader = this.leader ?? pick(this.#random, this.members);
+    const leader = this.leader ?? pick(this.#random, this.#belonging);
     this.crash(leader, 'kill');
+    if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) this.start(leader);
     const beganMs = this.nowMs();
     // An answer may be on its way.
     this.#writeFor(100);
@@ -110,13 +145,11 @@ export class LivenessSimulation extends EnsembleWorld {
   #takeLocks(): void {
     const random = this.#slow;
     const elsewhere = (): EnsembleMember | undefined => {
-      const healthy = this.members.filter(
-        (each) => each.isServing && !this.#faults.faulty.has(each) && !this.#isCutFromLeader(each),
-      );
+      const healthy = this.members.filter((each) => each.isServing && this.#isWell(each));
       return healthy.length > 0 ? pick(random, healthy) : undefined;
     };
     this.#untilAllServe();
-    for (const member of this.members) {
+    for (const member of this.members.filter(({ isServing }) => isServing)) {
       for (const way of [elsewhere, null]) {
         const timeoutMs = pick(random, [2, 2, 3, 5, 10, 20]) * this.tickTimeMs;
         this.#holders.push(new LockHolder(this, this.#network, member, timeoutMs, way));
@@ -125,12 +158,15 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#writeFor(1000 + random.below(2000));
   }
 
-  #isCutFromLeader({ host }: EnsembleMember): boolean {
-    const { fabric, leader } = this;
-    return (
-      leader !== undefined &&
-      !(fabric.reaches(host, leader.host) && fabric.reaches(leader.host, host))
-    );
+  /** Whether a member has no fault, and reaches its leader through a master without one. */
+  #isWell(member: EnsembleMember): boolean {
+    const { fabric, leader, members } = this;
+    if (this.#faults.faulty.has(member)) return false;
+    const masterId = member.replica?.member?.learnerMasterId;
+    const master = members.find(({ id }) => id === masterId) ?? leader;
+    if (master === undefined) return true;
+    if (master !== leader && !this.#isWell(master)) return false;
+    return fabric.reaches(member.host, master.host) && fabric.reaches(master.host, member.host);
   }
 
   /** Lets one client write as much as the slowest link passes in up to 40 seconds. */
@@ -150,7 +186,7 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Causes a fault that passes, so that the permanent ones meet members in any state. */
   #disturb(): void {
     const random = this.#random;
-    const member = (random.percent(50) ? this.leader : undefined) ?? pick(random, this.members);
+    const member = (random.percent(50) ? this.leader : undefined) ?? pick(random, this.#belonging);
     const others = this.members.filter(() => random.percent(70));
     const isCrash = random.percent(50);
     this.logEvent(`${member.id} is ${isCrash ? 'down' : 'partitioned'} for a while`);
@@ -167,17 +203,21 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Returns the healthy quorum. More often than not, the leader is outside of it. */
   #strikeOutsideOfQuorum(): EnsembleMember[] {
     const random = this.#random;
-    const healthy = this.members.filter(({ isVoter }) => isVoter);
+    let healthy = this.#commonVoters;
     const faultyMax = Math.floor((healthy.length - 1) / 2);
     for (let left = faultyMax - Number(random.percent(20)); left > 0; left--) {
       const leader = healthy.find((each) => each === this.leader && random.percent(60));
       // Of equal histories, the highest id is elected.
       const member = leader ?? (random.percent(50) ? healthy.at(-1) : pick(random, healthy));
-      if (member === undefined) break;
-      healthy.splice(healthy.indexOf(member), 1);
+      const rest = healthy.filter((each) => each !== member);
+      if (member === undefined || !this.#isQuorum(rest)) continue;
+      healthy = rest;
       this.inject(() => this.#faults.strike(member));
       if (random.percent(20)) this.inject(() => this.#faults.strike(member));
     }
+    // An observer, or a voter of only some lists.
+    const other = this.#belonging.find((each) => !this.#commonVoters.includes(each));
+    if (other !== undefined && random.percent(30)) this.inject(() => this.#faults.strike(other));
     if (random.percent(40)) this.#forget(electionPort);
     return healthy;
   }
@@ -204,16 +244,17 @@ export class LivenessSimulation extends EnsembleWorld {
   }
 
   /**
-   * Demands a write within the bound after each other one, until the ensemble has been steady for
-   * as long. A wrong MTU shows only at a large write, so each faulty member may delay that one
-   * once. A slow link or processor shows only under load, so the time begins again once for each
-   * such member that begins to lead (`guarantees.md`).
+   * Demands a write at a healthy voter within the bound after each other one, until the ensemble
+   * has been steady for as long. A wrong MTU shows only at a large write, so each faulty member may
+   * delay that one once. A slow link or processor shows only under load, so the time begins again
+   * once for each such member that begins to lead (`guarantees.md`).
    */
-  #demandWrites(): void {
+  #demandWrites(healthy: readonly EnsembleMember[]): void {
+    const writers = this.#writers.filter(({ member }) => healthy.includes(member));
     const beganMs = this.nowMs();
     const largeBoundMs = (this.#faults.faulty.size + 2) * this.#boundMs;
     const lastMs = (kind: 'any' | 'large'): number =>
-      Math.max(beganMs, ...this.#writers.map(({ succeededMs }) => succeededMs[kind]));
+      Math.max(beganMs, ...writers.map(({ succeededMs }) => succeededMs[kind]));
     const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
     const unproved = new Set(this.#faults.slowUnderLoad);
     let slowLeadsMs = 0;
@@ -254,10 +295,12 @@ export class LivenessSimulation extends EnsembleWorld {
     }
     this.fabric.obstacles = null;
     this.fabric.heal();
-    for (const member of this.members) if (!member.isUp) this.start(member);
+    this.#lists.takeBack(this.members);
+    for (const member of this.#belonging) if (!member.isUp) this.start(member);
     this.#untilAllServe();
     const areDisksIdle = (): boolean => this.members.every(({ replica }) => !replica?.diskBusyMs);
     this.runUntil(areDisksIdle, 2 * this.#boundMs, 'the slow syncs end', () => '');
+    this.#demandHandover();
     for (let count = -1; count !== this.agreed.length; this.runFor(this.tickTimeMs)) {
       count = this.agreed.length;
       this.#untilAllServe();
@@ -265,8 +308,31 @@ export class LivenessSimulation extends EnsembleWorld {
     this.checkEnd();
   }
 
+  /** Demands that a leader without faults finds a successor, which serves without an election. */
+  #demandHandover(): void {
+    // A leader refuses while a removed member still follows it.
+    for (const member of this.members)
+      if (!this.configurations.has(member.id)) this.crash(member, 'kill');
+    this.runFor(this.#boundMs);
+    this.#untilAllServe();
+    const { leader } = this;
+    const others = this.#belonging.filter((each) => each.isVoter && each !== leader);
+    const canLead = ({ id }: EnsembleMember): boolean =>
+      this.configurations.inForce.groups?.get(id)?.weight !== 0;
+    if (!others.some(canLead)) return;
+    this.logEvent(`${leader?.id} is told to step down`);
+    this.inject(() => leader?.replica?.member?.stepDown(null));
+    const isReplaced = (): boolean => this.leader !== undefined && this.leader !== leader;
+    this.runUntil(isReplaced, handoverMsMax, 'a handover has a successor', () =>
+      this.describeMembers(),
+    );
+  }
+
+  /** Waits for all members, or while their lines differ, for the voters that all of them list. */
   #untilAllServe(): void {
-    const areAllServing = (): boolean => this.members.every(({ isServing }) => isServing);
+    const haveOneList = this.members.every(({ otherList }) => otherList === null);
+    const members = haveOneList ? this.#belonging : this.#commonVoters;
+    const areAllServing = (): boolean => members.every(({ isServing }) => isServing);
     const describe = (): string => this.describeMembers();
     this.runUntil(areAllServing, 2 * this.#boundMs, 'all members serve without faults', describe);
   }
@@ -294,17 +360,25 @@ export async function simulateLiveness(
 /** Keeps the defaults that the promise assumes, and draws what it does not depend on. */
 function drawSettings(random: SeededRandom): EnsembleSettings {
   const separateLogs = random.percent(50);
+  const [observers, spares] = [pick(random, [0, 0, 0, 1, 2]), random.percent(20) ? 2 : 0];
+  const [initLimitTicks, syncLimitTicks] = [pick(random, [10, 300]), pick(random, [2, 5, 5, 10])];
   return {
     ...quietSettings,
     voters: pick(random, [3, 3, 3, 4, 5, 5, 5, 7]),
-    observers: random.percent(20) ? 1 : 0,
+    observers,
+    observerMasters: observers > 0 && random.percent(50),
+    spares,
+    // It asks for the reconfigurations.
+    clients: Math.sign(spares),
+    linearizableReads: random.percent(25),
+    keeperExtensions: random.percent(25),
     tickTimeMs: pick(random, [1000, 2000]),
     latencyMs: [1, 1 + random.below(10)],
     diskLatencyMs: random.below(3) / 4,
     separateLogs,
     onlyLogsGetSlow: separateLogs,
     electionHoldMs: defaultEnsembleConfig.electionHoldMs ?? 0,
-    rare: { ensemble: { initLimitTicks: pick(random, [10, 300]) } },
+    rare: { ensemble: { initLimitTicks, syncLimitTicks } },
   };
 }
 
@@ -312,4 +386,6 @@ function drawSettings(random: SeededRandom): EnsembleSettings {
 const stepMs = 20;
 const burstBytesMax = 400_000;
 /** The syncs in a row of an election and a write, where each directory runs one at a time. */
-const slowElectionSteps = 12;
+const slowElectionSteps = 8;
+/** The round trips and syncs of a new epoch, at the longest latency, and none of an election. */
+const handoverMsMax = 250;

@@ -1,8 +1,8 @@
 /** Faults of members and of the network that last until the end of a simulation. */
 import { type Obstacles, pick, type SeededRandom } from '@meerkat/world';
+import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { drawFactor, slowdowns } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
-import type { MemberWorld } from '../members/member-world.ts';
 
 export class PermanentFaults implements Obstacles {
   /** The members that have a fault. */
@@ -13,7 +13,7 @@ export class PermanentFaults implements Obstacles {
   isProxied = false;
   /** How many times slower than usual the slowest part is. */
   slowestFactor = 1;
-  readonly #world: MemberWorld;
+  readonly #world: EnsembleWorld;
   readonly #random: SeededRandom;
   readonly #slow: SeededRandom | null;
   /** The outcome of a dial, by `host:port`. */
@@ -26,7 +26,7 @@ export class PermanentFaults implements Obstacles {
   readonly #forgottenMs = new Map<string, number>();
 
   /** @param slow draws slowdowns in the place of other faults; null for none */
-  constructor(world: MemberWorld, random: SeededRandom, slow: SeededRandom | null) {
+  constructor(world: EnsembleWorld, random: SeededRandom, slow: SeededRandom | null) {
     this.#slow = slow;
     this.#world = world;
     this.#random = random;
@@ -99,6 +99,9 @@ export class PermanentFaults implements Obstacles {
     };
     return {
       crash: () => world.crash(member, 'kill'),
+      'lost disk': () => {
+        if (world.loseDisk(member, () => member.wipe())) world.start(member);
+      },
       'frozen process': () => member.pause(foreverMs),
       'hung disk': () => {
         member.diskDelayMs = foreverMs;

@@ -1,33 +1,44 @@
-import { ErrorCode, formatLong, openAclUnsafe } from '@meerkat/protocol';
-import { ScriptedClient, type SeededRandom, type SimulatedPeerNetwork } from '@meerkat/world';
+import { ErrorCode, formatLong, formatZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import {
+  demand,
+  ScriptedClient,
+  type SeededRandom,
+  type SimulatedPeerNetwork,
+} from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
-import { create } from '../model/operations.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create, exists } from '../model/operations.ts';
 import { packetBytesMax } from './permanent-faults.ts';
 
 /**
  * Writes through one member, and connects again at once, so that the time without writes is that of
- * the ensemble and not that of a client's pauses.
+ * the ensemble and not that of a client's pauses. Where the member has them, a linearizable read
+ * comes before each write, and some writes are Keeper's.
  */
 export class Writer {
   /** When a write was last acknowledged, and when one that is larger than a packet. */
   readonly succeededMs: { any: number; large: number } = { any: 0, large: 0 };
+  readonly member: EnsembleMember;
   readonly #world: EnsembleWorld;
   readonly #connect: () => ClusterConnection;
   readonly #random: SeededRandom;
   #client: ScriptedClient<ClusterConnection> | null = null;
   readonly #bursts: ScriptedClient<ClusterConnection>[] = [];
-  #pending: 'session' | 'small' | 'large' | null = null;
+  #pending: 'session' | 'read' | 'small' | 'large' | null = null;
   #nextMs = 0;
+  /** The last zxid that any writer had been told of when the read was sent. */
+  #seenZxid = 0;
 
   constructor(
     world: EnsembleWorld,
     network: SimulatedPeerNetwork,
-    host: string,
+    member: EnsembleMember,
     random: SeededRandom,
   ) {
+    this.member = member;
     this.#world = world;
-    this.#connect = () => new ClusterConnection(network, host);
+    this.#connect = () => new ClusterConnection(network, member.host);
     this.#random = random;
   }
 
@@ -37,19 +48,37 @@ export class Writer {
     const client = this.#client;
     for (const received of client?.take() ?? []) {
       this.#world.deadlines.onHeard({ name: this.#session }, nowMs);
-      // A new session is a write too.
-      if (received.kind !== 'reply' || received.reply.err === ErrorCode.ok) {
-        this.succeededMs.any = nowMs;
-        if (this.#pending === 'large') this.succeededMs.large = nowMs;
-      }
+      const pending = this.#pending;
       this.#pending = null;
-      this.#nextMs = nowMs + this.#random.below(pauseMsMax);
+      if (received.kind !== 'reply') continue;
+      const { zxid, err } = received.reply;
+      if (pending === 'read') {
+        demand(zxid >= this.#seenZxid, 'a linearizable read sees every earlier write', () => {
+          return `${this.member.id} answers at ${formatZxid(zxid)}, after ${formatZxid(this.#seenZxid)}`;
+        });
+        this.#write();
+      } else if (err === ErrorCode.ok) this.#onWritten(zxid, pending === 'large');
     }
     if (client === null || client.isClosed) return this.#open();
     if (this.#pending !== null || nowMs < this.#nextMs) return;
+    if (this.#world.settings.linearizableReads !== true) return this.#write();
+    this.#pending = 'read';
+    this.#seenZxid = this.#world.acknowledgedZxid;
+    client.send(...exists('/'));
+  }
+
+  #write(): void {
+    if (this.#client === null || this.#client.isClosed) return;
     this.#pending = this.#random.percent(25) ? 'large' : 'small';
-    const data = 'x'.repeat(this.#pending === 'large' ? 3 * packetBytesMax : 1);
-    this.#create(client, data);
+    this.#create(this.#client, 'x'.repeat(this.#pending === 'large' ? 3 * packetBytesMax : 1));
+  }
+
+  #onWritten(zxid: number, isLarge: boolean): void {
+    const world = this.#world;
+    world.acknowledgedZxid = Math.max(world.acknowledgedZxid, zxid);
+    this.succeededMs.any = world.nowMs();
+    if (isLarge) this.succeededMs.large = world.nowMs();
+    this.#nextMs = world.nowMs() + this.#random.below(pauseMsMax);
   }
 
   /** Sends many writes at once. Their answers do not count: it goes on with a new session. */
@@ -67,12 +96,22 @@ export class Writer {
   }
 
   #create(client: ScriptedClient<ClusterConnection>, data: string): void {
-    const [path, flags] = ['/w', ephemeralSequential];
-    const xid = client.send(...create(path, { data, flags }));
     const session = this.#session;
+    const isKeepers = this.#world.settings.keeperExtensions === true && this.#random.percent(50);
+    const type = isKeepers ? OpCode.createIfNotExists : OpCode.create;
+    const path = isKeepers ? `/k${session}-${this.#world.nowMs()}` : '/w';
+    const fields = {
+      path,
+      data,
+      acl: openAclUnsafe,
+      flags: isKeepers ? ephemeral : ephemeralSequential,
+    };
+    const xid = client.send(...create(path, { ...fields, type }));
     this.#world.deadlines.onHeard({ name: session }, this.#world.nowMs());
     this.#world.history.noteSent(session, xid, {
-      write: { kind: 'create', type: 1, path, data, acl: openAclUnsafe, flags },
+      write: isKeepers
+        ? { kind: 'createIfNotExists', ...fields }
+        : { kind: 'create', type, ...fields },
       caller: { session, digestId: '' },
       sentMs: this.#world.nowMs(),
       isGreedy: false,
@@ -96,4 +135,5 @@ export class Writer {
 
 /** The longest pause between a reply and the next write, ms. */
 export const pauseMsMax = 1500;
+const ephemeral = 1;
 const ephemeralSequential = 3;

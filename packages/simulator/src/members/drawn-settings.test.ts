@@ -31,7 +31,7 @@ const undrawn: Record<string, string> = {
     access.requiredSchemes access.isRequiredByOlderKey access.allowSaslFailedClients limits.signInTimeoutMs`,
   'Nothing else listens on the address of a simulated member':
     'ensemble.election.listenAttemptsMax',
-  'The seeds of liveness draw it': 'ensemble.leaderPriority',
+  'The operator of a seed sets it': 'ensemble.leaderPriority',
   'Virtual time does not pass within a slice': 'limits.sliceMs',
   'A member reads it from its disk at each start': 'ensemble.proposedMembers',
 };

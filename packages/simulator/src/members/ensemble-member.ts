@@ -23,6 +23,7 @@ import {
   type SimulatedPeerNetwork,
   sha1,
 } from '@meerkat/world';
+import type { Electorate } from '../model/electorate.ts';
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
 import { describeReason } from './describe-reason.ts';
@@ -129,8 +130,8 @@ export class EnsembleMember {
   hasDamagedFiles = false;
   /** Its files have transactions of a standalone server, until it takes its state from a leader. */
   hasOwnWrites = false;
-  /** The number of voters that its `server.N` lines have more than those of the ensemble. */
-  extraVoters = 0;
+  /** The voters of its `server.N` lines, if those are not the ensemble's. */
+  otherList: Electorate | null = null;
   /** It has joined with an empty disk, and has not taken its state from a leader yet. */
   isEmpty = false;
   /**

@@ -277,3 +277,8 @@ export function memberLine(id: number, type: 'participant' | 'observer', shift =
   const ports = `${quorumPort + shift}:${electionPort + shift}`;
   return `host${id}:${ports}:${type};0.0.0.0:${clientPort}`;
 }
+
+/** Returns the `server.N` lines of these voters. */
+export function votersText(ids: readonly number[]): string {
+  return ids.map((id) => `server.${id}=${memberLine(id, 'participant')}`).join('\n');
+}

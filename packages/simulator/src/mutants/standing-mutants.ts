@@ -77,14 +77,14 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
   [
     'intact-voters-need-quorum',
     'an ensemble waits although its intact voters meet every quorum',
-    'intact.meetsEveryQuorum(lists)',
-    'intact.hasAllQuorums() && intact.meetsEveryQuorum(lists)',
+    'intact.meetsEveryQuorum(',
+    'intact.hasAllQuorums() && intact.meetsEveryQuorum(',
   ],
   [
     'quorum-ignores-lists',
     'a quorum of one list elects beside a quorum of another',
-    'intact.meetsEveryQuorum(lists)',
-    'intact.hasAllQuorums() || intact.meetsEveryQuorum(lists)',
+    'intact.meetsEveryQuorum(',
+    'intact.hasAllQuorums() || intact.meetsEveryQuorum(',
   ],
   [
     'absent-voter-vouches',
@@ -161,7 +161,7 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
   [
     'unlisted-voter-is-always-spared',
     'a voter that a list lacks is spared although its writes may be needed',
-    " && waiverOf(present, view, listsOf(rows, view)) === 'continues'",
+    " && waiverOf(present, view, otherListsOf(rows, view)) === 'continues'",
     '',
   ],
   [
@@ -185,26 +185,34 @@ const inTable: readonly Mutant[] = rows.map(([name, fault, find, replace]) => ({
   replace,
 }));
 
-const heardVoters = 'engine/replication/trust/heard-voters.js';
+const otherLists = 'engine/replication/trust/other-lists.js';
 
 /** Deliberate faults in the decision whose vote counts. */
 export const standingMutants: readonly Mutant[] = [
   ...inTable,
   {
-    name: 'former-list-forgotten',
-    fault: 'a list counts no longer when its voter has restarted with another one',
+    name: 'stored-lists-ignored',
+    fault: 'a quorum of a new list elects without a quorum of the list of the last leader',
     detectedBy: { script: 'other-lists.test.ts' },
-    file: heardVoters,
-    find: 'this.get(sid).lists',
+    file: 'engine/replication/trust/claims.js',
+    find: 'isOwner ? record.lists : noIdentity.lists',
+    replace: 'noIdentity.lists',
+  },
+  {
+    name: 'new-list-serves-unknown',
+    fault: 'a leader serves before a quorum of the old list has stored its new one',
+    detectedBy: { script: 'other-lists.test.ts' },
+    file: otherLists,
+    find: 'lists.slice(0, -1)',
     replace: '[]',
   },
   {
-    name: 'lists-not-passed-on',
-    fault: 'a leader ignores a list that only its follower has heard',
-    detectedBy: { script: 'other-lists.test.ts' },
-    file: heardVoters,
-    find: 'otherLists.slice(',
-    replace: '[].slice(',
+    name: 'half-a-list-elects',
+    fault: 'half of the old list promises an epoch with a new one',
+    detectedBy: { script: 'standings.test.ts' },
+    file: otherLists,
+    find: 'list.containsQuorum(voters)',
+    replace: 'true',
   },
   {
     name: 'id-final-without-keepers',

@@ -36,6 +36,7 @@ export const diskContract: readonly DiskRule[] = [
   { name: 'names are listed in order', check: listsNames },
   { name: 'small files are replaced as a whole', check: replacesSmallFiles },
   { name: 'small files are replaced in the background, step by step', check: replacesLater },
+  { name: 'a small file is changed in its last byte, grows and shrinks', check: changesInPlace },
   { name: 'a file is cut, synced and removed', check: cutsSyncsAndRemoves },
   { name: 'a rename replaces', check: renames },
   { name: 'parts are read from anywhere', check: readsRanges },
@@ -155,6 +156,25 @@ async function replacesLater(subject: DiskUnderTest): Promise<void> {
     assert.deepEqual(new Uint8Array(disk.readSmallFile(path) ?? []), bytes);
   }
   assert.deepEqual(disk.list(directory), ['a', 'b', 'c']);
+}
+
+async function changesInPlace(subject: DiskUnderTest): Promise<void> {
+  const { disk, directory } = subject;
+  const path = `${directory}/a`;
+  for (const content of [
+    [1, 8],
+    [1, 9],
+    [1, 9],
+    [2, 0],
+    [2, 0, 5, 5],
+    [2, 0],
+    [3, 0, 5],
+  ]) {
+    const file = { path, bytes: Uint8Array.from(content), mayGrow: true };
+    await ended(subject, (done) => disk.replaceSmallFilesLater([[file]], done));
+    assert.deepEqual([...(disk.readSmallFile(path) ?? [])], content);
+  }
+  assert.deepEqual(disk.list(directory), ['a']);
 }
 
 async function cutsSyncsAndRemoves(subject: DiskUnderTest): Promise<void> {

@@ -4,6 +4,7 @@ import {
   type Disk,
   type DiskDone,
   DiskError,
+  inPlaceOffset,
   type Random,
   type ReadableFile,
   type SmallFile,
@@ -229,29 +230,41 @@ export class SimulatedDisk implements Disk {
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void {
     const syncAll = (files: readonly SmallFile[], then: () => void): void => {
       const delays = files.map(({ path }) => this.#latencyMs(path, 1) + this.#queueSyncs(path, 1));
-      this.#clock.after(Math.max(...delays), () => this.#dead || then());
+      this.#clock.after(Math.max(0, ...delays), () => this.#dead || then());
     };
-    const rename = ([files, ...later]: typeof steps): void => {
+    const write = ([files, ...later]: typeof steps): void => {
       if (files === undefined) return this.#complete(done, null);
       try {
-        // The files of a step may get their names in any order.
+        // The files of a step may be written in any order.
         for (const file of this.#operationCount % 2 ? files : [...files].reverse())
-          this.#replace(file);
+          this.#replace(file, this.#inPlaceOffset(file));
       } catch (error) {
         return this.#complete(done, asDiskError(error));
       }
       syncAll(files, () => {
-        for (const { path } of files) this.syncDirectory(directoryOf(path));
-        rename(later);
+        for (const { path } of files) {
+          this.#names.get(path)?.sync();
+          this.syncDirectory(directoryOf(path));
+        }
+        this.namesVersion++;
+        write(later);
       });
     };
-    syncAll(steps.flat(), () => rename(steps));
+    const temporaries = steps.flat().filter((file) => this.#inPlaceOffset(file) < 0);
+    syncAll(temporaries, () => write(steps));
   }
 
-  #replace({ path, bytes }: SmallFile): void {
+  #inPlaceOffset(file: SmallFile): number {
+    const old = this.#names.get(file.path);
+    return old === undefined ? -1 : inPlaceOffset(old.content(), file);
+  }
+
+  #replace({ path, bytes }: SmallFile, offset = -1): void {
     this.#beginOperation('replace', path, 0, bytes);
-    this.#allocate(new SimulatedFile(), path, 0, bytes.length);
-    const file = SimulatedFile.of(bytes);
+    const old = offset < 0 ? undefined : this.#names.get(path);
+    this.#allocate(old ?? new SimulatedFile(), path, 0, bytes.length);
+    old?.write(bytes.subarray(offset), offset);
+    const file = old ?? SimulatedFile.of(bytes);
     file.modifiedMs = this.#clock.wallMs();
     this.#change({ kind: 'set', path, file });
   }

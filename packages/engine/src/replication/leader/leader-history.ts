@@ -2,11 +2,14 @@
  * The identity of a leader's history: chooses the id, records which voters have joined, and makes
  * the id final when a quorum has stored it.
  */
+import { assert } from '@meerkat/protocol';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
+import { voterListOf } from '../../quorum/voter-list.ts';
 import type { HistoryIdentity } from '../../storage/files/history-id.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import { isListKnown } from '../trust/other-lists.ts';
 import type { NewEpoch } from '../trust/trust.ts';
 
 export class LeaderHistory {
@@ -58,11 +61,13 @@ export class LeaderHistory {
       .filter(({ stage, sid }) => stage >= LearnerStage.synced && view.isVoter(sid));
     const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];
+    assert(isListKnown(own, new Set(joined)), 'a list is dropped when its quorum knows the next');
     const epoch = epochs.currentEpoch;
     this.#change({
       isFinal: own.isFinal || view.isQuorum(keepers),
       joined: sorted([...own.joined, ...joined]),
       keepers: sorted([...own.keepers, ...keepers]),
+      lists: [voterListOf(view.current)],
       quorumEpoch: epoch,
       memory: { ...own.memory, ...Object.fromEntries(joined.map((sid) => [sid, epoch])) },
     });

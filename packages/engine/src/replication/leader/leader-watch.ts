@@ -5,6 +5,7 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { HealthyFollower } from '../state/preference.ts';
+import { isListKnown } from '../trust/other-lists.ts';
 
 /** The leader that is watched. */
 export interface WatchedLeader {
@@ -86,11 +87,12 @@ export class LeaderWatch implements SilenceWatcher {
 
   /** @param countsProgress whether learners count that are still getting the history */
   hasQuorum(countsProgress = false): boolean {
-    const tracker = this.#context.view.newTracker(this.syncedVoters());
+    const { view, trust } = this.#context;
+    const tracker = view.newTracker(this.syncedVoters());
     for (const { sid, progressReports } of this.#master.learners.all()) {
       if (countsProgress && progressReports > 0) tracker.addAck(sid);
     }
-    return tracker.hasAllQuorums();
+    return tracker.hasAllQuorums() && isListKnown(trust.claim, tracker.acks);
   }
 
   /** The servers whose history is durable up to NEWLEADER, including this member. */

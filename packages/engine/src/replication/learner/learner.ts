@@ -497,8 +497,8 @@ export class Learner
     this.#phase = 'registering';
     this.#stream = stream;
     this.#hasConnected = true;
-    // The history of a leader that sends no identity may have other forks.
-    this.#takeover.identity = { ...context.trust.claim, marks: [] };
+    // The history of a leader that sends no identity may have other forks and lists.
+    this.#takeover.identity = { ...context.trust.claim, marks: [], lists: [] };
     const info = learnerInfoOf(context, this.#isObserver);
     writeLearnerInfo(this.#outbox, info, context.joinTimeout.isPadding);
     context.endTurn();

@@ -18,7 +18,6 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
     schemes: schemeList(state),
     addition: {
       claim: trust.claim,
-      otherLists: trust.otherLists,
       capabilities: {
         takesHandover: true,
         confirmsEpoch: true,

@@ -6,12 +6,9 @@
  * vote stays. Votes are numbered, so a reader can ask for those since an event of its own.
  */
 import { assert } from '@meerkat/protocol';
-import { otherListsMax } from '../../base/limits.ts';
 import type { Clock } from '../../base/ports.ts';
 import { type Notification, PeerState } from '../../election/index.ts';
-import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { distinctLists, verifierOfList } from '../../quorum/voter-list.ts';
 import type { LearnerAddition } from '../wire/additions.ts';
 import {
   claimIn,
@@ -102,7 +99,7 @@ export class HeardVoters {
     const isOurs = claim !== null && !areForeign(trust.claim, claim);
     const leader = !isLooking ? vote.leader : isOurs ? null : last.leader;
     this.#update(sid, {
-      ...this.#evidenceOf(sid, { claim, leader, list }, []),
+      ...this.#evidenceOf(sid, { claim, leader, list }),
       runs: senderOf(vote),
       vote,
       lookingVote: isLooking ? vote : last.lookingVote,
@@ -124,10 +121,8 @@ export class HeardVoters {
     const { claim: last, list } = this.get(sid);
     if (!this.#member.view.isVoter(sid) && !this.#all.has(sid)) return;
     const isEmpty = said === 'empty' || (said === 'unknown' && last === emptyClaim);
-    const { claim, otherLists } =
-      typeof said === 'string' ? { claim: isEmpty ? emptyClaim : null, otherLists: [] } : said;
-    const passedOn = otherLists.slice(0, otherListsMax).map(verifierOfList);
-    this.#update(sid, this.#evidenceOf(sid, { claim, leader: null, list }, passedOn));
+    const claim = typeof said !== 'string' ? said.claim : isEmpty ? emptyClaim : null;
+    this.#update(sid, this.#evidenceOf(sid, { claim, leader: null, list }));
   }
 
   /** Records that a voter cannot be reached. It stays a witness. */
@@ -140,16 +135,8 @@ export class HeardVoters {
     for (const sid of this.#all.keys()) this.#update(sid, unheard);
   }
 
-  /** Adds to the lists of a voter, because a restart with other lines takes back no write. */
-  #evidenceOf(
-    sid: number,
-    said: Pick<Heard, 'claim' | 'leader' | 'list'>,
-    passedOn: readonly QuorumVerifier[],
-  ): Heard {
-    const { view } = this.#member;
-    if (!view.isVoter(sid)) return unheard;
-    const all = this.get(sid).lists.concat(said.list ?? [], passedOn);
-    return { ...said, lists: distinctLists(all, view.current, otherListsMax), isPresent: true };
+  #evidenceOf(sid: number, said: Omit<Heard, 'isPresent'>): Heard {
+    return this.#member.view.isVoter(sid) ? { ...said, isPresent: true } : unheard;
   }
 
   #update(sid: number, change: Partial<HeardVoter>): void {

@@ -1,8 +1,9 @@
 import type { Random } from '../../base/ports.ts';
-import type { QuorumView } from '../../quorum/quorum-view.ts';
+import { voterListOf } from '../../quorum/voter-list.ts';
 import { drawHistoryId, type HistoryIdentity, markFork } from '../../storage/files/history-id.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { areForeign } from './lineage.ts';
+import type { Standings } from './standings.ts';
 
 export interface NewEpoch {
   readonly epoch: number;
@@ -16,10 +17,9 @@ export interface NewEpoch {
  * @param promised the claims of the learners that have accepted the epoch
  */
 export function chooseIdentity(
-  own: HistoryClaim,
+  { evidence: { own }, view, lists }: Standings,
   promised: readonly HistoryClaim[],
   { epoch, isFork }: NewEpoch,
-  view: QuorumView,
   random: Random,
 ): HistoryIdentity {
   const compatible = [own, ...promised].filter((claim) => !areForeign(own, claim));
@@ -41,6 +41,7 @@ export function chooseIdentity(
     formerId: best?.formerId ?? restored?.formerId ?? null,
     joined: voters(withId.flatMap(({ joined }) => joined)),
     keepers: voters(same.flatMap(({ keepers }) => keepers)),
+    lists: [...(isFork ? [] : lists.stored), view.current].map(voterListOf),
     marks:
       isFork || own.marks.length === 0
         ? markFork(own, forkEpoch, drawHistoryId(random))

@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { storedListsMax } from '../../base/limits.ts';
 import { type Notification, PeerState } from '../../election/index.ts';
 import { parseQuorumConfig } from '../../quorum/quorum-config.ts';
 import {
@@ -11,6 +12,7 @@ import {
   quorumVerifierOf,
 } from '../../quorum/quorum-verifier.ts';
 import { QuorumView } from '../../quorum/quorum-view.ts';
+import type { VoterList } from '../../quorum/voter-list.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { emptyClaim } from './claims.ts';
 import {
@@ -57,10 +59,7 @@ type Messages = Record<number, HistoryClaim | Partial<Heard>>;
 function standings(own: HistoryClaim, heard: Messages, more?: Partial<Evidence>, view = three) {
   const entries = Object.entries(heard).map(([sid, each]): [number, Heard] => {
     const given = 'files' in each ? { claim: each } : each;
-    return [
-      Number(sid),
-      { claim: null, leader: null, list: null, lists: [], isPresent: true, ...given },
-    ];
+    return [Number(sid), { claim: null, leader: null, list: null, isPresent: true, ...given }];
   });
   const evidence: Evidence = {
     myId: 1,
@@ -305,7 +304,7 @@ test('rows 4.1 and 4.2 leave an observer alone', () => {
   assert.equal(weigh(table, 2, voteFor(2)), 'count');
 });
 
-test('rule 4: a list of an earlier version does not count', () => {
+test('row 4.5: a list of an earlier version does not count', () => {
   const list = quorumVerifierOf({ ...viewOf(5).current.config, version: -1 });
   const heard = { 2: ours, 3: { claim: emptyClaim, list } };
   assert.equal(admit(standings(ours, heard, {}, viewOf(4)), [1, 2, 3]), 'continues');
@@ -317,7 +316,7 @@ test('row 4.1: a voter whose list has no quorum makes no other one unlisted', ()
   assert.equal(standings(ours, { 2: { claim: ours, list }, 3: ours }).voters.get(3)?.files, 'kept');
 });
 
-test('rule 4: half of the voters are not enough if they miss a quorum of a longer list', () => {
+test('row 4.5: half of the voters are not enough if they miss a quorum of a longer list', () => {
   const admitWith = (list: QuorumVerifier | null): Admission => {
     const heard = { 2: ours, 3: { claim: emptyClaim, list } };
     return admit(standings(ours, heard, {}, viewOf(4)), [1, 2, 3]);
@@ -326,15 +325,48 @@ test('rule 4: half of the voters are not enough if they miss a quorum of a longe
   assert.equal(admitWith(viewOf(5).current), 'refused');
 });
 
-test('rule 4: a quorum is not enough if it misses one of a list that a voter has, or had', () => {
+test('row 4.5: a list that a voter only shows counts unless the files tell which lists have led', () => {
   const lines = [1, 3, 4].map((sid) => `server.${sid}=host${sid}:1:2`).join('\n');
   const list = quorumVerifierOf(parseQuorumConfig(lines), null);
-  for (const shown of [{ list }, { lists: [list] }]) {
-    const table = standings(ours, { 2: ours, 3: { claim: ours, ...shown } });
-    assert.deepEqual([admit(table, [1, 2]), admit(table, [1, 3])], ['refused', 'continues']);
-    const foreign = standings(ours, { 2: ours, 3: { claim: theirs, ...shown } });
-    assert.equal(admit(foreign, [1, 2]), 'continues');
-  }
+  const table = standings(ours, { 2: ours, 3: { claim: ours, list } });
+  assert.deepEqual([admit(table, [1, 2]), admit(table, [1, 3])], ['refused', 'continues']);
+  const foreign = standings(ours, { 2: ours, 3: { claim: theirs, list } });
+  assert.equal(admit(foreign, [1, 2]), 'continues');
+  const claim = ledBy(all);
+  const gone = { claim, list, isPresent: false };
+  assert.equal(admit(standings(claim, { 2: claim, 3: gone }), [1, 2]), 'continues');
+});
+
+function ledBy(...lists: readonly number[][]): HistoryClaim {
+  const listOf = (voters: number[]): VoterList => ({ version: 0, voters, groups: null });
+  return { ...ours, lists: lists.map(listOf) };
+}
+
+test('row 4.3: an election needs a quorum of the stored list, not only half of it', () => {
+  const claim = ledBy([1, 2, 3, 4]);
+  const table = standings(claim, { 2: claim, 3: claim });
+  assert.deepEqual([admit(table, [1, 2]), admit(table, all)], ['refused', 'continues']);
+});
+
+test('row 4.3: only the lists of the latest epoch count, and those of its last state', () => {
+  const [five, both] = [ledBy([1, 2, 3, 4, 5]), ledBy([1, 2, 3, 4, 5], all)];
+  const admitWith = (own: HistoryClaim, other: HistoryClaim): Admission =>
+    admit(standings(own, { 2: other }), [1, 2]);
+  const later = { ...ledBy(all), epoch: 6, ownEpoch: 6 };
+  assert.deepEqual([admitWith(five, later), admitWith(later, five)], ['continues', 'continues']);
+  assert.deepEqual([admitWith(both, both), admitWith(both, ledBy(all))], ['refused', 'continues']);
+});
+
+test('row 4.3: a stored list counts no longer when a later version is in force', () => {
+  const claim = ledBy([1, 2, 3, 4, 5]);
+  const view = new QuorumView(quorumVerifierOf({ ...three.current.config, version: 7 }));
+  assert.equal(admit(standings(claim, { 2: claim }, {}, view), [1, 2]), 'continues');
+});
+
+test('row 4.3: without room for another list, only an accepted loss elects', () => {
+  const claim = ledBy(...Array.from({ length: storedListsMax }, (_, at) => [1, 2, 10 + at]));
+  assert.equal(admit(standings(claim, { 2: claim }), [1, 2]), 'refused');
+  assert.equal(admit(standings({ ...claim, acceptsLoss: true }, { 2: claim }), [1, 2]), 'forks');
 });
 
 test('row 4.2: of a voter whose list lacks this member, only the outcome counts', () => {

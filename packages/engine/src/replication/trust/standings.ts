@@ -14,9 +14,9 @@
  * 3. **Different histories do not mix.** Members of different ensembles or forks are *foreign*.
  *    They neither elect nor synchronise each other, and keep their files, because only an operator
  *    can tell which history is the right one.
- * 4. **Every list counts.** While the `server.N` lines change by restarts, a write may have had a
- *    quorum of any list. So rule 1 holds for each list that the leader or a learner has heard
- *    during its wait.
+ * 4. **A new list needs a quorum of the old one.** The `server.N` lines can change by restarts.
+ *    So each epoch stores the list of its leader, and rule 1 holds for that list too. A leader with
+ *    another one serves only when a quorum of both has stored both.
  * 5. **A voter that would be a bad leader is a reserve.** It still votes, but only for a candidate
  *    with all of its history that may be committed, so no write is lost by it. It stands if the
  *    others need its history.
@@ -67,6 +67,11 @@
  *       The vote                                                                 counts
  *  3.4  names the leader of a final history that has replaced this member's      yes
  *  4.2  is from a looking voter whose list lacks this member                     no
+ *
+ *       The list (`other-lists.ts`)                                     counts
+ *  4.3  is stored with the latest epoch of a witness that may lead      by rule 1
+ *  4.4  is such a one, and the leader's differs                         until its quorum is in sync
+ *  4.5  is only shown by a witness, and it or that epoch stores none    for the intact voters
  *
  *       This member (`candidacyOf`; the first row that applies)         stands with
  *  3.5  sees a quorum follow a foreign voter's leader, without oracle   nothing: it does not vote
@@ -119,6 +124,7 @@ import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumTracker, QuorumView } from '../../quorum/quorum-view.ts';
 import { type HistoryClaim, programOf } from '../wire/history-claim.ts';
 import { areForeign, hasStrayed, supersedes } from './lineage.ts';
+import { listOf, mayReplace, type OtherLists, otherListsOf } from './other-lists.ts';
 
 /** The evidence that another voter has given during this wait. */
 export interface Heard {
@@ -128,8 +134,6 @@ export interface Heard {
   readonly leader: number | null;
   /** Its list, if that is not this member's and has the same version; else null. */
   readonly list: QuorumVerifier | null;
-  /** The other lists that it has shown or passed on during this wait. */
-  readonly lists: readonly QuorumVerifier[];
   /** False when it could not be reached since. */
   readonly isPresent: boolean;
 }
@@ -162,8 +166,7 @@ export interface Standings {
   /** This member, the other voters, then the former ones that were heard. */
   readonly voters: ReadonlyMap<number, Standing>;
   readonly own: Standing;
-  /** The other lists by which a write may have had a quorum. */
-  readonly lists: readonly QuorumVerifier[];
+  readonly lists: OtherLists;
   /** Whether the voters that are not intact count (1.10, 2.2). */
   readonly doAllCount: boolean;
   /** Whether a quorum runs another history (3.5). */
@@ -211,7 +214,7 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
     view,
   );
   const voters = new Map(rows.map((row) => [row.sid, row]));
-  const lists = listsOf(rows, view);
+  const lists = otherListsOf(rows, view);
   const doAllCount = waiverOf(rows.filter(takesPart), view, lists) !== 'refused';
   const isOutvoted = rows.some((row) => row.isForeign && hasLeaderWithQuorum(row, rows, view));
   assert(rows[0]?.sid === myId && !rows[0].isForeign, 'a member is not foreign to itself');
@@ -331,7 +334,9 @@ function withLists(rows: readonly Standing[], view: QuorumView): readonly Standi
   const present = listed.filter(takesPart);
   const { acks } = intactOf(present, view);
   const canElect = differing.every(({ list }) => list?.containsQuorum(acks));
-  return canElect && waiverOf(present, view, listsOf(rows, view)) === 'continues' ? listed : rows;
+  return canElect && waiverOf(present, view, otherListsOf(rows, view)) === 'continues'
+    ? listed
+    : rows;
 }
 
 function isUnlisted({ voters, own, view }: Standings): boolean {
@@ -342,18 +347,6 @@ function isUnlisted({ voters, own, view }: Standings): boolean {
 function lacks(row: Standing | undefined, sid: number, view: QuorumView): boolean {
   const list = row === undefined ? null : listOf(row, view);
   return list !== null && view.current.voters.includes(sid) && !list.voters.includes(sid);
-}
-
-/** The list of a witness, if it differs from this member's and no version has replaced it. */
-function listOf({ list, isForeign }: Standing, { current }: QuorumView): QuorumVerifier | null {
-  return isForeign || list?.config.version !== current.config.version ? null : list;
-}
-
-/** The lists that witnesses have or had, unless a version has replaced them. */
-function listsOf(rows: readonly Standing[], { current }: QuorumView): QuorumVerifier[] {
-  return rows
-    .flatMap(({ list, lists, isForeign }) => (isForeign ? [] : lists.concat(list ?? [])))
-    .filter(({ config }) => config.version === current.config.version);
 }
 
 function intactOf(rows: readonly Standing[], view: QuorumView): QuorumTracker {
@@ -369,17 +362,14 @@ function takesPart({ isPresent, claim }: Standing): boolean {
  * Whether these voters have every acknowledged write, or an operator has waived that (rules 1 and
  * 2).
  */
-function waiverOf(
-  rows: readonly Standing[],
-  view: QuorumView,
-  lists: readonly QuorumVerifier[],
-): Admission {
+function waiverOf(rows: readonly Standing[], view: QuorumView, lists: OtherLists): Admission {
   assert(!rows.some((row) => row.isForeign && row.mayLead), 'no foreign voter waives rule 1');
   const intact = intactOf(rows, view);
   const accepting = rows.filter(({ claim, mayLead }) => mayLead && claim?.acceptsLoss);
   // An operator may know of a loss that no voter shows. See 7.6 for 0.3.0.
   if (accepting.some(({ claim }) => programOf(claim) === 'meerkat')) return 'forks';
-  if (intact.meetsEveryQuorum(lists)) return 'continues';
+  const isComplete = intact.meetsEveryQuorum([...lists.stored, ...lists.shown]);
+  if (isComplete && mayReplace(lists, new Set(rows.map(({ sid }) => sid)))) return 'continues';
   return accepting.length > 0 ? 'forks' : 'refused';
 }
 
@@ -455,6 +445,5 @@ export const unheard: Heard = {
   claim: null,
   leader: null,
   list: null,
-  lists: [],
   isPresent: false,
 };

@@ -4,11 +4,9 @@
  */
 import { assert } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import { otherListsMax } from '../../base/limits.ts';
 import type { Clock, Disk, Random } from '../../base/ports.ts';
 import type { Candidate, Notification, Weight } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { distinctLists, type VoterList, voterListOf } from '../../quorum/voter-list.ts';
 import { type HistoryIdentity, isLossDecided, removeLossMarkers } from '../../storage/index.ts';
 import type { HistoryClaim } from '../wire/history-claim.ts';
 import { type Claimant, Claims, emptyClaim } from './claims.ts';
@@ -172,12 +170,6 @@ export class Trust {
     return this.#claims.stored;
   }
 
-  /** The other lists that this member has heard. As a learner, it passes them on to its leader. */
-  get otherLists(): VoterList[] {
-    const { lists, view } = this.#standings();
-    return distinctLists(lists, view.current, otherListsMax).map(voterListOf);
-  }
-
   /** Whether the files of this member may become those of all. */
   get mayLead(): boolean {
     return this.#standings().own.mayLead;
@@ -271,7 +263,7 @@ export class Trust {
   /** Chooses the identity of a new epoch, from the claims of the learners that have accepted it. */
   chooseIdentity(promised: readonly HistoryClaim[], epoch: NewEpoch): HistoryIdentity {
     assert(this.mayLead, 'only a member that may lead gives an epoch its history', epoch.epoch);
-    return chooseIdentity(this.claim, promised, epoch, this.#member.view, this.#member.random);
+    return chooseIdentity(this.#standings(), promised, epoch, this.#member.random);
   }
 
   /** See `waitText`. */

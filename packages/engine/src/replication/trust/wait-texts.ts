@@ -2,6 +2,7 @@
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import { isAcceptable } from '../../database/history-proof.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
+import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { type HistoryIdentity, lossCommand } from '../../storage/index.ts';
 import type { Standing, Standings } from './standings.ts';
@@ -101,16 +102,22 @@ function listText({ lists, voters, own, view }: Standings, { config }: Waiter): 
     row.isPresent && row.isIntact && (row.leader === null || row.list === null);
   const here = new Set([...voters.values()].filter(takesPart).map(({ sid }) => sid));
   if (!hasData(own) || !view.current.containsQuorum(here)) return null;
-  for (const list of lists) {
-    const others = list.voters.filter((sid) => !here.has(sid)).sort((a, b) => a - b);
-    if (!list.containsQuorum(new Set(others))) continue;
-    return (
-      `${serversText(others)} can have acknowledged writes by other server.N lines, so the election ` +
-      'waits. Restart any voter that still has those lines. If the wait goes on, make sure that those ' +
-      `servers do not run, and give up their writes with ${lossCommand('accept', config)} here`
-    );
-  }
-  return null;
+  const accept = `give up their writes with ${lossCommand('accept', config)} here`;
+  const othersOf = (list: QuorumVerifier): number[] =>
+    list.voters.filter((sid) => !here.has(sid)).sort((a, b) => a - b);
+  const list =
+    lists.stored.find((each) => !each.containsQuorum(here)) ??
+    lists.shown.find((each) => each.containsQuorum(new Set(othersOf(each))));
+  if (list === undefined) return null;
+  const isReachable = list.containsQuorum(new Set(view.voters));
+  const remedy = isReachable
+    ? `Start or restart ${serversText(othersOf(list).filter((sid) => view.isVoter(sid)))} with this member's lines`
+    : 'The new lines keep no quorum of them: put the old ones back, and remove one voter at a time';
+  return (
+    `${serversText(othersOf(list))} can have acknowledged writes by other server.N lines, so the ` +
+    `election waits for a quorum of ${serversText(list.voters)}. ${remedy}. If those servers are ` +
+    `gone, make sure that they do not run, and ${accept}`
+  );
 }
 
 /** Names the absent voters that have a history, if no present one may lead it. */

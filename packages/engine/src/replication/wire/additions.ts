@@ -3,7 +3,6 @@
  * JSON object with the claim, so a member that does not know a field ignores it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
-import { isVoterList, type VoterList } from '../../quorum/voter-list.ts';
 import { claimIn, type HistoryClaim, readClaimFields, writeClaimFields } from './history-claim.ts';
 
 /** The extensions of ZooKeeper's protocol that a learner supports. */
@@ -33,8 +32,6 @@ export interface LeaderCapabilities {
 /** The end of FOLLOWERINFO or OBSERVERINFO. */
 export interface LearnerAddition {
   readonly claim: HistoryClaim;
-  /** The lists besides its own that voters have shown during its wait. */
-  readonly otherLists: readonly VoterList[];
   readonly capabilities: LearnerCapabilities;
   /** Its `leaderPriority`. */
   readonly priority: number;
@@ -51,12 +48,11 @@ export interface LeaderAddition {
 /** Leaves out the fields that are empty, false or 0. */
 export function writeLearnerAddition(
   writer: JuteWriter,
-  { claim, otherLists, capabilities, priority, neededZxid }: LearnerAddition,
+  { claim, capabilities, priority, neededZxid }: LearnerAddition,
   isPadded: boolean,
 ): void {
   const fields = {
     ...claim,
-    ...(otherLists.length > 0 && { otherLists }),
     ...Object.fromEntries(Object.entries(capabilities).filter(([, isSet]) => isSet)),
     ...(priority > 0 && { priority }),
     neededZxid,
@@ -69,10 +65,9 @@ export function readLearnerAddition(reader: JuteReader): LearnerAddition | null 
   const fields = readClaimFields(reader);
   const claim = claimIn(fields);
   if (claim === null) return null;
-  const { otherLists, priority, neededZxid } = fields;
+  const { priority, neededZxid } = fields;
   return {
     claim,
-    otherLists: Array.isArray(otherLists) ? otherLists.filter(isVoterList) : [],
     capabilities: {
       takesHandover: fields.takesHandover === true,
       confirmsEpoch: fields.confirmsEpoch === true,

@@ -4,11 +4,15 @@
  *
  * Each version of the format adds a line of JSON and one with the CRC-32 of that line. 0.3.0 reads
  * the first two, and drops the others when it writes the file, which is when they become outdated.
+ *
+ * Version 3 adds the lists, and *updates*: whole records at the end of the file, each after an
+ * empty line. An update takes one sync instead of two. The last one with a valid CRC-32 counts.
  */
 import { decodeUtf8, sideFormat, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
-import { lineageMarksMax } from '../../base/limits.ts';
+import { historyFileBytesMax, lineageMarksMax, storedListsMax } from '../../base/limits.ts';
 import type { Disk, Random, SmallFile } from '../../base/ports.ts';
+import { isVoterList, type VoterList } from '../../quorum/voter-list.ts';
 import type { DataDirectories } from './data-directories.ts';
 import { requireKnownFormat } from './side-files.ts';
 
@@ -37,6 +41,11 @@ export interface HistoryIdentity extends Lineage {
   readonly joined: readonly number[];
   /** Those of `joined` that have stored `id`. ZooKeeper and earlier releases do not. */
   readonly keepers: readonly number[];
+  /**
+   * The lists of the leaders since the last one that is known to have served, beginning with its
+   * own. None if the last leader has not stored any, like ZooKeeper.
+   */
+  readonly lists: readonly VoterList[];
 }
 
 /** The content of the file. */
@@ -68,6 +77,7 @@ export const noIdentity: HistoryIdentity = {
   formerId: null,
   joined: [],
   keepers: [],
+  lists: [],
   ...noLineage,
 };
 
@@ -107,15 +117,20 @@ export function readHistoryRecord(
   const bytes = disk.readSmallFile(file);
   if (bytes === null) return null;
   const lines = decodeUtf8(bytes, 0, bytes.length).split(/\r?\n/);
-  const [first = null, second] = [0, 2].map((at) => {
-    const line = lines[at] ?? '';
-    return lines[at + 1] === checksumOf(line) ? parseFields(line) : null;
-  });
+  const parts = lines.map((line, at) =>
+    lines[at + 1] === checksumOf(line) ? parseFields(line) : null,
+  );
+  const [first = null, , second = null, , third = null] = parts;
   if (first === null) return null;
   requireKnownFormat(file, first.version ?? null);
   // The first part alone would pass for a file of 0.3.0, which has no forks.
-  if (second === null && lines.slice(2).join('').trim() !== '') return null;
-  const fields = { ...first, ...(second?.version === lineageVersion && second) };
+  const rest = lines.slice(second === null ? 2 : 4);
+  if ((second === null || third === null) && rest.join('').trim() !== '') return null;
+  const fields = {
+    ...first,
+    ...(second?.version === lineageVersion && second),
+    ...parts.findLast((part) => part?.version === listsVersion),
+  };
   const { epoch, address, durableZxids, fuzzyZxid, acceptedZxid } = fields;
   const identity = identityIn(fields);
   if (identity === null || !isInteger(epoch) || !isIntegerList(durableZxids)) return null;
@@ -131,7 +146,7 @@ export function writeHistoryRecord(
   directories: Pick<DataDirectories, 'logs' | 'snapshots'>,
   record: HistoryRecord,
 ): void {
-  for (const { path, bytes } of historyFiles(directories, record))
+  for (const { path, bytes } of historyFiles(directories, historyText(record)))
     disk.replaceSmallFile(path, bytes);
 }
 
@@ -141,18 +156,41 @@ export function writeHistoryRecord(
  */
 export function historyFiles(
   { logs, snapshots }: Pick<DataDirectories, 'logs' | 'snapshots'>,
-  record: HistoryRecord,
+  text: string,
 ): SmallFile[] {
-  const { marks, quorumEpoch, memory, owner, aloneZxid, ...first } = record;
-  const lines = [
-    JSON.stringify({ version: sideFormat, ...first }),
-    JSON.stringify({ version: lineageVersion, marks, quorumEpoch, memory, owner, aloneZxid }),
-  ];
-  const bytes = utf8(lines.map((line) => `${line}\n${checksumOf(line)}\n`).join(''));
   return [...new Set([logs, snapshots])].map((each) => ({
     path: `${each}/${historyIdFile}`,
-    bytes,
+    bytes: utf8(text),
+    mayGrow: true,
   }));
+}
+
+/** Returns the content of a file without updates. */
+export function historyText(record: HistoryRecord): string {
+  const { marks, quorumEpoch, memory, owner, aloneZxid, lists, ...first } = record;
+  return (
+    partOf({ version: sideFormat, ...first }) +
+    partOf({ version: lineageVersion, marks, quorumEpoch, memory, owner, aloneZxid }) +
+    partOf({ version: listsVersion, lists })
+  );
+}
+
+/**
+ * Returns the content that replaces `text`, the file of the record `before`. It ends with an update
+ * if only epochs have passed. Earlier releases read no updates, and take a later `currentEpoch` for
+ * that of another program.
+ */
+export function updatedHistoryText(
+  text: string,
+  before: HistoryRecord,
+  record: HistoryRecord,
+): string {
+  const lasting = (each: HistoryRecord): string =>
+    historyText({ ...each, epoch: 0, quorumEpoch: 0, memory: {}, durableZxids: [] });
+  const updated = `${text}\n${partOf({ version: listsVersion, ...record })}`;
+  const hasThirdPart = text.includes(`{"version":${listsVersion},`);
+  const isUpdate = hasThirdPart && lasting(before) === lasting(record);
+  return isUpdate && updated.length <= historyFileBytesMax ? updated : historyText(record);
 }
 
 /** Returns a new id. */
@@ -183,8 +221,8 @@ export function parseFields(text: string): Readonly<Record<string, unknown>> | n
 
 /** Returns an identity without the other fields of its object. */
 export function identityOf(of: HistoryIdentity): HistoryIdentity {
-  const { id, isFinal, formerId, joined, keepers, marks, quorumEpoch, memory } = of;
-  return { id, isFinal, formerId, joined, keepers, marks, quorumEpoch, memory };
+  const { id, isFinal, formerId, joined, keepers, lists, marks, quorumEpoch, memory } = of;
+  return { id, isFinal, formerId, joined, keepers, lists, marks, quorumEpoch, memory };
 }
 
 /** Returns the identity among the fields of an object; null when they are not valid. */
@@ -193,7 +231,8 @@ export function identityIn(fields: Readonly<Record<string, unknown>>): HistoryId
   if (!isId(id) || !isId(formerId) || !isIntegerList(joined) || !isIntegerList(keepers))
     return null;
   if (typeof isFinal !== 'boolean' || (isFinal && id === null)) return null;
-  return { id, isFinal, formerId, joined, keepers, ...lineageIn(fields) };
+  const lists = areLists(fields.lists) ? fields.lists : noIdentity.lists;
+  return { id, isFinal, formerId, joined, keepers, lists, ...lineageIn(fields) };
 }
 
 function lineageIn({ marks, quorumEpoch, memory }: Readonly<Record<string, unknown>>): Lineage {
@@ -203,8 +242,14 @@ function lineageIn({ marks, quorumEpoch, memory }: Readonly<Record<string, unkno
 }
 
 const lineageVersion = 2;
+const listsVersion = 3;
 /** Hexadecimal digits. */
 const tagLength = 16;
+
+function partOf(fields: object): string {
+  const line = JSON.stringify(fields);
+  return `${line}\n${checksumOf(line)}\n`;
+}
 
 function checksumOf(line: string): string {
   return (crc32(utf8(line)) >>> 0).toString(16);
@@ -218,6 +263,10 @@ function isMark(value: unknown): value is LineageMark {
   if (!Array.isArray(value) || value.length !== 2) return false;
   const [epoch, tag] = value as unknown[];
   return isInteger(epoch) && typeof tag === 'string' && /^[0-9a-f]{16}$/.test(tag);
+}
+
+function areLists(value: unknown): value is VoterList[] {
+  return Array.isArray(value) && value.length <= storedListsMax && value.every(isVoterList);
 }
 
 function isMemory(value: unknown): value is Lineage['memory'] {
