@@ -27,7 +27,7 @@
 import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
-import { type MemberFailure, type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
+import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
@@ -41,6 +41,7 @@ import {
 import { formatQuorumConfig, type QuorumConfig } from '../quorum/quorum-config.ts';
 import { quorumVerifierOf } from '../quorum/quorum-verifier.ts';
 import type { RecoveryReport } from '../storage/index.ts';
+import { candidateStateOf, electorConfigOf, isObserver } from './candidate.ts';
 import { ElectionWait } from './election-wait.ts';
 import { JoinAttempts } from './join-attempts.ts';
 import { LastWrites } from './last-writes.ts';
@@ -273,7 +274,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context.duties.stop();
     hold.begin();
     this.#settle(mustReload, () => {
-      const pauseMs = nextLeader === null ? this.#attempts.drawPauseMs(this.#isObserver) : 0;
+      const pauseMs =
+        nextLeader === null ? this.#attempts.drawPauseMs(isObserver(this.context)) : 0;
       if (pauseMs > 0) this.#becomePausing(pauseMs);
       else this.#becomeElecting();
     });
@@ -400,7 +402,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     assert(epoch === epochs.currentEpoch, 'a member serves in its epoch', epoch);
     const { role, leaderId, sinceMs, electionMs } = this.#state;
     const syncMs = clock.monotonicMs() - sinceMs;
-    const name = role instanceof Leader ? 'leading' : this.#isObserver ? 'observing' : 'following';
+    const name =
+      role instanceof Leader ? 'leading' : isObserver(this.context) ? 'observing' : 'following';
     this.#state = { kind: 'serving', role, leaderId, name };
     this.#elector.election.setPeerEpoch(epoch);
     trust.forgetEarlierEpoch();
@@ -541,27 +544,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     return state.kind === 'joining' || state.kind === 'serving' ? state : null;
   }
 
-  /**
-   * Whether this member takes no part in votes. An observer that becomes a voter by a proposed
-   * configuration does take part.
-   */
-  get #isObserver(): boolean {
-    const isToVote = this.view.isVoter(this.context.ensemble.myId);
-    return this.context.membership.self?.type === 'observer' && !isToVote;
-  }
-
-  /** Returns this member's candidacy, with the zxid and the epoch for its votes. */
   #candidateState(): CandidateState {
-    const { epochs, state, trust, backoff } = this.context;
-    const { history, reserve } = trust.candidacy(backoff.isActive);
-    const ownZxid = backoff.neededZxid(epochs.historyEnd(state.lastProcessedZxid));
-    return {
-      learnerType: this.#isObserver ? 'observer' : 'participant',
-      lastZxid: { own: ownZxid, empty: 0, none: -1 }[history],
-      currentEpoch: history === 'empty' ? 0 : epochs.currentEpoch,
-      reserve,
-      silentLeader: silentLeaderOf(this.#reason),
-    };
+    return candidateStateOf(this.context, this.#reason);
   }
 
   #reportRole(joining: Pick<RoleDetail, 'electionMs' | 'syncMs' | 'sync'>): void {
@@ -569,21 +553,15 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#events.ensemble?.onRole(role, { leader, epoch, ...joining, reason: this.#reason });
   }
 
-  #newLearner(leader: number, isObserver: boolean): Learner {
-    const master = this.#attempts.chooseMaster(leader, isObserver);
-    return new Learner(this.context, leader, isObserver, master, this);
+  #newLearner(leader: number, isObserving: boolean): Learner {
+    const master = this.#attempts.chooseMaster(leader, isObserving);
+    return new Learner(this.context, leader, isObserving, master, this);
   }
 
   #newElector(): Elector {
-    const { ensemble, clock, peers } = this.context;
-    const own = this.view.member(ensemble.myId)?.addresses ?? [];
-    const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
-    const listenAddresses = own.map(({ host, electionPort }) => ({
-      host: ensemble.listenOnAllIps ? '0.0.0.0' : host,
-      port: electionPort,
-    }));
+    const { clock, peers } = this.context;
     const elector: Elector = new Elector(
-      { ...ensemble.election, myId: ensemble.myId, ownAddresses, listenAddresses },
+      electorConfigOf(this.context),
       this.view,
       { clock, peers },
       {

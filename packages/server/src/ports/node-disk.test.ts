@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { linkSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -138,4 +138,18 @@ test('only the owner can access new files and directories', async (t) => {
   await ended((done) => log.close(done));
   const modeOf = (name: string): number => statSync(join(directory, name)).mode & 0o777;
   assert.deepEqual(['a', 'a/b', 'small', 'log'].map(modeOf), [0o700, 0o700, 0o600, 0o600]);
+});
+
+test('the last byte of a small file is changed in place, unless the file has a second name', async (t) => {
+  const { disk, directory } = setUp(t);
+  const [path, copy] = [join(directory, 'currentEpoch'), join(directory, 'copy')];
+  const replace = (text: string) =>
+    ended((done) => disk.replaceSmallFilesLater([[{ path, bytes: Buffer.from(text) }]], done));
+  await replace('17');
+  const { ino } = statSync(path);
+  await replace('18');
+  assert.equal(statSync(path).ino, ino);
+  linkSync(path, copy);
+  await replace('19');
+  assert.deepEqual([readFileSync(path, 'utf8'), readFileSync(copy, 'utf8')], ['19', '18']);
 });

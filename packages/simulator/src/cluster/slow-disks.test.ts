@@ -64,13 +64,13 @@ test('a candidate with a slow disk gives way once at most, although the others c
 });
 
 for (const syncMs of [300, 1000, 2600, 4500]) {
-  test(`members whose syncs take ${syncMs} ms elect at the first attempt, with eight syncs in a row`, () => {
+  test(`members whose syncs take ${syncMs} ms elect at the first attempt, with four syncs in a row`, () => {
     const cluster = started();
     for (const member of cluster.members) member.syncMs = syncMs;
     cluster.crash([cluster.leader], 'kill');
     const tookMs = untilElected(cluster, [1, 2]);
-    // Two for the accepted epoch, four for the history and its epoch, two for the joined voters.
-    assert.equal(Math.floor(tookMs / syncMs), 8);
+    // The accepted epoch, the history, the current epoch, and the joined voters.
+    assert.equal(Math.floor(tookMs / syncMs), 4);
     assert.equal(cluster.leader.epoch, 2);
     assert.ok(!cluster.members.some((member) => member.wasPausedSince(1)), 'no thread has waited');
   });
@@ -94,7 +94,7 @@ test('a leader answers reads while it stores that a voter has joined, and commit
   cluster.start(3);
   writer.take();
   writer.send(...create('/after'));
-  cluster.advance(1000);
+  cluster.advance(500);
   assert.equal(reader.call(...exists('/after')).err, ErrorCode.noNode);
   cluster.until(() => writer.received.length > 0);
   assert.equal(reader.call(...exists('/after')).err, ErrorCode.ok);

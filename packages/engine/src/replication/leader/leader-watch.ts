@@ -1,4 +1,5 @@
 /** Watches whether a leader is still of use: its quorum, its own disk, and preferred followers. */
+import { assert } from '@meerkat/protocol';
 import type { LeaderEndReason } from '../../base/role-end-reason.ts';
 import { Silence, type SilenceWatcher } from '../../base/silence.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
@@ -166,6 +167,7 @@ export class LeaderWatch implements SilenceWatcher {
     const limitMs = this.limitMs();
     if (this.#lateHalfTicks < 2 || hold.unheardMs < 0.75 * limitMs) return false;
     const bytes = this.#broadcast.committedBytes - (this.#committedBytes[0] ?? 0);
+    assert(this.#leader.servingSinceMs > 0 && bytes >= 0, 'only a leader that serves is too slow');
     const seconds = Math.min(hold.unheardMs, limitMs) / 1000;
     if (bytes >= limits.busyBytesPerSecondMin * seconds) return false;
     // A slow leader delays the voters that join it, and drops others.

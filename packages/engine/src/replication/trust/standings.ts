@@ -86,6 +86,10 @@
  *  5.6  is a voter only in a proposed configuration                     notYetVoter
  *  5.7  has its own history, and the list of a present witness lacks it unlisted
  *
+ *       A leader gives way, and backs off by 5.5, if the others can do without it and
+ *  5.8  its small files take longer than those of its followers (`disk-wait.ts`)
+ *  5.9  its PINGs wait behind writes, and it commits little (`leader-watch.ts`)
+ *
  *       A voter that connects after the leader has proposed its epoch
  *  6.1  joins only when a quorum without it has answered the leader since it connected, unless it
  *       is kept and not new (`learner-admission.ts`)

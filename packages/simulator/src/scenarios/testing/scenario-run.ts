@@ -101,6 +101,19 @@ export class ScenarioRun {
     'slow-disk': ([id, seconds]) => {
       this.#member(id).syncMs = Number(seconds) * 1000;
     },
+    'slow-link': ([id, kilobytes]) => {
+      const { fabric, members } = this.#cluster;
+      fabric.throttle(
+        [this.#member(id).host],
+        members.map(({ host }) => host),
+        Number(kilobytes),
+      );
+    },
+    'create-large': ([name = '', path = '', kilobytes]) => {
+      this.#paths.push(path);
+      this.#client(name).send(...create(path, { data: new Uint8Array(Number(kilobytes) * 1000) }));
+      this.#transcript.add(name, `sends create ${path} with ${kilobytes} KB`);
+    },
     connect: ([name = '', , id, , seconds]) => {
       const client = new ScriptedClient(this.#cluster.server(this.#member(id)));
       client.sendHandshake({ timeOut: seconds ? Number(seconds) * 1000 : sessionTimeoutMs });

@@ -1,7 +1,6 @@
 import type { Lineage } from '@meerkat/engine';
-import { PacketType, zxidIn } from '@meerkat/engine';
-import { decodeUtf8 } from '@meerkat/protocol';
-import type { Departure, DiskOperation } from '@meerkat/world';
+import { PacketType, readHistoryRecord, zxidIn } from '@meerkat/engine';
+import { type Departure, type DiskOperation, textOf } from '@meerkat/world';
 import type { ScriptedCluster } from '../../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, observerMasterPort } from '../../members/ensemble-member.ts';
 import { memberStream, type StreamDecoder } from '../../members/member-stream.ts';
@@ -125,10 +124,13 @@ export class Transcript {
     const file = short(path);
     if (kind === 'replace' && file.includes('.cut-')) return `disk: ${file} written`;
     if (kind === 'replace') {
-      const [content = '', , second = '{}'] = decodeUtf8(bytes, 0, bytes.length).split('\n');
+      const content = textOf(bytes);
+      const old = member.disk.durableContent(path);
+      if (old !== undefined && textOf(old) === content) return null;
       if (file.endsWith('Epoch')) return `disk: ${file} = ${content}`;
       if (file !== 'historyId' || !this.#shown.includes('claims')) return null;
-      const text = `disk: ${file} = ${this.#describeClaim(content, second)}`;
+      const record = readHistoryRecord({ readSmallFile: () => bytes }, '');
+      const text = `disk: ${file} = ${this.#describeClaim(JSON.stringify(record))}`;
       return this.#isRepeated(member.host, text) ? null : text;
     }
     if (kind === 'sync' && file.startsWith('log.')) {
@@ -141,8 +143,8 @@ export class Transcript {
   }
 
   /** The short form of a claim, or of the file `historyId`. Ids are named H1, H2 and so on. */
-  #describeClaim(json: string, secondLine = '{}'): string {
-    const claim = { ...(JSON.parse(json) as Claim), ...(JSON.parse(secondLine) as object) };
+  #describeClaim(json: string): string {
+    const claim = JSON.parse(json) as Claim;
     const { files, id, isFinal, joined, memory, marks, acceptsLoss } = claim;
     if (id === null) return files === 'empty' ? 'empty' : 'no id';
     if (!this.#histories.includes(id)) this.#histories.push(id);

@@ -1,0 +1,43 @@
+/** How a member appears in elections: its addresses, its type, and the history in its votes. */
+import { type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
+import type { CandidateState, ElectorOptions } from '../election/index.ts';
+import type { MemberContext } from './state/member-context.ts';
+
+export function electorConfigOf({ ensemble, view }: MemberContext): ElectorOptions {
+  const own = view.member(ensemble.myId)?.addresses ?? [];
+  const ownAddresses = own.map(({ host, electionPort }) => ({ host, port: electionPort }));
+  const listenAddresses = own.map(({ host, electionPort }) => ({
+    host: ensemble.listenOnAllIps ? '0.0.0.0' : host,
+    port: electionPort,
+  }));
+  return { ...ensemble.election, myId: ensemble.myId, ownAddresses, listenAddresses };
+}
+
+/**
+ * Whether a member takes no part in votes. An observer that becomes a voter by a proposed
+ * configuration does take part.
+ */
+export function isObserver({ view, ensemble, membership }: MemberContext): boolean {
+  return membership.self?.type === 'observer' && !view.isVoter(ensemble.myId);
+}
+
+/**
+ * Returns a member's candidacy, with the zxid and the epoch for its votes.
+ *
+ * @param reason why its last role has ended; null before the first
+ */
+export function candidateStateOf(
+  context: MemberContext,
+  reason: RoleEndReason | null,
+): CandidateState {
+  const { epochs, state, trust, backoff } = context;
+  const { history, reserve } = trust.candidacy(backoff.isActive);
+  const ownZxid = backoff.neededZxid(epochs.historyEnd(state.lastProcessedZxid));
+  return {
+    learnerType: isObserver(context) ? 'observer' : 'participant',
+    lastZxid: { own: ownZxid, empty: 0, none: -1 }[history],
+    currentEpoch: history === 'empty' ? 0 : epochs.currentEpoch,
+    reserve,
+    silentLeader: silentLeaderOf(reason),
+  };
+}
