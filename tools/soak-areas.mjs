@@ -92,6 +92,7 @@ export function soakAreas(seed) {
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     speed: { program: ['bench/release.mjs'] },
     fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
+    porcupine: folder('porcupine'),
     chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
   };
 }

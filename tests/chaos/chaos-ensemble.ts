@@ -1,7 +1,14 @@
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ensemble } from '../harness/ensemble.ts';
-import { type Config, parseConfig, ServerProcess } from '../harness/server-process.ts';
+import { hasPeer } from '../harness/peers.ts';
+import {
+  type Config,
+  parseConfig,
+  type ServerOptions,
+  ServerProcess,
+} from '../harness/server-process.ts';
+import { SlowDisk } from '../support/slow-disk.ts';
 import {
   clients,
   type MemberAddress,
@@ -40,6 +47,8 @@ export class ChaosEnsemble extends Ensemble {
   readonly #folder: string;
   /** Disks by member; empty when the machine does not support them. */
   readonly disks: ReadonlyMap<number, SmallDisk>;
+  /** The delays of the members' syncs; empty without gcc. */
+  readonly slowDisks: ReadonlyMap<number, SlowDisk>;
   /** Members that may have exited because their disk was full. */
   readonly hadFullDisk = new Set<number>();
 
@@ -53,26 +62,29 @@ export class ChaosEnsemble extends Ensemble {
     const network =
       typeof inNamespaces === 'string' ? await PortNetwork.open(ids, inNamespaces) : inNamespaces;
     const disks = new Map<number, SmallDisk>();
+    const slowDisks = new Map(hasPeer('gcc') ? ids.map((id) => [id, new SlowDisk('all')]) : []);
     const members = ids.map((id) => {
       const directory = join(folder, String(id));
       mkdirSync(join(directory, 'data'), { recursive: true });
       const disk = SmallDisk.mount(join(directory, 'data'));
       if (disk !== null) disks.set(id, disk);
-      return createMember(id, directory, network.addressOf(id));
+      return createMember(id, directory, network.addressOf(id), slowDisks.get(id)?.of(id)(id));
     });
-    return new ChaosEnsemble(members, network, disks, folder);
+    return new ChaosEnsemble(members, network, disks, slowDisks, folder);
   }
 
   private constructor(
     members: readonly ServerProcess[],
     network: MembersNetwork,
     disks: ReadonlyMap<number, SmallDisk>,
+    slowDisks: ReadonlyMap<number, SlowDisk>,
     folder: string,
   ) {
     super(members);
     this.network = network;
     this.#folder = folder;
     this.disks = disks;
+    this.slowDisks = slowDisks;
   }
 
   get ids(): readonly number[] {
@@ -101,10 +113,11 @@ export class ChaosEnsemble extends Ensemble {
     this.part([clients], ids, state);
   }
 
-  /** Unblocks the network and frees space on all disks. */
+  /** Unblocks the network, and gives all disks their space and speed. */
   heal(): void {
     this.network.heal();
     for (const disk of this.disks.values()) disk.free();
+    for (const disk of this.slowDisks.values()) disk.delay(0);
   }
 
   /** Copies the data, since the disks are removed with the ensemble. */
@@ -127,8 +140,20 @@ export class ChaosEnsemble extends Ensemble {
   }
 }
 
-function createMember(id: number, directory: string, address: MemberAddress): ServerProcess {
+function createMember(
+  id: number,
+  directory: string,
+  address: MemberAddress,
+  options?: ServerOptions,
+): ServerProcess {
   const { clientPort, servers, ...place } = address;
   const all = { ...config, ...parseConfig(servers) };
-  return new ServerProcess(clientPort, { target: 'meerkat', id, directory, config: all, ...place });
+  return new ServerProcess(clientPort, {
+    target: 'meerkat',
+    id,
+    directory,
+    config: all,
+    ...place,
+    ...options,
+  });
 }

@@ -1,20 +1,29 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ZooKeeper } from '@meerkat/client';
 import { Workload } from '@meerkat/simulator';
 import { until } from '../harness/until.ts';
+import { withClient } from '../support/clients.ts';
 import { Draws } from '../support/draws.ts';
 import { type ChaosEnsemble, tickTimeMs } from './chaos-ensemble.ts';
 import type { Fault } from './fault.ts';
-import { faults } from './faults.ts';
+import { type LockHolders, lockPath } from './lock-holders.ts';
 import { LogHarvest } from './log-harvest.ts';
 import { readEverything } from './read-everything.ts';
 import { type ClientsShared, RecordedClient } from './recorded-client.ts';
 import type { Recorder } from './recorder.ts';
+import { recordingPorts } from './recording-ports.ts';
+import { Registers, registersPath } from './registers.ts';
 import { RoleReader } from './role-reader.ts';
+import { burstPath } from './slow-faults.ts';
 
 /** The parameters of a run. */
 export interface ChaosOptions {
   readonly recorder: Recorder;
+  /** Null if kazoo or Curator is not installed. */
+  readonly holders: LockHolders | null;
+  /** The faults to choose from. */
+  readonly faults: readonly Fault[];
   /** The source of random faults, pauses and requests. */
   readonly seed: number;
   readonly clients: number;
@@ -53,17 +62,23 @@ export class ChaosRun {
   readonly #startedMs = performance.now();
   readonly #shared: ClientsShared;
   readonly #clients: readonly RecordedClient[];
+  readonly #registers: Registers;
+  readonly #holders: LockHolders | null;
+  readonly #faults: readonly Fault[];
   readonly #isVerbose: boolean;
   #healedMsMax = 0;
 
   constructor(
     ensemble: ChaosEnsemble,
-    { recorder, seed, clients, thinkMs, isVerbose }: ChaosOptions,
+    { recorder, holders, faults, seed, clients, thinkMs, isVerbose }: ChaosOptions,
   ) {
     this.#isVerbose = isVerbose;
     this.#ensemble = ensemble;
     this.#recorder = recorder;
     this.#random = new Draws(seed);
+    this.#holders = holders;
+    this.#faults = faults;
+    this.#registers = new Registers(ensemble, recorder, new Draws(this.#random.below(2 ** 31)));
     this.#harvest = new LogHarvest(recorder);
     this.#roles = new RoleReader(recorder);
     const servers = ensemble.connectString;
@@ -82,11 +97,20 @@ export class ChaosRun {
 
   async run(durationMs: number): Promise<ChaosReport> {
     await this.#ensemble.start();
+    // Before the other clients change the ACL of the root.
+    await this.#withClient(async (zk) => {
+      for (const path of [registersPath, lockPath, burstPath]) await zk.create(path, '');
+    });
+    await this.#holders?.start();
     let rounds = 0;
     do {
       rounds += 1;
+      const register = `${registersPath}/${rounds}`;
+      await this.#withClient((zk) => zk.create(register, ''));
+      this.#registers.run(register);
       for (const client of this.#clients) client.run();
       await this.#untilProgress();
+      if (rounds === 1) await this.#holders?.untilEachHasHeld();
       for (let n = 0; n < faultsPerRound && this.#elapsedMs < durationMs; n++) {
         await this.#fault();
         await delay(this.#random.below(2500));
@@ -106,12 +130,18 @@ export class ChaosRun {
   }
 
   async #fault(): Promise<void> {
-    const possible = faults.filter((fault) => fault.isPossible?.(this.#ensemble) ?? true);
-    const fault = this.#random.weighted(possible.map((one) => [one.weight, one] as const));
+    const fault = this.#random.weighted(this.#faults.map((one) => [one.weight, one] as const));
     this.#recorder.note({ calm: false });
     const startMs = performance.now();
     this.#recorder.note({ fault: fault.name });
-    const detail = await fault.run(this.#ensemble, this.#random, () => this.#read());
+    // Only a lock that is kept can outlast the session of its holder.
+    this.#holders?.keep(!this.#random.oneIn(4));
+    const detail = await fault.run(this.#ensemble, this.#random, {
+      recorder: this.#recorder,
+      holders: this.#holders,
+      beforeLoss: () => this.#read(),
+    });
+    this.#holders?.keep(false);
     this.#count(fault, detail);
     this.#recorder.note({
       fault: fault.name,
@@ -129,6 +159,7 @@ export class ChaosRun {
 
   /** Reads the logs of the members before they are purged. */
   #read(): void {
+    this.#holders?.read();
     for (const member of this.#ensemble.members) {
       this.#roles.read(member);
       this.#harvest.take(member.id, join(member.dataDirectory, 'version-2'));
@@ -158,8 +189,11 @@ export class ChaosRun {
     this.#healedMsMax = Math.max(this.#healedMsMax, healedMs);
     this.#recorder.note({ healedMs });
     this.#recorder.note({ calm: true });
-    await delay(calmMs + this.#random.below(4000));
-    await Promise.all(this.#clients.map((client) => client.pause()));
+    await Promise.all([
+      delay(calmMs + this.#random.below(4000)),
+      this.#holders?.untilEachHasHeld(),
+    ]);
+    await Promise.all([this.#registers, ...this.#clients].map((client) => client.pause()));
     const zxid = await this.#ensemble.untilEqual();
     this.#read();
     for (const { id } of this.#ensemble.members) this.#recorder.note({ member: id, serves: zxid });
@@ -180,6 +214,10 @@ export class ChaosRun {
    * member.
    */
   async #silence(): Promise<void> {
+    await this.#holders?.kill();
+    await this.#withClient((zk) =>
+      until('the lock is free', async () => (await zk.getChildren(lockPath)).length === 0),
+    );
     for (const { connectString, id } of this.#ensemble.members) {
       await readEverything(connectString, `reader of member ${id}`, this.#recorder);
     }
@@ -204,6 +242,10 @@ export class ChaosRun {
   async #checkDigests(member: ChaosEnsemble['members'][number]): Promise<void> {
     const count = /^zk_digest_mismatches_count\t(\d+)/m.exec(await member.word('mntr'))?.[1];
     if (count !== '0') throw new Error(`${member.name}: zk_digest_mismatches_count is ${count}`);
+  }
+
+  #withClient<T>(use: (zk: ZooKeeper) => Promise<T>): Promise<T> {
+    return withClient(this.#ensemble, use, { ports: recordingPorts(this.#recorder, 'run') });
   }
 
   #logEvent(text: string): void {

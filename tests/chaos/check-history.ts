@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { type RecordedEntry, RecordedHistory, type RecordedReport } from '@meerkat/simulator';
 import { Violation } from '@meerkat/world';
 import { tickTimeMs } from './chaos-ensemble.ts';
+import { HolderWrites } from './holder-writes.ts';
 
 /**
  * Runs the simulator's checkers on a recorded history.
@@ -18,13 +19,19 @@ export async function checkHistory(
     tickTimeMs,
     ...(logEvent === undefined ? {} : { logEvent }),
   });
-  await eachLine(path, (entry) => history.gather(entry));
+  const holders = new HolderWrites();
+  await eachLine(path, (entry) => holders.find(entry));
+  await eachLine(path, (entry) => history.gather(holders.explain(entry, history)));
   history.settle();
-  await eachLine(path, (entry) => history.follow(entry));
+  await eachLine(path, (entry) => {
+    // These lines are written later than their time.
+    if (!('holder' in entry)) history.follow(entry);
+  });
   return history.finish();
 }
 
-async function eachLine(path: string, take: (entry: RecordedEntry) => void): Promise<void> {
+/** Passes each entry of a history to `take`. */
+export async function eachLine(path: string, take: (entry: RecordedEntry) => void): Promise<void> {
   let number = 0;
   for await (const line of createInterface({ input: createReadStream(path) })) {
     number += 1;

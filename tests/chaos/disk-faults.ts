@@ -1,5 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { pollTimeoutMs } from '../harness/four-letter-words.ts';
 import type { ServerProcess } from '../harness/server-process.ts';
+import { until } from '../harness/until.ts';
 import { type Fault, some } from './fault.ts';
 
 /** Faults of the members' disks. */
@@ -7,7 +9,7 @@ export const diskFaults: readonly Fault[] = [
   {
     name: 'wiped member',
     weight: 2,
-    async run(ensemble, random, beforeLoss) {
+    async run(ensemble, random, { beforeLoss }) {
       const [id = 1] = some(ensemble, random, 1);
       // The other members are healthy and have all transactions, so no acknowledged write is lost.
       await ensemble.untilServing();
@@ -36,11 +38,21 @@ export const diskFaults: readonly Fault[] = [
         details.push(`member ${id}: ${ending}${await startInVain(member, random.oneIn(2))}`);
       }
       for (const id of ids) ensemble.disks.get(id)?.free();
-      for (const id of ids) if (!ensemble.member(id).isRunning) ensemble.member(id).start();
+      await Promise.all(ids.map((id) => recover(ensemble.member(id))));
       return details.join('; ');
     },
   },
 ];
+
+/** Starts a member that has exited. One that runs may be about to exit for its last write. */
+async function recover(member: ServerProcess): Promise<void> {
+  await until(
+    `${member.name} serves or ends`,
+    async () => !member.isRunning || (await member.mode(pollTimeoutMs)) !== 'none',
+    { detail: () => member.logTail() },
+  );
+  if (!member.isRunning) member.start();
+}
 
 /** Starts a member that has exited while its disk is still full, and reports the result. */
 async function startInVain(member: ServerProcess, isWanted: boolean): Promise<string> {

@@ -3,6 +3,7 @@ import { diskFaults } from './disk-faults.ts';
 import { duplicateIdFaults } from './duplicate-id-faults.ts';
 import { type Fault, some } from './fault.ts';
 import { networkFaults } from './network-faults.ts';
+import { slowFaults } from './slow-faults.ts';
 
 const processFaults: readonly Fault[] = [
   {
@@ -79,5 +80,6 @@ export const faults: readonly Fault[] = [
   ...processFaults,
   ...networkFaults,
   ...diskFaults,
+  ...slowFaults,
   ...duplicateIdFaults,
 ];

@@ -30,12 +30,16 @@ export interface MembersNetwork {
   readonly hasClientWays: boolean;
   /** The method to slow down links; null when the machine does not support it. */
   readonly slowness: string | null;
+  /** Whether the bandwidth of links can be limited. */
+  readonly hasBandwidths: boolean;
   /** @param id of a member, or `unusedPlace` if the network to clients can be blocked */
   addressOf(id: number): MemberAddress;
   /** Blocks or unblocks the given directions. */
   setWays(ways: readonly (readonly [from: number, to: number])[], state: WayState): void;
   /** Slows down all packets of a member. */
   slow(id: number): void;
+  /** Limits the bandwidth of all packets from or to a member, kbit/s. */
+  limit(id: number, direction: 'from' | 'to', kbits: number): void;
   /** Ends all faults. */
   heal(): void;
   /** Removes the network after all members have exited. */

@@ -31,11 +31,12 @@ export class NamespaceNetwork implements MembersNetwork {
   readonly description = 'a network namespace for each member';
   readonly hasClientWays = true;
   readonly slowness: string | null;
+  readonly hasBandwidths = hasQueue(bucketOf(1000));
   readonly #ids: readonly number[];
   /** The namespaces of all members. */
   readonly #places: readonly number[];
   readonly #slowWords: readonly string[];
-  readonly #slow = new Set<number>();
+  readonly #shaped: { readonly inside: readonly string[]; readonly device: string }[] = [];
   readonly #subnet: string;
   readonly #onExit = (): void => this.#takeAway();
   #isUp = true;
@@ -86,25 +87,17 @@ export class NamespaceNetwork implements MembersNetwork {
   }
 
   slow(id: number): void {
-    if (this.#slowWords.length === 0) return;
-    this.#slow.add(id);
-    run('tc', [
-      '-n',
-      namespaceOf(id),
-      'qdisc',
-      'replace',
-      'dev',
-      'eth0',
-      'root',
-      ...this.#slowWords,
-    ]);
+    if (this.#slowWords.length > 0) this.#shape(id, 'from', this.#slowWords);
+  }
+
+  limit(id: number, direction: 'from' | 'to', kbits: number): void {
+    this.#shape(id, direction, bucketOf(kbits));
   }
 
   heal(): void {
-    for (const id of this.#slow) {
-      run('tc', ['-n', namespaceOf(id), 'qdisc', 'del', 'dev', 'eth0', 'root']);
+    for (const { inside, device } of this.#shaped.splice(0)) {
+      run('tc', [...inside, 'qdisc', 'del', 'dev', device, 'root']);
     }
-    this.#slow.clear();
     const all = [clients, ...this.#places];
     for (const from of all) {
       const others = all.filter((id) => id !== from);
@@ -148,6 +141,15 @@ export class NamespaceNetwork implements MembersNetwork {
     }
     this.heal();
     return null;
+  }
+
+  /** A queue delays only the packets that leave, so those to a member wait at the bridge. */
+  #shape(id: number, direction: 'from' | 'to', words: readonly string[]): void {
+    const [inside, device] =
+      direction === 'from' ? [['-n', namespaceOf(id)], 'eth0'] : [[], linkOf(id)];
+    const reason = run('tc', [...inside, 'qdisc', 'replace', 'dev', device, 'root', ...words]);
+    if (reason !== null) throw new Error(`Cannot slow down member ${id}: ${reason}`);
+    this.#shaped.push({ inside, device });
   }
 
   #neighbour(from: number, to: number, isRight: boolean): string {
@@ -195,6 +197,11 @@ function linkOf(id: number): string {
 
 function hardwareOf(id: number): string {
   return `02:6d:6b:00:00:${(id === clients ? 254 : id).toString(16).padStart(2, '0')}`;
+}
+
+/** A token bucket with a short queue, so that the backlog stays in the member that sends. */
+function bucketOf(kbits: number): string[] {
+  return ['tbf', 'rate', `${kbits}kbit`, 'burst', '8kb', 'latency', '200ms'];
 }
 
 /** Whether the kernel supports a queueing discipline, tested on an unused link. */

@@ -10,6 +10,7 @@ export class PortNetwork implements MembersNetwork {
   readonly description: string;
   readonly hasClientWays = false;
   readonly slowness = null;
+  readonly hasBandwidths = false;
   /** The proxies to the two ports of a member, by `from to`. */
   readonly #ways: ReadonlyMap<string, readonly PeerProxy[]>;
   readonly #addresses: ReadonlyMap<number, MemberAddress>;
@@ -60,6 +61,8 @@ export class PortNetwork implements MembersNetwork {
   }
 
   slow(): void {}
+
+  limit(): void {}
 
   heal(): void {
     for (const pair of this.#ways.values()) for (const proxy of pair) proxy.set('open');

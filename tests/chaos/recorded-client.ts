@@ -90,8 +90,7 @@ export class RecordedClient {
 
   /** The current session; a new one when the previous one has ended. */
   #session(): ZooKeeper {
-    const status = this.#zk?.state.status;
-    if (this.#zk !== null && status !== 'expired' && status !== 'closed') return this.#zk;
+    if (this.#zk !== null && !hasEnded(this.#zk)) return this.#zk;
     this.sessions += 1;
     const { sessionTimeoutMs, credentials } = this.#workload.drawOpening();
     const name = `${this.name}-${this.sessions}`;
@@ -153,8 +152,12 @@ export class RecordedClient {
   }
 }
 
+export function hasEnded({ state }: ZooKeeper): boolean {
+  return state.status === 'expired' || state.status === 'closed';
+}
+
 /** Waits until the session is connected or has ended. */
-async function untilTold(zk: ZooKeeper): Promise<void> {
+export async function untilTold(zk: ZooKeeper): Promise<void> {
   await zk.connected({ timeoutMs: 120_000 }).catch((error: unknown) => {
     if (!(error instanceof ZooKeeperError)) throw error;
   });

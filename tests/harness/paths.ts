@@ -31,6 +31,9 @@ export function applicationPath(name: string): string {
   return join(repositoryRoot, '.build/peers', name);
 }
 
+/** The program of tests/programs/porcupine, as `.ci/install-peers` builds it. */
+export const porcupinePath: string = join(repositoryRoot, '.build/porcupine');
+
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');
 

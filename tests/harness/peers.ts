@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import {
   applicationPath,
   consumersPath,
+  porcupinePath,
   runnersPath,
   zooKeeperJarsPath,
   zooKeeperSourcePath,
@@ -33,6 +34,7 @@ export type PeerName =
   | 'c-suite'
   | 'gcc'
   | 'spin'
+  | 'porcupine'
   | 'libzookeeper_mt'
   | 'keytool'
   | 'chromium'
@@ -115,6 +117,7 @@ const detectors: Record<PeerName, () => boolean> = {
     ['make', 'g++'].every((program) => runs(program, ['--version'])),
   gcc: () => process.platform === 'linux' && runs('gcc', ['--version']),
   spin: () => runs('spin', ['-V']),
+  porcupine: () => existsSync(porcupinePath),
   libzookeeper_mt: () =>
     existsSync('/usr/include/zookeeper/zookeeper.h') && runs('gcc', ['--version']),
   chromium: () => existsSync(chromiumPath),

@@ -2,7 +2,7 @@
  * Makes the transaction log of a server slow, through LD_PRELOAD. Java syncs its log with
  * fdatasync, and Meerkat also writes it with O_DSYNC. Both wait for the milliseconds in the file
  * that DISK_DELAY_FILE names. A shorter delay also applies to a call that already waits. The
- * first call that waits creates the file DISK_MARK_FILE.
+ * first call that waits creates the file DISK_MARK_FILE. With ALL_SYNCS, fsync waits too.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -29,6 +29,13 @@ int fdatasync(int fd) {
   wait_for_disk();
   return syscall(SYS_fdatasync, fd);
 }
+
+#ifdef ALL_SYNCS
+int fsync(int fd) {
+  wait_for_disk();
+  return syscall(SYS_fsync, fd);
+}
+#endif
 
 ssize_t pwrite64(int fd, const void *bytes, size_t count, off64_t offset) {
   if (fcntl(fd, F_GETFL) & O_DSYNC) wait_for_disk();

@@ -11,9 +11,11 @@ export class SlowDisk {
   readonly #delayFile = join(this.#folder, 'delay');
   readonly #markFile = join(this.#folder, 'waited');
 
-  constructor() {
+  /** @param syncs `all` also delays those of snapshots, small files and directories */
+  constructor(syncs: 'log' | 'all' = 'log') {
     const source = join(programsDirectory, 'slow_disk.c');
-    execFileSync('gcc', ['-shared', '-fPIC', '-o', this.#library, source]);
+    const defines = syncs === 'all' ? ['-DALL_SYNCS'] : [];
+    execFileSync('gcc', [...defines, '-shared', '-fPIC', '-o', this.#library, source]);
   }
 
   /** Whether a sync has had to wait. */
