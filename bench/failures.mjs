@@ -1,5 +1,6 @@
-// Measures the time without writes after faults that leave a healthy majority, beside ZooKeeper and
-// etcd. Each trial has new members, in namespaces from which no other network can be reached.
+// Measures the time without writes, the lost sessions and the time with two holders of a lock after
+// faults, beside the newest release, ZooKeeper and etcd. Each trial has new members, in namespaces
+// from which no other network can be reached.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
@@ -7,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { situations } from './failures/situations.mjs';
-import { systems, timeoutMs } from './failures/systems.mjs';
+import { sessionTimeoutMs, systems, timeoutMs } from './failures/systems.mjs';
 import { writeIntervalMs } from './failures/writers.mjs';
 import { withDirectory } from './servers.mjs';
 import { fixed, median, printTable } from './table.mjs';
@@ -16,7 +17,11 @@ import { turnsOf } from './turns.mjs';
 /** @import { Situation } from './failures/situations.mjs' */
 /** @import { System } from './failures/systems.mjs' */
 
-/** @typedef {{ situation: Situation, system: System, longestMs: number }} Trial */
+/**
+ * The time without writes is Infinity if the system has not recovered. The others are NaN for etcd.
+ * @typedef {{ longestMs: number, sessionsLost: number, twoHoldersMs: number }} Figures
+ */
+/** @typedef {Figures & { situation: Situation, system: System }} Trial */
 
 /** A system that takes no write for this long counts as not recovering. */
 const limitMs = 30_000;
@@ -46,8 +51,8 @@ export async function failures(settings) {
   const rows = choose('--rows', situations, settings.rows);
   const columns = choose('--systems', systems, settings.systems ?? (only && [only]));
   checkMachine(rows);
-  const versions = columns.map(
-    ({ title, version }) => `${title} ${/\d[\w.]+/.exec(version())?.[0]}`,
+  const versions = await Promise.all(
+    columns.map(async ({ title, version }) => `${title} ${/\d[\w.]+/.exec(await version())?.[0]}`),
   );
   if (logs !== undefined) mkdirSync(logs, { recursive: true });
   /** @type {Trial[]} */
@@ -58,18 +63,26 @@ export async function failures(settings) {
       for (const { subject: system } of turnsOf(columns, round - 1, round)) {
         const logPrefix = logs && join(logs, `${situation.name}-${system.name}-round${round}`);
         const order = { situation: situation.name, system: system.name, limitMs, logPrefix };
-        const longestMs = await withDirectory(data, (directory) => run({ ...order, directory }));
-        console.error(`  ${system.title}: ${seconds(longestMs)} s`);
-        trials.push({ situation, system, longestMs });
+        const figures = await withDirectory(data, (directory) => run({ ...order, directory }));
+        console.error(`  ${system.title}: ${cellOf(figures)}`);
+        trials.push({ situation, system, ...figures });
       }
     }
   }
   const hasRatio = ['meerkat', 'etcd'].every((name) => columns.some((s) => s.name === name));
+  const head = ['', ...versions, ...(hasRatio ? ['Meerkat / etcd'] : [])];
   printTable(
-    `Three members with a timeout of ${timeoutMs / 1000} s, a write every ${writeIntervalMs} ms: ` +
-      `the longest time without one at a healthy member, s, median and worst of ${rounds}`,
-    ['', ...versions.flatMap((name) => [name, 'worst']), ...(hasRatio ? ['Meerkat / etcd'] : [])],
-    rows.map((situation) => rowOf(trials, situation, columns)),
+    `Three members with a timeout of ${timeoutMs / 1000} s, a write every ${writeIntervalMs} ms, ` +
+      `sessions of ${sessionTimeoutMs / 1000} s. Longest time without a write at a healthy ` +
+      `member, s / sessions lost / time with two holders of a lock, s. Median of ${rounds}`,
+    head,
+    rows.map((situation) => rowOf(trials, situation, columns, median)),
+  );
+  if (rounds === 1) return;
+  printTable(
+    `Worst of ${rounds}`,
+    head,
+    rows.map((situation) => rowOf(trials, situation, columns, (values) => Math.max(...values))),
   );
 }
 
@@ -109,7 +122,10 @@ function checkMachine(rows) {
   }
 }
 
-/** @param {import('./failures/trial.mjs').Order} order */
+/**
+ * @param {import('./failures/trial.mjs').Order} order
+ * @returns {Promise<Figures>}
+ */
 async function run(order) {
   const args = [...namespaces, process.execPath, trialPath, JSON.stringify(order)];
   const child = spawn('unshare', args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -119,25 +135,36 @@ async function run(order) {
       `Cannot measure: the trial of ${order.system} in ${order.situation} has failed`,
     );
   }
-  return Number(output);
+  const { longestMs, harm } = /** @type {import('./failures/trial.mjs').Result} */ (
+    JSON.parse(output)
+  );
+  const { sessionsLost = Number.NaN, twoHoldersMs = Number.NaN } = harm ?? {};
+  return { longestMs: longestMs ?? Number.POSITIVE_INFINITY, sessionsLost, twoHoldersMs };
 }
 
 /**
  * @param {Trial[]} trials
  * @param {Situation} situation
  * @param {System[]} columns
+ * @param {(values: number[]) => number} summarize the rounds
  */
-function rowOf(trials, situation, columns) {
-  const timesOf = (/** @type {string} */ name) =>
-    trials
-      .filter((trial) => trial.situation === situation && trial.system.name === name)
-      .map(({ longestMs }) => longestMs);
-  const figures = columns.flatMap(({ name }) => [
-    median(timesOf(name)),
-    Math.max(...timesOf(name)),
-  ]);
-  const ratio = ratioOf(median(timesOf('meerkat')), median(timesOf('etcd')));
-  return [situation.title, ...figures.map(seconds), ratio];
+function rowOf(trials, situation, columns, summarize) {
+  const figuresOf = (/** @type {string} */ name) => {
+    const own = trials.filter((t) => t.situation === situation && t.system.name === name);
+    return {
+      longestMs: summarize(own.map((trial) => trial.longestMs)),
+      sessionsLost: summarize(own.map((trial) => trial.sessionsLost)),
+      twoHoldersMs: summarize(own.map((trial) => trial.twoHoldersMs)),
+    };
+  };
+  const ratio = ratioOf(figuresOf('meerkat').longestMs, figuresOf('etcd').longestMs);
+  return [situation.title, ...columns.map(({ name }) => cellOf(figuresOf(name))), ratio];
+}
+
+/** @param {Figures} figures */
+function cellOf({ longestMs, sessionsLost, twoHoldersMs }) {
+  const twoHolders = twoHoldersMs === 0 ? '0' : fixed(twoHoldersMs / 1000, 2);
+  return `${seconds(longestMs)} / ${fixed(sessionsLost, 0)} / ${twoHolders}`;
 }
 
 /**

@@ -48,7 +48,9 @@ Scenarios (default: throughput):
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
-  failures    time without writes after faults of network and disk, beside Java and etcd (Linux)
+  failures    time without writes, lost sessions and two holders of a lock after faults of network,
+              disk and processor; beside the newest release, Java and etcd (Linux)
+  busy        speed and closed connections of three saturated members, beside the newest release
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
   report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
@@ -65,9 +67,11 @@ Options:
   --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
-  --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off (all)
-  --systems <a,b>      of failures and secure: meerkat, java, etcd (all)
-  --logs <directory>   keeps the logs of the members in failures
+  --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off,
+                       leader-link, follower-link, follower-uplink, leader-disk, follower-disk,
+                       slow-disks, leader-cpu, follower-cpu (all)
+  --systems <a,b>      of failures and secure: meerkat, java, etcd; of failures also release (all)
+  --logs <directory>   keeps the logs of the members and clients in failures and busy
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --tls-clients <n>    of tls-storm (2000)
@@ -123,6 +127,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { failures } = await import('./failures.mjs');
+  const { busy } = await import('./busy.mjs');
   const { linearizable } = await import('./linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
   const { restore } = await import('./restore.mjs');
@@ -153,7 +158,7 @@ async function runScenarios(names) {
     ...tls,
   };
   /** @type {typeof scenarios} */
-  const withOthers = { ...scenarios, failures, linearizable, secure, report };
+  const withOthers = { ...scenarios, failures, busy, linearizable, secure, report };
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = withOthers[name];
     if (scenario === undefined)

@@ -89,6 +89,18 @@ export class Machine {
   }
 
   /**
+   * Limits the machine's link in one direction to 1 Mbit/s, with a queue of 300 ms.
+   * @param {'in' | 'out'} direction
+   */
+  async slowLink(direction) {
+    const filter = 'root tbf rate 1mbit burst 16k latency 300ms'.split(' ');
+    // A queue delays only what its device sends.
+    await (direction === 'in'
+      ? run(['tc', 'qdisc', 'add', 'dev', `to${this.id}`, ...filter])
+      : run([...this.launcher, 'tc', 'qdisc', 'add', 'dev', 'eth0', ...filter]));
+  }
+
+  /**
    * Leads the connections of other machines to another port.
    * @param {number} port
    * @param {number} newPort

@@ -1,4 +1,5 @@
-// The faults. Each of them is permanent, and leaves two healthy members that reach each other.
+// The faults. Each of them is permanent. All but `slow-disks` leave two healthy members that reach
+// each other.
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,8 +7,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
+import { processorMs } from '../servers.mjs';
 import { nameLifeSeconds } from './network.mjs';
-import { timeoutMs } from './systems.mjs';
+import { sessionTimeoutMs, timeoutMs } from './systems.mjs';
 
 /** @import { Command } from '../../tests/dist/harness/running-program.js' */
 /** @import { Machine, NameServer } from './network.mjs' */
@@ -15,7 +17,9 @@ import { timeoutMs } from './systems.mjs';
 
 /** @typedef {{ machine: Machine, directory: string }} Place */
 /** @typedef {Place & { server: Server }} Member */
-/** @typedef {{ leader: Member, followers: Member[], names: NameServer }} Scene */
+/**
+ * @typedef {{ members: Member[], leader: Member, followers: Member[], names: NameServer }} Scene
+ */
 
 /**
  * @typedef {object} Situation
@@ -30,6 +34,7 @@ import { timeoutMs } from './systems.mjs';
  * @property {number} [pauseMs] without writes before the fault, so that all histories are equal
  * @property {number} [writeBytes]
  * @property {number} [watchMs] for a fault that may interrupt the writes only later
+ * @property {number} [outageMs] the longest usual time between two writes. Default: 1,000
  * @property {boolean} [hasHostNames]
  * @property {boolean} [listensOnAllAddresses]
  * @property {string[]} [programs] that only this situation needs
@@ -38,8 +43,20 @@ import { timeoutMs } from './systems.mjs';
 /** A real firewall waits for minutes. */
 const idleMs = 2 * timeoutMs;
 
+const slowSyncMs = 1000;
+const slowCoreShare = 0.02;
+/** A session expires up to a tick after its timeout. Its lock then needs time to move. */
+const slowWatchMs = sessionTimeoutMs + 3000;
+const slowLink = { programs: ['tc'], watchMs: slowWatchMs };
+const slowDisk = { programs: ['gcc'], watchMs: slowWatchMs, wrapper: withSlowDisk };
+/** The highest id wins an election among equal histories. */
+const faultyFollower = { lateId: 3, faultyId: 3 };
+
 /** @param {Scene} scene */
 const killLeader = ({ leader }) => leader.server.kill();
+
+/** @param {Scene} scene */
+const faultyOf = ({ members }) => /** @type {Member} */ (members[faultyFollower.faultyId - 1]);
 
 /** @type {Situation[]} */
 export const situations = [
@@ -61,17 +78,12 @@ export const situations = [
   {
     name: 'closed-port',
     title: 'closed port of a follower, the leader restarts',
-    // The highest id wins an election among equal histories.
-    lateId: 3,
-    faultyId: 3,
+    ...faultyFollower,
     pauseMs: 500,
     prepare: async ({ machine }, { memberPorts }) => {
       if (machine.id === 3) await machine.drop([`tcp dport ${memberPorts[0]}`]);
     },
-    strike: async ({ leader }) => {
-      await leader.server.kill();
-      leader.server.start();
-    },
+    strike: restartLeader,
   },
   {
     name: 'mtu',
@@ -97,13 +109,11 @@ export const situations = [
   {
     name: 'disk',
     title: 'the disk of the leader hangs',
-    programs: ['gcc'],
+    ...slowDisk,
     watchMs: 3 * timeoutMs,
-    wrapper: withHangingDisk,
     strike: async ({ leader }) => {
-      const flag = join(leader.directory, 'hang');
-      writeFileSync(flag, '');
-      await until('the leader waits for its disk', () => existsSync(`${flag}.hit`));
+      delaySyncs(leader, -1);
+      await untilSyncWaits(leader);
     },
   },
   {
@@ -111,7 +121,113 @@ export const situations = [
     title: 'the leader is cut off silently',
     strike: ({ leader }) => leader.machine.cutOff(),
   },
+  {
+    name: 'leader-link',
+    title: 'the leader sends slowly, a burst',
+    ...slowLink,
+    strike: async ({ leader, followers: [follower = leader] }) => {
+      await leader.machine.slowLink('out');
+      burst(follower, 1);
+    },
+  },
+  {
+    name: 'follower-link',
+    title: 'a follower receives slowly, a burst',
+    ...slowLink,
+    ...faultyFollower,
+    strike: async (scene) => {
+      await faultyOf(scene).machine.slowLink('in');
+      burst(scene.leader, 2);
+    },
+  },
+  {
+    name: 'follower-uplink',
+    title: 'a follower sends slowly, a burst through it',
+    ...slowLink,
+    ...faultyFollower,
+    strike: async (scene) => {
+      await faultyOf(scene).machine.slowLink('out');
+      burst(faultyOf(scene), 2);
+    },
+  },
+  {
+    name: 'leader-disk',
+    title: 'slow disk of the leader',
+    ...slowDisk,
+    strike: async ({ leader }) => {
+      delaySyncs(leader, slowSyncMs);
+      await untilSyncWaits(leader);
+    },
+  },
+  {
+    name: 'follower-disk',
+    title: 'slow disk of a follower, the leader restarts',
+    ...slowDisk,
+    ...faultyFollower,
+    pauseMs: 500,
+    strike: (scene) => {
+      delaySyncs(faultyOf(scene), slowSyncMs);
+      return restartLeader(scene);
+    },
+  },
+  {
+    name: 'slow-disks',
+    title: 'all disks are slow, then kill -9',
+    ...slowDisk,
+    outageMs: 2.5 * slowSyncMs,
+    precede: async ({ members }) => {
+      for (const member of members) delaySyncs(member, slowSyncMs);
+      await Promise.all(members.map(untilSyncWaits));
+      await delay(slowSyncMs);
+    },
+    strike: killLeader,
+  },
+  {
+    name: 'leader-cpu',
+    title: 'slow processor of the leader',
+    // Its queue grows for a while before writes time out.
+    watchMs: 3 * timeoutMs,
+    strike: async ({ leader }) => void throttle(leader),
+  },
+  {
+    name: 'follower-cpu',
+    title: 'slow processor of a follower',
+    ...faultyFollower,
+    watchMs: slowWatchMs,
+    strike: async (scene) => void throttle(faultyOf(scene)),
+  },
 ];
+
+/** @param {Scene} scene */
+async function restartLeader({ leader }) {
+  await leader.server.kill();
+  leader.server.start();
+}
+
+/**
+ * Sends large writes at once, and does not repeat them. Each occupies a slow link for over 7 s.
+ * @param {Member} member
+ * @param {number} writes
+ */
+function burst({ server }, writes) {
+  const write = server.writeOf(Buffer.alloc(900_000, 'x'), 60_000);
+  for (let i = 0; i < writes; i++) void write();
+}
+
+/**
+ * Stops a member whenever its threads have used more than their share of a core, as the quota of a
+ * container does. Linux counts in steps of 10 ms, so a pause takes about half a second.
+ * @param {Member} member
+ */
+async function throttle({ server }) {
+  const usedMs = () => processorMs(`/proc/${server.pid()}/stat`);
+  const [startMs, usedBeforeMs] = [performance.now(), usedMs()];
+  while (server.isRunning()) {
+    const hasTime = usedMs() - usedBeforeMs < slowCoreShare * (performance.now() - startMs);
+    server.signal(hasTime ? 'SIGCONT' : 'SIGSTOP');
+    await delay(2);
+  }
+}
 
 /**
  * @param {Place} place
@@ -145,9 +261,22 @@ async function forgetIdleLinks({ leader, followers }) {
  * @param {Place} place
  * @returns {Command}
  */
-function withHangingDisk({ directory }) {
-  const source = fileURLToPath(new URL('../programs/hanging_disk.c', import.meta.url));
-  const program = join(directory, 'hanging_disk');
-  execFileSync('gcc', ['-O2', '-o', program, source]);
-  return [program, join(directory, 'hang')];
+function withSlowDisk({ directory }) {
+  const source = fileURLToPath(new URL('../programs/slow_disk.c', import.meta.url));
+  const program = join(directory, 'slow_disk');
+  execFileSync('gcc', ['-O2', '-pthread', '-o', program, source]);
+  return [program, join(directory, 'delay')];
+}
+
+/**
+ * @param {Place} place
+ * @param {number} ms of each sync; -1 for no end
+ */
+function delaySyncs({ directory }, ms) {
+  writeFileSync(join(directory, 'delay'), `${ms}`);
+}
+
+/** @param {Place} place */
+function untilSyncWaits({ directory }) {
+  return until('a member waits for its disk', () => existsSync(join(directory, 'delay.hit')));
 }

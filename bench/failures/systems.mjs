@@ -5,6 +5,7 @@ import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
 import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { ServerProcess } from '../../tests/dist/harness/server-process.js';
+import { buildRelease, releases } from '../../tests/dist/support/releases.js';
 import { asInProduction } from '../servers.mjs';
 import { addressOf, hostNameOf, nameLifeSeconds } from './network.mjs';
 import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
@@ -24,9 +25,11 @@ import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
  * @typedef {object} Server
  * @property {() => void} start
  * @property {() => Promise<void>} kill
+ * @property {() => number | undefined} pid
+ * @property {(signal: NodeJS.Signals) => void} signal
  * @property {() => boolean} isRunning
  * @property {() => Promise<boolean>} isLeader
- * @property {(data: Buffer) => import('./writers.mjs').Write} writeOf
+ * @property {(data: Buffer, attemptMsMax: number) => import('./writers.mjs').Write} writeOf
  * @property {() => string} log
  */
 
@@ -35,14 +38,18 @@ import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
  * @property {string} name as in --systems
  * @property {string} title
  * @property {[number, ...number[]]} memberPorts the first one carries the writes
- * @property {() => string} version throws if the system is not installed
- * @property {(options: MemberOptions) => Server} create
+ * @property {boolean} hasSessions whether it speaks ZooKeeper's protocol
+ * @property {() => string | Promise<string>} version throws if the system is not installed
+ * @property {(options: MemberOptions) => Server | Promise<Server>} create
  */
 
 export const memberIds = [1, 2, 3];
 const tickTimeMs = 1000;
 const syncLimitTicks = 5;
 export const timeoutMs = syncLimitTicks * tickTimeMs;
+export const sessionTimeoutMs = 6 * tickTimeMs;
+export const clientPort = 2181;
+const newestRelease = releases.at(-1) ?? '';
 
 /** @type {System[]} */
 export const systems = [
@@ -50,13 +57,24 @@ export const systems = [
     name: 'meerkat',
     title: 'Meerkat',
     memberPorts: [2888, 3888],
+    hasSessions: true,
     version: () => execFileSync(process.execPath, [meerkatPath, '--version'], { encoding: 'utf8' }),
     create: (options) => zooKeeperServer('meerkat', options),
+  },
+  {
+    name: 'release',
+    title: 'Release',
+    memberPorts: [2888, 3888],
+    hasSessions: true,
+    version: () => buildRelease(newestRelease).then(() => newestRelease),
+    create: async (options) =>
+      zooKeeperServer('meerkat', options, await buildRelease(newestRelease)),
   },
   {
     name: 'java',
     title: 'ZooKeeper',
     memberPorts: [2888, 3888],
+    hasSessions: true,
     version: () => (hasPeer('zookeeper.jar') ? javaZooKeeperVersion() : missing('ZooKeeper')),
     create: (options) => zooKeeperServer('java', options),
   },
@@ -64,6 +82,7 @@ export const systems = [
     name: 'etcd',
     title: 'etcd',
     memberPorts: [2380],
+    hasSessions: false,
     version: () => execFileSync(findEtcd(), ['--version'], { encoding: 'utf8' }),
     create: etcdServer,
   },
@@ -85,14 +104,17 @@ function findEtcd() {
 /**
  * @param {import('../servers.mjs').Target} target
  * @param {MemberOptions} options
+ * @param {Command} [command] of another Meerkat than this clone
  * @returns {Server}
  */
-function zooKeeperServer(target, { id, directory, launcher, hasHostNames, listensOnAllAddresses }) {
+function zooKeeperServer(target, options, command) {
+  const { id, directory, launcher, hasHostNames, listensOnAllAddresses } = options;
   const hostOf = hasHostNames ? hostNameOf : addressOf;
   const config = {
     tickTime: tickTimeMs,
     syncLimit: syncLimitTicks,
     initLimit: 10,
+    dataLogDir: join(directory, 'log'),
     maxSessionTimeout: undefined,
     quorumListenOnAllIPs: String(listensOnAllAddresses),
     ...Object.fromEntries(memberIds.map((n) => [`server.${n}`, `${hostOf(n)}:2888:3888`])),
@@ -106,13 +128,23 @@ function zooKeeperServer(target, { id, directory, launcher, hasHostNames, listen
     '-XX:-UsePerfData',
   ];
   const host = addressOf(id);
-  const server = new ServerProcess(2181, { ...usual, id, host, directory, launcher, javaOptions });
+  const server = new ServerProcess(clientPort, {
+    ...usual,
+    ...(command && { command }),
+    id,
+    host,
+    directory,
+    launcher,
+    javaOptions,
+  });
   return {
     start: () => server.start(),
     kill: () => server.kill(),
+    pid: () => server.pid,
+    signal: (signal) => server.signal(signal),
     isRunning: () => server.isRunning,
     isLeader: async () => (await server.mode()) === 'leader',
-    writeOf: (data) => zooKeeperWrite(host, server.port, data),
+    writeOf: (data, attemptMsMax) => zooKeeperWrite(host, clientPort, data, attemptMsMax),
     log: () => server.log,
   };
 }
@@ -145,6 +177,8 @@ function etcdServer({ id, directory, launcher, hasHostNames }) {
   return {
     start: () => void programs.push(new RunningProgram(args, directory, command)),
     kill: async () => programs.at(-1)?.close('SIGKILL'),
+    pid: () => programs.at(-1)?.pid,
+    signal: (signal) => programs.at(-1)?.signal(signal),
     isRunning: () => programs.at(-1)?.ending === null,
     isLeader: async () => {
       const status = /** @type {{ leader?: string, header: { member_id: string } } | null} */ (
@@ -152,7 +186,7 @@ function etcdServer({ id, directory, launcher, hasHostNames }) {
       );
       return status !== null && status.leader === status.header.member_id;
     },
-    writeOf: (data) => etcdWrite(url, data),
+    writeOf: (data, attemptMsMax) => etcdWrite(url, data, attemptMsMax),
     log: () => programs.map(({ output }) => output).join('--- restart\n'),
   };
 }

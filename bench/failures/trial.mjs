@@ -1,13 +1,14 @@
-// Measures one system in one situation, and prints the longest time without a write in ms, or
-// Infinity. It is the first process of new namespaces, so its end takes all others with it.
+// Measures one system in one situation, and prints the result as JSON. It is the first process of
+// new namespaces, so its end takes all others with it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../tests/dist/harness/until.js';
+import { LockHolders } from '../lock-holders.mjs';
 import { createBridge, Machine, NameServer } from './network.mjs';
 import { situations } from './situations.mjs';
-import { memberIds, systems } from './systems.mjs';
+import { clientPort, memberIds, sessionTimeoutMs, systems, timeoutMs } from './systems.mjs';
 import { Writer } from './writers.mjs';
 
 /** @import { Member, Situation } from './situations.mjs' */
@@ -22,18 +23,30 @@ import { Writer } from './writers.mjs';
  * @property {string | undefined} logPrefix the start of the paths for the members' logs
  */
 
+/**
+ * @typedef {object} Result
+ * @property {number | null} longestMs without a write; null if the system has not recovered
+ * @property {import('../lock-holders.mjs').Harm | undefined} harm only of systems with sessions
+ */
+
 /** Writes have to succeed for this long before the fault, and before the end. */
 const steadyMs = 2000;
 /** Behind proxies, ZooKeeper can need several times `initLimit` for its first leader. */
 const startMsMax = 120_000;
+let timeline = '';
 
 if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0) {
   throw new Error('Cannot run a trial outside of new namespaces: use npm run bench -- failures');
 }
-console.log(String(await runTrial(/** @type {Order} */ (JSON.parse(process.argv[2] ?? '')))));
+console.log(
+  JSON.stringify(await runTrial(/** @type {Order} */ (JSON.parse(process.argv[2] ?? '')))),
+);
 process.exit(0);
 
-/** @param {Order} order */
+/**
+ * @param {Order} order
+ * @returns {Promise<Result>}
+ */
 async function runTrial(order) {
   const system = /** @type {System} */ (systems.find(({ name }) => name === order.system));
   const situation = /** @type {Situation} */ (situations.find((s) => s.name === order.situation));
@@ -43,11 +56,17 @@ async function runTrial(order) {
   );
   const names = new NameServer(members.map(({ machine }) => machine));
   if (situation.hasHostNames) await names.start(order.directory);
+  const connectString = members.map(({ machine }) => `${machine.address}:${clientPort}`).join();
+  const holders = system.hasSessions ? new LockHolders(connectString, sessionTimeoutMs) : null;
   try {
-    return await measure(members, names, situation, order.limitMs);
+    const longestMs = await measure(members, names, holders, situation, order.limitMs);
+    return { longestMs, harm: holders?.harm };
   } finally {
-    for (const { machine, server } of order.logPrefix === undefined ? [] : members) {
-      writeFileSync(`${order.logPrefix}-${machine.id}.log`, server.log());
+    if (order.logPrefix !== undefined) {
+      for (const { machine, server } of members) {
+        writeFileSync(`${order.logPrefix}-${machine.id}.log`, server.log());
+      }
+      writeFileSync(`${order.logPrefix}-clients.log`, `${timeline}${holders?.log ?? ''}`);
     }
   }
 }
@@ -66,7 +85,7 @@ async function createMember(id, parent, system, situation) {
   mkdirSync(directory);
   await machine.create();
   await situation.prepare?.(place, system);
-  const server = system.create({
+  const server = await system.create({
     id,
     directory,
     launcher: [...machine.launcher, ...(situation.wrapper?.(place) ?? [])],
@@ -79,11 +98,12 @@ async function createMember(id, parent, system, situation) {
 /**
  * @param {Member[]} members
  * @param {NameServer} names
+ * @param {LockHolders | null} holders
  * @param {Situation} situation
  * @param {number} limitMs
  */
-async function measure(members, names, situation, limitMs) {
-  const { lateId, faultyId, pauseMs, writeBytes = 100, watchMs = 0 } = situation;
+async function measure(members, names, holders, situation, limitMs) {
+  const { lateId, faultyId, pauseMs, writeBytes = 100, watchMs = 0, outageMs = 1000 } = situation;
   const data = Buffer.alloc(writeBytes, 'x');
   await start(
     members.filter(({ machine }) => machine.id !== lateId),
@@ -93,9 +113,12 @@ async function measure(members, names, situation, limitMs) {
   const leader = await leaderOf(members);
   const followers = members.filter((member) => member !== leader);
   const healthy = followers.filter(({ machine }) => machine.id !== faultyId);
-  const writers = healthy.map(({ server }) => new Writer(server.writeOf(data)));
+  const writers = healthy.map(
+    ({ server }) => new Writer(server.writeOf(data, timeoutMs), outageMs),
+  );
   const isSteady = () => writers.every((writer) => writer.steadyMs >= steadyMs);
-  const scene = { leader, followers, names };
+  const scene = { members, leader, followers, names };
+  await holders?.start();
   await until('writes succeed before the fault', isSteady);
   await situation.precede?.(scene);
   // The fault must not have a fixed place between two heartbeats.
@@ -108,6 +131,7 @@ async function measure(members, names, situation, limitMs) {
 
   if (pauseMs !== undefined) await Promise.all(writers.map((writer) => writer.pause(pauseMs)));
   for (const writer of writers) writer.reset();
+  timeline += `${new Date().toISOString()} the fault begins, member ${leader.machine.id} leads\n`;
   await situation.strike(scene);
   const struckMs = performance.now();
   for (;;) {
@@ -115,8 +139,9 @@ async function measure(members, names, situation, limitMs) {
     const longestMs = Math.max(...writers.map((writer) => writer.longestMs));
     const elapsedMs = performance.now() - struckMs;
     // The second limit ends a trial in which outages keep returning.
-    if (longestMs >= limitMs || elapsedMs > 2 * limitMs) return Number.POSITIVE_INFINITY;
-    if (elapsedMs >= Math.max(watchMs, steadyMs) && isSteady()) return longestMs;
+    if (longestMs >= limitMs || elapsedMs > 2 * limitMs) return null;
+    const isSettled = (holders?.isSettled ?? true) || elapsedMs >= limitMs;
+    if (elapsedMs >= Math.max(watchMs, steadyMs) && isSteady() && isSettled) return longestMs;
   }
 }
 
@@ -129,7 +154,7 @@ async function start(members, data) {
   const starting = members.filter(({ server }) => !server.isRunning());
   for (const { server } of starting) server.start();
   for (const { machine, server } of starting) {
-    const write = server.writeOf(data);
+    const write = server.writeOf(data, 1000);
     const detail = () => server.log().slice(-4000);
     const takesWrite = async () => {
       if (!server.isRunning()) {

@@ -15,7 +15,6 @@ import { connectFrame, requestFrame } from '../frames.mjs';
 
 /** Attempts do not wait for earlier ones, so this is the resolution, whatever their timeout. */
 export const writeIntervalMs = 25;
-const attemptMsMax = 1000;
 
 export class Writer {
   /** The time of the last acknowledgement. */
@@ -24,9 +23,15 @@ export class Writer {
   #resumedMs = 0;
   #longestMs = 0;
   #isPaused = false;
+  #outageMs;
 
-  /** Writes until the process ends. @param {Write} write */
-  constructor(write) {
+  /**
+   * Writes until the process ends.
+   * @param {Write} write
+   * @param {number} outageMs a longer time without an acknowledgement is an outage
+   */
+  constructor(write, outageMs) {
+    this.#outageMs = outageMs;
     setInterval(() => {
       if (this.#isPaused) return;
       void write().then((isAcknowledged) => isAcknowledged && this.#onAcknowledged());
@@ -40,7 +45,7 @@ export class Writer {
 
   /** Time for which writes have succeeded without an outage; 0 during one. */
   get steadyMs() {
-    const isOutage = performance.now() - this.#acknowledgedMs > attemptMsMax;
+    const isOutage = performance.now() - this.#acknowledgedMs > this.#outageMs;
     return isOutage ? 0 : this.#acknowledgedMs - this.#resumedMs;
   }
 
@@ -61,7 +66,7 @@ export class Writer {
 
   #onAcknowledged() {
     const nowMs = performance.now();
-    if (nowMs - this.#acknowledgedMs > attemptMsMax) this.#resumedMs = nowMs;
+    if (nowMs - this.#acknowledgedMs > this.#outageMs) this.#resumedMs = nowMs;
     this.#longestMs = this.longestMs;
     this.#acknowledgedMs = nowMs;
   }
@@ -72,9 +77,10 @@ export class Writer {
  * @param {string} host
  * @param {number} port
  * @param {Buffer} data
+ * @param {number} attemptMsMax
  * @returns {Write}
  */
-export function zooKeeperWrite(host, port, data) {
+export function zooKeeperWrite(host, port, data, attemptMsMax) {
   /** @type {Socket[]} */
   const idle = [];
   let xid = 0;
@@ -123,11 +129,12 @@ function exchange(socket, frame) {
  * Puts one key.
  * @param {string} url of the member
  * @param {Buffer} data
+ * @param {number} attemptMsMax
  * @returns {Write}
  */
-export function etcdWrite(url, data) {
+export function etcdWrite(url, data, attemptMsMax) {
   const body = { key: btoa('bench'), value: data.toString('base64') };
-  return async () => (await askEtcd(`${url}/v3/kv/put`, body)) !== null;
+  return async () => (await askEtcd(`${url}/v3/kv/put`, body, attemptMsMax)) !== null;
 }
 
 const agent = new Agent({ keepAlive: true, noDelay: true });
@@ -138,7 +145,7 @@ const agent = new Agent({ keepAlive: true, noDelay: true });
  * @param {object} body
  * @returns {Promise<unknown>}
  */
-export function askEtcd(url, body) {
+export function askEtcd(url, body, attemptMsMax = 1000) {
   return new Promise((resolve) => {
     const options = { method: 'POST', agent, signal: AbortSignal.timeout(attemptMsMax) };
     const call = request(url, options, (response) => {

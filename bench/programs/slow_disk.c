@@ -1,12 +1,15 @@
-// Runs a program whose disk can hang: hanging_disk <flag> <program> [argument...]
+// Runs a program whose disk can be slow: slow_disk <flag> <program> [argument...]
 //
-// Once the file <flag> exists, no sync and no synchronous write of the program returns, and the
-// flag is renamed to <flag>.hit. Seccomp holds these calls, because Go makes them without libc.
+// While the file <flag> has a number, each sync and each synchronous write of the program waits for
+// as many milliseconds; with -1, forever. The first one creates <flag>.hit. Seccomp holds these
+// calls, because Go makes them without libc.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -55,26 +58,59 @@ static int waits_for_disk(const struct seccomp_notif *call) {
   return found == 1 && (flags & O_DSYNC) != 0;
 }
 
+static int delay_in(const char *flag) {
+  FILE *file = fopen(flag, "r");
+  if (file == NULL) return 0;
+  int ms;
+  if (fscanf(file, "%d", &ms) != 1) ms = 0;
+  fclose(file);
+  return ms;
+}
+
+static void resume(int calls, __u64 id) {
+  struct seccomp_notif_resp reply = {.id = id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+  ioctl(calls, SECCOMP_IOCTL_NOTIF_SEND, &reply);
+}
+
+struct held_call {
+  int calls, ms;
+  __u64 id;
+};
+
+// Runs in a thread of its own, so that other calls do not wait for this one.
+static void *resume_later(void *argument) {
+  struct held_call *held = argument;
+  poll(NULL, 0, held->ms);
+  resume(held->calls, held->id);
+  free(held);
+  return NULL;
+}
+
 static void supervise(int calls, const char *flag) {
   char hit[PATH_MAX];
   snprintf(hit, sizeof hit, "%s.hit", flag);
-  for (int hangs = 0;;) {
+  for (;;) {
     struct seccomp_notif call = {0};
     // Fails if a signal has interrupted the call, which is then made again.
     if (ioctl(calls, SECCOMP_IOCTL_NOTIF_RECV, &call) != 0) continue;
-    if ((hangs || access(flag, F_OK) == 0) && waits_for_disk(&call)) {
-      if (!hangs) rename(flag, hit);
-      hangs = 1;
+    int ms = delay_in(flag);
+    if (ms == 0 || !waits_for_disk(&call)) {
+      resume(calls, call.id);
       continue;
     }
-    struct seccomp_notif_resp reply = {.id = call.id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-    ioctl(calls, SECCOMP_IOCTL_NOTIF_SEND, &reply);
+    close(creat(hit, 0644));
+    struct held_call *held = malloc(sizeof *held);
+    if (held == NULL) fail("Cannot hold a sync");
+    *held = (struct held_call){calls, ms, call.id};
+    pthread_t thread;
+    if (pthread_create(&thread, NULL, resume_later, held) != 0) fail("Cannot hold a sync");
+    pthread_detach(thread);
   }
 }
 
 int main(int argc, char **argv) {
   if (argc < 3) {
-    fputs("Usage: hanging_disk <flag> <program> [argument...]\n", stderr);
+    fputs("Usage: slow_disk <flag> <program> [argument...]\n", stderr);
     return 2;
   }
   int calls = intercept();
