@@ -260,8 +260,15 @@ export class SimulatedDisk implements Disk {
   }
 
   #replace({ path, bytes }: SmallFile, offset = -1): void {
-    this.#beginOperation('replace', path, 0, bytes);
     const old = offset < 0 ? undefined : this.#names.get(path);
+    // Bytes that are written again in their place need no space, so a full disk takes them.
+    const isSame = offset === 0 && old?.content().every((byte, at) => byte === bytes[at]);
+    this.#beginOperation(
+      isSame && old?.sizeBytes === bytes.length ? 'sync' : 'replace',
+      path,
+      0,
+      bytes,
+    );
     this.#allocate(old ?? new SimulatedFile(), path, 0, bytes.length);
     old?.write(bytes.subarray(offset), offset);
     const file = old ?? SimulatedFile.of(bytes);

@@ -125,8 +125,6 @@ export class Transcript {
     if (kind === 'replace' && file.includes('.cut-')) return `disk: ${file} written`;
     if (kind === 'replace') {
       const content = textOf(bytes);
-      const old = member.disk.durableContent(path);
-      if (old !== undefined && textOf(old) === content) return null;
       if (file.endsWith('Epoch')) return `disk: ${file} = ${content}`;
       if (file !== 'historyId' || !this.#shown.includes('claims')) return null;
       const record = readHistoryRecord({ readSmallFile: () => bytes }, '');
