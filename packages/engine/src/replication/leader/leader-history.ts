@@ -9,7 +9,6 @@ import type { HistoryIdentity } from '../../storage/files/history-id.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { isListKnown } from '../trust/other-lists.ts';
 import type { NewEpoch } from '../trust/trust.ts';
 
 export class LeaderHistory {
@@ -61,7 +60,7 @@ export class LeaderHistory {
       .filter(({ stage, sid }) => stage >= LearnerStage.synced && view.isVoter(sid));
     const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];
-    assert(isListKnown(own, new Set(joined)), 'a list is dropped when its quorum knows the next');
+    assert(trust.isListKnown(new Set(joined)), 'a list is dropped when its quorum knows the next');
     const epoch = epochs.currentEpoch;
     this.#change({
       isFinal: own.isFinal || view.isQuorum(keepers),

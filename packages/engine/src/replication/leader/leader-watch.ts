@@ -6,7 +6,6 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { HealthyFollower } from '../state/preference.ts';
-import { isListKnown } from '../trust/other-lists.ts';
 
 /** The leader that is watched. */
 export interface WatchedLeader {
@@ -93,7 +92,7 @@ export class LeaderWatch implements SilenceWatcher {
     for (const { sid, progressReports } of this.#master.learners.all()) {
       if (countsProgress && progressReports > 0) tracker.addAck(sid);
     }
-    return tracker.hasAllQuorums() && isListKnown(trust.claim, tracker.acks);
+    return tracker.hasAllQuorums() && trust.isListKnown(tracker.acks);
   }
 
   /** The servers whose history is durable up to NEWLEADER, including this member. */

@@ -20,6 +20,7 @@ import {
 import type { HeardVoters } from './heard-voters.ts';
 import { chooseIdentity, type NewEpoch } from './history-choice.ts';
 import { areForeign, hasStrayed, supersedes } from './lineage.ts';
+import { isListKnown } from './other-lists.ts';
 import {
   type Admission,
   admit,
@@ -193,6 +194,11 @@ export class Trust {
   /** Decides whether these voters, among them this member, may begin an epoch. */
   admit(sids: Iterable<number>): Admission {
     return admit(this.#standings(), sids);
+  }
+
+  /** See `isListKnown`. */
+  isListKnown(synced: ReadonlySet<number>): boolean {
+    return isListKnown(this.claim, synced);
   }
 
   /** Whether these voters could begin an epoch without this member, and without a loss. */
