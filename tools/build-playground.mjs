@@ -33,7 +33,7 @@ const worker = await buildWorker(
   { ...options, entryPoints, plugins: [withShortAssertions()] },
   page.outputFiles,
   // Only a seed writes its limits and times into a trace.
-  /^on[A-Z]|(Max|Min|Ms|Ticks)$/,
+  /^on[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled)$/,
 );
 const seedWorkers = await buildSeedWorkers(outdir, values, page.outputFiles);
 replaceFiles(outdir, [

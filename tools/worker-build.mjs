@@ -4,6 +4,10 @@ import { resolve } from 'node:path';
 import { parseSync } from '@swc/core';
 import { build } from 'esbuild';
 
+/** Keys that are in no trace, file or packet. The tests in a browser compare the hashes. */
+const innerKeysOfSeeds =
+  /^(on|is(?!Final)|has|may|can)[A-Z]|(Hi|Lo|Text|Directory|Index|Addresses|Path|Type)$/;
+
 /**
  * Builds twice: the first output shows which members can be renamed.
  * @param {import('esbuild').BuildOptions & { write: false }} options
@@ -39,9 +43,9 @@ function namespaceMembersIn(path) {
  * another key: it could then be in a file or in a message.
  * @param {readonly string[]} worker the minified code of each file
  * @param {string} page minified code
- * @param {RegExp} innerKeys the keys that are in no file or message; default: the callbacks
+ * @param {RegExp} innerKeys the keys that are in no file or message; default: `innerKeysOfSeeds`
  */
-export function renamableMembers(worker, page, innerKeys = /^on[A-Z]/) {
+export function renamableMembers(worker, page, innerKeys = innerKeysOfSeeds) {
   const { members, keys } = namesIn(worker);
   const kept = new Set([
     ...builtInNames(),
