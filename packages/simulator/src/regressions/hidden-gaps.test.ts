@@ -76,8 +76,8 @@ test('a member with a lost log still distrusts its files when it cannot store a 
   ensemble.world.start(member);
   const mismatches = member.mismatchesOnDamagedDisk;
   assert.ok(mismatches > 0);
-  member.diskFault = ({ kind }) => {
-    if (kind !== 'sync') return null;
+  member.diskFault = ({ kind, path }) => {
+    if (kind !== 'sync' || !path.includes('unfinished-')) return null;
     member.diskFault = () => null;
     return 'EIO';
   };
