@@ -221,7 +221,8 @@ export interface Disk {
   /**
    * Does the same for several files, in the background. All temporary files are synced together.
    * The files of a step are renamed together, once those of the step before are durable. A file
-   * with an `inPlaceOffset` is written in its step instead, with one sync.
+   * with an `inPlaceOffset` is written in its step instead, with one sync. If it has that content
+   * already, its directory is synced too.
    */
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void;
   /** Removes a file. */

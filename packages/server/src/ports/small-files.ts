@@ -9,32 +9,33 @@ import { fileModes } from './file-modes.ts';
 
 /** @throws DiskError */
 export async function replaceTogether(steps: readonly (readonly SmallFile[])[]): Promise<void> {
-  const offsets = new Map<SmallFile, number>();
+  const contents = new Map<SmallFile, Buffer>();
   await forAll(steps.flat(), async (file) => {
-    const offset = await writableOffset(file);
-    if (offset >= 0) offsets.set(file, offset);
+    const old = await writableContent(file.path);
+    if (old !== null && inPlaceOffset(old, file) >= 0) contents.set(file, old);
     else await write(`${file.path}.tmp`, 'w', file.bytes, 0);
   });
   for (const files of steps) {
     await forAll(files, async (file) => {
       const { path, bytes } = file;
-      const offset = offsets.get(file);
-      if (offset !== undefined) return write(path, 'r+', bytes, offset);
-      await rename(`${path}.tmp`, path);
-      await promisify(syncDirectoryLater)(dirname(path));
+      const old = contents.get(file);
+      if (old === undefined) await rename(`${path}.tmp`, path);
+      else await write(path, 'r+', bytes, inPlaceOffset(old, file));
+      // An earlier process may have ended between the rename of an unchanged file and this sync.
+      if (old?.equals(bytes) !== false) await promisify(syncDirectoryLater)(dirname(path));
     });
   }
 }
 
 /**
- * Returns the `inPlaceOffset` of a file. It is -1 if the file cannot be opened for writing, or has
- * a second name: a copy by hard links must keep its epochs.
+ * Returns the content of a file that may be changed in place. It is null if the file cannot be
+ * opened for writing, or has a second name: a copy by hard links must keep its epochs.
  */
-async function writableOffset(file: SmallFile): Promise<number> {
-  const handle = await open(file.path, 'r+').catch(() => null);
-  if (handle === null) return -1;
+async function writableContent(path: string): Promise<Buffer | null> {
+  const handle = await open(path, 'r+').catch(() => null);
+  if (handle === null) return null;
   try {
-    return (await handle.stat()).nlink > 1 ? -1 : inPlaceOffset(await handle.readFile(), file);
+    return (await handle.stat()).nlink > 1 ? null : await handle.readFile();
   } finally {
     await handle.close();
   }

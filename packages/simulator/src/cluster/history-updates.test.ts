@@ -96,3 +96,21 @@ test('a start syncs the epoch that a killed process has written, before the memb
   cluster.until(() => member.replica?.member?.leaderId !== null);
   assert.equal(durable(), '2');
 });
+
+test('a start syncs the name that a killed process has given to an epoch, also without a database', () => {
+  const cluster = started();
+  const member = cluster.member(1);
+  const path = pathOf(member, 'acceptedEpoch');
+  cluster.wipe(member);
+  cluster.isolate(member);
+  cluster.world.start(member);
+  cluster.advance(100);
+  member.syncMs = 500;
+  // An epoch with another digit is replaced by a rename.
+  member.disk.replaceSmallFilesLater([[{ path, bytes: utf8('10') }]], () => {});
+  cluster.until(() => textOf(member.disk.contentOf(path)) === '10');
+  cluster.crash([member], 'kill');
+  cluster.world.start(member);
+  cluster.advance(3000);
+  assert.equal(textOf(member.disk.durableContent(path) ?? new Uint8Array(0)), '10');
+});

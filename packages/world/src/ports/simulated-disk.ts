@@ -15,7 +15,7 @@ import { concatBytes } from '../base/bytes.ts';
 import { decompress, type Gzip, gzipFor } from '../base/compression.ts';
 import type { ManualClock } from './manual-clock.ts';
 import type { ProcessClock } from './process-clock.ts';
-import { SimulatedFile } from './simulated-file.ts';
+import { SimulatedFile, SimulatedReader } from './simulated-file.ts';
 
 /** A disk operation, as the faults see it. */
 export interface DiskOperation {
@@ -234,6 +234,9 @@ export class SimulatedDisk implements Disk {
     };
     const write = ([files, ...later]: typeof steps): void => {
       if (files === undefined) return this.#complete(done, null);
+      const named = files.filter(
+        (file) => this.#inPlaceOffset(file) < 0 || this.#isUnchanged(file),
+      );
       try {
         // The files of a step may be written in any order.
         for (const file of this.#operationCount % 2 ? files : [...files].reverse())
@@ -242,16 +245,19 @@ export class SimulatedDisk implements Disk {
         return this.#complete(done, asDiskError(error));
       }
       syncAll(files, () => {
-        for (const { path } of files) {
-          this.#names.get(path)?.sync();
-          this.syncDirectory(directoryOf(path));
-        }
+        for (const { path } of files) this.#names.get(path)?.sync();
+        for (const { path } of named) this.syncDirectory(directoryOf(path));
         this.namesVersion++;
         write(later);
       });
     };
     const temporaries = steps.flat().filter((file) => this.#inPlaceOffset(file) < 0);
     syncAll(temporaries, () => write(steps));
+  }
+
+  #isUnchanged({ path, bytes }: SmallFile): boolean {
+    const old = this.#names.get(path)?.content();
+    return old?.length === bytes.length && old.every((byte, at) => byte === bytes[at]);
   }
 
   #inPlaceOffset(file: SmallFile): number {
@@ -262,18 +268,13 @@ export class SimulatedDisk implements Disk {
   #replace({ path, bytes }: SmallFile, offset = -1): void {
     const old = offset < 0 ? undefined : this.#names.get(path);
     // Bytes that are written again in their place need no space, so a full disk takes them.
-    const isSame = offset === 0 && old?.content().every((byte, at) => byte === bytes[at]);
-    this.#beginOperation(
-      isSame && old?.sizeBytes === bytes.length ? 'sync' : 'replace',
-      path,
-      0,
-      bytes,
-    );
+    const isRewritten = old !== undefined && this.#isUnchanged({ path, bytes });
+    this.#beginOperation(isRewritten ? 'sync' : 'replace', path, 0, bytes);
     this.#allocate(old ?? new SimulatedFile(), path, 0, bytes.length);
     old?.write(bytes.subarray(offset), offset);
     const file = old ?? SimulatedFile.of(bytes);
     file.modifiedMs = this.#clock.wallMs();
-    this.#change({ kind: 'set', path, file });
+    if (file !== old) this.#change({ kind: 'set', path, file });
   }
 
   remove(path: string): void {
@@ -563,26 +564,6 @@ class SimulatedWriter implements WritableFile {
       this.#busy = false;
       done(error);
     };
-  }
-}
-
-class SimulatedReader implements ReadableFile {
-  readonly #content: Uint8Array;
-  #position = 0;
-
-  constructor(content: Uint8Array) {
-    this.#content = content;
-  }
-
-  read(target: Uint8Array, offset: number, length: number): number {
-    const count = Math.min(length, this.#content.length - this.#position);
-    target.set(this.#content.subarray(this.#position, this.#position + count), offset);
-    this.#position += count;
-    return count;
-  }
-
-  close(): void {
-    this.#position = this.#content.length;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Random } from '@meerkat/engine';
+import type { Random, ReadableFile } from '@meerkat/engine';
 import { ByteArena } from './byte-arena.ts';
 
 /**
@@ -173,6 +173,27 @@ export class SimulatedFile {
     this.#durable = withRoom(this.#durable, position + bytes.length);
     this.#durable.set(bytes, position);
     this.#durableBytes = Math.max(this.#durableBytes, position + bytes.length);
+  }
+}
+
+/** Reads the content of a file from its start. */
+export class SimulatedReader implements ReadableFile {
+  readonly #content: Uint8Array;
+  #position = 0;
+
+  constructor(content: Uint8Array) {
+    this.#content = content;
+  }
+
+  read(target: Uint8Array, offset: number, length: number): number {
+    const count = Math.min(length, this.#content.length - this.#position);
+    target.set(this.#content.subarray(this.#position, this.#position + count), offset);
+    this.#position += count;
+    return count;
+  }
+
+  close(): void {
+    this.#position = this.#content.length;
   }
 }
 
