@@ -40,6 +40,11 @@ export class OtherLists {
     for (const member of members) if (member.otherList !== null) this.#give(member, null);
   }
 
+  /** Lets the checkers count only the list of the ensemble again. All members must serve by it. */
+  forget(): void {
+    this.#world.configurations.otherLists.length = 0;
+  }
+
   /** ZooKeeper and 0.3.0 store no lists, and `reconfig` has its own files. */
   get #isPromised(): boolean {
     const { settings, members } = this.#world;

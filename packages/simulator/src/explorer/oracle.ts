@@ -68,7 +68,7 @@ export function checkAbsent(scene: Scene, leader: Running, served: Content): Res
     if (staysOut(member.machine.content, served)) {
       result.rows.push('foreignDiskStaysOut');
       if (isSilent(member) && !leader.runsZooKeeper) result.faults.push(silentWait);
-    } else if (hasTwoLists(scene.setup) && !listEachOther(leader, member)) {
+    } else if (hasTwoLists(scene.setup) && !mayFollow(scene, member, leader)) {
       result.rows.push('listsDiffer');
     } else result.faults.push('a member of this history does not join the leader');
   }
@@ -180,8 +180,13 @@ function isBetweenHistories(scene: Scene, voter: Running, group: readonly Runnin
   return known.filter(isRival).some(({ content }) => !areForeign(voter.machine.content, content));
 }
 
-function listEachOther(a: Running, b: Running): boolean {
-  return a.voters.includes(b.machine.id) && b.voters.includes(a.machine.id);
+/** Whether the two list each other, and a quorum of the member's list vouches for the leader. */
+function mayFollow({ running }: Scene, member: Running, leader: Running): boolean {
+  const { voters, machine } = member;
+  const vouching = running.filter((each) => (each === member ? isKept(each) : each.isServing));
+  const count = vouching.filter((each) => voters.includes(each.machine.id)).length;
+  const listEachOther = voters.includes(leader.machine.id) && leader.voters.includes(machine.id);
+  return listEachOther && 2 * count > voters.length;
 }
 
 function areOpposed(a: Running, b: Running): boolean {

@@ -16,6 +16,8 @@ export const healthyBytesPerMs = 5000;
 export const healthySyncMs = 2.5;
 const healthyReadMs = 0.02;
 const queueMs = 100;
+/** The largest result of `drawFactor`. */
+export const factorMax = 1000;
 /** Added to a seed for the draws of slowdowns, so that its other draws do not depend on them. */
 export const slowSeed = 0x51e0_0000;
 

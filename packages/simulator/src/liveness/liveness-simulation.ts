@@ -45,9 +45,10 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#random = random;
     this.#slow = new SeededRandom(seed + slowSeed);
     this.#isSlow = this.#slow.percent(50);
-    this.#faults = new PermanentFaults(this, random, this.#isSlow ? this.#slow : null);
     const { syncLimitTicks } = { ...defaultEnsembleConfig, ...this.settings.rare?.ensemble };
-    this.#boundMs = syncLimitTicks * this.tickTimeMs + 2000;
+    const syncLimitMs = syncLimitTicks * this.tickTimeMs;
+    this.#faults = new PermanentFaults(this, random, this.#isSlow ? this.#slow : null, syncLimitMs);
+    this.#boundMs = syncLimitMs + 2000;
     this.#lists = new OtherLists(random, this);
     const network = this.fabric.networkOf('writers', new ProcessClock(this.clock));
     this.#network = network;
@@ -92,15 +93,24 @@ export class LivenessSimulation extends EnsembleWorld {
     return this.configurations.possible.every((voters) => voters.isQuorum(ids));
   }
 
-  /** Leaves some members with other lines, unless the promise would not hold without any fault. */
+  /**
+   * Starts some members with other lines, in a partition or beside a fault that passes. They keep
+   * the lines, unless the promise would then not hold without any fault.
+   */
   #changeLists(): void {
     this.#writeFor(100);
     const changed = this.#lists.change();
+    const others = this.members.filter((each) => !changed.includes(each));
+    if (this.#random.percent(50)) this.#separate(changed, others);
+    for (const member of changed) this.start(member);
+    this.#writeFor(this.#random.below(this.#boundMs));
+    this.#disturb();
     if (!this.#isQuorum(this.#commonVoters)) {
       this.#lists.takeBack(changed);
-      this.configurations.otherLists.length = 0;
+      for (const member of changed) this.start(member);
+      this.#untilAllServe();
+      this.#lists.forget();
     }
-    for (const member of changed) this.start(member);
     this.#untilAllServe();
   }
 
@@ -152,7 +162,9 @@ export class LivenessSimulation extends EnsembleWorld {
     for (const member of this.members.filter(({ isServing }) => isServing)) {
       for (const way of [elsewhere, null]) {
         const timeoutMs = pick(random, [2, 2, 3, 5, 10, 20]) * this.tickTimeMs;
-        this.#holders.push(new LockHolder(this, this.#network, member, timeoutMs, way));
+        // The usual libraries send a ping after a third. The promise allows a half.
+        const pingMs = random.percent(50) ? timeoutMs / 3 : timeoutMs / 2 - 2 * stepMs;
+        this.#holders.push(new LockHolder(this, this.#network, member, { timeoutMs, pingMs }, way));
       }
     }
     this.#writeFor(1000 + random.below(2000));
@@ -191,13 +203,19 @@ export class LivenessSimulation extends EnsembleWorld {
     const isCrash = random.percent(50);
     this.logEvent(`${member.id} is ${isCrash ? 'down' : 'partitioned'} for a while`);
     if (isCrash) this.crash(member, 'kill');
-    for (const { host } of isCrash ? [] : others) {
-      this.fabric.setBlocked(member.host, host, true);
-      this.fabric.setBlocked(host, member.host, true);
-    }
+    else this.#separate([member], others);
     this.#writeFor(random.below(2 * this.#boundMs));
     this.fabric.heal();
     if (!member.isUp) this.start(member);
+  }
+
+  #separate(some: readonly EnsembleMember[], others: readonly EnsembleMember[]): void {
+    for (const one of some) {
+      for (const { host } of others) {
+        this.fabric.setBlocked(one.host, host, true);
+        this.fabric.setBlocked(host, one.host, true);
+      }
+    }
   }
 
   /** Returns the healthy quorum. More often than not, the leader is outside of it. */
@@ -328,11 +346,21 @@ export class LivenessSimulation extends EnsembleWorld {
     );
   }
 
-  /** Waits for all members, or while their lines differ, for the voters that all of them list. */
+  /**
+   * Waits for all members. While their lines differ, it waits for the voters of all lists, except
+   * those whose own lines lack the leader (`guarantees.md`).
+   */
   #untilAllServe(): void {
     const haveOneList = this.members.every(({ otherList }) => otherList === null);
     const members = haveOneList ? this.#belonging : this.#commonVoters;
-    const areAllServing = (): boolean => members.every(({ isServing }) => isServing);
+    const lacksLeader = ({ otherList }: EnsembleMember): boolean => {
+      const { leader, configurations } = this;
+      return (
+        leader !== undefined && !(otherList?.has(leader.id) ?? configurations.isVoter(leader.id))
+      );
+    };
+    const areAllServing = (): boolean =>
+      members.every((member) => member.isServing || (!haveOneList && lacksLeader(member)));
     const describe = (): string => this.describeMembers();
     this.runUntil(areAllServing, 2 * this.#boundMs, 'all members serve without faults', describe);
   }

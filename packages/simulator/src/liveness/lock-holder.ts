@@ -5,14 +5,14 @@ import { ClusterConnection } from '../members/cluster-connection.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
 /**
- * A client that only pings, like the holder of a lock, with the times of Java's: it sends a ping
- * after a third of its timeout, and gives a connection up after two thirds. It checks two promises
- * of `guarantees.md` by what it sees itself.
+ * A client that only pings, like the holder of a lock. Like Java's, it gives a connection up after
+ * two thirds of its timeout. It checks two promises of `guarantees.md` by what it sees itself.
  */
 export class LockHolder {
   readonly #world: EnsembleWorld;
   readonly #network: SimulatedPeerNetwork;
   readonly #timeoutMs: number;
+  readonly #pingMs: number;
   readonly #elsewhere: (() => EnsembleMember | undefined) | null;
   #member: EnsembleMember;
   #client: ScriptedClient<ClusterConnection> | null = null;
@@ -25,13 +25,14 @@ export class LockHolder {
     world: EnsembleWorld,
     network: SimulatedPeerNetwork,
     member: EnsembleMember,
-    timeoutMs: number,
+    { timeoutMs, pingMs }: { readonly timeoutMs: number; readonly pingMs: number },
     elsewhere: (() => EnsembleMember | undefined) | null,
   ) {
     this.#world = world;
     this.#network = network;
     this.#member = member;
     this.#timeoutMs = timeoutMs;
+    this.#pingMs = pingMs;
     this.#elsewhere = elsewhere;
   }
 
@@ -43,7 +44,7 @@ export class LockHolder {
     if (this.#world.history.hasEnded(this.#name)) return this.#onExpired(isConnected);
     const patienceMs = ((isConnected ? 2 : 1) * this.#timeoutMs) / 3;
     if (client === null || client.isClosed || nowMs - this.#heardMs > patienceMs) this.#connect();
-    else if (isConnected && nowMs - this.#sentMs >= this.#timeoutMs / 3) {
+    else if (isConnected && nowMs - this.#sentMs >= this.#pingMs) {
       this.#sentMs = nowMs;
       client.send(OpCode.ping, undefined, SpecialXid.ping);
     }

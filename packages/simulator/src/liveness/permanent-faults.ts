@@ -1,7 +1,7 @@
 /** Faults of members and of the network that last until the end of a simulation. */
 import { type Obstacles, pick, type SeededRandom } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
-import { drawFactor, slowdowns } from '../faults/slowdowns.ts';
+import { drawFactor, factorMax, healthySyncMs, slowdowns } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 
 export class PermanentFaults implements Obstacles {
@@ -16,6 +16,7 @@ export class PermanentFaults implements Obstacles {
   readonly #world: EnsembleWorld;
   readonly #random: SeededRandom;
   readonly #slow: SeededRandom | null;
+  readonly #syncLimitMs: number;
   /** The outcome of a dial, by `host:port`. */
   readonly #closedPorts = new Map<string, 'lost' | 'ECONNREFUSED'>();
   readonly #mends: (() => void)[] = [];
@@ -26,7 +27,13 @@ export class PermanentFaults implements Obstacles {
   readonly #forgottenMs = new Map<string, number>();
 
   /** @param slow draws slowdowns in the place of other faults; null for none */
-  constructor(world: EnsembleWorld, random: SeededRandom, slow: SeededRandom | null) {
+  constructor(
+    world: EnsembleWorld,
+    random: SeededRandom,
+    slow: SeededRandom | null,
+    syncLimitMs: number,
+  ) {
+    this.#syncLimitMs = syncLimitMs;
     this.#slow = slow;
     this.#world = world;
     this.#random = random;
@@ -35,6 +42,7 @@ export class PermanentFaults implements Obstacles {
   /** Gives a member a fault. */
   strike(member: EnsembleMember): void {
     this.faulty.add(member);
+    if (this.#slow?.percent(15)) return this.#throttle(member);
     if (this.#slow?.percent(75)) return this.slowDown([member]);
     const [name, inject] = pick(this.#random, Object.entries(this.#faultsOf(member)));
     this.#world.logEvent(`permanent fault of ${member.id}: ${name}`);
@@ -44,7 +52,10 @@ export class PermanentFaults implements Obstacles {
   /** Makes the same part of some members slow. */
   slowDown(members: readonly EnsembleMember[]): void {
     const [name, slowdown] = pick(this.#random, Object.entries(slowdowns));
-    const factor = drawFactor(this.#random);
+    // Only the slowest members keep others waiting for seconds.
+    let factor = this.#random.percent(30) ? factorMax : drawFactor(this.#random);
+    // A proposal may wait for two syncs, and has `syncLimit` for them (`guarantees.md`).
+    if (members.length > 1) factor = Math.min(factor, (0.45 * this.#syncLimitMs) / healthySyncMs);
     this.slowestFactor = Math.max(this.slowestFactor, factor);
     for (const member of members) {
       this.#world.logEvent(`permanent fault of ${member.id}: ${name}, ${factor} times`);
@@ -79,6 +90,21 @@ export class PermanentFaults implements Obstacles {
     return ['', from, to].every(
       (host) => openedMs > (this.#forgottenMs.get(`${host}:${port}`) ?? -1),
     );
+  }
+
+  /** Lets a member run only for a moment between pauses, as the quota of a container does. */
+  #throttle(member: EnsembleMember): void {
+    const { clock } = this.#world;
+    const pauseMs = 100 + this.#random.below(this.#syncLimitMs);
+    this.#world.logEvent(`permanent fault of ${member.id}: pauses of ${pauseMs} ms`);
+    let timer = 0;
+    const pause = (): void => {
+      member.pause(pauseMs);
+      timer = clock.after(pauseMs + 1, pause);
+    };
+    pause();
+    this.#mends.push(() => clock.cancelTimer(timer));
+    this.slowUnderLoad.add(member);
   }
 
   #faultsOf(member: EnsembleMember): Record<string, () => void> {

@@ -1,4 +1,11 @@
-import { ErrorCode, formatLong, formatZxid, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import {
+  ErrorCode,
+  formatLong,
+  formatZxid,
+  linearizableSync,
+  OpCode,
+  openAclUnsafe,
+} from '@meerkat/protocol';
 import {
   demand,
   ScriptedClient,
@@ -13,8 +20,8 @@ import { packetBytesMax } from './permanent-faults.ts';
 
 /**
  * Writes through one member, and connects again at once, so that the time without writes is that of
- * the ensemble and not that of a client's pauses. Where the member has them, a linearizable read
- * comes before each write, and some writes are Keeper's.
+ * the ensemble and not that of a client's pauses. A linearizable read comes before some writes, or
+ * before each if the member has the key. Where it has Keeper's writes, some are those.
  */
 export class Writer {
   /** When a write was last acknowledged, and when one that is larger than a packet. */
@@ -25,7 +32,7 @@ export class Writer {
   readonly #random: SeededRandom;
   #client: ScriptedClient<ClusterConnection> | null = null;
   readonly #bursts: ScriptedClient<ClusterConnection>[] = [];
-  #pending: 'session' | 'read' | 'small' | 'large' | null = null;
+  #pending: 'session' | 'sync' | 'read' | 'small' | 'large' | null = null;
   #nextMs = 0;
   /** The last zxid that any writer had been told of when the read was sent. */
   #seenZxid = 0;
@@ -52,7 +59,8 @@ export class Writer {
       this.#pending = null;
       if (received.kind !== 'reply') continue;
       const { zxid, err } = received.reply;
-      if (pending === 'read') {
+      if (pending === 'sync') this.#pending = 'read';
+      else if (pending === 'read') {
         demand(zxid >= this.#seenZxid, 'a linearizable read sees every earlier write', () => {
           return `${this.member.id} answers at ${formatZxid(zxid)}, after ${formatZxid(this.#seenZxid)}`;
         });
@@ -61,9 +69,12 @@ export class Writer {
     }
     if (client === null || client.isClosed) return this.#open();
     if (this.#pending !== null || nowMs < this.#nextMs) return;
-    if (this.#world.settings.linearizableReads !== true) return this.#write();
-    this.#pending = 'read';
+    const hasKey = this.#world.settings.linearizableReads === true;
+    if (!hasKey && this.#random.percent(85)) return this.#write();
+    this.#pending = hasKey ? 'read' : 'sync';
     this.#seenZxid = this.#world.acknowledgedZxid;
+    // As Meerkat's client asks for it.
+    if (!hasKey) client.send(OpCode.sync, (writer) => writer.writeString(linearizableSync.request));
     client.send(...exists('/'));
   }
 

@@ -12,8 +12,6 @@ import { type LeaseListener, LeaseStream } from '../wire/lease-stream.ts';
 import { sessionReportBytes, writeSessionReport } from '../wire/session-packets.ts';
 
 export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
-  /** Monotonic time of the last bytes of the master, or of the first dial, ms. */
-  heardMs: number;
   readonly #context: MemberContext;
   readonly #leader: number;
   readonly #target: DialTarget;
@@ -41,7 +39,6 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
     this.#target = target;
     this.#key = key;
     this.#learner = learner;
-    this.heardMs = context.clock.monotonicMs();
     this.#stream = this.#dial();
   }
 
@@ -95,7 +92,6 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   onPeerBytes(_stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
     this.#hasHeard = true;
-    this.heardMs = this.#context.clock.monotonicMs();
     const cause = this.#stream.receive(bytes, start, end);
     if (cause !== null)
       this.#learner.disconnect({ code: 'packetMalformed', leader: this.#leader, cause });
