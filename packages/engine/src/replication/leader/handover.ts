@@ -80,8 +80,7 @@ export class Handover implements TimerListener {
     }
     if (this.refusal !== null) return false;
     const ready = this.#candidates().find(
-      ({ ackedZxid, syncedZxid, askedRound, answeredRound }) =>
-        answeredRound === askedRound && Math.max(ackedZxid, syncedZxid) >= recent.newestZxid,
+      (link) => link.answeredRound === link.askedRound && !owesAck(link, recent.newestZxid),
     );
     if (ready !== undefined) this.#announce(ready.sid);
     return true;
@@ -134,6 +133,11 @@ export class Handover implements TimerListener {
       link.sendAway(successor);
     }
   }
+}
+
+/** A follower does not acknowledge what was committed while it joined. */
+function owesAck({ ackedZxid, syncedZxid, ackFromZxid }: LearnerHandler, zxid: number): boolean {
+  return Math.max(ackedZxid, syncedZxid, ackFromZxid) < zxid;
 }
 
 function takesHandover({ addition }: LearnerHandler): boolean {
