@@ -14,7 +14,7 @@ export type LearnerEndReason =
   /** No connection could be opened. `cause` is the system's error code. */
   | { readonly code: 'leaderUnreachable'; readonly leader: number; readonly cause: string }
   | { readonly code: 'leaderDisconnected'; readonly leader: number; readonly cause: string }
-  /** No packet or no lease arrived for this many ticks: `syncLimit` once the member is in sync. */
+  /** No sign of life came for this many ticks: `syncLimit` once the member is in sync. */
   | { readonly code: 'leaderSilent'; readonly leader: number; readonly ticks: number }
   | { readonly code: 'packetMalformed'; readonly leader: number; readonly cause: string }
   /** A packet that the protocol does not allow in this phase. */

@@ -21,7 +21,7 @@ const texts: {
   leaderDisconnected: ({ leader, cause }) =>
     `lost the connection to the leader, server ${leader}: ${cause}`,
   leaderSilent: ({ leader, ticks }) =>
-    `received nothing from the leader, server ${leader}, for ${ticks} ticks, or no lease in time`,
+    `received nothing from the leader, server ${leader}, for ${ticks} ticks, or only late packets`,
   packetMalformed: ({ leader, cause }) =>
     `the leader, server ${leader}, sent a malformed packet: ${cause}`,
   packetUnexpected: ({ type, phase }) =>

@@ -294,3 +294,27 @@ test('a leader that commits at a high rate stays, however long the queue is', ()
   assert.ok(cluster.until(() => writer.received.length === 21) > 12_000);
   assert.deepEqual(cluster.roles, []);
 });
+
+test('followers leave a leader that runs only for a moment between long pauses', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  for (let pauses = 0; pauses < 2; pauses++) {
+    leader.pause(6000);
+    cluster.advance(6001);
+  }
+  assert.equal(cluster.world.members[1]?.role, 'leading');
+});
+
+test('followers stay with a leader that pauses once, for less than syncLimit', () => {
+  const cluster = started();
+  cluster.leader.pause(8500);
+  cluster.advance(30_000);
+  assert.deepEqual(cluster.roles, []);
+});
+
+test('followers stay with a leader that runs, although round trips leave them no lease', () => {
+  const cluster = started();
+  for (const host of ['host1', 'host2']) cluster.fabric.setSlow(host, 'host3', 6000);
+  cluster.advance(60_000);
+  assert.deepEqual(cluster.roles, []);
+});

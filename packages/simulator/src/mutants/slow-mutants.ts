@@ -59,6 +59,15 @@ export const slowMutants: readonly Mutant[] = [
     isOfLiveness,
   },
   {
+    name: 'throttled-leader-stays',
+    fault: 'followers stay with a leader that sends now and then, but commits too late',
+    detectedBy: { seed: 20 },
+    file: 'engine/replication/learner/lease-renewal.js',
+    find: 'if (isOnTime)',
+    replace: 'if (true)',
+    isOfLiveness,
+  },
+  {
     name: 'slow-candidate-stays',
     fault: 'a candidate with a slow disk keeps a healthy quorum waiting',
     detectedBy: { script: 'slow-disks.test.ts' },

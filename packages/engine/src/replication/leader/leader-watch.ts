@@ -144,7 +144,7 @@ export class LeaderWatch implements SilenceWatcher {
     // Reports of sessions and of progress tell a backlog from a silence.
     const silentMs = clock.monotonicMs() - Math.max(lease.startMs, this.heardMs());
     const backlogMs = hold.unheardMs - silentMs;
-    this.#lateHalfTicks = backlogMs > this.#context.config.tickTimeMs ? this.#lateHalfTicks + 1 : 0;
+    this.#lateHalfTicks = backlogMs > this.limitMs() / 5 ? this.#lateHalfTicks + 1 : 0;
     if (this.#isTooSlow) return this.#leader.onQuorumSilent();
     if (stuckDisk !== null) {
       if (this.#leader.handOver(null, stuckDisk) !== null) this.#leader.finishThenEnd(stuckDisk);

@@ -242,14 +242,11 @@ export class Learner
     if (!this.#isSettled) this.#silence.check();
   }
 
-  /**
-   * See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. A
-   * leader with a slow processor still sends, but its leases are as late as its commits.
-   */
+  /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
   heardMs(): number {
-    const { clock, lease } = this.#context;
-    if (this.isPaused) return clock.monotonicMs();
-    return this.#phase === 'serving' ? Math.min(this.#heardMs, lease.startMs) : this.#heardMs;
+    if (this.isPaused) return this.#context.clock.monotonicMs();
+    const renewal = this.#phase === 'serving' ? this.#renewal : null;
+    return Math.min(this.#heardMs, renewal?.heardMs ?? this.#heardMs);
   }
 
   limitMs(): number {

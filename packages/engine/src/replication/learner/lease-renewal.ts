@@ -21,6 +21,10 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   #roundMs: number | null = null;
   /** The streams of the observers that follow this member; null when it accepts none. */
   #observers: LeaseStreams | null = null;
+  /** The start of the last round, on the leader's clock. */
+  #lastRoundMs = 0;
+  /** When a round last arrived that the leader had begun on time, or the first dial, ms. */
+  #punctualMs: number;
   #stream: LeaseStream;
   #hasHeard = false;
   #timer = 0;
@@ -39,7 +43,16 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
     this.#target = target;
     this.#key = key;
     this.#learner = learner;
+    this.#punctualMs = context.clock.monotonicMs();
     this.#stream = this.#dial();
+  }
+
+  /**
+   * The leader's last sign of life, ms. A leader with a slow processor sends now and then, and runs
+   * too rarely to give way. So a round counts only if it begins on time, or renews the lease.
+   */
+  get heardMs(): number {
+    return Math.max(this.#punctualMs, this.#context.lease.startMs);
   }
 
   /** Renews the leases of observers too. Their origin is their first stream to this member. */
@@ -76,6 +89,10 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   }
 
   onRound(roundMs: number): void {
+    const { clock, lease } = this.#context;
+    const isOnTime = roundMs - this.#lastRoundMs <= 1.25 * lease.intervalMs;
+    if (isOnTime) this.#punctualMs = clock.monotonicMs();
+    this.#lastRoundMs = roundMs;
     this.#roundMs = roundMs;
   }
 
