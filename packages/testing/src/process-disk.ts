@@ -2,6 +2,7 @@ import type {
   Compression,
   CreateOptions,
   Disk,
+  DiskChange,
   DiskDone,
   ReadableFile,
   SmallFile,
@@ -85,6 +86,10 @@ export class ProcessDisk implements Disk {
 
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void {
     this.#disk.replaceSmallFilesLater(steps, this.track(done));
+  }
+
+  changeLater(change: DiskChange, done: DiskDone): void {
+    this.#disk.changeLater(change, this.track(done));
   }
 
   remove(path: string): void {

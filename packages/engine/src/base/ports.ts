@@ -225,6 +225,8 @@ export interface Disk {
    * already, its directory is synced too.
    */
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void;
+  /** Makes a change in the background. It is durable when `done` is called. */
+  changeLater(change: DiskChange, done: DiskDone): void;
   /** Removes a file. */
   remove(path: string): void;
   /** Removes a directory and the files in it. */
@@ -278,6 +280,16 @@ export function inPlaceOffset(old: Uint8Array, { bytes, mayGrow }: SmallFile): n
   if (bytes.length !== old.length) return mayGrow === true && differing < 0 ? old.length : -1;
   return differing < 0 ? 0 : differing === old.length - 1 ? differing : -1;
 }
+
+/** A call of the method `kind` of `Disk`, for `changeLater`. */
+export type DiskChange = { readonly path: string } & (
+  | { readonly kind: 'makeDirectory' | 'remove' | 'removeDirectory' | 'syncFile' }
+  | { readonly kind: 'rename'; readonly to: string }
+  | { readonly kind: 'truncate'; readonly sizeBytes: number }
+);
+
+/** The methods that change files: those of a `Disk`, or those of `SmallFileWriter.change`. */
+export type DiskChanger = Pick<Disk, Exclude<DiskChange['kind'], 'syncFile'> | 'replaceSmallFile'>;
 
 /** Options of `Disk.create`. */
 export interface CreateOptions {

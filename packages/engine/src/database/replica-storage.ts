@@ -229,17 +229,15 @@ export class ReplicaStorage {
     return this.#log;
   }
 
-  /** Creates an empty database. Its first snapshot is on disk before its first transaction. */
+  /** Creates an empty database. Log no transaction until `files` has stored its snapshot. */
   createDatabase(): void {
     const { snapshots } = this.#mustHaveDirectories();
     assert(this.#state.lastProcessedZxid <= 0, 'a new database has no transactions');
     this.#state.lastProcessedZxid = 0;
     const path = `${snapshots}/${snapshotFileName(asZxid(0), 'none')}`;
     const { serializeLastProcessedZxid } = this.#config.snapshot;
-    this.#ports.disk.replaceSmallFile(
-      path,
-      snapshotBytes(this.#database, serializeLastProcessedZxid),
-    );
+    const bytes = snapshotBytes(this.#database, serializeLastProcessedZxid);
+    this.history.updateLater(null, { path, bytes });
   }
 
   /** Writes the log at the end of a turn. */
@@ -293,12 +291,13 @@ export class ReplicaStorage {
     this.#closing = [done];
     // Cancelling a snapshot also cancels the replacement of the old files by it.
     this.#adoption = null;
-    const closed: DiskDone = (error) => {
-      const waiters = this.#closing ?? [];
-      this.#log = null;
-      this.#closing = null;
-      for (const waiter of waiters) waiter(error);
-    };
+    const closed: DiskDone = (error) =>
+      this.files.whenDurable(() => {
+        const waiters = this.#closing ?? [];
+        this.#log = null;
+        this.#closing = null;
+        for (const waiter of waiters) waiter(error);
+      });
     const closeLog = (): void =>
       this.files.whenDurable(() => (this.#log === null ? closed(null) : this.#log.close(closed)));
     if (this.#snapshots === null) closeLog();
@@ -306,8 +305,8 @@ export class ReplicaStorage {
   }
 
   /**
-   * Cuts the log after `zxid` and recovers the state at that point. The log is closed before, and
-   * open afterwards. If it cannot be cut there, the member has no history any more.
+   * Begins to cut the closed log after `zxid`. Call `reload` when `files` has ended. If it cannot
+   * be cut there, the member has no history any more, and the log is open again.
    */
   truncate(zxid: Zxid): void {
     assert(this.#log === null, 'a log is closed before it is cut');
@@ -316,15 +315,13 @@ export class ReplicaStorage {
     try {
       const point = cutPoint(disk, snapshots, logs, zxid);
       this.history.beforeCut(zxid);
-      this.history.settingAside(() => truncateLog(disk, snapshots, logs, point));
+      this.history.changeLater((changer) => truncateLog(disk, snapshots, logs, point, changer));
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       // A stale history must not return to the ensemble [ZOOKEEPER-3701].
       this.#distrust(error);
       this.open();
-      return;
     }
-    this.reload();
   }
 
   /** Recovers the database from disk, replacing the state in memory, and opens the log. */
@@ -346,8 +343,8 @@ export class ReplicaStorage {
   }
 
   /**
-   * Replaces all files by the snapshot of `receive`, whose source may end after this call. Sets
-   * newer files aside, and opens the log.
+   * Replaces all files by the snapshot of `receive`, whose source must not end before `files` has.
+   * Sets newer files aside, and opens the log.
    *
    * @param sharedZxid the last transaction of the files that the new history has too: 0 if they are
    *   another history; null if they are not known to differ
@@ -361,19 +358,26 @@ export class ReplicaStorage {
     const zxid = asZxid(this.#state.lastProcessedZxid);
     const isOther = this.isDistrusted || sharedZxid === 0;
     if (!isOther) this.history.beforeCut(zxid);
-    this.history.settingAside(() => announceAdoption(disk, directories, zxid, isOther, sharedZxid));
+    this.history.changeLater((changer) =>
+      announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer),
+    );
+    const finish: DiskDone = (error) => {
+      if (error !== null) return done(error);
+      this.history.doubt = null;
+      this.#unbrokenFrom = asZxid(this.#state.lastProcessedZxid);
+      this.open();
+      done(null);
+    };
     this.#adoption = (error) => {
       if (error !== null) return done(error);
       try {
-        this.history.settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
-        this.history.doubt = null;
+        this.history.changeLater((changer) => finishAdoption(disk, dataDir, dataLogDir, changer));
       } catch (cause) {
         if (!(cause instanceof DiskError)) throw cause;
         return done(cause);
       }
-      this.#unbrokenFrom = asZxid(this.#state.lastProcessedZxid);
-      this.open();
-      done(null);
+      this.#adoption = finish;
+      this.files.whenDurable(() => this.files.hasFailed || this.#endAdoption(null));
     };
   }
 

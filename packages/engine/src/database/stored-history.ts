@@ -4,7 +4,7 @@
  */
 import { assert, decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
-import type { Disk, Ports, SmallFile } from '../base/ports.ts';
+import type { Disk, DiskChanger, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type DataDirectories,
@@ -41,10 +41,12 @@ import {
 import type { Database } from './database.ts';
 import { areMixed, doubtOf, isAcceptable } from './history-proof.ts';
 
+type Change = (changer: DiskChanger) => void;
+
 export class StoredHistory {
   /** Why the files are not trusted; null when they are. */
   doubt: StorageError | null = null;
-  /** Writes the record and the epochs while a role runs. */
+  /** Changes the files while a role runs. */
   readonly files: SmallFileWriter;
   readonly #disk: Disk;
   readonly #ports: Ports;
@@ -56,6 +58,8 @@ export class StoredHistory {
   #stored: HistoryRecord | null = null;
   /** The file with `#record` in both directories, once `files` has ended; null if one lacks it. */
   #text: string | null = null;
+  /** The logs and snapshots of earlier processes that this one has not synced. */
+  #inherited: Set<string> | null = null;
 
   /** @param notice receives events that an operator has to know of */
   constructor(ports: Ports, config: ReplicaConfig, notice: (kind: string, text: string) => void) {
@@ -150,10 +154,14 @@ export class StoredHistory {
     const { dataDir, dataLogDir } = config;
     const isMember = config.ensemble !== null;
     // Also needed when the directory of a member is started as a standalone server.
-    this.settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
+    this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
-    const report = recover(disk, recoveryOptionsOf(config), database);
+    this.#inherited ??= new Set(this.#dataPaths());
+    const inherited = this.#inherited;
+    const report = recover(disk, recoveryOptionsOf(config), database, (path) =>
+      inherited.delete(path),
+    );
     const doubt = doubtOf(disk, config, database, report);
     if (doubt !== null) {
       if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
@@ -189,28 +197,36 @@ export class StoredHistory {
   beforeCut(zxid: number): void {
     if (this.#record === null) return;
     const { durableZxids, acceptedZxid } = this.#record;
-    this.update({
+    this.updateLater({
       durableZxids: durableZxids.filter((each) => each <= zxid),
       acceptedZxid: acceptedZxid <= zxid ? acceptedZxid : -1,
     });
   }
 
+  /** Makes the changes of an action through `files`. It may set files aside. */
+  changeLater(action: Change): void {
+    this.#settingAside(action, (each) => {
+      this.#stored = this.stored;
+      this.files.change(each);
+    });
+  }
+
   /** Runs an action that may set files aside. Reports them, and keeps them within their limits. */
-  settingAside(action: () => void): void {
-    const list = (): ReturnType<typeof listSetAside> => listSetAside(this.#disk, this.#directories);
-    const lastNumber = list().at(-1)?.number ?? 0;
-    action();
-    const added = list().filter(({ number }) => number > lastNumber);
-    if (added.length === 0) return;
-    for (const files of added) this.#notice(`files ${files.kind}`, setAsideText(files));
-    for (const { directories } of trimSetAside(
-      this.#disk,
-      this.#directories,
-      this.#config.limits,
-    )) {
-      const text = `${directories.join(' and ')} is removed: the files that are set aside exceed their limit`;
-      this.#notice('files removed', text);
-    }
+  #settingAside(action: Change, run = (each: Change): void => each(this.#disk)): void {
+    const [disk, directories] = [this.#disk, this.#directories];
+    const lastNumber = listSetAside(disk, directories).at(-1)?.number ?? 0;
+    const trim: Change = (changer) => {
+      for (const removed of trimSetAside(disk, directories, this.#config.limits, changer)) {
+        const text = `${removed.directories.join(' and ')} is removed: the files that are set aside exceed their limit`;
+        this.#notice('files removed', text);
+      }
+    };
+    run(action);
+    this.files.whenDurable(() => {
+      const added = listSetAside(disk, directories).filter(({ number }) => number > lastNumber);
+      for (const files of added) this.#notice(`files ${files.kind}`, setAsideText(files));
+      if (added.length > 0) run(trim);
+    });
   }
 
   /** Reads the record. Without any data, only an operator may begin another history. */
@@ -223,9 +239,8 @@ export class StoredHistory {
     const bytes = disk.readSmallFile(`${snapshots}/${historyIdFile}`);
     const isWritten = bytes !== null && ofSnapshots !== null && isSame(ofSnapshots, ofLogs);
     this.#text = isWritten ? decodeUtf8(bytes, 0, bytes.length) : null;
-    const hasData = listSnapshots(disk, snapshots).length + listLogs(disk, logs).length > 0;
     const found = ofSnapshots ?? ofLogs;
-    if (hasData || found === null) return;
+    if (found === null || this.#dataPaths().length > 0) return;
     const isIntended = findInitializeMarkers(disk, this.#directories).length > 0;
     if (this.#config.ensemble !== null && found.epoch > 0 && !isIntended) {
       throw new StorageError(
@@ -247,7 +262,7 @@ export class StoredHistory {
   #setAheadAside({ skippedSnapshots }: RecoveryReport): void {
     const ahead = skippedSnapshots.filter(({ isAhead }) => isAhead);
     if (ahead.length === 0) return;
-    this.settingAside(() => {
+    this.#settingAside(() => {
       const aside = new SetAside(this.#disk, 'cut', this.#directories);
       for (const { file } of ahead) aside.move(file);
     });
@@ -283,14 +298,18 @@ export class StoredHistory {
   /** Sets everything aside that makes this member part of a history. A crash repeats it. */
   #discard(): void {
     const disk = this.#disk;
-    const { snapshots, logs, dataDir } = this.#directories;
-    const data = [...listLogs(disk, logs), ...listSnapshots(disk, snapshots)];
     const others = this.#existing([historyIdFile, 'currentEpoch', 'acceptedEpoch', 'restored']);
-    this.settingAside(() => {
+    this.#settingAside(() => {
       const aside = new SetAside(disk, 'replaced', this.#directories);
-      for (const path of [...data.map((file) => file.path), ...others]) aside.move(path);
+      for (const path of [...this.#dataPaths(), ...others]) aside.move(path);
     });
-    disk.remove(lossMarkerPath(dataDir, 'discard'));
+    disk.remove(lossMarkerPath(this.#config.dataDir, 'discard'));
+  }
+
+  #dataPaths(): string[] {
+    const { snapshots, logs } = this.#directories;
+    const files = [...listLogs(this.#disk, logs), ...listSnapshots(this.#disk, snapshots)];
+    return files.map(({ path }) => path);
   }
 
   #existing(names: readonly string[]): string[] {

@@ -8,7 +8,7 @@
  */
 
 import { formatZxid, utf8, type Zxid } from '@meerkat/protocol';
-import type { Disk } from '../base/ports.ts';
+import type { Disk, DiskChanger } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { type DataFile, listLogs, listSnapshots, versionDirectory } from './files/file-names.ts';
 import { readSideFile } from './files/side-files.ts';
@@ -37,26 +37,27 @@ export function announceAdoption(
   zxid: Zxid,
   isDistrusted: boolean,
   sharedZxid: Zxid | null = null,
+  changer: DiskChanger = disk,
 ): void {
+  const aside = new SetAside(disk, 'cut', directories, changer);
   if (!isDistrusted && !isAhead(disk, directories, zxid)) {
-    if (sharedZxid !== null) copyBeyond(disk, directories, sharedZxid);
+    if (sharedZxid !== null) copyBeyond(disk, directories, sharedZxid, aside);
     return;
   }
   // A snapshot of the same zxid would be overwritten, or be taken for the new one after a crash.
   for (const file of listSnapshots(disk, directories.snapshots)) {
     if (file.zxid !== zxid || isOutgoing(file)) continue;
     const name = file.name.replace(/^snapshot\.[^.]+/, `$&${outgoing}`);
-    disk.rename(file.path, `${directories.snapshots}/${name}`);
+    changer.rename(file.path, `${directories.snapshots}/${name}`);
   }
-  disk.replaceSmallFile(`${directories.snapshots}/${marker}`, utf8(formatZxid(zxid)));
+  changer.replaceSmallFile(`${directories.snapshots}/${marker}`, utf8(formatZxid(zxid)));
   // After a cut, the rest of a damaged history could look complete, and would vote without the
   // transactions that it had acknowledged.
-  if (!isDistrusted) cutBeyond(disk, directories, zxid);
+  if (!isDistrusted) cutBeyond(disk, directories, zxid, aside);
 }
 
 /** The logs stay, but a purge will remove them. */
-function copyBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void {
-  const aside = new SetAside(disk, 'cut', directories);
+function copyBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid, aside: SetAside): void {
   for (const { path } of logsFrom(listLogs(disk, directories.logs), zxid)) {
     aside.copyAfter(path, zxid);
   }
@@ -66,7 +67,7 @@ function copyBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void 
  * Cuts a history after `zxid`, so that a crash at any time leaves a prefix of it. Does nothing if
  * that prefix would lack transactions up to `zxid`.
  */
-function cutBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void {
+function cutBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid, aside: SetAside): void {
   const { logs, snapshots } = directories;
   const files = listSnapshots(disk, snapshots);
   if (!files.some((file) => file.zxid <= zxid && looksWhole(disk, file))) return;
@@ -74,7 +75,6 @@ function cutBeyond(disk: Disk, directories: DataDirectories, zxid: Zxid): void {
   // A snapshot from an earlier leader has no logs before it, so it can be the only copy of
   // committed transactions, although its name is beyond `zxid`.
   if (later.length > 0 && !canCutAfter(disk, snapshots, logs, zxid)) return;
-  const aside = new SetAside(disk, 'cut', directories);
   for (const file of later.reverse()) aside.move(file.path);
   aside.cutLogs(logs, zxid);
 }
@@ -98,7 +98,12 @@ function isAhead(disk: Disk, { logs, snapshots }: DataDirectories, zxid: Zxid): 
  *
  * @throws DiskError; StorageError `formatUnknown`
  */
-export function finishAdoption(disk: Disk, dataDir: string, dataLogDir: string): void {
+export function finishAdoption(
+  disk: Disk,
+  dataDir: string,
+  dataLogDir: string,
+  changer: DiskChanger = disk,
+): void {
   const snapshots = `${dataDir}/${versionDirectory}`;
   const text = readSideFile(disk, `${snapshots}/${marker}`);
   if (text === null) return;
@@ -107,11 +112,11 @@ export function finishAdoption(disk: Disk, dataDir: string, dataLogDir: string):
   const adopted = files.find((file) => file.zxid === zxid && !isOutgoing(file));
   // Without the snapshot nothing was replaced, and the old history stays.
   if (adopted !== undefined) {
-    const aside = new SetAside(disk, 'replaced', { dataDir, dataLogDir });
+    const aside = new SetAside(disk, 'replaced', { dataDir, dataLogDir }, changer);
     const logs = listLogs(disk, `${dataLogDir}/${versionDirectory}`);
     for (const file of [...files, ...logs].reverse()) if (file !== adopted) aside.move(file.path);
   }
-  disk.remove(`${snapshots}/${marker}`);
+  changer.remove(`${snapshots}/${marker}`);
 }
 
 function isOutgoing({ name }: DataFile): boolean {

@@ -31,6 +31,7 @@ import { snapshotBytes } from './snapshot/snapshot-writer.ts';
  * that was read is durable afterwards, including data that an earlier process has written without a
  * sync.
  *
+ * @param mayBeUnsynced is asked once about each file that was read
  * @throws StorageError with file, offset, record and remedy
  * @throws DiskError when the disk cannot be read or written
  */
@@ -38,12 +39,15 @@ export function recover(
   disk: Disk,
   options: RecoveryOptions,
   state: RecoveryState,
+  mayBeUnsynced: (path: string) => boolean = () => true,
 ): RecoveryReport {
   const { dataDir, dataLogDir, datadirAutocreate } = options;
   const directories = openDataDirectories(disk, dataDir, dataLogDir, datadirAutocreate);
   const report = new Recovery(disk, directories, options, state).run();
   repairLogTail(disk, report.repairs);
-  for (const path of report.files) if (disk.sizeBytes(path) >= 0) disk.syncFile(path);
+  for (const path of report.files.filter(mayBeUnsynced)) {
+    if (disk.sizeBytes(path) >= 0) disk.syncFile(path);
+  }
   removeLeftovers(disk, directories);
   return report;
 }

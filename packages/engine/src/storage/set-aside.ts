@@ -4,7 +4,7 @@
  */
 import type { Zxid } from '@meerkat/protocol';
 import { defaultLimits, type Limits } from '../base/limits.ts';
-import type { Disk } from '../base/ports.ts';
+import type { Disk, DiskChanger } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { listLogs, logFileName, versionDirectory } from './files/file-names.ts';
 import { LogFileReader } from './log/log-file-reader.ts';
@@ -32,17 +32,19 @@ type Parents = Pick<DataDirectories, 'dataDir' | 'dataLogDir'>;
 /** Fills one directory, which is created with its first file. */
 export class SetAside {
   readonly #disk: Disk;
+  readonly #changer: DiskChanger;
   readonly #name: string;
 
-  constructor(disk: Disk, kind: SetAsideKind, parents: Parents) {
+  constructor(disk: Disk, kind: SetAsideKind, parents: Parents, changer: DiskChanger = disk) {
     this.#disk = disk;
+    this.#changer = changer;
     const number = (listSetAside(disk, parents).at(-1)?.number ?? 0) + 1;
     this.#name = `${versionDirectory}.${kind}-${number}`;
   }
 
   /** Moves a file of a `version-2` directory, durably. */
   move(path: string, name: string = path.slice(path.lastIndexOf('/') + 1)): void {
-    this.#disk.rename(path, this.#placeFor(path, name));
+    this.#changer.rename(path, this.#placeFor(path, name));
   }
 
   /**
@@ -69,7 +71,7 @@ export class SetAside {
       fileHeaderBytes + reader.offset - offset,
     );
     bytes.set(disk.readRange(path, 0, fileHeaderBytes));
-    disk.replaceSmallFile(this.#placeFor(path, logFileName(first.zxid)), bytes);
+    this.#changer.replaceSmallFile(this.#placeFor(path, logFileName(first.zxid)), bytes);
     return offset;
   }
 
@@ -81,14 +83,14 @@ export class SetAside {
         continue;
       }
       const offset = this.copyAfter(path, zxid);
-      if (offset !== null) this.#disk.truncate(path, offset);
+      if (offset !== null) this.#changer.truncate(path, offset);
       return;
     }
   }
 
   #placeFor(path: string, name: string): string {
     const directory = `${parentOf(parentOf(path))}/${this.#name}`;
-    this.#disk.makeDirectory(directory);
+    this.#changer.makeDirectory(directory);
     return `${directory}/${name}`;
   }
 }
@@ -121,7 +123,12 @@ export function listSetAside(disk: Disk, { dataDir, dataLogDir }: Parents): SetA
  *
  * @returns what was removed
  */
-export function trimSetAside(disk: Disk, parents: Parents, limits: Limits): SetAsideFiles[] {
+export function trimSetAside(
+  disk: Disk,
+  parents: Parents,
+  limits: Limits,
+  changer: DiskChanger = disk,
+): SetAsideFiles[] {
   const { setAsideMax, setAsideBytesMax } = { ...defaultLimits, ...limits };
   const all = listSetAside(disk, parents);
   const older = (kind: SetAsideKind): SetAsideFiles[] =>
@@ -131,7 +138,7 @@ export function trimSetAside(disk: Disk, parents: Parents, limits: Limits): SetA
   for (const each of [...older('cut'), ...older('replaced')]) {
     const count = all.length - removed.length;
     if (count <= setAsideMax && sizeBytes <= setAsideBytesMax) break;
-    for (const directory of each.directories) disk.removeDirectory(directory);
+    for (const directory of each.directories) changer.removeDirectory(directory);
     sizeBytes -= each.sizeBytes;
     removed.push(each);
   }

@@ -1,5 +1,5 @@
 import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
-import type { Disk } from '../base/ports.ts';
+import type { Disk, DiskChanger } from '../base/ports.ts';
 import { listLogs, listSnapshots } from './files/file-names.ts';
 import { StorageError } from './files/storage-error.ts';
 import { LogFileReader } from './log/log-file-reader.ts';
@@ -30,6 +30,7 @@ export function truncateLog(
   snapshotDirectory: string,
   logDirectory: string,
   zxid: Zxid,
+  changer: DiskChanger = disk,
 ): TruncatedLog {
   const snapshots = listSnapshots(disk, snapshotDirectory).reverse();
   const older = snapshots.some((snapshot) => snapshot.zxid <= zxid);
@@ -39,7 +40,7 @@ export function truncateLog(
   const laterSnapshots = snapshots.filter((file) => file.zxid > zxid);
   const laterLogs = listLogs(disk, logDirectory).filter((file) => file.zxid > zxid);
   const parents = { dataDir: parentOf(snapshotDirectory), dataLogDir: parentOf(logDirectory) };
-  const aside = new SetAside(disk, 'cut', parents);
+  const aside = new SetAside(disk, 'cut', parents, changer);
   for (const { path } of laterSnapshots) aside.move(path);
   aside.cutLogs(logDirectory, zxid);
   const removed = [...laterSnapshots, ...laterLogs.reverse()].map(({ path }) => path);

@@ -4,6 +4,7 @@ import {
   type Compression,
   type CreateOptions,
   type Disk,
+  type DiskChange,
   type DiskDone,
   DiskError,
   type ReadableFile,
@@ -11,6 +12,7 @@ import {
   type WritableFile,
 } from '@meerkat/engine';
 import { syncDirectory, syncDirectoryLater } from '@meerkat/protocol/node';
+import { changeInBackground } from './background-changes.ts';
 import { CompressedWritableFile } from './compressed-writable-file.ts';
 import { errorCodeOf, toDiskError } from './disk-error.ts';
 import { diskSpaceOf } from './disk-space.ts';
@@ -98,11 +100,11 @@ export class NodeDisk implements Disk {
   }
 
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void {
-    // The callback runs outside of the promise, so that its errors end the process as usual.
-    replaceTogether(steps).then(
-      () => process.nextTick(done, null),
-      (error) => process.nextTick(done, error),
-    );
+    callBack(replaceTogether(steps), done);
+  }
+
+  changeLater(change: DiskChange, done: DiskDone): void {
+    callBack(changeInBackground(change), done);
   }
 
   remove(path: string): void {
@@ -218,6 +220,14 @@ export class NodeDisk implements Disk {
       this.#onBlocked(false);
     }
   }
+}
+
+/** The callback runs outside of the promise, so that its errors end the process as usual. */
+function callBack(work: Promise<void>, done: DiskDone): void {
+  work.then(
+    () => process.nextTick(done, null),
+    (error) => process.nextTick(done, error),
+  );
 }
 
 function isMissing(error: unknown): boolean {

@@ -108,3 +108,48 @@ test('a member whose epoch cannot be stored stops, and promises nothing', () => 
   assert.match(cluster.ended.join(), /^1: exit 1: .*acceptedEpoch: ENOSPC/);
   assert.equal(cluster.world.leader, undefined);
 });
+
+for (const sync of ['TRUNC', 'SNAP']) {
+  test(`a member that a quorum needs takes a ${sync} at the first attempt, and waits for no sync`, () => {
+    const ensemble = () => ({ commitLogCount: 0, snapshotSizeFactor: sync === 'SNAP' ? -1 : 1000 });
+    const cluster = new ScriptedCluster({ resetMs: 5, separateLogs: true, ensemble }).start();
+    write(cluster, '/before');
+    const former = cluster.leader;
+    const writer = cluster.open(former);
+    cluster.advance(100);
+    for (const host of ['host1', 'host2']) cluster.fabric.setBlocked('host3', host, true);
+    writer.send(...create('/uncommitted'));
+    untilElected(cluster, [1, 2]);
+    if (sync === 'SNAP') cluster.open(cluster.member(2)).call(...create('/after'));
+    cluster.until(() => !former.isServing);
+    cluster.advanceTicks(1);
+    cluster.crash([cluster.member(1)], 'kill');
+    for (const member of cluster.members) member.syncMs = 1500;
+    cluster.fabric.heal();
+    cluster.until(() => former.isServing && cluster.member(2).isServing, 100_000);
+    assert.ok(
+      cluster.notices.some(
+        (line) => line.includes(`gets a ${sync}`) && line.includes('follower 3'),
+      ),
+    );
+    assert.ok(cluster.notices.some((line) => line.startsWith('3: files ')));
+    assert.ok(former.epoch <= 3, `epoch ${former.epoch}`);
+    assert.ok(!former.wasPausedSince(1), 'its thread has not waited');
+  });
+}
+
+test('a handover finds a follower that has joined during the last write', () => {
+  const cluster = started();
+  cluster.crash([cluster.member(1)], 'kill');
+  cluster.member(2).syncMs = 100;
+  const writer = cluster.open(cluster.leader, { timeOut: 40_000 });
+  cluster.member(1).syncMs = 200;
+  cluster.world.start(cluster.member(1));
+  cluster.until(() => cluster.notices.at(-1)?.includes('follower 1 at') === true);
+  writer.send(...create('/last'));
+  cluster.until(() => cluster.member(1).isServing);
+  cluster.advanceTicks(1);
+  for (const member of cluster.members) member.syncMs = 0;
+  assert.equal(cluster.leader.replica?.member?.stepDown(1), null);
+  assert.ok(cluster.until(() => cluster.world.leader?.id === 1) < 100);
+});

@@ -132,7 +132,9 @@ export class LivenessSimulation extends EnsembleWorld {
   #slowAllDown(): void {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
-    const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
+    // On links and processors, a step takes longer with each member that gets its votes.
+    const load = this.#faults.slowUnderLoad.size > 0 ? Math.max(1, this.members.length / 3) : 1;
+    const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor * load;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
     this.crash(leader, 'kill');
     if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) this.start(leader);
@@ -149,6 +151,10 @@ export class LivenessSimulation extends EnsembleWorld {
         return `after ${waitedMs} ms: ${this.describeMembers()}`;
       });
     }
+    // A member waits for its disk at its start, and for the files of a reconfiguration.
+    if (this.#faults.slowUnderLoad.size > 0 || this.settings.spares > 0) return;
+    const waited = this.members.find((each) => each !== leader && each.wasPausedSince(beganMs));
+    demand(waited === undefined, 'no thread waits for a sync', () => `that of ${waited?.id} does`);
   }
 
   /** Gives each member two clients that hold locks. One of them can reach no other member. */
@@ -265,7 +271,8 @@ export class LivenessSimulation extends EnsembleWorld {
    * Demands a write at a healthy voter within the bound after each other one, until the ensemble
    * has been steady for as long. A wrong MTU shows only at a large write, so each faulty member may
    * delay that one once. A slow link or processor shows only under load, so the time begins again
-   * once for each such member that begins to lead (`guarantees.md`).
+   * once for each such member that begins to lead. It may stay while it answers each request in
+   * time, also those for a session or a linearizable read (`guarantees.md`).
    */
   #demandWrites(healthy: readonly EnsembleMember[]): void {
     const writers = this.#writers.filter(({ member }) => healthy.includes(member));
@@ -280,6 +287,8 @@ export class LivenessSimulation extends EnsembleWorld {
       this.#writeFor(stepMs);
       const nowMs = this.nowMs();
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
+      if (this.leader && this.#faults.slowUnderLoad.has(this.leader))
+        slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
       const waitedMs = nowMs - Math.max(lastMs('any'), slowLeadsMs);
       this.longestShare = Math.max(this.longestShare, waitedMs / this.#boundMs);
       const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;

@@ -126,7 +126,9 @@ export class PermanentFaults implements Obstacles {
     return {
       crash: () => world.crash(member, 'kill'),
       'lost disk': () => {
-        if (world.loseDisk(member, () => member.wipe())) world.start(member);
+        const isLost = world.loseDisk(member, () => member.wipe());
+        // A server does not start if it cannot resolve the address of its client port.
+        if (isLost && !this.#unresolved.has(host)) world.start(member);
       },
       'frozen process': () => member.pause(foreverMs),
       'hung disk': () => {

@@ -26,6 +26,8 @@ import { packetBytesMax } from './permanent-faults.ts';
 export class Writer {
   /** When a write was last acknowledged, and when one that is larger than a packet. */
   readonly succeededMs: { any: number; large: number } = { any: 0, large: 0 };
+  /** When its last request was answered. Each of them needs the leader and a quorum. */
+  answeredMs = 0;
   readonly member: EnsembleMember;
   readonly #world: EnsembleWorld;
   readonly #connect: () => ClusterConnection;
@@ -55,6 +57,7 @@ export class Writer {
     const client = this.#client;
     for (const received of client?.take() ?? []) {
       this.#world.deadlines.onHeard({ name: this.#session }, nowMs);
+      this.answeredMs = nowMs;
       const pending = this.#pending;
       this.#pending = null;
       if (received.kind !== 'reply') continue;

@@ -39,8 +39,8 @@ export const historyMutants: readonly Mutant[] = [
     fault: 'files that a snapshot of the leader replaces are deleted',
     detectedBy: { script: 'hidden-gaps.test.ts' },
     file: 'engine/storage/set-aside.js',
-    find: 'this.#disk.rename(path, this.#placeFor(path, name));',
-    replace: 'this.#disk.remove(path);',
+    find: 'this.#changer.rename(path, this.#placeFor(path, name));',
+    replace: 'this.#changer.remove(path);',
   },
   {
     name: 'foreign-votes-count',

@@ -128,7 +128,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'TRUNC reloads the database without truncating the log',
     detectedBy: { script: 'synchronisation.test.ts' },
     file: 'engine/database/replica-storage.js',
-    find: 'truncateLog(disk, snapshots, logs, point)',
+    find: 'truncateLog(disk, snapshots, logs, point, changer)',
     replace: 'point',
   },
   {

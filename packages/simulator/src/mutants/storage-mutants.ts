@@ -44,8 +44,8 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'logs are truncated only in the snapshot directory',
     detectedBy: { script: 'synchronisation.test.ts' },
     file: 'engine/database/replica-storage.js',
-    find: 'truncateLog(disk, snapshots, logs, point)',
-    replace: 'truncateLog(disk, snapshots, snapshots, point)',
+    find: 'truncateLog(disk, snapshots, logs, point, changer)',
+    replace: 'truncateLog(disk, snapshots, snapshots, point, changer)',
   },
   {
     name: 'hole-is-sent',

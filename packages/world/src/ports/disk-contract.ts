@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import {
   type Compression,
   type Disk,
+  type DiskChange,
   type DiskDone,
   DiskError,
   type WritableFile,
@@ -39,6 +40,7 @@ export const diskContract: readonly DiskRule[] = [
   { name: 'a small file is changed in its last byte, grows and shrinks', check: changesInPlace },
   { name: 'a file is cut, synced and removed', check: cutsSyncsAndRemoves },
   { name: 'a rename replaces', check: renames },
+  { name: 'files and directories are changed in the background', check: changesLater },
   { name: 'parts are read from anywhere', check: readsRanges },
   { name: 'failures carry the code of the system', check: failsWithCodes },
   {
@@ -205,6 +207,26 @@ async function renames(subject: DiskUnderTest): Promise<void> {
   assert.deepEqual(readAll(disk, `${directory}/aside/old`, 'none'), pattern(20));
   disk.removeDirectory(`${directory}/aside`);
   assert.deepEqual(disk.list(directory), []);
+}
+
+async function changesLater(subject: DiskUnderTest): Promise<void> {
+  const { disk, directory } = subject;
+  const [path, aside] = [`${directory}/file`, `${directory}/aside`];
+  const change = (what: DiskChange): Promise<void> =>
+    ended(subject, (done) => disk.changeLater(what, done));
+  await write(subject, path, pattern(20), 'none');
+  await write(subject, `${path}2`, pattern(20), 'none');
+  await change({ kind: 'truncate', path, sizeBytes: 10 });
+  await change({ kind: 'syncFile', path });
+  await change({ kind: 'makeDirectory', path: aside });
+  await change({ kind: 'rename', path, to: `${aside}/file` });
+  await change({ kind: 'remove', path: `${path}2` });
+  assert.deepEqual(disk.list(directory), ['aside']);
+  assert.deepEqual(readAll(disk, `${aside}/file`, 'none'), pattern(10));
+  await change({ kind: 'removeDirectory', path: aside });
+  assert.deepEqual(disk.list(directory), []);
+  const error = await failure(subject, (done) => disk.changeLater({ kind: 'remove', path }, done));
+  assert.equal(error.code, 'ENOENT');
 }
 
 async function readsRanges(subject: DiskUnderTest): Promise<void> {

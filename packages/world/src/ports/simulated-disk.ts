@@ -2,6 +2,7 @@ import {
   type Compression,
   type CreateOptions,
   type Disk,
+  type DiskChange,
   type DiskDone,
   DiskError,
   inPlaceOffset,
@@ -80,6 +81,8 @@ export class SimulatedDisk implements Disk {
   /** By directory: when the last of the syncs that have begun ends. */
   readonly #syncedMs = new Map<string, number>();
   #dead = false;
+  /** Whether a change runs for which the process does not wait. */
+  #isInBackground = false;
 
   constructor(clock: ManualClock, options: SimulatedDiskOptions = {}) {
     this.#clock = clock;
@@ -277,6 +280,19 @@ export class SimulatedDisk implements Disk {
     if (file !== old) this.#change({ kind: 'set', path, file });
   }
 
+  changeLater(change: DiskChange, done: DiskDone): void {
+    this.#later(change.path, done, change.kind === 'syncFile' ? 2 : 1, () => {
+      this.#isInBackground = true;
+      try {
+        if (change.kind === 'rename') this.rename(change.path, change.to);
+        else if (change.kind === 'truncate') this.truncate(change.path, change.sizeBytes);
+        else this[change.kind](change.path);
+      } finally {
+        this.#isInBackground = false;
+      }
+    });
+  }
+
   remove(path: string): void {
     this.#beginOperation('remove', path);
     this.#file(path, 'remove');
@@ -439,6 +455,7 @@ export class SimulatedDisk implements Disk {
 
   /** Lets the process wait for syncs. */
   #wait(path: string, syncs: number, delayMs = 0): void {
+    if (this.#isInBackground) return;
     const waitMs = this.#queueSyncs(path, syncs) + delayMs;
     if (waitMs > 0) this.onWait(waitMs);
   }

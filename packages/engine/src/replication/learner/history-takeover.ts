@@ -38,7 +38,7 @@ export interface TakeoverEvents {
 type Stage =
   /** Waits for DIFF, TRUNC or SNAP. */
   | 'awaited'
-  /** Closes the log before a cut or a snapshot. */
+  /** Closes the log before a cut or a snapshot, cuts it, or creates a database. */
   | 'clearing'
   | Receiving
   /** Completes the file of the snapshot, and replaces the others by it. */
@@ -151,7 +151,9 @@ export class HistoryTakeover implements TimerListener {
     file.waiting.writeBytes(bytes, start, start + taken);
     if (snapshot.isDone) {
       this.#adopt(stage);
-      file.nodeCount = snapshot.nodeCount;
+      this.#whenStored(() => {
+        file.nodeCount = snapshot.nodeCount;
+      });
     }
     return taken;
   }
@@ -181,10 +183,16 @@ export class HistoryTakeover implements TimerListener {
     if (ownZxid < 0) {
       // A log without a snapshot would not be recovered, so the history starts with an empty
       // snapshot.
+      this.#stage = 'clearing';
       storage.createDatabase();
       this.#context.onHistoryReplaced();
-    }
-    this.#succeed(asZxid(Math.max(0, ownZxid)));
+      this.#whenStored(() => this.#resumeAt(asZxid(0)));
+    } else this.#succeed(ownZxid);
+  }
+
+  /** Continues with `next` when the files are durable, unless the takeover is over by then. */
+  #whenStored(next: () => void): void {
+    this.#context.whenStored(() => this.#stage === 'over' || next());
   }
 
   /** Closes the log, then continues with `next`. */
@@ -201,9 +209,21 @@ export class HistoryTakeover implements TimerListener {
 
   /** @param digest digest of the leader's tree at `zxid`; null when it is unknown */
   #truncate(zxid: Zxid, digest: TreeDigest | null): void {
-    const { config, state, storage } = this.#context;
+    const { storage, recent } = this.#context;
+    assert(recent.outstandingCount === 0, 'a history is cut before new proposals arrive');
     this.#isMemoryStale = true;
-    this.#context.truncate(zxid);
+    storage.truncate(zxid);
+    if (storage.log !== null) return this.#checkCut(zxid, digest);
+    this.#whenStored(() => {
+      storage.reload();
+      this.#checkCut(zxid, digest);
+    });
+  }
+
+  #checkCut(zxid: Zxid, digest: TreeDigest | null): void {
+    const { config, state, storage } = this.#context;
+    this.#context.onHistoryReplaced();
+    this.#context.settleTree();
     this.#isMemoryStale = false;
     if (storage.isDistrusted) return this.#fail({ code: 'truncateFailed' });
     const end = state.lastProcessedZxid;
@@ -213,8 +233,7 @@ export class HistoryTakeover implements TimerListener {
       // The leader compares digests as well, and will send a snapshot next time.
       return this.#fail({ code: 'historyDifferent', zxid });
     }
-    this.#succeed(asZxid(state.lastProcessedZxid));
-    this.#events.resumeReading();
+    this.#resumeAt(asZxid(end));
   }
 
   #receive(announced: Announced): void {
@@ -242,7 +261,7 @@ export class HistoryTakeover implements TimerListener {
     recent.clear();
     assert(state.lastProcessedZxid === zxid, 'a snapshot ends at the zxid of SNAP');
     // If the role ends while the snapshot gets its name, the member has the history, and counts.
-    if (this.#context.durableZxid <= 0) storage.history.update(identityOf(this.identity));
+    if (this.#context.durableZxid <= 0) storage.history.updateLater(identityOf(this.identity));
     // The snapshot takes this member into the epoch, so the epoch's configuration comes first. With
     // an older one, it could be elected by voters that are no quorum any more.
     const config = readConfigText(this.configText ?? state.tree.configText);
@@ -257,13 +276,16 @@ export class HistoryTakeover implements TimerListener {
         const change = { durableZxids: [zxid], fuzzyZxid: zxid, acceptedZxid: -1 };
         this.#context.enterEpoch(epoch, this.identity, change);
       }
-      this.#context.whenStored(() => {
-        if (this.#stage !== 'adopting') return;
-        if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });
-        this.#succeed(zxid);
-        this.#events.resumeReading();
+      this.#whenStored(() => {
+        if (error === null) this.#resumeAt(zxid);
+        else this.#fail({ code: 'historyNotWritten', cause: error.message });
       });
     });
+  }
+
+  #resumeAt(lastZxid: Zxid): void {
+    this.#succeed(lastZxid);
+    this.#events.resumeReading();
   }
 
   #succeed(lastZxid: Zxid): void {

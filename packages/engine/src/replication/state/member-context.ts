@@ -271,17 +271,6 @@ export class MemberContext implements MemberServices {
     this.state.tree.setConfig(formatQuorumConfig(config), config.version, this.clock.wallMs());
   }
 
-  /**
-   * Cuts this member's history after `zxid`, on disk and in memory.
-   * @throws StorageError
-   */
-  truncate(zxid: Zxid): void {
-    assert(this.recent.outstandingCount === 0, 'a history is cut before new proposals arrive');
-    this.storage.truncate(zxid);
-    this.onHistoryReplaced();
-    this.settleTree();
-  }
-
   /** Prepares the tree for a role: it has no pending changes, and the configuration in force. */
   settleTree(): void {
     assert(!this.intake.isServing || this.intake.isReadOnly, 'no write is prepared meanwhile');

@@ -1,11 +1,22 @@
-/** Replaces small files in the background, so that the engine does not wait for their syncs. */
+/** Changes files in the background, so that the engine does not wait for their syncs. */
 import { assert } from '@meerkat/protocol';
-import type { Clock, Disk, DiskError, SmallFile } from '../../base/ports.ts';
+import type {
+  Clock,
+  Disk,
+  DiskChange,
+  DiskChanger,
+  DiskDone,
+  DiskError,
+  SmallFile,
+} from '../../base/ports.ts';
 
-/** The files of one call to the disk: see `Disk.replaceSmallFilesLater`. */
+/** See `Disk.replaceSmallFilesLater`. */
+type Steps = readonly (readonly SmallFile[])[];
+
+/** One call to the disk. */
 interface Batch {
-  readonly steps: readonly (readonly SmallFile[])[];
-  readonly onStored: () => void;
+  readonly work: Steps | DiskChange;
+  readonly onStored?: (() => void) | undefined;
 }
 
 /** Batches become durable in their order. After a failure, nothing more is written. */
@@ -31,19 +42,38 @@ export class SmallFileWriter {
     return this.#batches.length > 0;
   }
 
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
   /** The time for which the present batch has been written, ms. */
   get busyMs(): number {
     return this.isBusy ? this.#clock.monotonicMs() - this.#sinceMs : 0;
   }
 
   /** Replaces files, in the place of a waiting batch of the same ones. */
-  replace(steps: Batch['steps'], onStored: () => void = () => {}): void {
+  replace(steps: Steps, onStored?: () => void): void {
     assert(steps.length > 0, 'a batch has a file');
-    if (this.#hasFailed) return;
     const waiting = this.#batches.length > 1 ? this.#batches.at(-1) : undefined;
-    if (waiting !== undefined && pathsOf(waiting.steps) === pathsOf(steps)) this.#batches.pop();
-    const batch = { steps, onStored };
-    if (this.#batches.push(batch) === 1) this.#write(batch);
+    if (waiting !== undefined && pathsOf(waiting.work) === pathsOf(steps)) this.#batches.pop();
+    this.#add({ work: steps, onStored });
+  }
+
+  /**
+   * Collects the changes that `action` makes, and then carries them out. So the action still reads
+   * the files as they were, and changes nothing if it throws.
+   */
+  change(action: (changer: DiskChanger) => void): void {
+    const works: Batch['work'][] = [];
+    action({
+      makeDirectory: (path) => works.push({ kind: 'makeDirectory', path }),
+      remove: (path) => works.push({ kind: 'remove', path }),
+      removeDirectory: (path) => works.push({ kind: 'removeDirectory', path }),
+      rename: (path, to) => works.push({ kind: 'rename', path, to }),
+      truncate: (path, sizeBytes) => works.push({ kind: 'truncate', path, sizeBytes }),
+      replaceSmallFile: (path, bytes) => works.push([[{ path, bytes }]]),
+    });
+    for (const work of works) this.#add({ work });
   }
 
   /** Calls `done` when no file is being written any more, possibly at once. */
@@ -52,11 +82,15 @@ export class SmallFileWriter {
     else done();
   }
 
-  #write({ steps, onStored }: Batch): void {
+  #add(batch: Batch): void {
+    if (!this.#hasFailed && this.#batches.push(batch) === 1) this.#write(batch);
+  }
+
+  #write({ work, onStored }: Batch): void {
     this.#sinceMs = this.#clock.monotonicMs();
-    this.#disk.replaceSmallFilesLater(steps, (error) => {
+    const done: DiskDone = (error) => {
       this.#batches.shift();
-      if (error === null) onStored();
+      if (error === null) onStored?.();
       else {
         this.#hasFailed = true;
         this.#batches.length = 0;
@@ -67,10 +101,12 @@ export class SmallFileWriter {
       if (error === null) this.onIdle();
       // A callback may begin the next batch.
       while (this.#waiters.length > 0 && !this.isBusy) this.#waiters.shift()?.();
-    });
+    };
+    if ('kind' in work) this.#disk.changeLater(work, done);
+    else this.#disk.replaceSmallFilesLater(work, done);
   }
 }
 
-function pathsOf(steps: Batch['steps']): string {
-  return JSON.stringify(steps.map((files) => files.map(({ path }) => path)));
+function pathsOf(work: Batch['work']): string {
+  return 'kind' in work ? '' : JSON.stringify(work.map((files) => files.map(({ path }) => path)));
 }

@@ -157,17 +157,12 @@ export class SnapshotWriter implements TimerListener {
   #rename(error: DiskError | null): void {
     const run = this.#current();
     const path = `${this.#options.directory}/${snapshotFileName(run.zxid, this.#options.compression)}`;
-    let failure = error;
-    if (failure === null && this.#options.compression !== 'none') {
-      try {
-        this.#disk.syncFile(run.path);
-      } catch (cause) {
-        if (!(cause instanceof DiskError)) throw cause;
-        failure = cause;
-      }
-    }
-    if (failure !== null) return this.#remove(run, failure);
-    this.#disk.renameLater(run.path, path, this.#onRenamed);
+    const rename: DiskDone = (failure) => {
+      if (failure !== null) this.#remove(run, failure);
+      else this.#disk.renameLater(run.path, path, this.#onRenamed);
+    };
+    if (error !== null || this.#options.compression === 'none') rename(error);
+    else this.#disk.changeLater({ kind: 'syncFile', path: run.path }, rename);
   }
 
   #finish(error: DiskError | null): void {
