@@ -15,7 +15,7 @@ const snapshotBytes = Buffer.from(
   'hex',
 );
 
-const replica = { log: null } as Replica;
+const replica = { log: { path: '', fileBytes: 0, lastZxid: 0 } } as Replica;
 
 /** A disk whose deletions a test can wait for. */
 class WatchedDisk extends NodeDisk implements Disk {
@@ -63,6 +63,26 @@ test('a purge at the start and at every interval keeps the newest snapshots and 
   assert.ok(!readdirSync(directory).includes('snapshot.3'));
   task.close();
   assert.equal(clock.pendingCount, 0);
+});
+
+test('a purge waits while a leader replaces the files', () => {
+  const clock = new ManualClock();
+  const disk = new NodeDisk();
+  const listed: string[] = [];
+  disk.list = (directory) => {
+    listed.push(directory);
+    return [];
+  };
+  const config = { ...defaultReplicaConfig.snapshot, purgeIntervalMs: 3_600_000 };
+  const directories = { snapshots: 'snapshots', logs: 'none', dataDir: '', dataLogDir: '' };
+  const replacing = { log: null as Replica['log'] };
+  const ports = { clock, disk, replica: replacing as Replica };
+  new PurgeTask(ports, config, directories, silentLog).start();
+  clock.advance(5000);
+  assert.deepEqual([...listed], []);
+  replacing.log = replica.log;
+  clock.advance(1000);
+  assert.ok(listed.includes('snapshots'));
 });
 
 test('without a purge interval no file is deleted', () => {

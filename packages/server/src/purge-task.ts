@@ -70,8 +70,11 @@ export class PurgeTask implements TimerListener {
   }
 
   onTimer(): void {
-    this.#start(this.#config.retainCount);
-    this.#timer = this.#clock.startTimer(this.#config.purgeIntervalMs, this, 0);
+    // While the log is closed, the files are a mixture of two histories.
+    const isReplacing = this.#replica.log === null;
+    if (!isReplacing) this.#start(this.#config.retainCount);
+    const delayMs = isReplacing ? retryMs : this.#config.purgeIntervalMs;
+    this.#timer = this.#clock.startTimer(delayMs, this, 0);
   }
 
   close(): void {
@@ -85,5 +88,6 @@ export class PurgeTask implements TimerListener {
   }
 }
 
+const retryMs = 1000;
 /** Size of a znode in a snapshot without its path and data: two lengths, the ACL and the stat. */
 const znodeRecordBytes = 76;

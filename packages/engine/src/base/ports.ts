@@ -225,7 +225,7 @@ export interface Disk {
    * already, its directory is synced too.
    */
   replaceSmallFilesLater(steps: readonly (readonly SmallFile[])[], done: DiskDone): void;
-  /** Makes a change in the background. It is durable when `done` is called. */
+  /** Makes a change in the background, as durably as the method of that name does. */
   changeLater(change: DiskChange, done: DiskDone): void;
   /** Removes a file. */
   remove(path: string): void;

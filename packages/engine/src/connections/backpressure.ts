@@ -46,12 +46,17 @@ export class Backpressure {
     this.#network.setReading(connection.id, false);
   }
 
-  /** Resumes the connections that have caught up, at the end of a turn. */
-  resume(): void {
+  /**
+   * Resumes the connections that have caught up, at the end of a turn.
+   *
+   * @param onUnread called for each paused one, unless its client is too slow to read its replies
+   */
+  resume(onUnread: (connection: ClientConnection) => void = () => {}): void {
     if (this.#paused.size === 0 || this.#load.isBlocked) return;
     const hasRoom = this.#hasRoom();
     for (const connection of this.#paused) {
       this.#noteSlow(connection, this.unsentBytes(connection));
+      if (connection.slowBytes === 0) onUnread(connection);
       if (connection.backlog?.mayGrow === false) continue;
       const idle = connection.pendingWrites + connection.deferredCount === 0;
       if ((!hasRoom && !idle) || this.#isOverfull(connection) || connection.slowBytes > 0) continue;

@@ -30,19 +30,25 @@ export class TouchedSessions {
   }
 
   /** Adds a session that was active at an observer behind this member. */
-  touch(sessionHi: number, sessionLo: number): void {
+  touch(sessionHi: number, sessionLo: number, timeoutMs?: number): void {
     const session = this.#sessions.get(sessionHi, sessionLo);
     if (session === undefined || session.isLocal) return;
+    session.connectionTimeoutMs = timeoutMs ?? session.connectionTimeoutMs;
     session.wasTouched = false;
     this.#others.add(session);
   }
 
   /**
-   * Removes sessions and passes them to `take`.
+   * Removes sessions and passes them to `visit`, each with the timeout of its connection.
    *
    * @param countMax number of sessions; the next call continues with the others
    */
-  take(countMax: number, take: (session: Session) => void): void {
+  take(
+    countMax: number,
+    visit: (report: Pick<Session, 'idHi' | 'idLo' | 'timeoutMs'>) => void,
+  ): void {
+    const take = ({ idHi, idLo, connectionTimeoutMs }: Session): void =>
+      visit({ idHi, idLo, timeoutMs: connectionTimeoutMs });
     let left = countMax;
     if (left === 0) return;
     for (const [connection, session] of this.#opening) {

@@ -187,8 +187,6 @@ export class ReplicaStorage {
   }
 
   #recover(): RecoveryReport {
-    // Each recovery proves the files anew.
-    this.history.doubt = null;
     const report = this.history.recover(this.#database);
     this.#directories = report.directories;
     this.#damagedSnapshots = report.skippedSnapshots.map(({ file }) => file);
@@ -305,7 +303,7 @@ export class ReplicaStorage {
   }
 
   /**
-   * Begins to cut the closed log after `zxid`. Call `reload` when `files` has ended. If it cannot
+   * Begins to cut the closed log after `zxid`. Call `reload` when `files` is idle. If it cannot
    * be cut there, the member has no history any more, and the log is open again.
    */
   truncate(zxid: Zxid): void {
@@ -343,7 +341,7 @@ export class ReplicaStorage {
   }
 
   /**
-   * Replaces all files by the snapshot of `receive`, whose source must not end before `files` has.
+   * Replaces all files by the snapshot of `receive`, whose source may end when `files` is idle.
    * Sets newer files aside, and opens the log.
    *
    * @param sharedZxid the last transaction of the files that the new history has too: 0 if they are
@@ -377,7 +375,7 @@ export class ReplicaStorage {
         return done(cause);
       }
       this.#adoption = finish;
-      this.files.whenDurable(() => this.files.hasFailed || this.#endAdoption(null));
+      this.files.afterSuccess(() => this.#endAdoption(null));
     };
   }
 

@@ -153,6 +153,9 @@ export class StoredHistory {
     const config = this.#config;
     const { dataDir, dataLogDir } = config;
     const isMember = config.ensemble !== null;
+    // Each recovery proves the files anew. An operator may have replaced those that were in doubt.
+    if (this.doubt !== null) this.#inherited = null;
+    this.doubt = null;
     // Also needed when the directory of a member is started as a standalone server.
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
@@ -222,11 +225,13 @@ export class StoredHistory {
       }
     };
     run(action);
-    this.files.whenDurable(() => {
+    const report = (): void => {
       const added = listSetAside(disk, directories).filter(({ number }) => number > lastNumber);
       for (const files of added) this.#notice(`files ${files.kind}`, setAsideText(files));
       if (added.length > 0) run(trim);
-    });
+    };
+    if (this.files.isBusy) this.files.afterSuccess(report);
+    else report();
   }
 
   /** Reads the record. Without any data, only an operator may begin another history. */

@@ -166,6 +166,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       session.newestPendingSequence = 0;
       session.owner = null;
       session.reporter = null;
+      session.formerReporter = null;
       session.heardMs = Number.NaN;
       const isNeeded = session.committed || this.connections.bySession(session) !== undefined;
       if (!isNeeded) sessions.remove(session.idHi, session.idLo);

@@ -111,7 +111,7 @@ export class RequestFlow implements FrameReceiver {
     if (isHolding) return;
     if (waiting.stalled.size > 0) this.#resumeStalled();
     if (this.#backlogged.size > 0) this.#resumeBacklogs();
-    this.#backpressure.resume();
+    this.#backpressure.resume(this.#onUnread);
   }
 
   /** Removes a closed connection. */
@@ -145,6 +145,11 @@ export class RequestFlow implements FrameReceiver {
     const isOpen = connection.phase === ConnectionPhase.open;
     return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
   }
+
+  /** The pings of a paused connection wait in the network, which is not the fault of its client. */
+  readonly #onUnread = (connection: ClientConnection): void => {
+    if (!this.#host.isHolding) this.#touchBeforeWait(connection);
+  };
 
   /** A request extends its session when it is read, because it may wait long, or never run. */
   #touchBeforeWait(connection: ClientConnection): void {

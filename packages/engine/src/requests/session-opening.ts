@@ -207,6 +207,7 @@ export class SessionOpening {
     if (older !== undefined) this.#host.close(older);
     this.#host.connections.attach(connection, session);
     session.owner = this.#dispatcher.pipeline;
+    session.connectionTimeoutMs = connection.sessionTimeoutMs;
     if (!session.wasTouched) this.#dispatcher.reportSession(session);
     this.#state.sessions.expiry.touch(session, this.#host.clock.nowMs, connection.sessionTimeoutMs);
     session.heardMs = this.#host.clock.nowMs;

@@ -1,5 +1,5 @@
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
-import type { Session } from './session.ts';
+import type { Session, SessionReporter } from './session.ts';
 import type { SessionTable } from './session-table.ts';
 
 /**
@@ -70,9 +70,16 @@ export class SessionExpirer {
  * Returns for how much longer the lease of its member covers a session, ms (rule 1 of
  * `session-lease.ts`). If the reports have stopped between two pings, its client may be active.
  */
-function leasedMs({ reporter, reportedMs, timeoutMs }: Session, nowMs: number): number {
-  if (reporter === null || reporter.sentMs - reportedMs >= timeoutMs / 2) return 0;
-  return reporter.receivedMs + timeoutMs - nowMs;
+function leasedMs(session: Session, nowMs: number): number {
+  const timeoutMs = session.connectionTimeoutMs;
+  const leftMs = (reporter: SessionReporter | null, reportedMs: number): number => {
+    if (reporter === null || reporter.sentMs - reportedMs >= timeoutMs / 2) return 0;
+    return reporter.receivedMs + timeoutMs - nowMs;
+  };
+  return Math.max(
+    leftMs(session.reporter, session.reportedMs),
+    leftMs(session.formerReporter, session.formerReportedMs),
+  );
 }
 
 /** The rate that late calls try to keep. It takes less than half of the thread's time. */

@@ -12,6 +12,8 @@ export class Session {
   readonly idLo: number;
   /** The negotiated timeout, ms. Part of the createSession transaction and of snapshots. */
   timeoutMs: number;
+  /** The timeout of its last known connection, ms. A reconnect negotiates it again. */
+  connectionTimeoutMs: number;
   /** Whether its closeSession is pending. Further requests are refused. */
   closing = false;
   /** Whether its createSession is applied. Only then is it part of snapshots. */
@@ -35,6 +37,9 @@ export class Session {
   /** The member that has last reported it for a lease, and the `sentMs` of that report. */
   reporter: SessionReporter | null = null;
   reportedMs = 0;
+  /** The same of the member before. After a move, the report of the old member may come last. */
+  formerReporter: SessionReporter | null = null;
+  formerReportedMs = 0;
   /** Whether the history has a move of it that is later than its connection to this replica. */
   hasMoved = false;
   /** The address that created it; null unless that happened at this replica. */
@@ -51,6 +56,7 @@ export class Session {
     this.idHi = idHi;
     this.idLo = idLo;
     this.timeoutMs = timeoutMs;
+    this.connectionTimeoutMs = timeoutMs;
   }
 }
 

@@ -31,7 +31,7 @@ import { snapshotBytes } from './snapshot/snapshot-writer.ts';
  * that was read is durable afterwards, including data that an earlier process has written without a
  * sync.
  *
- * @param mayBeUnsynced is asked once about each file that was read
+ * @param mayBeUnsynced whether a file that was read needs its sync; the caller may know better
  * @throws StorageError with file, offset, record and remedy
  * @throws DiskError when the disk cannot be read or written
  */

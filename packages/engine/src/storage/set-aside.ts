@@ -42,7 +42,7 @@ export class SetAside {
     this.#name = `${versionDirectory}.${kind}-${number}`;
   }
 
-  /** Moves a file of a `version-2` directory, durably. */
+  /** Moves a file of a `version-2` directory. */
   move(path: string, name: string = path.slice(path.lastIndexOf('/') + 1)): void {
     this.#changer.rename(path, this.#placeFor(path, name));
   }

@@ -21,7 +21,7 @@ const texts: {
   leaderDisconnected: ({ leader, cause }) =>
     `lost the connection to the leader, server ${leader}: ${cause}`,
   leaderSilent: ({ leader, ticks }) =>
-    `received nothing from the leader, server ${leader}, for ${ticks} ticks, or only late packets`,
+    `received nothing from the leader, server ${leader}, for ${ticks} ticks. Check its processor and the network`,
   packetMalformed: ({ leader, cause }) =>
     `the leader, server ${leader}, sent a malformed packet: ${cause}`,
   packetUnexpected: ({ type, phase }) =>

@@ -318,3 +318,66 @@ test('followers stay with a leader that runs, although round trips leave them no
   cluster.advance(60_000);
   assert.deepEqual(cluster.roles, []);
 });
+
+test('a follower stays with a leader that hardly runs if no quorum exists without it', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  cluster.crash([cluster.member(1)]);
+  cluster.advanceTicks(6);
+  for (let pauses = 0; pauses < 15; pauses++) {
+    leader.pause(4000);
+    cluster.advance(4001);
+  }
+  assert.deepEqual(cluster.roles, []);
+});
+
+for (const id of [1, 3]) {
+  test(`a session does not expire while member ${id} reads none of its pings, because of a burst`, () => {
+    const cluster = started();
+    const member = cluster.member(id);
+    const holder = new Holder(cluster, member, 4000);
+    const writer = cluster.open(member, { timeOut: 40_000 });
+    if (member === cluster.leader) for (const each of cluster.members) each.diskDelayMs = 3500;
+    else cluster.fabric.throttle([member.host], [cluster.leader.host], 100, 100);
+    for (let i = 0; i < 1500; i++) writer.send(...setData('/data', new Uint8Array(1000)));
+    holder.run(600);
+    holder.client.send(...setData('/lock', new Uint8Array(1)));
+    holder.run(9000, () => holder.isExpired || holder.client.isClosed);
+    assert.ok(!holder.isExpired);
+    assert.ok(!cluster.notices.some((line) => line.includes('expire')), cluster.notices.join());
+  });
+}
+
+test('a session that reconnects to a follower with a longer timeout has that one', () => {
+  const cluster = started();
+  const first = cluster.open(cluster.member(1), { timeOut: 4000 });
+  first.disconnect();
+  const client = cluster.open(cluster.member(2), { timeOut: 30_000, session: first.session });
+  for (let pings = 0; pings < 5; pings++) {
+    cluster.advance(10_000);
+    assert.equal(client.call(...exists('/data')).err, ErrorCode.ok);
+  }
+});
+
+test('a late report of its previous member leaves a client its time to move', () => {
+  const cluster = started({ voters: 5 });
+  const holder = new Holder(cluster, cluster.member(1), 15_000);
+  cluster.advance(2000);
+  cluster.fabric.setSlow('host1', 'host5', 1100);
+  holder.client.call(...exists('/'));
+  holder.client.disconnect();
+  holder.moveTo(cluster.member(2));
+  cluster.advance(4900);
+  cluster.fabric.setBlocked('host2', 'host5', true);
+  holder.run(30_000, () => holder.client.isClosed);
+  assert.ok(holder.run(30_000, () => holder.isExpired) >= 5000);
+});
+
+test('a follower with a lower minSessionTimeout than its leader keeps such clients', () => {
+  const cluster = new ScriptedCluster({ resetMs: 5 });
+  const follower = cluster.member(1);
+  follower.config = { ...follower.config, minSessionTimeoutMs: 1000 };
+  const holder = new Holder(cluster.start(), follower, 1000);
+  holder.run(10_000);
+  assert.ok(!holder.client.isClosed && !holder.isExpired);
+});

@@ -133,6 +133,22 @@ function halfReplaced(): Change {
   return change;
 }
 
+test('a voter that fails between a DIFF and its epoch still knows the old list', () => {
+  const change = new Change(three, 3);
+  const member = change.cluster.member(1);
+  change.stop(1);
+  change.restart(3, three);
+  const epochText = `"epoch":${change.cluster.leader.epoch}`;
+  member.diskFault = ({ path, bytes = new Uint8Array() }) =>
+    path.includes('historyId') && textOf(bytes).includes(epochText) ? 'EIO' : null;
+  change.restart(1, three);
+  assert.match(change.cluster.ended.join(), /^1: exit 1: .*historyId/);
+  member.diskFault = () => null;
+  change.cutOff([1, 4]);
+  for (const id of [4, 1]) change.restart(id, replaced);
+  assert.deepEqual([member.role, change.cluster.member(4).role], ['looking', 'looking']);
+});
+
 test('a quorum waits for the writes of the old list, although their voter returns with the new one', () => {
   const change = halfReplaced();
   const { cluster } = change;

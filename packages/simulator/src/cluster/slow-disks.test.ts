@@ -153,3 +153,19 @@ test('a handover finds a follower that has joined during the last write', () => 
   assert.equal(cluster.leader.replica?.member?.stepDown(1), null);
   assert.ok(cluster.until(() => cluster.world.leader?.id === 1) < 100);
 });
+
+test('a file that is removed before it is set aside does not end the member', () => {
+  const cluster = new ScriptedCluster({ resetMs: 5, checkers: false }).start();
+  const member = cluster.member(1);
+  write(cluster, '/before');
+  cluster.crash([member], 'kill');
+  const { disk, snapshotDirectory } = member;
+  const snapshots = disk.list(snapshotDirectory).filter((name) => name.startsWith('snapshot.'));
+  for (const name of snapshots) disk.corrupt(`${snapshotDirectory}/${name}`, 30, 0x55);
+  member.syncMs = 20;
+  member.start();
+  cluster.until(() => disk.list(member.config.dataDir).some((name) => name.includes('replaced')));
+  for (const name of snapshots) disk.remove(`${snapshotDirectory}/${name}`);
+  cluster.until(() => member.isServing || !member.isUp);
+  assert.deepEqual(cluster.ended, []);
+});

@@ -63,7 +63,7 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'followers stay with a leader that sends now and then, but commits too late',
     detectedBy: { seed: 20 },
     file: 'engine/replication/learner/lease-renewal.js',
-    find: 'if (isOnTime)',
+    find: 'if (!round.isLate)',
     replace: 'if (true)',
     isOfLiveness,
   },

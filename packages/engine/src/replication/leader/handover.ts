@@ -1,6 +1,6 @@
 /**
  * Passes the leadership to a follower, without an election. The leader has stopped proposing. It
- * waits until a follower has logged all proposals and answered a new PING, and names it to all
+ * waits until a follower owes no acknowledgement and has answered a new PING, and names it to all
  * learners, who then join it as after a reconfiguration. The successor checks the histories of its
  * quorum like any leader, so a wrong choice only causes an election.
  */

@@ -162,13 +162,19 @@ export class LeaderWatch implements SilenceWatcher {
    * leader that commits much is only busy.
    */
   get #isTooSlow(): boolean {
-    const { hold, limits, clock, trust } = this.#context;
+    const { hold, limits } = this.#context;
     const limitMs = this.limitMs();
     if (this.#lateHalfTicks < 2 || hold.unheardMs < 0.75 * limitMs) return false;
     const bytes = this.#broadcast.committedBytes - (this.#committedBytes[0] ?? 0);
     assert(this.#leader.servingSinceMs > 0 && bytes >= 0, 'only a leader that serves is too slow');
     const seconds = Math.min(hold.unheardMs, limitMs) / 1000;
-    if (bytes >= limits.busyBytesPerSecondMin * seconds) return false;
+    return bytes < limits.busyBytesPerSecondMin * seconds && this.isReplaceable;
+  }
+
+  /** Whether the followers are a quorum without this leader. */
+  get isReplaceable(): boolean {
+    const { clock, trust } = this.#context;
+    const limitMs = this.limitMs();
     // A slow leader delays the voters that join it, and drops others.
     const left = [...this.#left].filter(([, { ms }]) => clock.monotonicMs() - ms < limitMs);
     const connected = this.#master.learners.all().map(({ sid }) => sid);

@@ -102,11 +102,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#deadlines = this.#master.deadlines;
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
-    this.#leases = new LeaseGrants(context, this.#master, this.#broadcast);
     this.#history = new LeaderHistory(context, this.#master);
     this.#diskWait = new DiskWait(context, (reason) => this.#end(reason));
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this.#broadcast, this);
+    this.#leases = new LeaseGrants(context, this.#master, this.#broadcast, this.#watch);
     this.#laterEpochs = new LaterEpochReports(ensemble.initLimitTicks * context.config.tickTimeMs);
   }
 

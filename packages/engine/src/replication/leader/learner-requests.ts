@@ -86,10 +86,15 @@ export class LearnerRequests {
     const { state, clock } = this.#context;
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session === undefined || session.closing || session.isLocal || timeoutMs <= 0) return;
-    state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));
+    session.connectionTimeoutMs = this.#negotiatedTimeoutMs(timeoutMs);
     session.heardMs = clock.monotonicMs();
+    state.sessions.expiry.touch(session, session.heardMs, session.connectionTimeoutMs);
     // A connection that was held through the election has not been revalidated.
     session.owner ??= link;
+    if (session.reporter !== reporter) {
+      session.formerReporter = session.reporter;
+      session.formerReportedMs = session.reportedMs;
+    }
     session.reporter = reporter;
     session.reportedMs = reporter?.sentMs ?? 0;
   }

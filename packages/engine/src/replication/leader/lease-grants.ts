@@ -17,6 +17,7 @@ import type { LeaseReport } from '../wire/lease-stream.ts';
 import { readSessionReports } from '../wire/session-packets.ts';
 import { agreedRound } from './commit-rule.ts';
 import type { LeaderBroadcast } from './leader-broadcast.ts';
+import type { LeaderWatch } from './leader-watch.ts';
 
 /** The last report of a learner, or of an observer behind it, and its last lease. */
 interface Reporter extends SessionReporter {
@@ -30,6 +31,7 @@ export class LeaseGrants implements TimerListener {
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
   readonly #broadcast: LeaderBroadcast;
+  readonly #watch: Pick<LeaderWatch, 'isReplaceable'>;
   /** By learner and origin, the oldest report first. */
   readonly #reporters = new WeakMap<LearnerHandler, Map<number, Reporter>>();
   #roundMs = 0;
@@ -37,7 +39,13 @@ export class LeaseGrants implements TimerListener {
   #openRounds = 0;
   #timer = 0;
 
-  constructor(context: MemberContext, master: LearnerMaster, broadcast: LeaderBroadcast) {
+  constructor(
+    context: MemberContext,
+    master: LearnerMaster,
+    broadcast: LeaderBroadcast,
+    watch: LeaderWatch,
+  ) {
+    this.#watch = watch;
     this.#context = context;
     this.#master = master;
     this.#broadcast = broadcast;
@@ -81,8 +89,11 @@ export class LeaseGrants implements TimerListener {
   #beginRound(): void {
     const { clock, lease } = this.#context;
     this.#timer = clock.startTimer(lease.intervalMs, this, 0);
-    this.#roundMs = Math.floor(clock.monotonicMs());
-    this.#master.leases.beginRound(this.#roundMs);
+    const roundMs = Math.floor(clock.monotonicMs());
+    const isOnTime = roundMs - this.#roundMs <= 1.25 * lease.intervalMs;
+    const isLate = !isOnTime && this.#broadcast.requests !== null && this.#watch.isReplaceable;
+    this.#roundMs = roundMs;
+    this.#master.leases.beginRound({ roundMs, shortestTimeoutMs: lease.shortestTimeoutMs, isLate });
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {

@@ -2,7 +2,7 @@
 import { assert } from '@meerkat/protocol';
 import type { PeerStreamId } from '../../base/ports.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { type LeaseReport, LeaseStream } from '../wire/lease-stream.ts';
+import { type LeaseReport, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
 export class LeaseStreams {
@@ -12,7 +12,7 @@ export class LeaseStreams {
   /** By the first stream of a learner, which is its key: its second one; null until that opens. */
   readonly #offered = new Map<PeerStreamId, LeaseStream | null>();
   readonly #byId = new Map<PeerStreamId, LeaseStream>();
-  #roundMs = 0;
+  #round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, isLate: false };
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -46,7 +46,7 @@ export class LeaseStreams {
     const stream = new LeaseStream(id, peers, limits.leaseReportBytesMax, { onReport });
     this.#offered.set(learner.stream, stream);
     this.#byId.set(id, stream);
-    stream.sendRound(this.#roundMs);
+    stream.sendRound(this.#round);
     return null;
   }
 
@@ -63,9 +63,9 @@ export class LeaseStreams {
     for (const [key, stream] of this.#offered) if (stream?.id === id) this.#offered.set(key, null);
   }
 
-  beginRound(roundMs: number): void {
-    this.#roundMs = roundMs;
-    for (const stream of this.#byId.values()) if (!stream.isFull) stream.sendRound(roundMs);
+  beginRound(round: LeaseRound): void {
+    this.#round = round;
+    for (const stream of this.#byId.values()) if (!stream.isFull) stream.sendRound(round);
   }
 
   /** @param key the first stream of the learner */

@@ -360,8 +360,10 @@ export class Learner
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, this.#leader, target, key, this);
-    if (!this.#isSettled) return;
-    this.#context.storage.history.updateLater(identityOf(claim));
+    const { history } = this.#context.storage;
+    // A crash may leave the leader's transactions without its identity, but not without its lists.
+    const known = this.#isSettled ? identityOf(claim) : { lists: claim.lists };
+    if (this.#isSettled || history.record !== null) history.updateLater(known);
     this.#afterFiles(() => this.observerMaster?.announceHistory());
   }
 

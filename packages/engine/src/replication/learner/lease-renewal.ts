@@ -8,7 +8,7 @@ import type { DialTarget, PeerStreamEvents, PeerStreamId } from '../../base/port
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import type { LeaseStreams } from '../learner-master/lease-streams.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { type LeaseListener, LeaseStream } from '../wire/lease-stream.ts';
+import { type LeaseListener, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { sessionReportBytes, writeSessionReport } from '../wire/session-packets.ts';
 
 export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
@@ -18,12 +18,10 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   readonly #key: number;
   readonly #learner: { disconnect(reason: RoleEndReason): void };
   /** The last round, until it is answered. */
-  #roundMs: number | null = null;
+  #round: LeaseRound | null = null;
   /** The streams of the observers that follow this member; null when it accepts none. */
   #observers: LeaseStreams | null = null;
-  /** The start of the last round, on the leader's clock. */
-  #lastRoundMs = 0;
-  /** When a round last arrived that the leader had begun on time, or the first dial, ms. */
+  /** When a round last arrived that was not late, or the first dial, ms. */
   #punctualMs: number;
   #stream: LeaseStream;
   #hasHeard = false;
@@ -49,7 +47,7 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
 
   /**
    * The leader's last sign of life, ms. A leader with a slow processor sends now and then, and runs
-   * too rarely to give way. So a round counts only if it begins on time, or renews the lease.
+   * too rarely to give way. So a late round does not count, but the start of the lease does.
    */
   get heardMs(): number {
     return Math.max(this.#punctualMs, this.#context.lease.startMs);
@@ -76,24 +74,24 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
    * the pings that have waited are read by then.
    */
   report(): void {
-    const roundMs = this.#roundMs;
-    if (roundMs === null || this.#isClosed || this.#stream.isFull) return;
+    const round = this.#round;
+    if (round === null || this.#isClosed || this.#stream.isFull) return;
     const { intake, clock, limits } = this.#context;
-    this.#roundMs = null;
+    this.#round = null;
     const sessions = new JuteWriter(256);
     const countMax = Math.floor(limits.leaseReportBytesMax / sessionReportBytes);
     intake.touchedSessions.take(countMax, (session) => writeSessionReport(sessions, session));
     const sentMs = Math.floor(clock.monotonicMs());
+    const { roundMs } = round;
     this.#stream.sendReport({ roundMs, origin: 0, sentMs, sessions: sessions.written() });
-    this.#observers?.beginRound(roundMs);
+    this.#observers?.beginRound(round);
   }
 
-  onRound(roundMs: number): void {
+  onRound(round: LeaseRound): void {
     const { clock, lease } = this.#context;
-    const isOnTime = roundMs - this.#lastRoundMs <= 1.25 * lease.intervalMs;
-    if (isOnTime) this.#punctualMs = clock.monotonicMs();
-    this.#lastRoundMs = roundMs;
-    this.#roundMs = roundMs;
+    if (!round.isLate) this.#punctualMs = clock.monotonicMs();
+    lease.leaderShortestMs = round.shortestTimeoutMs;
+    this.#round = round;
   }
 
   onGrant(origin: number, startMs: number): void {

@@ -173,8 +173,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     link.sendUpToDate();
   }
 
-  onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number): void {
-    this.#context.intake.touchedSessions.touch(sessionHi, sessionLo);
+  onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
+    this.#context.intake.touchedSessions.touch(sessionHi, sessionLo, timeoutMs);
   }
 
   /** Disconnects an observer whose request would make the leader disconnect this follower. */

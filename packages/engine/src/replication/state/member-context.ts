@@ -171,7 +171,7 @@ export class MemberContext implements MemberServices {
     const { currentEpoch: epoch } = this.epochs;
     if (history.record === null || history.record.epoch >= epoch) return;
     // The marks may be those of a history that a leader has replaced since.
-    history.update({ epoch, marks: [], lists: [] });
+    history.update({ epoch, marks: [] });
   }
 
   /** Begins to store an accepted epoch. */

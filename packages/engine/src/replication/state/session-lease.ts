@@ -35,6 +35,8 @@ interface LeaseContext {
 }
 
 export class SessionLease implements TimerListener {
+  /** The leader extends each session by this at least, whatever its timeout. 0 without a leader. */
+  leaderShortestMs = 0;
   readonly #context: LeaseContext;
   #startMs = Number.POSITIVE_INFINITY;
   #timer = 0;
@@ -50,14 +52,12 @@ export class SessionLease implements TimerListener {
 
   /** The time between two rounds, ms. */
   get intervalMs(): number {
-    return Math.ceil(Math.min(this.#context.config.tickTimeMs / 2, this.#shortestTimeoutMs / 4));
+    return Math.ceil(Math.min(this.#context.config.tickTimeMs / 2, this.shortestTimeoutMs / 4));
   }
 
-  get #shortestTimeoutMs(): number {
-    return Math.max(
-      this.#context.config.minSessionTimeoutMs,
-      this.#context.limits.leaseTimeoutMsMin,
-    );
+  get shortestTimeoutMs(): number {
+    const { config, limits } = this.#context;
+    return Math.max(config.minSessionTimeoutMs, limits.leaseTimeoutMsMin, this.leaderShortestMs);
   }
 
   /** @param startMs that of the connections which were held; `Infinity` to serve without a lease */
@@ -76,12 +76,13 @@ export class SessionLease implements TimerListener {
   end(): void {
     this.#context.clock.cancelTimer(this.#timer);
     this.#timer = 0;
+    this.leaderShortestMs = 0;
   }
 
   onTimer(): void {
     const { clock, intake } = this.#context;
     const nowMs = clock.monotonicMs();
-    const shortestMs = servedShare * this.#shortestTimeoutMs;
+    const shortestMs = servedShare * this.shortestTimeoutMs;
     if (nowMs < this.#startMs + shortestMs)
       return this.#checkAfter(this.#startMs + shortestMs - nowMs);
     let nextMs = shortestMs;

@@ -89,8 +89,7 @@
  *       A leader gives way, and backs off by 5.5, if the others can do without it and
  *  5.8  its small files take longer than those of its followers (`disk-wait.ts`)
  *  5.9  its PINGs wait behind writes, and it commits little (`leader-watch.ts`)
- *       Its followers leave it, and it backs off too, if for `syncLimit`
- *  5.10 it neither begins a round on time nor renews their leases (`lease-renewal.ts`)
+ *  5.10 its rounds begin late, and its leases are `syncLimit` old (`lease-renewal.ts`)
  *
  *       A voter that connects after the leader has proposed its epoch
  *  6.1  joins only when a quorum without it has answered the leader since it connected, unless it

@@ -15,6 +15,16 @@ import {
 } from './quorum-packet.ts';
 import { sessionReportBytes } from './session-packets.ts';
 
+/** The start of a round. */
+export interface LeaseRound {
+  /** On the leader's clock. */
+  readonly roundMs: number;
+  /** The shortest session timeout for which the rounds are frequent enough. */
+  readonly shortestTimeoutMs: number;
+  /** Whether the leader has begun it late, and its followers can do without this leader. */
+  readonly isLate: boolean;
+}
+
 /** A learner's answer to a round of its leader. */
 export interface LeaseReport {
   /** The start of the round, on the leader's clock. */
@@ -29,7 +39,7 @@ export interface LeaseReport {
 
 /** Receives the packets of one direction. */
 export interface LeaseListener {
-  onRound?(roundMs: number): void;
+  onRound?(round: LeaseRound): void;
   /** @param report its sessions are valid during the call */
   onReport?(report: LeaseReport): void;
   /** @param startMs the start of the lease, on the clock of `origin` */
@@ -63,8 +73,13 @@ export class LeaseStream implements PacketReceiver {
     this.#send((writer) => writeBarePacket(writer, PacketType.leaseHello, key));
   }
 
-  sendRound(roundMs: number): void {
-    this.#send((writer) => writeBarePacket(writer, PacketType.leaseRound, roundMs));
+  sendRound({ roundMs, shortestTimeoutMs, isLate }: LeaseRound): void {
+    this.#send((writer) => {
+      const packet = beginPacket(writer, PacketType.leaseRound, roundMs);
+      writer.writeInt(shortestTimeoutMs);
+      writer.writeBoolean(isLate);
+      endPacket(writer, packet, null);
+    });
   }
 
   sendReport({ roundMs, origin, sentMs, sessions }: LeaseReport): void {
@@ -104,7 +119,10 @@ export class LeaseStream implements PacketReceiver {
   onPacket(packet: ReceivedPacket): void {
     const { type, zxid } = packet;
     const data = dataReader(packet);
-    if (type === PacketType.leaseRound) this.#listener.onRound?.(zxid);
+    if (type === PacketType.leaseRound) {
+      const [shortestTimeoutMs, isLate] = [data.readInt(), data.readBoolean()];
+      this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, isLate });
+    }
     if (type === PacketType.leaseGrant) this.#listener.onGrant?.(data.readLongAsDouble(), zxid);
     if (type !== PacketType.leaseReport) return;
     const [origin, sentMs] = [data.readLongAsDouble(), data.readLongAsDouble()];

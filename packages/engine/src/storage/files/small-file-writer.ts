@@ -1,13 +1,13 @@
 /** Changes files in the background, so that the engine does not wait for their syncs. */
 import { assert } from '@meerkat/protocol';
-import type {
-  Clock,
-  Disk,
-  DiskChange,
-  DiskChanger,
-  DiskDone,
+import {
+  type Clock,
+  type Disk,
+  type DiskChange,
+  type DiskChanger,
+  type DiskDone,
   DiskError,
-  SmallFile,
+  type SmallFile,
 } from '../../base/ports.ts';
 
 /** See `Disk.replaceSmallFilesLater`. */
@@ -40,10 +40,6 @@ export class SmallFileWriter {
 
   get isBusy(): boolean {
     return this.#batches.length > 0;
-  }
-
-  get hasFailed(): boolean {
-    return this.#hasFailed;
   }
 
   /** The time for which the present batch has been written, ms. */
@@ -82,20 +78,37 @@ export class SmallFileWriter {
     else done();
   }
 
+  /** Like `whenDurable`, but not after a failure. A `DiskError` of `action` is one too. */
+  afterSuccess(action: () => void): void {
+    this.whenDurable(() => {
+      try {
+        if (!this.#hasFailed) action();
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        this.#fail(error);
+      }
+    });
+  }
+
+  #fail(error: DiskError): void {
+    this.#hasFailed = true;
+    this.#batches.length = 0;
+    this.onFailed(error);
+  }
+
   #add(batch: Batch): void {
     if (!this.#hasFailed && this.#batches.push(batch) === 1) this.#write(batch);
   }
 
   #write({ work, onStored }: Batch): void {
     this.#sinceMs = this.#clock.monotonicMs();
-    const done: DiskDone = (error) => {
+    const done: DiskDone = (failure) => {
+      // A purge may have removed a file that was to be set aside.
+      const isGone = failure?.code === 'ENOENT' && 'to' in work;
+      const error = isGone && this.#disk.sizeBytes(work.path) < 0 ? null : failure;
       this.#batches.shift();
       if (error === null) onStored?.();
-      else {
-        this.#hasFailed = true;
-        this.#batches.length = 0;
-        this.onFailed(error);
-      }
+      else this.#fail(error);
       const [next] = this.#batches;
       if (next !== undefined) return this.#write(next);
       if (error === null) this.onIdle();
