@@ -22,15 +22,23 @@ export class OtherLists {
     this.#world = world;
   }
 
-  /** Kills some members, and gives them one of two other lists. Returns these members. */
-  change(): EnsembleMember[] {
+  /**
+   * Kills some members, and gives them one of two other lists. Returns these members.
+   *
+   * @param isQuorum whether they are as few as are a quorum of that list
+   */
+  change(isQuorum = false): EnsembleMember[] {
     const [random, world] = [this.#random, this.#world];
     if (!this.#isPromised) return [];
     const isNew = this.#lists.length === 0 || (this.#lists.length === 1 && random.percent(30));
     if (isNew && !this.#addList()) return [];
     const list = pick(random, this.#lists);
-    const share = pick(random, [30, 70, 100]);
-    const changed = world.members.filter(({ id }) => list.lines.has(id) && random.percent(share));
+    const share = isQuorum ? 100 : pick(random, [30, 70, 100]);
+    let changed = world.members.filter(({ id }) => list.lines.has(id) && random.percent(share));
+    for (const member of isQuorum ? changed : []) {
+      const rest = changed.filter((each) => each !== member);
+      if (new Electorate(list).isQuorum(rest.map(({ id }) => id))) changed = rest;
+    }
     for (const member of changed) this.#give(member, list);
     return changed;
   }

@@ -99,7 +99,7 @@ export class LivenessSimulation extends EnsembleWorld {
    */
   #changeLists(): void {
     this.#writeFor(100);
-    const changed = this.#lists.change();
+    const changed = this.#lists.change(this.#random.percent(50));
     const others = this.members.filter((each) => !changed.includes(each));
     if (this.#random.percent(50)) this.#separate(changed, others);
     for (const member of changed) this.start(member);
@@ -132,9 +132,7 @@ export class LivenessSimulation extends EnsembleWorld {
   #slowAllDown(): void {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
-    // On links and processors, a step takes longer with each member that gets its votes.
-    const load = this.#faults.slowUnderLoad.size > 0 ? Math.max(1, this.members.length / 3) : 1;
-    const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor * load;
+    const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
     this.crash(leader, 'kill');
     if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) this.start(leader);

@@ -1,7 +1,13 @@
 /** Faults of members and of the network that last until the end of a simulation. */
 import { type Obstacles, pick, type SeededRandom } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
-import { drawFactor, factorMax, healthySyncMs, slowdowns } from '../faults/slowdowns.ts';
+import {
+  drawFactor,
+  factorMax,
+  healthyBytesPerMs,
+  healthySyncMs,
+  slowdowns,
+} from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 
 export class PermanentFaults implements Obstacles {
@@ -54,8 +60,7 @@ export class PermanentFaults implements Obstacles {
     const [name, slowdown] = pick(this.#random, Object.entries(slowdowns));
     // Only the slowest members keep others waiting for seconds.
     let factor = this.#random.percent(30) ? factorMax : drawFactor(this.#random);
-    // A proposal may wait for two syncs, and has `syncLimit` for them (`guarantees.md`).
-    if (members.length > 1) factor = Math.min(factor, (0.45 * this.#syncLimitMs) / healthySyncMs);
+    if (members.length > 1) factor = Math.min(factor, this.#factorOfQuorumMax(name));
     this.slowestFactor = Math.max(this.slowestFactor, factor);
     for (const member of members) {
       this.#world.logEvent(`permanent fault of ${member.id}: ${name}, ${factor} times`);
@@ -90,6 +95,14 @@ export class PermanentFaults implements Obstacles {
     return ['', from, to].every(
       (host) => openedMs > (this.#forgottenMs.get(`${host}:${port}`) ?? -1),
     );
+  }
+
+  /** Returns how slow a quorum may be (`guarantees.md`). */
+  #factorOfQuorumMax(slowdown: string): number {
+    // A proposal may wait for two syncs, and has `syncLimit` for them.
+    if (slowdown === 'syncs slowly') return (0.45 * this.#syncLimitMs) / healthySyncMs;
+    if (slowdown === 'computes slowly') return factorMax;
+    return healthyBytesPerMs / (bytesPerMsOfPeer * (this.#world.members.length - 1));
   }
 
   /** Lets a member run only for a moment between pauses, as the quota of a container does. */
@@ -153,6 +166,8 @@ export class PermanentFaults implements Obstacles {
 
 /** The largest packet that passes a wrong MTU. */
 export const packetBytesMax = 1400;
+/** The bandwidth that an election needs for the votes of each other member. */
+const bytesPerMsOfPeer = 3;
 const foreverMs = 1e8;
 
 function isMember(host: string): boolean {
