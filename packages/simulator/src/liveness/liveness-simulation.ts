@@ -18,6 +18,7 @@ import { runSeeds, type SeedRuns } from '../ensemble/seed-runs.ts';
 import { healthyBytesPerMs, healthySyncMs, slowSeed } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
+import { Electorate } from '../model/electorate.ts';
 import { LockHolder } from './lock-holder.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { reconfigure } from './reconfigure.ts';
@@ -255,6 +256,8 @@ export class LivenessSimulation extends EnsembleWorld {
       return this.inject(() => member.replica?.member?.stepDown(null));
     }
     if (this.#faults.faulty.has(member)) return this.inject(() => this.#faults.strike(member));
+    // A slow member is elected only if it has had the time to catch up.
+    if (this.#isSlow && this.#slow.percent(50)) this.#writeFor(idleMs, []);
     this.crash(member, 'kill');
     this.#writeFor(random.below(random.percent(50) ? 50 : 3000));
     this.start(member);
@@ -302,9 +305,9 @@ export class LivenessSimulation extends EnsembleWorld {
     }
   }
 
-  #writeFor(ms: number): void {
+  #writeFor(ms: number, writers = this.#writers): void {
     for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
-      for (const client of [...this.#writers, ...this.#holders]) client.step();
+      for (const client of [...writers, ...this.#holders]) client.step();
       this.runFor(stepMs);
     }
   }
@@ -355,19 +358,21 @@ export class LivenessSimulation extends EnsembleWorld {
 
   /**
    * Waits for all members. While their lines differ, it waits for the voters of all lists, except
-   * those whose own lines lack the leader (`guarantees.md`).
+   * those whose own lines lack the leader, or have a quorum that does not serve (`guarantees.md`).
    */
   #untilAllServe(): void {
     const haveOneList = this.members.every(({ otherList }) => otherList === null);
     const members = haveOneList ? this.#belonging : this.#commonVoters;
-    const lacksLeader = ({ otherList }: EnsembleMember): boolean => {
+    const mayWait = ({ otherList }: EnsembleMember): boolean => {
       const { leader, configurations } = this;
-      return (
-        leader !== undefined && !(otherList?.has(leader.id) ?? configurations.isVoter(leader.id))
+      const list = otherList ?? new Electorate(configurations.inForce);
+      const absent = [...list.ids].filter(
+        (id) => !this.members.some((each) => each.id === id && each.isServing),
       );
+      return leader !== undefined && (!list.has(leader.id) || list.isQuorum(absent));
     };
     const areAllServing = (): boolean =>
-      members.every((member) => member.isServing || (!haveOneList && lacksLeader(member)));
+      members.every((member) => member.isServing || (!haveOneList && mayWait(member)));
     const describe = (): string => this.describeMembers();
     this.runUntil(areAllServing, 2 * this.#boundMs, 'all members serve without faults', describe);
   }
@@ -419,6 +424,8 @@ function drawSettings(random: SeededRandom): EnsembleSettings {
 
 /** The interval in which the writers act, ms. */
 const stepMs = 20;
+/** The time for two of the slowest syncs, ms. */
+const idleMs = 6000;
 const burstBytesMax = 400_000;
 /** The syncs in a row of an election and a write, where each directory runs one at a time. */
 const slowElectionSteps = 8;

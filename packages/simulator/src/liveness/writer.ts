@@ -36,6 +36,7 @@ export class Writer {
   readonly #bursts: ScriptedClient<ClusterConnection>[] = [];
   #pending: 'session' | 'sync' | 'read' | 'small' | 'large' | null = null;
   #nextMs = 0;
+  #writeCount = 0;
   /** The last zxid that any writer had been told of when the read was sent. */
   #seenZxid = 0;
 
@@ -83,7 +84,7 @@ export class Writer {
 
   #write(): void {
     if (this.#client === null || this.#client.isClosed) return;
-    this.#pending = this.#random.percent(25) ? 'large' : 'small';
+    this.#pending = ++this.#writeCount % 4 === 0 ? 'large' : 'small';
     this.#create(this.#client, 'x'.repeat(this.#pending === 'large' ? 3 * packetBytesMax : 1));
   }
 

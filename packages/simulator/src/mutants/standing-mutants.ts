@@ -193,10 +193,11 @@ export const standingMutants: readonly Mutant[] = [
   {
     name: 'stored-lists-ignored',
     fault: 'a quorum of a new list elects without a quorum of the list of the last leader',
-    detectedBy: { script: 'other-lists.test.ts' },
-    file: 'engine/replication/trust/claims.js',
-    find: 'isOwner ? record.lists : noIdentity.lists',
-    replace: 'noIdentity.lists',
+    detectedBy: { seed: 29 },
+    file: otherLists,
+    find: 'latest?.lists ?? []',
+    replace: '[]',
+    isOfLiveness: true,
   },
   {
     name: 'new-list-serves-unknown',
