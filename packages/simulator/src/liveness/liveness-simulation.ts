@@ -286,6 +286,7 @@ export class LivenessSimulation extends EnsembleWorld {
     let slowLeadsMs = 0;
     while (lastMs('large') < steadyMs() + this.#boundMs) {
       this.#writeFor(stepMs);
+      if (this.#isSlowLeaderNeeded(healthy)) return;
       const nowMs = this.nowMs();
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
       if (this.leader && this.#faults.slowUnderLoad.has(this.leader))
@@ -303,6 +304,16 @@ export class LivenessSimulation extends EnsembleWorld {
       demand(busyMs <= this.#boundMs, 'a leader whose disk hangs gives way', describe);
       demand(nowMs - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
     }
+  }
+
+  /** A slow leader stays if it is also cut off from a part of the quorum (`guarantees.md`). */
+  #isSlowLeaderNeeded(healthy: readonly EnsembleMember[]): boolean {
+    const { leader, fabric } = this;
+    if (leader === undefined || !this.#faults.slow.has(leader)) return false;
+    const reached = healthy.filter(
+      ({ host }) => fabric.reaches(host, leader.host) && fabric.reaches(leader.host, host),
+    );
+    return !this.#isQuorum(reached) && this.#isQuorum([leader, ...reached]);
   }
 
   #writeFor(ms: number, writers = this.#writers): void {

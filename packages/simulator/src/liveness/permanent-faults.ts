@@ -13,6 +13,7 @@ import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemb
 export class PermanentFaults implements Obstacles {
   /** The members that have a fault. */
   readonly faulty: Set<EnsembleMember> = new Set();
+  readonly slow: Set<EnsembleMember> = new Set();
   /** The members with a slow link or processor. */
   readonly slowUnderLoad: Set<EnsembleMember> = new Set();
   /** Whether each member has a proxy that accepts all connections. */
@@ -60,11 +61,12 @@ export class PermanentFaults implements Obstacles {
     const [name, slowdown] = pick(this.#random, Object.entries(slowdowns));
     // Only the slowest members keep others waiting for seconds.
     let factor = this.#random.percent(30) ? factorMax : drawFactor(this.#random);
-    if (members.length > 1) factor = Math.min(factor, this.#factorOfQuorumMax(name));
+    factor = Math.min(factor, this.#promisedFactorMax(name, members.length > 1));
     this.slowestFactor = Math.max(this.slowestFactor, factor);
     for (const member of members) {
       this.#world.logEvent(`permanent fault of ${member.id}: ${name}, ${factor} times`);
       this.#mends.push(slowdown(member, factor, this.#world));
+      this.slow.add(member);
       if (name !== 'syncs slowly') this.slowUnderLoad.add(member);
     }
   }
@@ -97,12 +99,16 @@ export class PermanentFaults implements Obstacles {
     );
   }
 
-  /** Returns how slow a quorum may be (`guarantees.md`). */
-  #factorOfQuorumMax(slowdown: string): number {
-    // A proposal may wait for two syncs, and has `syncLimit` for them.
-    if (slowdown === 'syncs slowly') return (0.45 * this.#syncLimitMs) / healthySyncMs;
+  /** Returns up to which factor `guarantees.md` promises anything for one member, or for all. */
+  #promisedFactorMax(slowdown: string, isOfAll: boolean): number {
+    const peers = this.#world.members.length - 1;
     if (slowdown === 'computes slowly') return factorMax;
-    return healthyBytesPerMs / (bytesPerMsOfPeer * (this.#world.members.length - 1));
+    // A proposal may wait for two syncs, and has `syncLimit` for them.
+    if (slowdown === 'syncs slowly')
+      return isOfAll ? (0.45 * this.#syncLimitMs) / healthySyncMs : factorMax;
+    // Votes need 3 bytes per millisecond for each peer. A leader sends each a frame in a second.
+    if (isOfAll) return healthyBytesPerMs / (3 * peers);
+    return slowdown === 'sends slowly' ? healthyBytesPerMs / (1.5 * peers) : factorMax;
   }
 
   /** Lets a member run only for a moment between pauses, as the quota of a container does. */
@@ -117,6 +123,7 @@ export class PermanentFaults implements Obstacles {
     };
     pause();
     this.#mends.push(() => clock.cancelTimer(timer));
+    this.slow.add(member);
     this.slowUnderLoad.add(member);
   }
 
@@ -166,8 +173,6 @@ export class PermanentFaults implements Obstacles {
 
 /** The largest packet that passes a wrong MTU. */
 export const packetBytesMax = 1400;
-/** The bandwidth that an election needs for the votes of each other member. */
-const bytesPerMsOfPeer = 3;
 const foreverMs = 1e8;
 
 function isMember(host: string): boolean {
