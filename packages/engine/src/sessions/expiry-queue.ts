@@ -41,13 +41,13 @@ export class ExpiryQueue {
 
   /** Stops the running time from `nowMs` on, or lets it run again. */
   setStopped(isStopped: boolean, nowMs: number): void {
-    this.#time.at(nowMs);
+    this.#time.withinStep(nowMs);
     this.#time.isStopped = isStopped;
   }
 
   /** Extends a session to `timeoutMs` after `nowMs`. Never shortens it. */
   touch(session: Session, nowMs: number, timeoutMs: number): void {
-    const bucketMs = this.#roundUp(this.#time.at(nowMs) + timeoutMs);
+    const bucketMs = this.#roundUp(this.#time.withinStep(nowMs) + timeoutMs);
     if (bucketMs <= session.bucketMs) return;
     this.remove(session);
     let bucket = this.#buckets.get(bucketMs);

@@ -4,12 +4,15 @@
  * nothing about the sender.
  *
  * At most `stepMsMax` count between two readings of the clock. So a pause never adds more time than
- * it took, and running time advances with every reading, however often the process pauses.
+ * it took, and running time advances with every reading, however often the process pauses. A long
+ * turn is a pause too, because other input waits meanwhile: its readings share one step.
  */
 export class RunningTime {
   /** While this is set, all time counts as a pause. */
   isStopped = false;
   #stepMsMax = Number.POSITIVE_INFINITY;
+  /** The part of the present step that has not passed yet, ms. */
+  #leftMs = Number.POSITIVE_INFINITY;
   #lastMs = 0;
   #pausedMs = 0;
 
@@ -26,6 +29,7 @@ export class RunningTime {
    */
   start(nowMs: number, stepMsMax: number): void {
     this.#stepMsMax = stepMsMax;
+    this.#leftMs = stepMsMax;
     this.#lastMs = nowMs;
     this.#pausedMs = 0;
     this.isStopped = false;
@@ -36,9 +40,18 @@ export class RunningTime {
    * pause since `start`. The result never decreases.
    */
   at(nowMs: number): number {
+    const runningMs = this.withinStep(nowMs);
+    this.#leftMs = this.#stepMsMax;
+    return runningMs;
+  }
+
+  /** Does the same, and begins no new step. */
+  withinStep(nowMs: number): number {
     if (nowMs > this.#lastMs) {
-      const pausedMs = nowMs - this.#lastMs - (this.isStopped ? 0 : this.#stepMsMax);
-      if (pausedMs > 0) this.#pausedMs += pausedMs;
+      const passedMs = nowMs - this.#lastMs;
+      const runMs = this.isStopped ? 0 : Math.min(passedMs, this.#leftMs);
+      this.#leftMs -= runMs;
+      this.#pausedMs += passedMs - runMs;
       this.#lastMs = nowMs;
     }
     return this.#lastMs - this.#pausedMs;
