@@ -8,6 +8,9 @@ import { build } from 'esbuild';
 const innerKeysOfSeeds =
   /^(on|is(?!Final)|has|may|can)[A-Z]|(Hi|Lo|Text|Directory|Index|Addresses|Path|Type)$/;
 
+/** Limits, times and settings. They are in a trace only if the simulator names them. */
+const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Enabled)$/;
+
 /**
  * Builds twice: the first output shows which members can be renamed.
  * @param {import('esbuild').BuildOptions & { write: false }} options
@@ -21,8 +24,17 @@ export async function buildWorker(options, page, innerKeys) {
     resolve(options.absWorkingDir ?? '', path),
   );
   const others = [...textsOf(page), ...inputs.flatMap(namespaceMembersIn)].join('\n');
-  const members = renamableMembers(textsOf(outputFiles), others, innerKeys);
+  const members = renamableMembers(textsOf(outputFiles), others, innerKeys ?? seedKeysOf(inputs));
   return build({ ...options, plugins, mangleProps: new RegExp(`^(?:${members.join('|')})$`) });
+}
+
+/** @param {readonly string[]} inputs the paths of the files of a seed's worker */
+function seedKeysOf(inputs) {
+  const own = inputs.filter((path) => /simulator[\\/]dist/.test(path) && existsSync(path));
+  const named = new Set(own.flatMap((path) => readFileSync(path, 'utf8').match(/\w+/g) ?? []));
+  /** @param {string} name */
+  const test = (name) => innerKeysOfSeeds.test(name) || (quantities.test(name) && !named.has(name));
+  return { test };
 }
 
 /**
@@ -43,7 +55,8 @@ function namespaceMembersIn(path) {
  * another key: it could then be in a file or in a message.
  * @param {readonly string[]} worker the minified code of each file
  * @param {string} page minified code
- * @param {RegExp} innerKeys the keys that are in no file or message; default: `innerKeysOfSeeds`
+ * @param {Pick<RegExp, 'test'>} innerKeys the keys that are in no file or message; default:
+ * `innerKeysOfSeeds`
  */
 export function renamableMembers(worker, page, innerKeys = innerKeysOfSeeds) {
   const { members, keys } = namesIn(worker);
