@@ -14,7 +14,7 @@
  * removed when a leader has given it this ensemble's history id, which it lacked.
  */
 import { assert, formatLine, formatZxid, utf8 } from '@meerkat/protocol';
-import type { Disk, DiskChanger } from '../../base/ports.ts';
+import type { Disk } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
 import { lossCommand, readSideFile } from '../../storage/index.ts';
 import { isProvedForeign } from './standings.ts';
@@ -44,7 +44,6 @@ export type VoterId = 'lacking' | 'synchronised' | 'unknown';
 export class ForeignVoters {
   readonly #disk: Disk;
   readonly #onFound: (voter: Candidate, epoch: number) => void;
-  readonly #change: (action: (changer: DiskChanger) => void) => void;
   readonly #voters = new Map<number, Candidate>();
   /**
    * The voters that lacked this ensemble's id when they were listed. Only those in `#voters` count.
@@ -54,16 +53,8 @@ export class ForeignVoters {
   /** The role whose answer is pending. */
   #asked: RunningEpoch | null = null;
 
-  /**
-   * @param onFound called when a voter is proved foreign while `epoch` runs
-   * @param change runs an action that changes the file, at once by default
-   */
-  constructor(
-    disk: Disk,
-    onFound: (voter: Candidate, epoch: number) => void,
-    change = (action: (changer: DiskChanger) => void): void => action(disk),
-  ) {
-    this.#change = change;
+  /** @param onFound called when a voter is proved foreign while `epoch` runs */
+  constructor(disk: Disk, onFound: (voter: Candidate, epoch: number) => void) {
     this.#disk = disk;
     this.#onFound = onFound;
   }
@@ -149,10 +140,9 @@ export class ForeignVoters {
       `server ${leader} epoch ${peerEpoch} at ${formatZxid(zxid)}`,
       ...(this.#withoutId.has(leader) ? [`server ${leader} lacks the history id`] : []),
     ]);
-    this.#change((changer) => {
-      if (lines.length === 0) changer.remove(this.#file);
-      else changer.replaceSmallFile(this.#file, utf8(`${formatLine}${lines.join('\n')}\n`));
-    });
+    if (lines.length > 0)
+      this.#disk.replaceSmallFile(this.#file, utf8(`${formatLine}${lines.join('\n')}\n`));
+    else this.#disk.remove(this.#file);
   }
 }
 

@@ -63,13 +63,9 @@ export class Trust {
     const { ensemble, config, disk } = member;
     this.#member = member;
     this.#claims = new Claims(member);
-    this.#foreignVoters = new ForeignVoters(
-      disk,
-      (voter, epoch) => {
-        member.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
-      },
-      (action) => member.storage.history.changeLater(action),
-    );
+    this.#foreignVoters = new ForeignVoters(disk, (voter, epoch) => {
+      member.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
+    });
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
   }
