@@ -8,8 +8,8 @@ import { build } from 'esbuild';
 const innerKeysOfSeeds =
   /^(on|is(?!Final)|has|may|can)[A-Z]|(Hi|Lo|Text|Directory|Index|Addresses|Path|Type)$/;
 
-/** Limits, times and settings. They are in a trace only if the simulator names them. */
-const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Enabled)$/;
+/** Quantities and settings. A trace has those that the simulator names, and those of elections. */
+const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Length|Enabled|File)$/;
 
 /**
  * Builds twice: the first output shows which members can be renamed.
@@ -32,6 +32,8 @@ export async function buildWorker(options, page, innerKeys) {
 function seedKeysOf(inputs) {
   const own = inputs.filter((path) => /simulator[\\/]dist/.test(path) && existsSync(path));
   const named = new Set(own.flatMap((path) => readFileSync(path, 'utf8').match(/\w+/g) ?? []));
+  for (const name of ['listenAttemptsMax', 'unnamedStreamsMax', 'unknownServersMax'])
+    named.add(name);
   /** @param {string} name */
   const test = (name) => innerKeysOfSeeds.test(name) || (quantities.test(name) && !named.has(name));
   return { test };
