@@ -14,7 +14,8 @@ function isHeld(cluster: ScriptedCluster, member: EnsembleMember, fault: () => v
   fault();
   for (let step = 0; member.isServing && step < 600; step++) {
     client.send(...exists('/'));
-    cluster.advance(50);
+    // An observer joins another master within a few milliseconds.
+    for (let ms = 0; ms < 50 && member.isServing; ms++) cluster.advance(1);
   }
   assert.equal(member.role, 'looking');
   cluster.advance(5);

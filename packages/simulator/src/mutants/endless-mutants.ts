@@ -18,17 +18,16 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'a session that a learner has touched lives for ten times its timeout',
     detectedBy: { seed: 1 },
     file: 'engine/replication/leader/learner-requests.js',
-    find: 'timeoutMs <= 0)\n            return;\n        state.sessions.expiry.touch(session, clock.monotonicMs(), this.#negotiatedTimeoutMs(timeoutMs));',
-    replace:
-      'timeoutMs <= 0)\n            return;\n        state.sessions.expiry.touch(session, clock.monotonicMs(), 10 * this.#negotiatedTimeoutMs(timeoutMs));',
+    find: 'session.heardMs, session.connectionTimeoutMs)',
+    replace: 'session.heardMs, 10 * session.connectionTimeoutMs)',
   },
   {
     name: 'pause-rounded-up',
     fault: 'a pause of the leader gives every session more time than it took',
     detectedBy: { seed: 1 },
     file: 'engine/sessions/running-time.js',
-    find: 'this.#pausedMs += pausedMs;',
-    replace: 'this.#pausedMs += Math.ceil(pausedMs / 2000) * 2000;',
+    find: 'this.#pausedMs += passedMs - runMs;',
+    replace: 'this.#pausedMs += Math.ceil(Math.round(passedMs - runMs) / 2000) * 2000;',
   },
   {
     name: 'first-useless-stays',

@@ -7,7 +7,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-ignored',
     fault: 'a member answers its clients although no leader confirms their sessions',
-    detectedBy: { seed: 27 },
+    detectedBy: { seed: 1 },
     file: 'engine/replication/state/session-lease.js',
     find: 'if (leftMs > 0)',
     replace: 'if (true)',
@@ -25,7 +25,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-without-quorum',
     fault: 'a leader grants leases that no quorum has confirmed',
-    detectedBy: { seed: 14 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'return agreedRound(answered, view);',
     replace: 'return this.#roundMs;',
@@ -34,7 +34,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'sessions-behind-data',
     fault: 'sessions are reported in the answers to PINGs, which wait behind a burst',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 4 },
     file: 'engine/replication/learner-master/lease-streams.js',
     find: 'this.onReport === null ||',
     replace: 'true ||',
@@ -52,7 +52,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-leader-stays',
     fault: 'a leader on a slow link keeps a healthy quorum waiting',
-    detectedBy: { seed: 5 },
+    detectedBy: { seed: 9 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'if (this.#isTooSlow)',
     replace: 'if (false)',
@@ -61,7 +61,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'throttled-leader-stays',
     fault: 'followers stay with a leader that sends now and then, but commits too late',
-    detectedBy: { script: 'leases.test.ts' },
+    detectedBy: { seed: 60 },
     file: 'engine/replication/learner/lease-renewal.js',
     find: 'if (!round.isLate)',
     replace: 'if (true)',

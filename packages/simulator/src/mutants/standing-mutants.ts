@@ -193,7 +193,7 @@ export const standingMutants: readonly Mutant[] = [
   {
     name: 'stored-lists-ignored',
     fault: 'a quorum of a new list elects without a quorum of the list of the last leader',
-    detectedBy: { seed: 29 },
+    detectedBy: { seed: 4 },
     file: otherLists,
     find: 'latest?.lists ?? []',
     replace: '[]',
