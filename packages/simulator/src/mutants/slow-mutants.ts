@@ -61,7 +61,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'throttled-leader-stays',
     fault: 'followers stay with a leader that sends now and then, but commits too late',
-    detectedBy: { seed: 60 },
+    detectedBy: { script: 'leases.test.ts' },
     file: 'engine/replication/learner/lease-renewal.js',
     find: 'if (!round.isLate)',
     replace: 'if (true)',
