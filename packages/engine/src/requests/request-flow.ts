@@ -146,7 +146,7 @@ export class RequestFlow implements FrameReceiver {
     return isOpen ? this.#host.isHolding : connection.isHandshakeHeld;
   }
 
-  /** The pings of a paused connection wait in the network, which is not the fault of its client. */
+  /** Extends the session of a paused connection, because its pings wait unread in the network. */
   readonly #onUnread = (connection: ClientConnection): void => {
     if (!this.#host.isHolding) this.#touchBeforeWait(connection);
   };

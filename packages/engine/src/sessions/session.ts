@@ -37,7 +37,7 @@ export class Session {
   /** The member that has last reported it for a lease, and the `sentMs` of that report. */
   reporter: SessionReporter | null = null;
   reportedMs = 0;
-  /** The same of the member before. After a move, the report of the old member may come last. */
+  /** The previous reporter. After a move, the report of the old member may arrive last. */
   formerReporter: SessionReporter | null = null;
   formerReportedMs = 0;
   /** Whether the history has a move of it that is later than its connection to this replica. */

@@ -135,7 +135,10 @@ export class Handover implements TimerListener {
   }
 }
 
-/** A follower does not acknowledge what was committed while it joined. */
+/**
+ * Whether a follower still has to acknowledge a transaction up to `zxid`. It sends no ACK for
+ * transactions that the leader committed before the follower began to serve.
+ */
 function owesAck({ ackedZxid, syncedZxid, ackFromZxid }: LearnerHandler, zxid: number): boolean {
   return Math.max(ackedZxid, syncedZxid, ackFromZxid) < zxid;
 }

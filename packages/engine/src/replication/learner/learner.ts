@@ -361,7 +361,7 @@ export class Learner
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, this.#leader, target, key, this);
     const { history } = this.#context.storage;
-    // A crash may leave the leader's transactions without its identity, but not without its lists.
+    // Stores the leader's lists first: a crash may keep its transactions, and lose its epoch.
     const known = this.#isSettled ? identityOf(claim) : { lists: claim.lists };
     if (this.#isSettled || history.record !== null) history.updateLater(known);
     this.#afterFiles(() => this.observerMaster?.announceHistory());

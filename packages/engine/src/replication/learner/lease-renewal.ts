@@ -21,7 +21,7 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   #round: LeaseRound | null = null;
   /** The streams of the observers that follow this member; null when it accepts none. */
   #observers: LeaseStreams | null = null;
-  /** When a round last arrived that was not late, or the first dial, ms. */
+  /** Monotonic time of the last round that was not late, or of the first dial, ms. */
   #punctualMs: number;
   #stream: LeaseStream;
   #hasHeard = false;

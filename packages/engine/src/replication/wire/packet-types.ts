@@ -107,7 +107,10 @@ const toLearner = {
 const ofLeases = {
   /** The first packet of a learner. Zxid: the key in its master's claim. No data. */
   leaseHello: 105,
-  /** Asks for a report. Zxid: the start of the round, ms. No data. */
+  /**
+   * Asks for a report. Zxid: the start of the round, ms. Data: the leader's shortest session
+   * timeout (int), and whether the round is late (boolean).
+   */
   leaseRound: 106,
   /** Answers a round, with its zxid. Data: origin, time, id and timeout of each active session. */
   leaseReport: 107,
