@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
+import { type DiskDone, parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hostToListenOn } from './configuration/client-addresses.ts';
 import {
@@ -7,7 +7,7 @@ import {
   portKinds,
   type ServerConfig,
 } from './configuration/settings/server-config.ts';
-import { moveMembersToDynamicFile } from './configuration/static-configuration.ts';
+import { moveMembersLater } from './configuration/static-configuration.ts';
 import type { ClientListener } from './listener/client-listener.ts';
 import type { Log } from './logging/log.ts';
 
@@ -27,35 +27,32 @@ export class Reconfiguration {
     this.#dynamicPorts = portsOf(ensemble?.members.members.get(serverId) ?? null);
   }
 
-  /** @param text the new members, which the engine has written to the file with this version */
-  apply(text: string, version: number): void {
-    const own = parseQuorumConfig(text).members.get(this.#config.replica.serverId) ?? null;
-    this.#saveMembers(own, version);
-    // Without any client address in the line, nothing changes, as in Java.
-    if (own !== null && portsOf(own).length > 0) this.#movePorts(own);
-  }
-
-  /** Makes zoo.cfg refer to the file to which the engine has written the members. */
-  #saveMembers(own: QuorumMember | null, version: number): void {
+  /**
+   * Makes zoo.cfg refer to the file to which the engine has written the members. A failure is only
+   * logged, because the file may be read-only.
+   */
+  select(text: string, version: number, done: DiskDone): void {
     const { file, replica } = this.#config;
     const dynamicFile = replica.ensemble?.dynamicFile ?? null;
-    if (file === null || dynamicFile === null) return;
+    if (file === null || dynamicFile === null) return done(null);
     const path = `${resolve(dynamicFile)}.${version.toString(16)}`;
-    try {
-      moveMembersToDynamicFile(file, path, portsOf(own));
-    } catch (error) {
+    const onFailed = (error: unknown): void =>
       this.#log.error(
         'the configuration file could not be updated after a reconfiguration: replace its server.N lines by the line in this message',
-        {
-          file,
-          line: `dynamicConfigFile=${path}`,
-          error: errorText(error),
-        },
+        { file, line: `dynamicConfigFile=${path}`, error: errorText(error) },
       );
-    }
+    // An exception of `done` must not become the rejection of a promise.
+    const onEnded = (): void => process.nextTick(done, null);
+    void moveMembersLater(file, path, portsOf(this.#ownIn(text)))
+      .catch(onFailed)
+      .then(onEnded);
   }
 
-  #movePorts(own: QuorumMember): void {
+  /** Listens on the client ports of this member's line in the new members. */
+  movePorts(text: string): void {
+    const own = this.#ownIn(text);
+    // Without any client address in the line, nothing changes, as in Java.
+    if (own === null || portsOf(own).length === 0) return;
     for (const kind of this.#dynamicPorts) if (own[kind] === null) this.#listener.remove(kind);
     for (const kind of portKinds) {
       const address = own[kind];
@@ -63,6 +60,10 @@ export class Reconfiguration {
         this.#listener.moveTo(kind, { host: hostToListenOn(address.host), port: address.port });
     }
     this.#dynamicPorts = portsOf(own);
+  }
+
+  #ownIn(text: string): QuorumMember | null {
+    return parseQuorumConfig(text).members.get(this.#config.replica.serverId) ?? null;
   }
 }
 

@@ -368,10 +368,11 @@ export class Server implements RunningServer {
           this.#admin?.onStateChange();
         },
         onEnsembleFailed: (exitCode) => this.#failWith(exitCode as ExitCode),
-        onMembersChanged: (text, version) => {
-          reconfiguration.apply(text, version);
+        onMembersChanged: (text) => {
+          reconfiguration.movePorts(text);
           this.#admin?.publishMembers();
         },
+        selectMembers: (text, version, done) => reconfiguration.select(text, version, done),
       }),
     });
   }

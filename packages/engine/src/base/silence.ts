@@ -11,8 +11,9 @@ export interface SilenceWatcher {
 }
 
 /**
- * Notices to the millisecond that a silence has reached its limit. A pause of this process does not
- * count, because the messages that arrived during it are read after the timer.
+ * Notices to the millisecond that a silence has reached its limit. A long pause of this process
+ * does not count, because it has asked and read nothing meanwhile. Short ones do: it runs between
+ * them, and they would add up.
  */
 export class Silence implements TimerListener {
   readonly #clock: Clock;
@@ -48,10 +49,12 @@ export class Silence implements TimerListener {
   onTimer(): void {
     const nowMs = this.#clock.monotonicMs();
     const lateMs = nowMs - this.#dueMs;
-    const pausedMs = lateMs > lateMsMax ? lateMs : 0;
+    const limitMs = this.#watcher.limitMs();
+    const pausedMs =
+      lateMs > Math.max(lateMsMax, Math.min(limitMs / 10, this.#stepMs)) ? lateMs : 0;
     this.#timer = 0;
     this.#sinceMs = Math.min(nowMs, Math.max(this.#sinceMs, this.#watcher.heardMs()) + pausedMs);
-    const leftMs = this.#sinceMs + this.#watcher.limitMs() - nowMs;
+    const leftMs = this.#sinceMs + limitMs - nowMs;
     if (leftMs > 0) this.#checkAfter(Math.min(this.#stepMs, Math.ceil(leftMs)));
     else this.#watcher.onSilent();
   }

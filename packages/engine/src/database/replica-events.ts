@@ -1,6 +1,6 @@
 import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { LeaderWait } from '../base/leader-wait.ts';
-import type { ConnectionId, DiskError } from '../base/ports.ts';
+import type { ConnectionId, DiskDone, DiskError } from '../base/ports.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { RecoveryReport, WrittenSnapshot } from '../storage/index.ts';
 
@@ -53,6 +53,11 @@ export interface EnsembleEvents {
   onEnsembleFailed(exitCode: number, failure: MemberFailure): void;
   /** Another configuration is in force: `text` is that of the config node, `version` its zxid. */
   onMembersChanged(text: string, version: number): void;
+  /**
+   * The file `<dynamicFile>.<version>` has a committed configuration. Makes the next start find it,
+   * and then calls `done`.
+   */
+  selectMembers?(text: string, version: number, done: DiskDone): void;
   /** The member has lost its leader while it had connections, and has kept or closed them all. */
   onHoldEnded?(report: HoldReport): void;
   /** The member has started, and looks for a leader. Later elections follow an `onRole`. */

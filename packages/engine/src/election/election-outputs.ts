@@ -49,6 +49,8 @@ export interface ElectionOutputs {
   connectAll(): void;
   /** Returns what this member's votes say about its files; undefined for nothing. */
   claimText(): string | undefined;
+  /** Returns whether these voters, which are a quorum, are enough to begin an epoch. */
+  areEnough(sids: ReadonlySet<number>): boolean;
   /** Is the last action of a step, so the receiver may start the next election. */
   onElected(election: Election): void;
   onNotice(notice: ElectionNotice): void;

@@ -48,6 +48,8 @@ export interface ElectorEvents {
   onUnreachable?(sid: number): void;
   /** Returns what this member's votes say about its files. Default: nothing. */
   claimText?(): string;
+  /** See `ElectionOutputs`. Default: each quorum is. */
+  areEnough?(sids: ReadonlySet<number>): boolean;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
   onUnableToListen(failure: ListenFailure): void;
   /** One of the election addresses cannot be listened on. Further attempts follow. */
@@ -108,6 +110,7 @@ export class Elector implements TimerListener {
       clearMessages: () => links.clearMessages(),
       connectAll: () => links.connectAll(),
       claimText: () => events.claimText?.(),
+      areEnough: (sids) => events.areEnough?.(sids) ?? true,
       onElected: (election) => {
         // The port may have failed during the election.
         this.#postponed = null;

@@ -52,6 +52,7 @@ class Member {
       },
       onElected: (election) => this.elections.push(election),
       claimText: () => undefined,
+      areEnough: () => true,
       onNotice: (notice) => this.notices.push(notice),
     });
   }

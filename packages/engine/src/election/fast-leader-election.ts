@@ -238,7 +238,7 @@ export class FastLeaderElection implements TimerListener {
         return this.#startTimer(finalizeWaitMs);
       }
       const tracker = this.#trackerOfProposal();
-      if (tracker.hasAllQuorums()) this.#elect(tracker);
+      if (this.#isQuorum(tracker)) this.#elect(tracker);
       else this.#waitForVotes();
     } else this.#resendProposal();
   }
@@ -271,7 +271,7 @@ export class FastLeaderElection implements TimerListener {
     this.#intervalMs *= 2;
     // Without messages, only the oracle can have changed its answer.
     const tracker = this.#trackerOfProposal();
-    if (this.#hasOwnVote() && tracker.hasAllQuorums()) this.#elect(tracker);
+    if (this.#hasOwnVote() && this.#isQuorum(tracker)) this.#elect(tracker);
     else this.#waitForVotes();
   }
 
@@ -321,7 +321,7 @@ export class FastLeaderElection implements TimerListener {
       const isTheirsBetter = this.#isBetter(notification, initial, sid);
       // A round that no other member knows is no reason to abandon one that is nearly decided.
       this.#votes.delete(sid);
-      const isDecided = this.#phase === 'finalizing' && this.#trackerOfProposal().hasAllQuorums();
+      const isDecided = this.#phase === 'finalizing' && this.#isQuorum(this.#trackerOfProposal());
       if (isDecided && !this.#isBetter(notification, this.#proposal, sid)) return;
       this.#electionEpoch = electionEpoch;
       this.#votes.clear();
@@ -405,7 +405,7 @@ export class FastLeaderElection implements TimerListener {
     if (this.#hasOwnVote()) this.#votes.set(this.#myId, this.#voteFor(this.#proposal));
     assert(this.#votes.size <= this.#view.voters.length, 'each voter has one vote in a round');
     const tracker = this.#trackerOfProposal();
-    if (!tracker.hasAllQuorums()) {
+    if (!this.#isQuorum(tracker)) {
       this.#waitForVotes();
     } else if (this.#areAllHeard(tracker)) {
       this.#elect(tracker);
@@ -528,6 +528,10 @@ export class FastLeaderElection implements TimerListener {
 
   #isBetter(a: Candidate, b: Candidate, supporter = a.leader): boolean {
     return isPreferred(a, b, this.#view, supporter);
+  }
+
+  #isQuorum(tracker: QuorumTracker): boolean {
+    return tracker.hasAllQuorums() && this.#outputs.areEnough(tracker.acks);
   }
 
   #trackerOfProposal(): QuorumTracker {

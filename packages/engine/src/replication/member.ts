@@ -253,7 +253,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
-    const { storage, applier, trust, joinTimeout, backoff, hold, clock, state } = this.context;
+    const { storage, applier, trust, joinTimeout, backoff, hold, lease, clock, state } =
+      this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
     const isStale = storage.areFilesBehind || (running instanceof Learner && running.isMemoryStale);
@@ -264,7 +265,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (from.kind === 'joining') joinTimeout.onAttemptFailed(clock.monotonicMs() - from.sinceMs);
     else {
       this.context.attempt(() => trust.forget());
-      joinTimeout.onLeaderLost(hold.unheardMs);
+      joinTimeout.onLeaderLost(Math.max(hold.unheardMs, clock.monotonicMs() - lease.startMs));
       backoff.onServed(state.lastProcessedZxid, running instanceof Leader);
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
@@ -290,7 +291,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       recent.outstandingCount > 0 && recent.zxidOf(recent.committedEnd) === now.version;
     if (!isNext) this.context.writeConfigNode();
     this.#events.ensemble?.onMembersChanged(formatQuorumConfig(now), now.version);
-    this.context.attempt(() => this.context.membership.settle());
     const { myId } = this.context.ensemble;
     const addressesOf = (config: typeof now): string =>
       JSON.stringify(config.members.get(myId)?.addresses ?? []);
@@ -569,6 +569,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         onUnreachable: (sid) => this.#hear(sid, () => this.context.voters.hearNothing(sid)),
         onElected: (election) => this.#becomeJoining(election),
         claimText: () => claimTextOf(elector.election.proposal, this.context),
+        areEnough: (sids) => this.context.trust.areEnough(sids),
         onListenFailed: (failure) => this.context.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
         onNotice: ({ kind, sid, text }) => this.context.notice(kind, sid, text),

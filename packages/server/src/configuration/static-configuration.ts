@@ -1,6 +1,8 @@
 import { copyFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { rename, writeFile } from 'node:fs/promises';
 import { dirname, relative } from 'node:path';
-import { decodeLine, syncDirectory } from '@meerkat/protocol/node';
+import { promisify } from 'node:util';
+import { decodeLine, syncDirectory, syncDirectoryLater } from '@meerkat/protocol/node';
 import { findGarbledPaths } from './garbled-paths.ts';
 import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { hasPathsRelativeToFile } from './relative-paths.ts';
@@ -24,6 +26,31 @@ export function moveMembersToDynamicFile(
   dynamicFile: string,
   movedPorts: readonly PortKind[],
 ): void {
+  const { text, options } = prepareMove(path, dynamicFile, movedPorts);
+  writeFileSync(`${path}.tmp`, text, options);
+  renameSync(`${path}.tmp`, path);
+  // After this call the engine deletes the proposed configuration, so the change must be durable.
+  syncDirectory(dirname(path));
+}
+
+/** Does the same, and waits for the disk in the thread pool. */
+export async function moveMembersLater(
+  path: string,
+  dynamicFile: string,
+  movedPorts: readonly PortKind[],
+): Promise<void> {
+  const { text, options } = prepareMove(path, dynamicFile, movedPorts);
+  await writeFile(`${path}.tmp`, text, options);
+  await rename(`${path}.tmp`, path);
+  await promisify(syncDirectoryLater)(dirname(path));
+}
+
+/** Makes the copy, and returns the new content. */
+function prepareMove(
+  path: string,
+  dynamicFile: string,
+  movedPorts: readonly PortKind[],
+): { text: string; options: { encoding: 'latin1'; flush: true; mode: number } } {
   const file = readPropertiesFile(path);
   const { properties } = file;
   const lines = linesForJava(file);
@@ -40,13 +67,9 @@ export function moveMembersToDynamicFile(
   const isMovable = hasPathsRelativeToFile(properties);
   const name = isMovable ? relative(dirname(path), dynamicFile) : dynamicFile;
   kept.push(`dynamicConfigFile=${escapeValue(name)}`, '');
-  const temporary = `${path}.tmp`;
   // The file may contain passwords, so its replacement must not have more readers.
   const { mode } = statSync(path);
-  writeFileSync(temporary, kept.join('\n'), { encoding: 'latin1', flush: true, mode });
-  renameSync(temporary, path);
-  // After this call the engine deletes the proposed configuration, so the change must be durable.
-  syncDirectory(dirname(path));
+  return { text: kept.join('\n'), options: { encoding: 'latin1', flush: true, mode } };
 }
 
 /** Escapes a value for a properties file, which Java reads as ISO 8859-1. */

@@ -11,6 +11,7 @@ export interface EnsembleListener {
   onRole(role: MemberRole, detail: RoleDetail): void;
   onEnsembleFailed(exitCode: number): void;
   onMembersChanged(text: string, version: number): void;
+  selectMembers?: EnsembleEvents['selectMembers'];
 }
 
 /** Logs the events of an ensemble's member and passes them on to `listener`. */
@@ -49,6 +50,8 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
       listener.onEnsembleFailed(exitCode);
     },
     onHoldEnded: (report) => logHold(log, myId, report),
+    selectMembers: (text, version, done) =>
+      listener.selectMembers ? listener.selectMembers(text, version, done) : done(null),
     onMembersChanged(text, version) {
       const members = text.split('\n').filter((line) => line.startsWith('server.'));
       log.info('the members of the ensemble have changed', {

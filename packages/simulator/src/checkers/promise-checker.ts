@@ -43,6 +43,7 @@ export function checkVote(member: EnsembleMember, vote: Notification): void {
 export function checkServing(member: EnsembleMember): void {
   checkEpoch(member, 'currentEpoch', member.epoch, 'serves in it');
   checkRemembered(member, member.replica?.member?.historyId ?? undefined);
+  checkConfiguration(member, member.epoch * zxidsOfEpoch);
 }
 
 /** Checks the same for the packets between a learner and its leader. */
@@ -73,8 +74,9 @@ export class LinkPromises implements LinkListener {
     if (packet.zxid % zxidsOfEpoch !== 0) this.#checkAcknowledged(packet.zxid);
     else if (!this.#isSynced) this.#checkSynced();
     const version = this.#learner.replica?.member?.context.membership.lastSeen.version ?? -1;
-    if (version !== this.#version)
-      checkRemembered(this.#learner, this.#learner.replica?.member?.historyId ?? undefined);
+    if (version === this.#version || version > packet.zxid) return;
+    checkRemembered(this.#learner, this.#learner.replica?.member?.historyId ?? undefined);
+    checkConfiguration(this.#learner, packet.zxid);
     this.#version = version;
   }
 
@@ -82,6 +84,7 @@ export class LinkPromises implements LinkListener {
     const currentEpoch = dataReader(packet, new JuteReader()).readInt();
     checkEpoch(this.#learner, 'acceptedEpoch', this.#epoch, 'accepts it');
     checkEpoch(this.#learner, 'currentEpoch', currentEpoch, 'reports it');
+    checkConfiguration(this.#learner, packet.zxid);
     if (packet.zxid % zxidsOfEpoch === 0 || this.#learner.runsJava) return;
     checkHistory(this.#learner, packet.zxid, 'a learner reports a durable history');
   }
@@ -123,12 +126,11 @@ function checkEpoch(member: EnsembleMember, file: string, epoch: number, deed: s
   });
 }
 
-/** Checks that a member has stored its history id, foreign voters and configurations. */
+/** Checks that a member has stored its history id and the foreign voters. */
 function checkRemembered(member: EnsembleMember, historyId = ''): void {
   const context = member.replica?.member?.context;
   if (context === undefined) return;
   const { membership, trust } = context;
-  const rule = 'what a member has to remember is durable';
   // A member with a damaged file may have read the copy beside its logs.
   const isStored = member.hasDamagedFiles || durableText(member, 'historyId').includes(historyId);
   demand(
@@ -141,6 +143,12 @@ function checkRemembered(member: EnsembleMember, historyId = ''): void {
     const isListed = durableText(member, 'foreignVoters').includes(`server ${id} `);
     demand(isListed, rule, () => `${member.id} has not stored that ${id} is foreign`);
   }
+}
+
+/** Checks that a member has stored its newest configuration, if that is part of a history. */
+function checkConfiguration(member: EnsembleMember, zxid: number): void {
+  const membership = member.replica?.member?.context.membership;
+  if (membership === undefined || membership.lastSeen.version > zxid) return;
   const stored = member.files.read(member.disk);
   if (stored === null) return;
   const version = Math.max(
@@ -158,5 +166,6 @@ function durableText({ disk, snapshotDirectory }: EnsembleMember, name: string):
 }
 
 export const historyTypes: readonly number[] = [PacketType.diff, PacketType.trunc, PacketType.snap];
+const rule = 'what a member has to remember is durable';
 const ackRule = 'an acknowledged transaction is durable';
 const zxidsOfEpoch = 2 ** 32;

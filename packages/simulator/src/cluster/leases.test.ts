@@ -305,6 +305,47 @@ test('followers leave a leader that runs only for a moment between long pauses',
   assert.equal(cluster.world.members[1]?.role, 'leading');
 });
 
+/** Lets a member run only for a moment between pauses. */
+function throttle({ clock }: ScriptedCluster, member: EnsembleMember, pauseMs: number): void {
+  const pause = (): void => {
+    member.pause(pauseMs);
+    clock.after(pauseMs + 1, pause);
+  };
+  pause();
+}
+
+test('a member that is joining a leader which hardly runs leaves it with its last follower', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  cluster.crash([cluster.member(1)]);
+  cluster.advance(100);
+  cluster.world.start(cluster.member(1));
+  cluster.fabric.setSlow('host1', leader.host, 50);
+  cluster.until(() => leader.replica?.member?.learners.some(({ sid }) => sid === 1) === true);
+  throttle(cluster, leader, 5600);
+  assert.ok(cluster.until(() => cluster.member(2).role === 'leading') <= 12_000);
+});
+
+test('short pauses do not keep a leader that hears nothing', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  for (const host of hostsOf(cluster)) cluster.fabric.setBlocked(host, leader.host, true);
+  throttle(cluster, leader, 568);
+  assert.ok(cluster.until(() => leader.role === 'looking') <= 10_600);
+});
+
+test('a faulty candidate gets no more time because the lost leader has sent now and then', () => {
+  const cluster = started({ voters: 5 });
+  cluster.fabric.obstacles = {
+    onDial: () => 'open',
+    onListen: () => null,
+    passes: (_from, to, _port, bytes) => to !== 'host4' || bytes < 1400,
+  };
+  throttle(cluster, cluster.leader, 6369);
+  const tookMs = cluster.until(() => cluster.member(3).role === 'leading');
+  assert.ok(tookMs <= 11_300, `${tookMs} ms`);
+});
+
 test('followers stay with a leader that pauses once, for less than syncLimit', () => {
   const cluster = started();
   cluster.leader.pause(8500);

@@ -292,6 +292,20 @@ test('a follower may take longer than syncLimit for the writes behind its snapsh
   assert.equal(count, 80);
 });
 
+test('a follower may take longer than syncLimit to log the writes behind its snapshot', () => {
+  const cluster = withoutFirst({ ...unhurried, ensembleLimits: {}, logGroupBytesMax: 1 });
+  const [client, first] = [cluster.open(cluster.leader, { timeOut: 4000 }), cluster.member(1)];
+  first.diskDelayMs = 60;
+  cluster.takeNotices();
+  first.start();
+  while (!first.isServing) client.call(...setData('/n0', new Uint8Array(1)));
+  const log = first.replica?.log ?? assert.fail();
+  assert.ok(log.pendingCount * first.diskDelayMs > 7 * tickTimeMs, `${log.pendingCount} wait`);
+  client.call(...create('/last'));
+  cluster.until(() => log.pendingCount === 0);
+  assert.doesNotMatch(cluster.notices.join(), /is disconnected/);
+});
+
 for (const javaIds of [[1], [2, 3]]) {
   test(`initLimit holds for a slow snapshot if ZooKeeper runs on ${javaIds.join(' and ')}`, () => {
     const cluster = withoutFirst({ ...slowLeader, javaIds });

@@ -98,3 +98,51 @@ test('a long list of members is not read if its client lacks the permission', ()
   assert.deepEqual(errorsOf(false), [ErrorCode.badArguments, ErrorCode.noAuth]);
   assert.deepEqual(errorsOf(true), [ErrorCode.badArguments, ErrorCode.badArguments]);
 });
+
+/** Five voters that store their configurations, and a client that removes member 1. */
+function removing(syncMsOf: (id: number) => number) {
+  const cluster = new ScriptedCluster({
+    voters: 5,
+    config: { reconfigEnabled: true, skipAcl: true },
+    ensemble: (id) => ({ dynamicFile: `/data-${id}/conf/zoo.cfg.dynamic` }),
+  }).start();
+  const client = cluster.open(cluster.leader, { timeOut: 40_000 });
+  cluster.advance(100);
+  for (const member of cluster.members) member.syncMs = syncMsOf(member.id);
+  client.take();
+  removeMember(client, 1);
+  return { cluster, client };
+}
+
+test('no thread waits for the syncs of a reconfiguration', () => {
+  const { cluster, client } = removing(() => 1000);
+  const sinceMs = cluster.clock.monotonicMs();
+  cluster.roles.length = 0;
+  cluster.until(() => client.received.length > 0);
+  cluster.advanceTicks(5);
+  for (const member of cluster.members.slice(1)) {
+    assert.equal(member.files.read(member.disk)?.members.members.size, 4);
+    assert.equal(member.files.readProposed(member.disk), null);
+    assert.ok(!member.wasPausedSince(sinceMs), `the thread of ${member.id} has not waited`);
+    assert.ok(!cluster.roles.includes(`${member.id} looking`));
+  }
+});
+
+test('a leader has stored a configuration as the one in force when it answers', () => {
+  const { cluster, client } = removing((id) => (id === 5 ? 500 : 0));
+  const { leader } = cluster;
+  cluster.until(() => client.received.length > 0);
+  cluster.crash([leader], 'power');
+  assert.equal(leader.files.read(leader.disk)?.members.members.size, 4);
+});
+
+test('a reconfiguration reaches the log of a follower only after its proposed configuration', () => {
+  const { cluster } = removing((id) => (id === 2 ? 500 : 0));
+  const member = cluster.member(2);
+  const { context } = member.replica?.member ?? assert.fail();
+  const before = context.durableZxid;
+  cluster.until(() => context.durableZxid > before);
+  cluster.crash([member], 'power');
+  const stored = member.files.read(member.disk);
+  assert.equal((stored?.proposed ?? stored?.members)?.members.size, 4);
+});

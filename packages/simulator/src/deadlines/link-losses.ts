@@ -21,5 +21,5 @@ const networkReasons =
 /** The leadership or the membership has changed. */
 const ensembleReasons =
   /membersChanged|handedOver|steppedDown|followerPreferred|resigned|quorumLost|epochTimeout|syncTimeout|voterAhead|historyLost|laterEpoch|epochOutdated|voterLooking|zxidsExhausted|accepted epoch|newer configuration|another ensemble|another history|cannot join epoch|connected again|lease of a learner|gets a snapshot next time/;
-/** A disk fails, or has failed before. */
-const diskReasons = /diskStuck|historyNotWritten|truncateFailed|historyDamaged/;
+/** A disk fails, or has failed before. A purge can remove a log that is being sent. */
+const diskReasons = /diskStuck|historyNotWritten|truncateFailed|historyDamaged|\/log\.\w+: ENOENT/;

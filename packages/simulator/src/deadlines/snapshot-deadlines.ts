@@ -38,7 +38,9 @@ export class SnapshotDeadlines {
         continue;
       }
       const before = this.#since.get(member);
-      const since = before?.what === what ? before : { what, ms: nowMs };
+      // A snapshot waits for the log, which may be far behind after a synchronisation.
+      const isLogged = zxidOfSnapshot(what.replace('unfinished-', '')) <= durableZxidOf(member);
+      const since = before?.what === what && isLogged ? before : { what, ms: nowMs };
       this.#since.set(member, since);
       demand(
         nowMs - since.ms <= this.#patienceMs(member, what),
@@ -93,6 +95,11 @@ const snapshotsOf = cachedByNames(({ disk, snapshotDirectory }) => {
   const unfinished = names.find((name) => name.startsWith('unfinished-'));
   return { unfinished, newest: Math.max(0, ...names.map(zxidOfSnapshot)) };
 });
+
+function durableZxidOf({ replica }: EnsembleMember): number {
+  const context = replica?.member?.context;
+  return context?.storage.log?.pendingCount ? context.durableZxid : Number.POSITIVE_INFINITY;
+}
 
 function zxidOfSnapshot(name: string): number {
   return name.startsWith('snapshot.') ? Number.parseInt(name.slice('snapshot.'.length), 16) : 0;

@@ -248,8 +248,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       return isMissing && each !== member;
     });
     const ids = [member, ...damaged].map(({ id }) => id);
-    return this.configurations.possible.every((voters) => {
-      return !voters.has(member.id) || voters.canMiss(ids);
+    return configurations.possible.every((voters) => {
+      // A list may have a voter that never runs.
+      const absent = [...voters.ids].filter((id) => !this.members.some((each) => each.id === id));
+      return !voters.has(member.id) || voters.canMiss([...ids, ...absent]);
     });
   }
 

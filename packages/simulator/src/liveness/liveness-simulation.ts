@@ -136,7 +136,11 @@ export class LivenessSimulation extends EnsembleWorld {
     const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
     this.crash(leader, 'kill');
-    if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) this.start(leader);
+    if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) {
+      this.start(leader);
+      const hasStarted = (): boolean => (leader.replica?.member?.leaderWait ?? null) !== null;
+      this.runUntil(hasStarted, stepsMs, 'a slow member starts', () => this.describeMembers());
+    }
     const beganMs = this.nowMs();
     // An answer may be on its way.
     this.#writeFor(100);
@@ -150,8 +154,8 @@ export class LivenessSimulation extends EnsembleWorld {
         return `after ${waitedMs} ms: ${this.describeMembers()}`;
       });
     }
-    // A member waits for its disk at its start, and for the files of a reconfiguration.
-    if (this.#faults.slowUnderLoad.size > 0 || this.settings.spares > 0) return;
+    if (this.#faults.slowUnderLoad.size > 0) return;
+    // A member waits for its disk at its start.
     const waited = this.members.find((each) => each !== leader && each.wasPausedSince(beganMs));
     demand(waited === undefined, 'no thread waits for a sync', () => `that of ${waited?.id} does`);
   }

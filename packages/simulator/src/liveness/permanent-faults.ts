@@ -8,7 +8,13 @@ import {
   healthySyncMs,
   slowdowns,
 } from '../faults/slowdowns.ts';
-import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
+import {
+  clientPort,
+  clientPortCount,
+  type EnsembleMember,
+  electionPort,
+  quorumPort,
+} from '../members/ensemble-member.ts';
 
 export class PermanentFaults implements Obstacles {
   /** The members that have a fault. */
@@ -86,8 +92,10 @@ export class PermanentFaults implements Obstacles {
     return this.#closedPorts.get(`${to}:${port}`) ?? (this.isProxied ? 'proxied' : 'open');
   }
 
-  onListen(host: string): string | null {
-    return this.#unresolved.has(host) ? 'EAI_AGAIN' : null;
+  /** Clients are served on all addresses. */
+  onListen(host: string, port: number): string | null {
+    const isForClients = port >= clientPort && port < clientPort + clientPortCount;
+    return this.#unresolved.has(host) && !isForClients ? 'EAI_AGAIN' : null;
   }
 
   passes(from: string, to: string, port: number, bytes: number, openedMs: number): boolean {
@@ -103,12 +111,11 @@ export class PermanentFaults implements Obstacles {
   #promisedFactorMax(slowdown: string, isOfAll: boolean): number {
     const peers = this.#world.members.length - 1;
     if (slowdown === 'computes slowly') return factorMax;
-    // A proposal may wait for two syncs, and has `syncLimit` for them.
+    // A proposal may wait for three syncs, and has `syncLimit` for them.
     if (slowdown === 'syncs slowly')
-      return isOfAll ? (0.45 * this.#syncLimitMs) / healthySyncMs : factorMax;
-    // Votes need 3 bytes per millisecond for each peer. A leader sends each a frame in a second.
-    if (isOfAll) return healthyBytesPerMs / (3 * peers);
-    return slowdown === 'sends slowly' ? healthyBytesPerMs / (1.5 * peers) : factorMax;
+      return isOfAll ? (0.3 * this.#syncLimitMs) / healthySyncMs : factorMax;
+    // Votes need 3 bytes per millisecond for each peer. A leader needs a frame in a second.
+    return healthyBytesPerMs / ((isOfAll ? 3 : 1.5) * peers);
   }
 
   /** Lets a member run only for a moment between pauses, as the quota of a container does. */
@@ -146,9 +153,7 @@ export class PermanentFaults implements Obstacles {
     return {
       crash: () => world.crash(member, 'kill'),
       'lost disk': () => {
-        const isLost = world.loseDisk(member, () => member.wipe());
-        // A server does not start if it cannot resolve the address of its client port.
-        if (isLost && !this.#unresolved.has(host)) world.start(member);
+        if (world.loseDisk(member, () => member.wipe())) world.start(member);
       },
       'frozen process': () => member.pause(foreverMs),
       'hung disk': () => {

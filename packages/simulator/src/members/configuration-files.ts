@@ -1,4 +1,4 @@
-import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
+import { type DiskDone, parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
 import { type SimulatedDisk, textOf } from '@meerkat/world';
 
@@ -53,10 +53,14 @@ export class ConfigurationFiles {
     return text === null ? null : this.#parse(text);
   }
 
-  /** The engine has written a configuration: the next start must find it. */
-  point(disk: SimulatedDisk, version: number): void {
-    const target = `${this.dynamicFile}.${version.toString(16)}`;
-    disk.replaceSmallFile(this.#path, utf8(pointer + target));
+  /** Makes the next start find a configuration that is written; with `done`, in the background. */
+  point(disk: SimulatedDisk, version: number, done?: DiskDone): void {
+    const [path, bytes] = [
+      this.#path,
+      utf8(`${pointer}${this.dynamicFile}.${version.toString(16)}`),
+    ];
+    if (done === undefined) disk.replaceSmallFile(path, bytes);
+    else disk.replaceSmallFilesLater([[{ path, bytes }]], done);
   }
 
   /** Copies the durable content of the files to a new disk. */

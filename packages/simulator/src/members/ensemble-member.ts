@@ -465,6 +465,11 @@ export class EnsembleMember {
             this.#exit(`exit ${exitCode}: ${describeReason(failure)}`, false);
           },
           onMembersChanged: (text, version) => this.#membersChanged(text, version),
+          selectMembers: (_text, version, done) =>
+            this.files.point(this.disk, version, (error) => {
+              if (error === null) this.toldVersion = version;
+              done(error);
+            }),
         },
       },
       {
@@ -489,12 +494,8 @@ export class EnsembleMember {
   #membersChanged(text: string, version: number): void {
     this.#note(`configuration ${formatZxid(version)}`);
     this.members = parseQuorumConfig(text);
-    // A committed configuration was proposed to this member before. In an election, it can receive
-    // an older one again.
-    if (this.role !== 'looking') this.toldVersion = version;
+    if (this.role === 'leading') this.toldVersion = version;
     this.#events.onMembersChanged?.(this, text);
-    if (this.config.ensemble?.dynamicFile !== null) this.files.point(this.disk, version);
-    this.toldVersion = version;
     // As in the real server, existing connections stay open.
     this.#clients?.listen({ host: this.host, port: this.clientPort });
   }

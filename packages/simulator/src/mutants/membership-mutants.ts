@@ -64,8 +64,8 @@ export const membershipMutants: readonly Mutant[] = [
     fault: 'the proposed configuration is deleted before a restart can find the active one',
     detectedBy: { script: 'membership.test.ts' },
     file: 'engine/replication/state/membership.js',
-    find: 'this.#newView(config, this.lastSeen);',
-    replace: 'this.#newView(config, this.lastSeen); this.settle();',
+    find: 'this.#files.select(config);',
+    replace: 'this.#removeNext(); this.#files.select(config);',
   },
   {
     name: 'moved-member-does-not-answer',

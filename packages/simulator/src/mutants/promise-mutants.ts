@@ -15,8 +15,8 @@ export const promiseMutants: readonly Mutant[] = [
     fault: 'a foreign voter is remembered only until the next restart',
     detectedBy: { script: 'foreign-disk.test.ts' },
     file: 'engine/replication/trust/foreign-voters.js',
-    find: 'this.#voters.set(voter.leader, voter);\n        this.#save();',
-    replace: 'this.#voters.set(voter.leader, voter);',
+    find: 'this.#found === null ? [] : [this.#found]',
+    replace: '[]',
   },
   {
     name: 'replaced-logs-stay',

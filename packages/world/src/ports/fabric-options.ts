@@ -18,7 +18,7 @@ export interface Obstacles {
    */
   onDial(from: string, to: string, port: number): 'open' | 'lost' | 'proxied' | `E${string}`;
   /** Returns the error code with which a host cannot listen; null when it can. */
-  onListen(host: string): string | null;
+  onListen(host: string, port: number): string | null;
   /**
    * Whether a packet arrives. Those behind it wait, as in TCP.
    *

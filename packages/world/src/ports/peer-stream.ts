@@ -88,6 +88,8 @@ export class StreamEnd {
   peerHost = '';
   isReading = true;
   isOver = false;
+  /** Whether its own process has closed it, and so reads nothing more. */
+  isClosed = false;
   #stream: Stream | null = null;
   #isDrainAwaited = false;
 
@@ -157,6 +159,7 @@ export class StreamEnd {
 
   close(): void {
     const stream = this.#stream;
+    this.isClosed = true;
     this.ended('closed');
     stream?.closeEnd(this);
   }

@@ -307,7 +307,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     this.#listeners.set(listener.id, listener);
     this.#later(() => {
       if (!this.#listeners.has(listener.id)) return;
-      const error = this.#fabric.obstacles?.onListen(this.host) ?? null;
+      const error = this.#fabric.obstacles?.onListen(this.host, address.port) ?? null;
       if (error === null && this.#fabric.addListener(listener)) {
         events.onPeerListening(listener.id, address.port);
       } else events.onPeerListenFailed(listener.id, error ?? 'EADDRINUSE');
@@ -382,8 +382,9 @@ export class SimulatedPeerNetwork implements PeerNetwork {
   ): void {
     this.#later(() => {
       if (!this.#ends.has(end.id) || end.events === null) return;
+      const isRead = !end.isClosed;
       action(end.events);
-      if (arrival !== null) this.#fabric.onArrived?.(arrival);
+      if (arrival !== null && isRead) this.#fabric.onArrived?.(arrival);
     });
   }
 

@@ -203,7 +203,7 @@ export class LeaderBroadcast implements ProposalListener {
     const { recent, storage } = this.#context;
     // A voter counts only when the leader has stored that it has joined (`LeaderHistory`).
     if (recent.outstandingCount === 0 || this.#hasResigned || storage.files.isBusy) return;
-    const { view } = this.#context;
+    const { view, membership } = this.#context;
     const agreed = agreedZxid(this.#ackedZxids(), view, this.#membership.zxid);
     let count = 0;
     let bytes = 0;
@@ -215,6 +215,9 @@ export class LeaderBroadcast implements ProposalListener {
       if (zxid > agreed) break;
       // A follower ends its link at this commit if the leader or its own role changes.
       if (zxid === this.#membership.zxid && this.#followers.mustWait(zxid)) break;
+      // After the answer, an operator may start only the new members.
+      if (zxid === this.#membership.zxid) membership.store(membership.lastSeen);
+      if (storage.files.isBusy) break;
       const start = recent.bodyStart(number);
       const end = recent.bodyEnd(number);
       this.#commit(recent.blockOf(number), start, end, zxid);

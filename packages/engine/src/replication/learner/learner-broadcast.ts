@@ -58,6 +58,8 @@ export class LearnerBroadcast {
   readonly #shape: TransactionShape;
   /** The last transaction of this member, including proposals. */
   #lastZxid: Zxid = asZxid(0);
+  /** The last proposal that was passed to the log. */
+  #loggedZxid = 0;
   /** The first proposal that is acknowledged. */
   #ackFrom: Zxid = asZxid(0);
   /** Whether an observer that serves writes no log (`syncEnabled=false`). */
@@ -99,6 +101,11 @@ export class LearnerBroadcast {
     this.#ackFrom = oldest === recent.end ? asZxid(this.#lastZxid + 1) : recent.zxidOf(oldest);
   }
 
+  /** Whether the log still lacks transactions that get no ACK: those committed during a SNAP. */
+  get isCatchingUp(): boolean {
+    return this.#context.durableZxid < Math.min(this.#ackFrom - 1, this.#loggedZxid);
+  }
+
   /** Writes a proposal to the log, after checking that no transaction before it is missing. */
   propose(packet: ReceivedPacket): void {
     const { storage, recent, ensemble } = this.#context;
@@ -115,19 +122,21 @@ export class LearnerBroadcast {
     if (recent.outstandingBytes > ensemble.limits.uncommittedBytesMax) {
       return this.#follower.disconnect({ code: 'commitsMissing' });
     }
+    // From now on a new configuration counts in elections as well. Its file comes before the log.
+    const isReconfig = typeIn(bytes, start) === OpCode.reconfig;
+    if (isReconfig && !this.#membership.propose(configTextIn(bytes, start, dataEnd))) {
+      return this.#follower.disconnect({ code: 'configurationInvalid' });
+    }
     if (!this.isWithoutLog || !(storage.areFilesBehind || storage.detachFiles())) {
       const record = log.beginRecord();
       log.writer.writeBytes(bytes, start, dataEnd);
       log.endRecord(record, zxid);
+      this.#loggedZxid = zxid;
     }
     if (!recent.isNextZxid(zxid)) recent.clear();
     recent.add(bytes, start, dataEnd, zxid);
     this.#lastZxid = zxid;
     this.#context.countAge(this.#context.counters.proposalLatency, bytes, start);
-    if (typeIn(bytes, start) !== OpCode.reconfig) return;
-    // From now on the new configuration counts in elections as well.
-    const isConfig = this.#membership.propose(configTextIn(bytes, start, dataEnd));
-    if (!isConfig) this.#follower.disconnect({ code: 'configurationInvalid' });
   }
 
   /** Applies the oldest proposal, which the leader has committed. */

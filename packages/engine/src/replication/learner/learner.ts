@@ -58,7 +58,7 @@ import { LearnerMembership } from './learner-membership.ts';
 import { LeaseRenewal } from './lease-renewal.ts';
 import { ObserverMaster } from './observer-master.ts';
 import { ProgressReports } from './progress-reports.ts';
-import { ackEpochOf, learnerInfoOf } from './registration.ts';
+import { ackEpochOf, identityWithoutClaim, learnerInfoOf } from './registration.ts';
 
 type Phase =
   | 'dialling'
@@ -239,7 +239,7 @@ export class Learner
 
   /** Handles the vote of a voter, after `JoinTimeout` has. */
   onVote(): void {
-    if (!this.#isSettled) this.#silence.check();
+    if (this.#phase !== 'serving') this.#silence.check();
   }
 
   /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
@@ -251,11 +251,11 @@ export class Learner
 
   limitMs(): number {
     const { joinTimeout, ensemble, config } = this.#context;
-    if (this.#isSettled) return ensemble.syncLimitTicks * config.tickTimeMs;
+    const isDeserted = this.#phase !== 'serving' && joinTimeout.isDeserted(this.#epoch);
+    if (this.#isSettled && !isDeserted) return ensemble.syncLimitTicks * config.tickTimeMs;
     // The history begins with the leader's claim.
-    return this.#reports.isAllowed
-      ? joinTimeout.longestMs
-      : joinTimeout.limitMs(this.#phase === 'dialling');
+    if (this.#reports.isAllowed && !isDeserted) return joinTimeout.longestMs;
+    return joinTimeout.limitMs(this.#phase === 'dialling');
   }
 
   onSilent(): void {
@@ -273,7 +273,7 @@ export class Learner
       return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
     }
     if (stuckDisk !== null && this.#phase === 'serving') return this.disconnect(stuckDisk);
-    this.#reports.onHalfTick(this.#phase === 'serving');
+    this.#reports.onHalfTick(this.#phase === 'serving', this.#broadcast.isCatchingUp);
   }
 
   /** Whether this member has the leader's history. */
@@ -480,7 +480,6 @@ export class Learner
     if (this.#phase !== 'synced') return this.refuse(packet);
     const isAsBefore = this.#membership.activateNewLeader(this.#epoch);
     if (!isAsBefore) this.disconnect({ code: 'membersChanged' });
-    // The file of the new configuration may have failed the disk.
     if (!this.isOver) this.#becomeServing();
   }
 
@@ -499,8 +498,7 @@ export class Learner
     this.#phase = 'registering';
     this.#stream = stream;
     this.#hasConnected = true;
-    // The history of a leader that sends no identity may have other forks and lists.
-    this.#takeover.identity = { ...context.trust.claim, marks: [], lists: [] };
+    this.#takeover.identity = identityWithoutClaim(context, this.#isObserver);
     const info = learnerInfoOf(context, this.#isObserver);
     writeLearnerInfo(this.#outbox, info, context.joinTimeout.isPadding);
     context.endTurn();

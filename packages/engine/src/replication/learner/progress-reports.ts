@@ -46,15 +46,15 @@ export class ProgressReports {
     this.#unpingedHalfTicks = 0;
   }
 
-  /** Reports progress if no PING has come. A member whose disk hangs reports nothing. */
-  onHalfTick(isServing: boolean): void {
+  /** Reports progress that no answer or ACK shows. A member whose disk hangs reports nothing. */
+  onHalfTick(isServing: boolean, isCatchingUp: boolean): void {
     const { storage, config, ensemble } = this.#context;
     // A small file takes several syncs, and shows no progress in between.
     const { isBusy, busyMs } = storage.files;
     if (isBusy && busyMs < ensemble.syncLimitTicks * config.tickTimeMs) this.onProgress();
     const isDiskWorking = (storage.log?.busyMs ?? 0) <= config.tickTimeMs / 2;
-    const wasPinged = isServing && this.#unpingedHalfTicks === 0;
-    const isDue = this.isAllowed && this.#hasProgressed && !wasPinged && isDiskWorking;
+    const isShown = isServing && this.#unpingedHalfTicks === 0 && !isCatchingUp;
+    const isDue = this.isAllowed && this.#hasProgressed && !isShown && isDiskWorking;
     this.#hasProgressed = false;
     // The first PING follows UPTODATE.
     if (isServing) this.#unpingedHalfTicks++;

@@ -126,7 +126,17 @@ export class MemberContext implements MemberServices {
       this.attempt(() => member.onFilesStored());
     };
     this.storage.files.onFailed = (error) => this.#fail(error);
-    this.membership = new Membership(ensemble, ports.disk, this.config.reconfigEnabled);
+    this.membership = new Membership(ensemble, ports.disk, this.config.reconfigEnabled, {
+      change: (action) => this.storage.history.changeLater(action),
+      select: (config) => {
+        const [events, text] = [parts.events.ensemble, formatQuorumConfig(config)];
+        if (events?.selectMembers === undefined || ensemble.dynamicFile === null) return;
+        this.storage.files.run((done) => events.selectMembers?.(text, config.version, done));
+      },
+      putBeforeLog: () => {
+        if (this.storage.log !== null) this.storage.files.whenDurable(this.storage.log.pause());
+      },
+    });
     state.offersKeeperWrites = () => this.keeperMembers.hasAllVoters;
   }
 

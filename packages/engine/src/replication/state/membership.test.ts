@@ -3,7 +3,7 @@ import test from 'node:test';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
 import { parseQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import { PowerCut, SmallFiles } from '../testing/small-files.ts';
-import { Membership, readConfigText } from './membership.ts';
+import { Membership, type MembershipFiles, readConfigText } from './membership.ts';
 
 const dynamicFile = '/conf/zoo.cfg.dynamic';
 
@@ -17,7 +17,12 @@ function configOf(ids: readonly number[], version: number): QuorumConfig {
 
 function membershipOf(
   disk: SmallFiles,
-  options: { isChangeable?: boolean; proposed?: QuorumConfig; dynamicFile?: string | null } = {},
+  options: {
+    isChangeable?: boolean;
+    proposed?: QuorumConfig;
+    dynamicFile?: string | null;
+    files?: MembershipFiles;
+  } = {},
 ): Membership {
   const ensemble = {
     ...defaultEnsembleConfig,
@@ -26,7 +31,7 @@ function membershipOf(
     proposedMembers: options.proposed ?? null,
     dynamicFile: options.dynamicFile === undefined ? dynamicFile : options.dynamicFile,
   };
-  return new Membership(ensemble, disk.disk, options.isChangeable ?? true);
+  return new Membership(ensemble, disk.disk, options.isChangeable ?? true, options.files);
 }
 
 test('a proposed configuration counts at once, and is in a file for the next start', () => {
@@ -64,15 +69,20 @@ test("a leader's list with 0.0.0.0 in its own line does not replace the host of 
 
 test('the file of a configuration in force has the version in its name only', () => {
   const disk = new SmallFiles();
-  const membership = membershipOf(disk);
+  const membership = membershipOf(disk, {
+    files: {
+      change: (action) => action(disk.disk),
+      select: () => disk.done.push('select'),
+      putBeforeLog() {},
+    },
+  });
   const config = configOf([1, 2], 0x100000003);
   membership.propose(config);
   const change = membership.activate(config);
   assert.equal(change?.isDifferent, true);
   assert.equal(membership.isChanging, false);
   // The proposed configuration stays until the next start finds the one in force.
-  assert.ok(disk.files.has(`${dynamicFile}.next`));
-  membership.settle();
+  assert.deepEqual(disk.done.slice(-2), ['select', `remove ${dynamicFile}.next`]);
   assert.deepEqual([...disk.files], [[`${dynamicFile}.100000003`, textOf([1, 2])]]);
 });
 
@@ -92,7 +102,6 @@ test('after a crash at any point the next start knows the old configuration, the
     try {
       membership.propose(config);
       membership.activate(config);
-      membership.settle();
     } catch (error) {
       assert.ok(error instanceof PowerCut);
     }

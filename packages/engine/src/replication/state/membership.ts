@@ -7,7 +7,7 @@
  */
 import { assert, utf8 } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import type { Disk } from '../../base/ports.ts';
+import type { Disk, DiskChanger } from '../../base/ports.ts';
 import { isWildcardHost } from '../../quorum/host-text.ts';
 import { QuorumConfigError, type QuorumMember } from '../../quorum/member.ts';
 import {
@@ -27,10 +27,24 @@ export interface MembershipChange {
   readonly isDifferent: boolean;
 }
 
+/** Changes files in the order of its calls, possibly in the background. */
+export interface MembershipFiles {
+  change(action: (changer: DiskChanger) => void): void;
+  /** Makes the next start find a configuration whose file is written. */
+  select(config: QuorumConfig): void;
+  /** Lets later transactions reach the log only after the changes so far. */
+  putBeforeLog(): void;
+}
+
 export class Membership {
   readonly #ensemble: EnsembleConfig;
   readonly #disk: Disk;
+  readonly #files: MembershipFiles;
   readonly #isChangeable: boolean;
+  /** The version of the last call of `store`. */
+  #storedVersion = -1;
+  /** Whether the file of a proposal exists once all changes are made; null before the first. */
+  #hasNext: boolean | null = null;
   /** The previous configuration. Members that were away may still use its addresses. */
   #former: QuorumConfig | null = null;
   /**
@@ -40,8 +54,17 @@ export class Membership {
   readonly #knownHosts = new Map<number, string>();
   #view: QuorumView;
 
-  /** @param isChangeable `reconfigEnabled` */
-  constructor(ensemble: EnsembleConfig, disk: Disk, isChangeable: boolean) {
+  /**
+   * @param isChangeable `reconfigEnabled`
+   * @param files default: those of a stopped member, whose caller selects the configuration
+   */
+  constructor(
+    ensemble: EnsembleConfig,
+    disk: Disk,
+    isChangeable: boolean,
+    files?: MembershipFiles,
+  ) {
+    this.#files = files ?? { change: (action) => action(disk), select() {}, putBeforeLog() {} };
     this.#ensemble = ensemble;
     this.#disk = disk;
     this.#isChangeable = isChangeable;
@@ -72,25 +95,36 @@ export class Membership {
     return this.current.members.get(this.#ensemble.myId) ?? null;
   }
 
-  /** Records a proposed configuration. It counts for quorums from now on, also after a crash. */
+  /** Records a proposed configuration. It counts for quorums from now on. */
   propose(config: QuorumConfig): void {
     if (!this.#isChangeable || config.version <= this.lastSeen.version) return;
     this.#write('next', fileText(config, true));
+    this.#files.putBeforeLog();
+    this.#hasNext = true;
     this.#view = this.#newView(this.current, config);
   }
 
+  /** Begins to store a committed configuration as the one in force, unless it has before. */
+  store(config: QuorumConfig): void {
+    if (config.version <= this.#storedVersion) return;
+    this.#storedVersion = config.version;
+    // A file with the version in its name must not repeat it in the text
+    // (`QuorumPeerConfig.parse`).
+    this.#write(config.version.toString(16), fileText(config, false));
+    this.#files.select(config);
+  }
+
   /**
-   * Puts a configuration in force. Call `settle` once the next start will find it.
+   * Puts a configuration in force. Until its files are durable, a start finds it as proposed.
    * @returns null when it, or a newer one, is in force already
    */
   activate(config: QuorumConfig): MembershipChange | null {
     if (!this.#isChangeable || config.version <= this.current.version) return null;
     const before = this.current;
-    // A file with the version in its name must not repeat it in the text
-    // (`QuorumPeerConfig.parse`).
-    this.#write(config.version.toString(16), fileText(config, false));
+    this.store(config);
     this.#former = before;
     this.#view = this.#newView(config, this.lastSeen);
+    if (!this.isChanging) this.#removeNext();
     return { before, now: config, isDifferent: !hasSameMembers(before, config) };
   }
 
@@ -98,11 +132,6 @@ export class Membership {
   discardProposed(): void {
     this.#view = this.#newView(this.current, null);
     this.#removeNext();
-  }
-
-  /** Removes the file of the proposed configuration: the next start finds the committed one. */
-  settle(): void {
-    if (!this.isChanging) this.#removeNext();
   }
 
   /** @param proposed counts only if it is newer */
@@ -129,16 +158,17 @@ export class Membership {
 
   #write(suffix: string, text: string): void {
     const { dynamicFile } = this.#ensemble;
-    if (dynamicFile !== null) {
-      this.#disk.replaceSmallFile(`${dynamicFile}.${suffix}`, utf8(text));
-    }
+    if (dynamicFile === null) return;
+    this.#files.change((disk) => disk.replaceSmallFile(`${dynamicFile}.${suffix}`, utf8(text)));
   }
 
   #removeNext(): void {
     const { dynamicFile } = this.#ensemble;
     if (dynamicFile === null) return;
     const path = `${dynamicFile}.next`;
-    if (this.#disk.sizeBytes(path) >= 0) this.#disk.remove(path);
+    if (this.#hasNext ?? this.#disk.sizeBytes(path) >= 0)
+      this.#files.change((disk) => disk.remove(path));
+    this.#hasNext = false;
   }
 }
 

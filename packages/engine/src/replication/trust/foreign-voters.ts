@@ -14,7 +14,7 @@
  * removed when a leader has given it this ensemble's history id, which it lacked.
  */
 import { assert, formatLine, formatZxid, utf8 } from '@meerkat/protocol';
-import type { Disk } from '../../base/ports.ts';
+import type { Disk, DiskChanger } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
 import { lossCommand, readSideFile } from '../../storage/index.ts';
 import { isProvedForeign } from './standings.ts';
@@ -41,21 +41,38 @@ export interface RunningEpoch {
  */
 export type VoterId = 'lacking' | 'synchronised' | 'unknown';
 
+/** Changes files in the background, and calls `onStored` when they are durable. */
+export type StoreFiles = (action: (changer: DiskChanger) => void, onStored?: () => void) => void;
+
 export class ForeignVoters {
   readonly #disk: Disk;
+  readonly #store: StoreFiles;
   readonly #onFound: (voter: Candidate, epoch: number) => void;
   readonly #voters = new Map<number, Candidate>();
   /**
    * The voters that lacked this ensemble's id when they were listed. Only those in `#voters` count.
    */
   readonly #withoutId = new Set<number>();
+  /** The voter that is being stored. It counts only afterwards. */
+  #found: Candidate | null = null;
   #file = '';
   /** The role whose answer is pending. */
   #asked: RunningEpoch | null = null;
 
-  /** @param onFound called when a voter is proved foreign while `epoch` runs */
-  constructor(disk: Disk, onFound: (voter: Candidate, epoch: number) => void) {
+  /**
+   * @param onFound called when a voter is proved foreign while `epoch` runs
+   * @param store default: changes the file at once
+   */
+  constructor(
+    disk: Disk,
+    onFound: (voter: Candidate, epoch: number) => void,
+    store: StoreFiles = (action, onStored) => {
+      action(disk);
+      onStored?.();
+    },
+  ) {
     this.#disk = disk;
+    this.#store = store;
     this.#onFound = onFound;
   }
 
@@ -97,7 +114,6 @@ export class ForeignVoters {
    *
    * @param running null while this member takes part in no epoch
    * @param id what the voter has said about its history id
-   * @throws DiskError
    */
   onCandidate(candidate: Candidate, running: RunningEpoch | null, id: VoterId = 'unknown'): void {
     // A voter without a database cannot win an election.
@@ -110,7 +126,7 @@ export class ForeignVoters {
     const { leader, peerEpoch, zxid } = candidate;
     running.confirmQuorum(() => {
       this.#asked = null;
-      if (!isAhead(candidate, running)) return;
+      if (!isAhead(candidate, running) || this.#found !== null) return;
       if (id === 'lacking') this.#withoutId.add(leader);
       else this.#withoutId.delete(leader);
       this.#add({ leader, peerEpoch, zxid }, running.epoch);
@@ -129,20 +145,25 @@ export class ForeignVoters {
 
   #add(voter: Candidate, epoch: number): void {
     assert(voter.peerEpoch >= epoch, 'a foreign history is not behind the running epoch', epoch);
-    this.#voters.set(voter.leader, voter);
-    this.#save();
-    this.#onFound(voter, epoch);
+    this.#found = voter;
+    this.#save(() => {
+      this.#found = null;
+      this.#voters.set(voter.leader, voter);
+      this.#onFound(voter, epoch);
+    });
   }
 
-  #save(): void {
+  #save(onStored?: () => void): void {
     assert(this.#file !== '', 'the list is loaded before it changes');
-    const lines = [...this.#voters.values()].flatMap(({ leader, peerEpoch, zxid }) => [
+    const voters = [...this.#voters.values(), ...(this.#found === null ? [] : [this.#found])];
+    const lines = voters.flatMap(({ leader, peerEpoch, zxid }) => [
       `server ${leader} epoch ${peerEpoch} at ${formatZxid(zxid)}`,
       ...(this.#withoutId.has(leader) ? [`server ${leader} lacks the history id`] : []),
     ]);
-    if (lines.length > 0)
-      this.#disk.replaceSmallFile(this.#file, utf8(`${formatLine}${lines.join('\n')}\n`));
-    else this.#disk.remove(this.#file);
+    this.#store((disk) => {
+      if (lines.length === 0) disk.remove(this.#file);
+      else disk.replaceSmallFile(this.#file, utf8(`${formatLine}${lines.join('\n')}\n`));
+    }, onStored);
   }
 }
 

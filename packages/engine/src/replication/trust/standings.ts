@@ -69,7 +69,7 @@
  *  4.2  is from a looking voter whose list lacks this member                     no
  *
  *       The list (`other-lists.ts`)                                     counts
- *  4.3  is stored with the latest epoch of a witness that may lead      by rule 1
+ *  4.3  is stored with the latest epoch of a witness that may lead      by rule 1, also for votes
  *  4.4  is such a one, and the leader's differs                         until its quorum is in sync
  *  4.5  is only shown by a witness, and it or that epoch stores none    for the intact voters
  *
@@ -113,7 +113,8 @@
  *  7.5  A vote for a history that a quorum has run without does not count (`foreign-voters.ts`).
  *  7.6  A loss that 0.3.0 has accepted is a fork only if rule 1 fails: it also accepts by itself.
  *  7.7  An id is provisional again once this member serves while a keeper is empty by 7.2, and
- *       no quorum of the keepers runs Meerkat.
+ *       no quorum of the keepers runs Meerkat. An observer sees no keepers, so its id is
+ *       provisional under each leader that sends none.
  *  7.8  ZooKeeper and 0.3.0 cannot be asked for 6.2, and count without an answer.
  * ```
  */
@@ -230,6 +231,19 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
 export function admit({ voters, view, lists }: Standings, sids: Iterable<number>): Admission {
   const rows = [...sids].flatMap((sid) => voters.get(sid) ?? []).filter((row) => !row.isForeign);
   return view.isQuorum(rows.map(({ sid }) => sid)) ? waiverOf(rows, view, lists) : 'refused';
+}
+
+/**
+ * Whether the supporters of a candidate are a quorum of each stored list (4.3), together with the
+ * servers that cannot vote here. Otherwise it would be elected, and could begin no epoch.
+ */
+export function areEnough(standings: Standings, sids: ReadonlySet<number>): boolean {
+  const { lists, voters, view } = standings;
+  if (lists.stored.length === 0) return true;
+  if ([...voters.values()].some(({ claim }) => claim?.acceptsLoss)) return true;
+  const mayJoin = (sid: number): boolean =>
+    sids.has(sid) || (view.isVoter(sid) ? voters.get(sid)?.isIntact === false : voters.has(sid));
+  return lists.stored.every((list) => list.containsQuorum(new Set(list.voters.filter(mayJoin))));
 }
 
 /** The claims of this member and of the voters that are not foreign to it. */

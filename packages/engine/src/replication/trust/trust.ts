@@ -15,6 +15,7 @@ import {
   ForeignVoters,
   foreignVoterText,
   type RunningEpoch,
+  type StoreFiles,
   type VoterId,
 } from './foreign-voters.ts';
 import type { HeardVoters } from './heard-voters.ts';
@@ -24,6 +25,7 @@ import { isListKnown } from './other-lists.ts';
 import {
   type Admission,
   admit,
+  areEnough,
   type Candidacy,
   candidacyOf,
   type Evidence,
@@ -63,9 +65,13 @@ export class Trust {
     const { ensemble, config, disk } = member;
     this.#member = member;
     this.#claims = new Claims(member);
-    this.#foreignVoters = new ForeignVoters(disk, (voter, epoch) => {
+    const store: StoreFiles = (action, onStored) => {
+      member.storage.history.changeLater(action);
+      if (onStored !== undefined) member.storage.files.afterSuccess(onStored);
+    };
+    const onFound = (voter: Candidate, epoch: number): void =>
       member.notice('foreign history', voter.leader, foreignVoterText(voter, epoch));
-    });
+    this.#foreignVoters = new ForeignVoters(disk, onFound, store);
     const limitTicks = Math.max(ensemble.initLimitTicks, ensemble.syncLimitTicks) + 1;
     this.#foreignDisk = new ForeignDisk(limitTicks * config.tickTimeMs);
   }
@@ -79,7 +85,6 @@ export class Trust {
    * Checks the history of a voter that looks for a leader.
    *
    * @param running null while this member takes part in no epoch
-   * @throws DiskError
    */
   hearCandidate(sid: number, candidate: Candidate, running: RunningEpoch | null): void {
     if (running !== null) this.#recordNewDisks();
@@ -107,7 +112,6 @@ export class Trust {
   /**
    * Records that this member serves in an epoch. The listed voters that are not ahead of it may
    * join.
-   * @throws DiskError
    */
   onServing(running: RunningEpoch): void {
     this.#recordNewDisks();
@@ -194,6 +198,11 @@ export class Trust {
   /** Decides whether these voters, among them this member, may begin an epoch. */
   admit(sids: Iterable<number>): Admission {
     return admit(this.#standings(), sids);
+  }
+
+  /** See `areEnough`. */
+  areEnough(sids: ReadonlySet<number>): boolean {
+    return areEnough(this.#standings(), sids);
   }
 
   /** See `isListKnown`. */

@@ -13,9 +13,12 @@ import {
 /** See `Disk.replaceSmallFilesLater`. */
 type Steps = readonly (readonly SmallFile[])[];
 
+/** A change that calls `done` when it is durable. */
+type Task = (done: DiskDone) => void;
+
 /** One call to the disk. */
 interface Batch {
-  readonly work: Steps | DiskChange;
+  readonly work: Steps | DiskChange | Task;
   readonly onStored?: (() => void) | undefined;
 }
 
@@ -72,6 +75,11 @@ export class SmallFileWriter {
     for (const work of works) this.#add({ work });
   }
 
+  /** Runs a task in its turn. */
+  run(task: Task): void {
+    this.#add({ work: task });
+  }
+
   /** Calls `done` when no file is being written any more, possibly at once. */
   whenDurable(done: () => void): void {
     if (this.isBusy) this.#waiters.push(done);
@@ -115,11 +123,13 @@ export class SmallFileWriter {
       // A callback may begin the next batch.
       while (this.#waiters.length > 0 && !this.isBusy) this.#waiters.shift()?.();
     };
-    if ('kind' in work) this.#disk.changeLater(work, done);
+    if (typeof work === 'function') work(done);
+    else if ('kind' in work) this.#disk.changeLater(work, done);
     else this.#disk.replaceSmallFilesLater(work, done);
   }
 }
 
 function pathsOf(work: Batch['work']): string {
-  return 'kind' in work ? '' : JSON.stringify(work.map((files) => files.map(({ path }) => path)));
+  if (typeof work === 'function' || 'kind' in work) return '';
+  return JSON.stringify(work.map((files) => files.map(({ path }) => path)));
 }

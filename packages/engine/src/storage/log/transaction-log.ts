@@ -43,6 +43,7 @@ export class TransactionLog {
   #settling: LogGroup = new LogGroup();
   #flushRequested = false;
   #rollRequested = false;
+  #pauses = 0;
   #lastZxid: Zxid;
   /** The last record that the disk has taken. */
   #writtenZxid: Zxid;
@@ -176,6 +177,15 @@ export class TransactionLog {
     this.#startNextStep();
   }
 
+  /** Begins no disk operation until the result is called, so that another file comes first. */
+  pause(): () => void {
+    this.#pauses++;
+    return () => {
+      this.#pauses--;
+      this.#startNextStep();
+    };
+  }
+
   /** Starts a new file with the next group. */
   requestRoll(): void {
     this.#rollRequested = true;
@@ -206,7 +216,7 @@ export class TransactionLog {
   /** Starts the next disk operation, if the disk is free. */
   #startNextStep(): void {
     if (this.#failure !== null) return this.#refuse(this.#failure);
-    if (this.#step !== 'idle') return;
+    if (this.#step !== 'idle' || this.#pauses > 0) return;
     if (this.#paddingDue && this.#pad()) return;
     if (this.#isBarrierReached) return this.#passBarriers();
     if (this.#leaving.count === 0 && this.#flushRequested) this.#swap();
