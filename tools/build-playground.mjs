@@ -33,7 +33,7 @@ const worker = await buildWorker(
   { ...options, entryPoints, plugins: [withShortAssertions()] },
   page.outputFiles,
   // Only a seed writes its limits and times into a trace.
-  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count)$/,
+  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses)$/,
 );
 const seedWorkers = await buildSeedWorkers(outdir, values, page.outputFiles);
 replaceFiles(outdir, [

@@ -12,8 +12,8 @@ export interface SilenceWatcher {
 
 /**
  * Notices to the millisecond that a silence has reached its limit. A long pause of this process
- * does not count, because it has asked and read nothing meanwhile. Short ones do: it runs between
- * them, and they would add up.
+ * does not count, because it has asked and read nothing meanwhile. One below a tenth of the limit
+ * does: the process runs between such pauses, and they would add up.
  */
 export class Silence implements TimerListener {
   readonly #clock: Clock;
@@ -66,5 +66,5 @@ export class Silence implements TimerListener {
   }
 }
 
-/** Each timer is a little late. One that is later than this shows a pause, ms. */
+/** Each timer is a little late. Up to this, that is never taken for a pause, ms. */
 const lateMsMax = 50;

@@ -66,7 +66,7 @@ type OpenState =
   | { readonly kind: 'settling'; readonly nextLeader: number | null }
   | { readonly kind: 'pausing' }
   | { readonly kind: 'electing'; readonly sinceMs: number }
-  | ({ readonly kind: 'joining'; readonly sinceMs: number; readonly electionMs: number } & InRole)
+  | ({ readonly kind: 'joining'; readonly electionMs: number } & InRole)
   | ({ readonly kind: 'serving'; readonly name: Exclude<MemberRole, 'looking'> } & InRole);
 
 /** A closed member still reports its last state. */
@@ -75,6 +75,7 @@ type MemberState = OpenState | { readonly kind: 'closed'; readonly last: OpenSta
 interface InRole {
   readonly role: Leader | Learner;
   readonly leaderId: number;
+  readonly sinceMs: number;
 }
 
 export class Member extends MemberStatus implements RoleEvents, TimerListener {
@@ -261,11 +262,14 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     // The recovery finds out whether the files are wrong as well.
     const mustReload = isStale || applier.isContradicted;
     const from = this.#state;
+    assert(from.kind === 'joining' || from.kind === 'serving', 'a role has begun');
+    const elapsedMs = clock.monotonicMs() - from.sinceMs;
     this.#becomeSettling(nextLeader);
-    if (from.kind === 'joining') joinTimeout.onAttemptFailed(clock.monotonicMs() - from.sinceMs);
+    if (from.kind === 'joining') joinTimeout.onAttemptFailed(elapsedMs);
     else {
       this.context.attempt(() => trust.forget());
-      joinTimeout.onLeaderLost(Math.max(hold.unheardMs, clock.monotonicMs() - lease.startMs));
+      const leaseAgeMs = Math.min(elapsedMs, clock.monotonicMs() - lease.startMs);
+      joinTimeout.onLeaderLost(Math.max(hold.unheardMs, leaseAgeMs));
       backoff.onServed(state.lastProcessedZxid, running instanceof Leader);
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
@@ -404,7 +408,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const syncMs = clock.monotonicMs() - sinceMs;
     const name =
       role instanceof Leader ? 'leading' : isObserver(this.context) ? 'observing' : 'following';
-    this.#state = { kind: 'serving', role, leaderId, name };
+    this.#state = { kind: 'serving', role, leaderId, name, sinceMs: sinceMs + syncMs };
     this.#elector.election.setPeerEpoch(epoch);
     trust.forgetEarlierEpoch();
     this.context.attempt(() => this.#endWait());

@@ -2,6 +2,7 @@ import type { MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { Electorate } from '../model/electorate.ts';
 import type { AgreedHistory } from './agreed-history.ts';
 import type { Configurations } from './configurations.ts';
 
@@ -20,6 +21,8 @@ export class LeadershipChecker {
   readonly #servedIn = new Map<number, number>();
   /** The voters that have elected the leaders whose history ended with `lastZxid`. */
   #electors = { lastZxid: -1, ids: new Set<number>() };
+  /** The `otherList` of the newest leader. */
+  #lastList: Electorate | null = null;
   /** The version of the configuration with which each member has last begun to look. */
   readonly #lookedWith = new Map<number, number>();
 
@@ -79,6 +82,29 @@ export class LeadershipChecker {
     demand(isVoter, 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
+  }
+
+  /**
+   * Checks a new leader whose `server.N` lines differ from those of the last one. A quorum of the
+   * old lines that knows nothing of it could elect a second leader in a later partition.
+   *
+   * @throws Violation
+   */
+  checkList(leader: EnsembleMember, members: readonly EnsembleMember[]): void {
+    const [{ id, epoch, otherList, replica }, before] = [leader, this.#lastList];
+    if (epoch < Math.max(...this.#leaders.keys())) return;
+    this.#lastList = otherList;
+    const isLossAccepted = replica?.member?.context.trust.claim.marks.at(-1)?.[0] === epoch;
+    if (otherList === before || isLossAccepted) return;
+    const told = members.filter((each) => readEpoch(each, 'currentEpoch') >= epoch);
+    const ids = told.map((each) => each.id);
+    demand(
+      (before ?? this.#configurations).isQuorum(ids),
+      'old lines elect no second leader',
+      () => {
+        return `${id} leads in epoch ${epoch} with new lines, which only ${ids.join()} know`;
+      },
+    );
   }
 
   /** Forgets the promises of a member whose disk was lost. */

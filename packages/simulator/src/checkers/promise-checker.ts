@@ -29,6 +29,8 @@ export function checkVote(member: EnsembleMember, vote: Notification): void {
   // Other votes repeat what their candidate has said.
   if (vote.state !== PeerState.looking || vote.leader !== member.id || vote.zxid < 0) return;
   checkEpoch(member, 'currentEpoch', vote.peerEpoch, 'votes for itself');
+  // It may pass on a configuration from another vote while it stores that.
+  if (!member.replica?.member?.context.storage.files.isBusy) checkConfiguration(member, vote.zxid);
   // The start of an epoch is promised by that file alone.
   if (vote.zxid % zxidsOfEpoch === 0 && vote.zxid <= vote.peerEpoch * zxidsOfEpoch) return;
   // Java names the zxid of its tree, here and in ACKEPOCH.

@@ -100,13 +100,13 @@ test('a long list of members is not read if its client lacks the permission', ()
 });
 
 /** Five voters that store their configurations, and a client that removes member 1. */
-function removing(syncMsOf: (id: number) => number) {
+function removing(syncMsOf: (id: number) => number, at = 5) {
   const cluster = new ScriptedCluster({
     voters: 5,
     config: { reconfigEnabled: true, skipAcl: true },
     ensemble: (id) => ({ dynamicFile: `/data-${id}/conf/zoo.cfg.dynamic` }),
   }).start();
-  const client = cluster.open(cluster.leader, { timeOut: 40_000 });
+  const client = cluster.open(cluster.member(at), { timeOut: 40_000 });
   cluster.advance(100);
   for (const member of cluster.members) member.syncMs = syncMsOf(member.id);
   client.take();
@@ -128,12 +128,37 @@ test('no thread waits for the syncs of a reconfiguration', () => {
   }
 });
 
-test('a leader has stored a configuration as the one in force when it answers', () => {
-  const { cluster, client } = removing((id) => (id === 5 ? 500 : 0));
+for (const at of [5, 2]) {
+  test(`member ${at} has stored a configuration as the one in force when it answers`, () => {
+    const { cluster, client } = removing((id) => (id === at ? 500 : 0), at);
+    const member = cluster.member(at);
+    cluster.until(() => client.received.length > 0);
+    cluster.crash([member], 'power');
+    assert.equal(member.files.read(member.disk)?.members.members.size, 4);
+  });
+}
+
+test('a reconfiguration whose file cannot be written ends only the leader, and is in no log', () => {
+  const { cluster } = removing(() => 0);
+  for (const member of cluster.members)
+    member.diskFault = ({ path }) => (path.endsWith('.next') ? 'EROFS' : null);
   const { leader } = cluster;
+  const before = leader.lastProcessedZxid;
+  cluster.advanceTicks(2);
+  assert.match(cluster.ended.join(), /^5: [^,]*EROFS$/);
+  assert.equal(cluster.leader.id, 4);
+  cluster.world.start(leader);
+  assert.equal(leader.lastProcessedZxid, before);
+});
+
+test('a member goes on if its proposed configuration has been removed', () => {
+  const { cluster, client } = removing((id) => (id === 5 ? 500 : 0));
+  const { disk, files } = cluster.member(2);
+  cluster.until(() => files.readProposed(disk) !== null);
+  disk.remove(`${files.dynamicFile}.next`);
   cluster.until(() => client.received.length > 0);
-  cluster.crash([leader], 'power');
-  assert.equal(leader.files.read(leader.disk)?.members.members.size, 4);
+  cluster.advanceTicks(2);
+  assert.deepEqual(cluster.ended, []);
 });
 
 test('a reconfiguration reaches the log of a follower only after its proposed configuration', () => {

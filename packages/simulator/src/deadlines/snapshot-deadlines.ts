@@ -14,7 +14,7 @@ export class SnapshotDeadlines {
   readonly #history: ModelHistory;
   readonly #settings: EnsembleSettings;
   /** By member: the unfinished or overdue snapshot, and since when. */
-  readonly #since = new Map<EnsembleMember, { readonly what: string; readonly ms: number }>();
+  readonly #since = new Map<EnsembleMember, { what: string; logged: number; ms: number }>();
   /** By member: its zxid when its newest snapshot was first seen, in its present role. */
   readonly #seenAt = new Map<EnsembleMember, SeenSnapshot>();
 
@@ -39,8 +39,10 @@ export class SnapshotDeadlines {
       }
       const before = this.#since.get(member);
       // A snapshot waits for the log, which may be far behind after a synchronisation.
-      const isLogged = zxidOfSnapshot(what.replace('unfinished-', '')) <= durableZxidOf(member);
-      const since = before?.what === what && isLogged ? before : { what, ms: nowMs };
+      const durableZxid = member.replica?.member?.context.durableZxid ?? 0;
+      const logged = Math.min(durableZxid, zxidOfSnapshot(what.replace('unfinished-', '')));
+      const isSame = before?.what === what && before.logged === logged;
+      const since = isSame ? before : { what, logged, ms: nowMs };
       this.#since.set(member, since);
       demand(
         nowMs - since.ms <= this.#patienceMs(member, what),
@@ -95,11 +97,6 @@ const snapshotsOf = cachedByNames(({ disk, snapshotDirectory }) => {
   const unfinished = names.find((name) => name.startsWith('unfinished-'));
   return { unfinished, newest: Math.max(0, ...names.map(zxidOfSnapshot)) };
 });
-
-function durableZxidOf({ replica }: EnsembleMember): number {
-  const context = replica?.member?.context;
-  return context?.storage.log?.pendingCount ? context.durableZxid : Number.POSITIVE_INFINITY;
-}
 
 function zxidOfSnapshot(name: string): number {
   return name.startsWith('snapshot.') ? Number.parseInt(name.slice('snapshot.'.length), 16) : 0;

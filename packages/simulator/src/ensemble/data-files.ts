@@ -68,3 +68,15 @@ export function isKnownToAll(
     return record?.isFinal === true && (!isVoter || knows(record));
   });
 }
+
+/**
+ * Whether no other voter has the history id that an observer has too. The voters would draw a new
+ * one, and the observer would wait for its operator (`migrating.md`).
+ */
+export function isLastKeeperForObserver(member: EnsembleMember, world: Voters): boolean {
+  const id = recordOf(member)?.id ?? null;
+  const hasId = (each: EnsembleMember): boolean => !each.isDamaged && recordOf(each)?.id === id;
+  if (id === null || !world.configurations.isVoter(member.id)) return false;
+  const observers = world.members.filter((each) => world.configurations.isObserver(each.id));
+  return observers.some(hasId) && !otherVoters(member, world).some(hasId);
+}

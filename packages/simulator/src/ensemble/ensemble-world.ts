@@ -43,7 +43,7 @@ import { behaveLikeJava } from '../members/java-member.ts';
 import { MemberWorld } from '../members/member-world.ts';
 import { plainGzip } from '../members/plain-gzip.ts';
 import { patientLimitsOf } from '../members/rare-settings.ts';
-import { isKnownToAll } from './data-files.ts';
+import { isKnownToAll, isLastKeeperForObserver } from './data-files.ts';
 import { RecoveryChecker } from './recovery-checker.ts';
 
 /** An event of a member that faults can be aimed at. */
@@ -243,6 +243,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const { configurations } = this;
     // Among voters that know of no history, an empty disk founds one.
     if (this.settings.dbAutocreate && !isKnownToAll(member, this)) return false;
+    if (isLastKeeperForObserver(member, this)) return false;
     const damaged = this.members.filter((each) => {
       const isMissing = each.isDamaged || each.isEmpty || configurations.isObserver(each.id);
       return isMissing && each !== member;
@@ -501,6 +502,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       checkServing(member);
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
       if (role === 'leading') this.leadership.checkVote(member, voters);
+      if (role === 'leading') this.leadership.checkList(member, this.members);
       for (const { record, stream } of this.#handshakes.onServing(member)) {
         record.moves.arrived(stream);
         this.deadlines.onHeard(record, this.nowMs());

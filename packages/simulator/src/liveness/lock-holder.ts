@@ -6,7 +6,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 
 /**
  * A client that only pings, like the holder of a lock. Like Java's, it gives a connection up after
- * two thirds of its timeout. It checks two promises of `guarantees.md` by what it sees itself.
+ * two thirds of its timeout. It checks the promises of `guarantees.md` by what it sees itself.
  */
 export class LockHolder {
   readonly #world: EnsembleWorld;
@@ -19,6 +19,8 @@ export class LockHolder {
   #session: ConnectResponse | null = null;
   #sentMs = 0;
   #heardMs = 0;
+  /** When a member that ran has closed its connection; null if it has been connected since. */
+  #closedMs: number | null = null;
 
   /** @param elsewhere returns a healthy member to move to; null if it can reach only its own */
   constructor(
@@ -42,6 +44,8 @@ export class LockHolder {
     if ((client?.session?.timeOut ?? 0) > 0) this.#session = client?.session ?? null;
     const isConnected = client?.isClosed === false && (client.session?.timeOut ?? 0) > 0;
     if (this.#world.history.hasEnded(this.#name)) return this.#onExpired(isConnected);
+    if (isConnected) this.#closedMs = null;
+    else if (client?.isClosed && client.session?.timeOut && this.#isHeard) this.#closedMs = nowMs;
     const patienceMs = ((isConnected ? 2 : 1) * this.#timeoutMs) / 3;
     if (client === null || client.isClosed || nowMs - this.#heardMs > patienceMs) this.#connect();
     else if (isConnected && nowMs - this.#sentMs >= this.#pingMs) {
@@ -57,17 +61,24 @@ export class LockHolder {
   }
 
   #onExpired(isConnected: boolean): void {
-    const { id, isUp } = this.#member;
+    const { id } = this.#member;
     const describe = (): string => `${this.#name} of ${this.#timeoutMs} ms, last at ${id}`;
-    const isHeard = isUp && !this.#member.wasPausedSince(this.#heardMs);
     demand(
-      !isConnected || !isHeard,
+      !isConnected || !this.#isHeard,
       'a client is disconnected before its session expires',
       describe,
     );
+    const leftMs = this.#world.nowMs() - (this.#closedMs ?? Number.NEGATIVE_INFINITY);
+    demand(leftMs >= timeToMove * this.#timeoutMs, 'a client has the time to move', describe);
     demand(this.#elsewhere === null, 'a live client keeps its session', describe);
     this.close();
     this.#session = null;
+    this.#closedMs = null;
+  }
+
+  /** Whether its member has run since its last answer. */
+  get #isHeard(): boolean {
+    return this.#member.isUp && !this.#member.wasPausedSince(this.#heardMs);
   }
 
   #connect(): void {
@@ -86,3 +97,6 @@ export class LockHolder {
     return session === null ? '' : formatLong(session.sessionIdHi, session.sessionIdLo);
   }
 }
+
+/** A third of the timeout, less the steps in which the member and this client check. */
+const timeToMove = 0.27;

@@ -92,7 +92,7 @@ export class PermanentFaults implements Obstacles {
     return this.#closedPorts.get(`${to}:${port}`) ?? (this.isProxied ? 'proxied' : 'open');
   }
 
-  /** Clients are served on all addresses. */
+  /** The client port listens on all addresses, and so needs no name. */
   onListen(host: string, port: number): string | null {
     const isForClients = port >= clientPort && port < clientPort + clientPortCount;
     return this.#unresolved.has(host) && !isForClients ? 'EAI_AGAIN' : null;

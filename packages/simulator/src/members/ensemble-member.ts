@@ -494,7 +494,7 @@ export class EnsembleMember {
   #membersChanged(text: string, version: number): void {
     this.#note(`configuration ${formatZxid(version)}`);
     this.members = parseQuorumConfig(text);
-    if (this.role === 'leading') this.toldVersion = version;
+    if (this.role !== 'looking') this.toldVersion = version;
     this.#events.onMembersChanged?.(this, text);
     // As in the real server, existing connections stay open.
     this.#clients?.listen({ host: this.host, port: this.clientPort });

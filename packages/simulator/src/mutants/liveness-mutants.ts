@@ -117,7 +117,7 @@ export const livenessMutants: readonly Mutant[] = [
     fault: 'a learner on a slow link is dropped while it receives',
     detectedBy: { script: 'unclean-failures.test.ts' },
     file: 'engine/replication/learner/progress-reports.js',
-    find: 'this.#hasProgressed && !wasPinged',
+    find: 'this.#hasProgressed && !isShown',
     replace: 'this.#hasProgressed && !isServing',
   },
   {

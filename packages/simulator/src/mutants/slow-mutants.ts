@@ -116,7 +116,7 @@ export const slowMutants: readonly Mutant[] = [
     detectedBy: { script: 'reconfiguration.test.ts' },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: 'membership.store(membership.lastSeen);',
-    replace: ';',
+    replace: '',
   },
   {
     name: 'epoch-begun-before-stored',

@@ -92,15 +92,3 @@ for (const [who, ids, hasNewDisks] of [
     assert.deepEqual(served(cluster, '/after').slice(-2), [2, 3]);
   });
 }
-
-test('an observer joins a history whose id was lost while ZooKeeper led', () => {
-  const cluster = new ScriptedCluster({ observers: 1, config: autocreate, snapshotSizeFactor: -1 });
-  write(cluster.start(), '/before');
-  cluster.member(4).crash('kill');
-  for (const id of [1, 2, 3]) goBack(cluster, [id]);
-  start(cluster, 4);
-  stopAll(cluster);
-  start(cluster, 1, 2, 3);
-  start(cluster, 4);
-  assertAllServe(cluster);
-});

@@ -213,11 +213,11 @@ export class LeaderBroadcast implements ProposalListener {
       const number = recent.committedEnd;
       const zxid = recent.zxidOf(number);
       if (zxid > agreed) break;
-      // A follower ends its link at this commit if the leader or its own role changes.
-      if (zxid === this.#membership.zxid && this.#followers.mustWait(zxid)) break;
-      // After the answer, an operator may start only the new members.
-      if (zxid === this.#membership.zxid) membership.store(membership.lastSeen);
-      if (storage.files.isBusy) break;
+      if (zxid === this.#membership.zxid) {
+        membership.store(membership.lastSeen);
+        // A follower ends its link at this commit if the leader or its own role changes.
+        if (storage.files.isBusy || this.#followers.mustWait(zxid)) break;
+      }
       const start = recent.bodyStart(number);
       const end = recent.bodyEnd(number);
       this.#commit(recent.blockOf(number), start, end, zxid);

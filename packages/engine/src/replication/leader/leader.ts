@@ -204,7 +204,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
     if (this.#isActive) this.ackTimes.update(this.#context, this.learners, this.epochZxid);
-    this.#master.flush();
+    // If the file of a proposed configuration cannot be written, the followers' may not either.
+    if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
     this.#resignIfReplaced();
   }
 

@@ -46,6 +46,7 @@ class World {
     const route = { applyCommitted: () => {} };
     const membership = {
       propose: () => true,
+      store: () => {},
       activate: (_text: string, leader: number) => this.activated.push(leader) > 0,
     };
     this.broadcast = new LearnerBroadcast(context, this.outbox, route, membership, {
@@ -53,6 +54,7 @@ class World {
         return isOver();
       },
       observerMaster: null,
+      afterFiles: (action) => action(),
       refuse: ({ type }) => this.left.push(`type ${type}`),
       disconnect: ({ code }) => this.left.push(code),
     });

@@ -26,6 +26,8 @@ import type { ObserverMaster } from './observer-master.ts';
 export interface BroadcastHost {
   readonly isOver: boolean;
   readonly observerMaster: ObserverMaster | null;
+  /** Runs `action` when the small files are durable, and reads nothing until then. */
+  afterFiles(action: () => void): void;
   /** Disconnects because of a packet that the leader must not send. */
   refuse(packet: ReceivedPacket): void;
   /** Disconnects, and follows `nextLeader` next if it is given. */
@@ -47,7 +49,7 @@ interface BroadcastContext
 
 type CommitRoute = Pick<ForwardedWrites, 'applyCommitted'>;
 
-type Reconfigurations = Pick<LearnerMembership, 'propose' | 'activate'>;
+type Reconfigurations = Pick<LearnerMembership, 'propose' | 'store' | 'activate'>;
 
 export class LearnerBroadcast {
   readonly #context: BroadcastContext;
@@ -161,8 +163,8 @@ export class LearnerBroadcast {
   }
 
   /**
-   * Handles the commit of a reconfiguration. Disconnects when it changes the leader or this
-   * member's role.
+   * Handles the commit of a reconfiguration, once that is stored. Disconnects when it changes the
+   * leader or this member's role.
    */
   activate(packet: ReceivedPacket): void {
     const { recent } = this.#context;
@@ -175,10 +177,13 @@ export class LearnerBroadcast {
     if (number === recent.end || recent.zxidOf(number) !== zxid) return this.commit(zxid);
     const block = recent.blockOf(number);
     const text = configTextIn(block, recent.bodyStart(number), recent.bodyEnd(number));
-    const isAsBefore = this.#membership.activate(text, leader);
-    this.commit(zxid, leader);
-    if (!isAsBefore) return this.#follower.disconnect({ code: 'membersChanged' }, leader);
-    this.#follower.observerMaster?.listen();
+    this.#membership.store(text);
+    this.#follower.afterFiles(() => {
+      const isAsBefore = this.#membership.activate(text, leader);
+      this.commit(zxid, leader);
+      if (!isAsBefore) return this.#follower.disconnect({ code: 'membersChanged' }, leader);
+      this.#follower.observerMaster?.listen();
+    });
   }
 
   /** Sends one ACK for each durable proposal: a Java leader counts them one by one. */

@@ -32,6 +32,12 @@ export class LearnerMembership {
     return config !== null;
   }
 
+  /** See `Membership.store`. */
+  store(text: string): void {
+    const config = readConfigText(text);
+    if (config !== null) this.#context.membership.store(config);
+  }
+
   /**
    * Puts a committed reconfiguration in force.
    * @returns whether leader and role stay the same

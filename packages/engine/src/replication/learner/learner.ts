@@ -58,7 +58,7 @@ import { LearnerMembership } from './learner-membership.ts';
 import { LeaseRenewal } from './lease-renewal.ts';
 import { ObserverMaster } from './observer-master.ts';
 import { ProgressReports } from './progress-reports.ts';
-import { ackEpochOf, identityWithoutClaim, learnerInfoOf } from './registration.ts';
+import { ackEpochOf, learnerInfoOf } from './registration.ts';
 
 type Phase =
   | 'dialling'
@@ -208,9 +208,10 @@ export class Learner
   /** Handles a connection that was closed by the leader or the network. */
   onPeerClosed(stream: PeerStreamId, reason: string): void {
     if (this.#phase === 'ended') return;
-    if (stream === this.#stream && this.#phase === 'registering' && this.#heardMs === 0) {
+    // A leader ends right after the commit that replaces it.
+    if (this.#isStoring) return this.#context.whenStored(() => this.onPeerClosed(stream, reason));
+    if (stream === this.#stream && this.#phase === 'registering' && this.#heardMs === 0)
       this.#becomeDialling();
-    }
     if (stream !== this.#stream) return this.#connector.onClosed(stream, reason);
     this.disconnect({ code: 'leaderDisconnected', leader: this.#leader, cause: reason });
   }
@@ -364,16 +365,17 @@ export class Learner
     // Stores the leader's lists first: a crash may keep its transactions, and lose its epoch.
     const known = this.#isSettled ? identityOf(claim) : { lists: claim.lists };
     if (this.#isSettled || history.record !== null) history.updateLater(known);
-    this.#afterFiles(() => this.observerMaster?.announceHistory());
+    this.afterFiles(() => this.observerMaster?.announceHistory());
   }
 
-  /** Runs `action` when the small files are durable, and reads nothing until then. */
-  #afterFiles(action: () => void): void {
+  /** See `BroadcastHost`. */
+  afterFiles(action: () => void): void {
     if (!this.#context.storage.files.isBusy) return action();
     this.#isStoring = true;
     this.#context.whenStored(() => {
       if (this.isOver) return;
       this.#isStoring = false;
+      this.#context.intake.beginCommit();
       action();
       this.resumeReading();
     });
@@ -498,7 +500,8 @@ export class Learner
     this.#phase = 'registering';
     this.#stream = stream;
     this.#hasConnected = true;
-    this.#takeover.identity = identityWithoutClaim(context, this.#isObserver);
+    // The history of a leader that sends no identity may have other forks and lists.
+    this.#takeover.identity = { ...context.trust.claim, marks: [], lists: [] };
     const info = learnerInfoOf(context, this.#isObserver);
     writeLearnerInfo(this.#outbox, info, context.joinTimeout.isPadding);
     context.endTurn();
@@ -512,7 +515,7 @@ export class Learner
     this.#phase = 'promised';
     this.#epoch = epoch;
     this.#silence.start();
-    this.#afterFiles(() => writeAckEpoch(this.#outbox, ackEpochOf(this.#context, isNew)));
+    this.afterFiles(() => writeAckEpoch(this.#outbox, ackEpochOf(this.#context, isNew)));
   }
 
   #becomeSyncing(lastZxid: Zxid): void {

@@ -2,7 +2,6 @@
 import { asZxid, counterOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import type { HistoryClaim } from '../wire/history-claim.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { type AckEpoch, type LearnerInfo, zabVersion } from '../wire/sync-packets.ts';
 
@@ -44,15 +43,4 @@ export function ackEpochOf(context: MemberContext, isNew: boolean): AckEpoch {
     currentEpoch: isNew && mayCount ? epochs.currentEpoch : -1,
     digest: config.digestEnabled ? state.tree.digest : null,
   };
-}
-
-/**
- * Returns the identity that a learner keeps if its leader sends none. That history may have other
- * forks and lists, and its voters may lose the id (row 7.7 of `standings.ts`).
- */
-export function identityWithoutClaim(
-  { trust: { claim } }: MemberContext,
-  isObserver: boolean,
-): HistoryClaim {
-  return { ...claim, marks: [], lists: [], isFinal: claim.isFinal && !isObserver };
 }

@@ -99,7 +99,7 @@ export class JoinTimeout {
 
   /**
    * Whether voters have left the leader's epoch, and are a quorum with this member. The leader has
-   * lost its own quorum then, and may be too slow to notice.
+   * no quorum until this member has joined, and may be too slow to notice that.
    */
   isDeserted(epoch: number): boolean {
     const { view, voters, ensemble } = this.#member;
@@ -151,7 +151,8 @@ export class JoinTimeout {
   /**
    * Records the end of a role that has served.
    *
-   * @param unheardMs for how long no leader with a quorum had heard this member by then
+   * @param unheardMs for how long no leader with a quorum had heard this member, or had renewed its
+   * lease
    */
   onLeaderLost(unheardMs: number): void {
     const { config, voters } = this.#member;

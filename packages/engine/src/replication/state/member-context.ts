@@ -134,7 +134,8 @@ export class MemberContext implements MemberServices {
         this.storage.files.run((done) => events.selectMembers?.(text, config.version, done));
       },
       putBeforeLog: () => {
-        if (this.storage.log !== null) this.storage.files.whenDurable(this.storage.log.pause());
+        const [{ files }, resume] = [this.storage, this.storage.log?.pause()];
+        files.whenDurable(() => resume?.(files.failure));
       },
     });
     state.offersKeeperWrites = () => this.keeperMembers.hasAllVoters;

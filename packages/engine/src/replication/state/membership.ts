@@ -41,8 +41,8 @@ export class Membership {
   readonly #disk: Disk;
   readonly #files: MembershipFiles;
   readonly #isChangeable: boolean;
-  /** The version of the last call of `store`. */
-  #storedVersion = -1;
+  /** The version that a start finds in force once all changes are made. */
+  #storedVersion: number;
   /** Whether the file of a proposal exists once all changes are made; null before the first. */
   #hasNext: boolean | null = null;
   /** The previous configuration. Members that were away may still use its addresses. */
@@ -68,6 +68,7 @@ export class Membership {
     this.#ensemble = ensemble;
     this.#disk = disk;
     this.#isChangeable = isChangeable;
+    this.#storedVersion = ensemble.members.version;
     this.#view = this.#newView(ensemble.members, isChangeable ? ensemble.proposedMembers : null);
   }
 
@@ -104,9 +105,12 @@ export class Membership {
     this.#view = this.#newView(this.current, config);
   }
 
-  /** Begins to store a committed configuration as the one in force, unless it has before. */
+  /**
+   * Begins to store a committed configuration as the one in force, unless it has before. A member
+   * waits for that before it answers the request: its operator may then start only the new members.
+   */
   store(config: QuorumConfig): void {
-    if (config.version <= this.#storedVersion) return;
+    if (!this.#isChangeable || config.version <= this.#storedVersion) return;
     this.#storedVersion = config.version;
     // A file with the version in its name must not repeat it in the text
     // (`QuorumPeerConfig.parse`).

@@ -113,8 +113,7 @@
  *  7.5  A vote for a history that a quorum has run without does not count (`foreign-voters.ts`).
  *  7.6  A loss that 0.3.0 has accepted is a fork only if rule 1 fails: it also accepts by itself.
  *  7.7  An id is provisional again once this member serves while a keeper is empty by 7.2, and
- *       no quorum of the keepers runs Meerkat. An observer sees no keepers, so its id is
- *       provisional under each leader that sends none.
+ *       no quorum of the keepers runs Meerkat.
  *  7.8  ZooKeeper and 0.3.0 cannot be asked for 6.2, and count without an answer.
  * ```
  */
@@ -234,8 +233,9 @@ export function admit({ voters, view, lists }: Standings, sids: Iterable<number>
 }
 
 /**
- * Whether the supporters of a candidate are a quorum of each stored list (4.3), together with the
- * servers that cannot vote here. Otherwise it would be elected, and could begin no epoch.
+ * Whether the supporters of a candidate are a quorum of each stored list (4.3). Otherwise it would
+ * be elected, and could begin no epoch. Servers that join without a vote count too: voters that are
+ * not intact, and former ones. An accepted loss waives the rule.
  */
 export function areEnough(standings: Standings, sids: ReadonlySet<number>): boolean {
   const { lists, voters, view } = standings;

@@ -221,13 +221,7 @@ export class WritePipeline implements WriteRoute {
 
   #endRecord(start: number, zxid: Zxid): void {
     const { writer } = this.#log;
-    try {
-      this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
-    } catch (error) {
-      // The file of a proposed configuration cannot be written. The log still writes its group.
-      this.#log.cancelRecord(start);
-      throw error;
-    }
+    this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
     this.#log.endRecord(start, zxid);
   }
 

@@ -34,11 +34,15 @@ export class SmallFileWriter {
   readonly #batches: Batch[] = [];
   readonly #waiters: (() => void)[] = [];
   #sinceMs = 0;
-  #hasFailed = false;
+  #failure: DiskError | null = null;
 
   constructor(disk: Disk, clock: Clock) {
     this.#disk = disk;
     this.#clock = clock;
+  }
+
+  get failure(): DiskError | null {
+    return this.#failure;
   }
 
   get isBusy(): boolean {
@@ -90,7 +94,7 @@ export class SmallFileWriter {
   afterSuccess(action: () => void): void {
     this.whenDurable(() => {
       try {
-        if (!this.#hasFailed) action();
+        if (this.#failure === null) action();
       } catch (error) {
         if (!(error instanceof DiskError)) throw error;
         this.#fail(error);
@@ -99,20 +103,20 @@ export class SmallFileWriter {
   }
 
   #fail(error: DiskError): void {
-    this.#hasFailed = true;
+    this.#failure = error;
     this.#batches.length = 0;
     this.onFailed(error);
   }
 
   #add(batch: Batch): void {
-    if (!this.#hasFailed && this.#batches.push(batch) === 1) this.#write(batch);
+    if (this.#failure === null && this.#batches.push(batch) === 1) this.#write(batch);
   }
 
   #write({ work, onStored }: Batch): void {
     this.#sinceMs = this.#clock.monotonicMs();
     const done: DiskDone = (failure) => {
-      // A purge may have removed a file that was to be set aside.
-      const isGone = failure?.code === 'ENOENT' && 'to' in work;
+      // A purge or an operator may have removed a file that was to go.
+      const isGone = failure?.code === 'ENOENT' && 'kind' in work && takesAway(work);
       const error = isGone && this.#disk.sizeBytes(work.path) < 0 ? null : failure;
       this.#batches.shift();
       if (error === null) onStored?.();
@@ -127,6 +131,10 @@ export class SmallFileWriter {
     else if ('kind' in work) this.#disk.changeLater(work, done);
     else this.#disk.replaceSmallFilesLater(work, done);
   }
+}
+
+function takesAway({ kind }: DiskChange): boolean {
+  return kind === 'rename' || kind === 'remove';
 }
 
 function pathsOf(work: Batch['work']): string {

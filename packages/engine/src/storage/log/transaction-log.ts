@@ -177,11 +177,19 @@ export class TransactionLog {
     this.#startNextStep();
   }
 
-  /** Begins no disk operation until the result is called, so that another file comes first. */
-  pause(): () => void {
+  get isPaused(): boolean {
+    return this.#pauses > 0;
+  }
+
+  /**
+   * Begins no disk operation until another file is written. Call the result then. After an error,
+   * the log drops its records, as after one of its own.
+   */
+  pause(): DiskDone {
     this.#pauses++;
-    return () => {
+    return (error) => {
       this.#pauses--;
+      this.#failure ??= error;
       this.#startNextStep();
     };
   }
@@ -216,7 +224,7 @@ export class TransactionLog {
   /** Starts the next disk operation, if the disk is free. */
   #startNextStep(): void {
     if (this.#failure !== null) return this.#refuse(this.#failure);
-    if (this.#step !== 'idle' || this.#pauses > 0) return;
+    if (this.#step !== 'idle' || this.isPaused) return;
     if (this.#paddingDue && this.#pad()) return;
     if (this.#isBarrierReached) return this.#passBarriers();
     if (this.#leaving.count === 0 && this.#flushRequested) this.#swap();
