@@ -1,6 +1,5 @@
 // Builds the static files of the playground. Run after tsc. They go into the package of the
 // console, which is published and installed with every server.
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { minifySync as minifyWithSwc } from '@swc/core';
@@ -10,7 +9,7 @@ import { replaceFiles } from './built-files.mjs';
 import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
 import { licenses, pageOptions } from './static-files.mjs';
-import { buildWorker } from './worker-build.mjs';
+import { buildWorker, withShortAssertions } from './worker-build.mjs';
 
 // The options are for `npm run simulate -- --open`.
 const { values } = parseArgs({
@@ -30,33 +29,16 @@ const page = await build({
 // A chunk shared with the page would bring all of the protocol to pages that run other workers.
 const entryPoints = [{ in: 'src/worker/main.ts', out: 'worker' }];
 const worker = await buildWorker(
-  { ...options, entryPoints, plugins: [withShortAssertions()] },
+  { ...options, entryPoints, plugins: [withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)] },
   page.outputFiles,
   // Only a seed writes its limits and times into a trace.
-  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses)$/,
+  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses|Weight|Beat|Turn|Names|Records|Znodes|Second|Factor)$/,
 );
 const seedWorkers = await buildSeedWorkers(outdir, values, page.outputFiles);
 replaceFiles(outdir, [
   ...[...page.outputFiles, ...worker.outputFiles, ...seedWorkers].map(minifiedAgain),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);
-
-/**
- * Gives all assertions of a lesson's engine one message. They stay on. The workers of seeds, in
- * which deliberate faults break them, keep the messages.
- * @returns {import('esbuild').Plugin}
- */
-function withShortAssertions() {
-  // The compiler prints a call on one line, with the message before the numbers.
-  const message = /^(\s*assert\(.*, )(?:'[^'\n]+'|"[^"\n]+")((?:, [^'"\n]+)?\);)$/gm;
-  return {
-    name: 'with-short-assertions',
-    setup: (plugin) =>
-      plugin.onLoad({ filter: /engine[\\/]dist[\\/].*\.js$/ }, ({ path }) => ({
-        contents: readFileSync(path, 'utf8').replace(message, "$1'an invariant of the engine'$2"),
-      })),
-  };
-}
 
 /**
  * Oxc's minifier saves another two percent after esbuild's, and SWC's one more.

@@ -28,6 +28,23 @@ export async function buildWorker(options, page, innerKeys) {
   return build({ ...options, plugins, mangleProps: new RegExp(`^(?:${members.join('|')})$`) });
 }
 
+/**
+ * Gives the assertions of some files one message. They stay on.
+ * @param {RegExp} filter the paths of files in which no deliberate fault breaks one
+ * @returns {import('esbuild').Plugin}
+ */
+export function withShortAssertions(filter) {
+  // The compiler prints a call on one line, with the message before the numbers.
+  const message = /^(\s*assert\(.*, )(?:'[^'\n]+'|"[^"\n]+")(?:, [^'"\n]+)?\);$/gm;
+  return {
+    name: 'with-short-assertions',
+    setup: (plugin) =>
+      plugin.onLoad({ filter }, ({ path }) => ({
+        contents: readFileSync(path, 'utf8').replace(message, "$1'an invariant of the engine');"),
+      })),
+  };
+}
+
 /** @param {readonly string[]} inputs the paths of the files of a seed's worker */
 function seedKeysOf(inputs) {
   const own = inputs.filter((path) => /simulator[\\/]dist/.test(path) && existsSync(path));

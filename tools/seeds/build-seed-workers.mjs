@@ -4,7 +4,7 @@ import { experiments } from '#packages/playground/dist/seeds/lab.js';
 import { workerNameOf } from '#packages/playground/dist/seeds/seed-run.js';
 import { root } from '../set-up.mjs';
 import { pageOptions } from '../static-files.mjs';
-import { buildWorker } from '../worker-build.mjs';
+import { buildWorker, withShortAssertions } from '../worker-build.mjs';
 import { faultsPlugin } from './faults-plugin.mjs';
 
 /** @typedef {{ fault?: string | undefined, recipe?: string | undefined }} Variant */
@@ -20,10 +20,14 @@ export async function buildSeedWorkers(outdir, extra, page) {
   const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
   // A shared chunk would get the code of both kinds of simulations, and a page needs only one.
   const options = { ...pageOptions, outdir, splitting: false };
+  const short = withShortAssertions(/engine[\\/]dist[\\/](tree|storage|election)[\\/].*\.js$/);
   const results = await Promise.all([
-    buildWorker({ ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]) }, page),
     buildWorker(
-      { ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults)] },
+      { ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]), plugins: [short] },
+      page,
+    ),
+    buildWorker(
+      { ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults), short] },
       page,
     ),
   ]);
