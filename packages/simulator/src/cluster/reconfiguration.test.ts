@@ -99,8 +99,8 @@ test('a long list of members is not read if its client lacks the permission', ()
   assert.deepEqual(errorsOf(true), [ErrorCode.badArguments, ErrorCode.badArguments]);
 });
 
-/** Five voters that store their configurations, and a client that removes member 1. */
-function removing(syncMsOf: (id: number) => number, at = 5) {
+/** Five voters that store their configurations, and a client of member `at` that removes one. */
+function removing(syncMsOf: (id: number) => number, at = 5, removed = 1) {
   const cluster = new ScriptedCluster({
     voters: 5,
     config: { reconfigEnabled: true, skipAcl: true },
@@ -110,7 +110,7 @@ function removing(syncMsOf: (id: number) => number, at = 5) {
   cluster.advance(100);
   for (const member of cluster.members) member.syncMs = syncMsOf(member.id);
   client.take();
-  removeMember(client, 1);
+  removeMember(client, removed);
   return { cluster, client };
 }
 
@@ -170,4 +170,11 @@ test('a reconfiguration reaches the log of a follower only after its proposed co
   cluster.crash([member], 'power');
   const stored = member.files.read(member.disk);
   assert.equal((stored?.proposed ?? stored?.members)?.members.size, 4);
+});
+
+test('a follower with a slow disk answers the removal of its leader, which has ended meanwhile', () => {
+  const { cluster, client } = removing((id) => (id === 2 ? 50 : 0), 2, 5);
+  cluster.until(() => client.received.length > 0);
+  assert.deepEqual(client.takeSummary(), ['#1']);
+  cluster.until(() => cluster.member(2).isServing && cluster.member(2).epoch === 2);
 });

@@ -139,7 +139,8 @@ export class LivenessSimulation extends EnsembleWorld {
     if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) {
       this.start(leader);
       const hasStarted = (): boolean => (leader.replica?.member?.leaderWait ?? null) !== null;
-      this.runUntil(hasStarted, stepsMs, 'a slow member starts', () => this.describeMembers());
+      // A start syncs each file that it inherits.
+      this.runUntil(hasStarted, 10 * stepsMs, 'a slow member starts', () => this.describeMembers());
     }
     const beganMs = this.nowMs();
     // An answer may be on its way.

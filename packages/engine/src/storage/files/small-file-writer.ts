@@ -84,9 +84,9 @@ export class SmallFileWriter {
     this.#add({ work: task });
   }
 
-  /** Calls `done` when no file is being written any more, possibly at once. */
+  /** Calls `done` when no file is being written any more, possibly at once. Keeps the order. */
   whenDurable(done: () => void): void {
-    if (this.isBusy) this.#waiters.push(done);
+    if (this.isBusy || this.#waiters.length > 0) this.#waiters.push(done);
     else done();
   }
 
