@@ -74,7 +74,9 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#faults.isProxied = random.percent(30);
     for (let steps = random.below(4); steps > 0; steps--) this.#disturb();
     this.#writeFor(random.below(3000));
-    if (this.#isSlow && this.#slow.percent(20)) this.#slowAllDown();
+    const kind = this.#isSlow ? this.#slow.below(100) : 50;
+    if (kind < 20) this.#slowAllDown();
+    else if (kind >= 90) this.#slowCandidateDown();
     else this.#harmMinority();
     this.#heal();
   }
@@ -127,6 +129,20 @@ export class LivenessSimulation extends EnsembleWorld {
       this.#burst();
       this.#demandWrites(healthy);
     }
+  }
+
+  /** Ends the leader of an idle ensemble, whose likely successor has a slow disk. */
+  #slowCandidateDown(): void {
+    this.#untilAllServe();
+    const { leader } = this;
+    const candidate = this.#commonVoters.findLast((each) => each !== leader);
+    const healthy = this.#commonVoters.filter((each) => each !== candidate);
+    if (!leader || !candidate || !this.#isQuorum(healthy)) return this.#harmMinority();
+    this.#faults.faulty.add(candidate);
+    this.#faults.slowDown([candidate], 'syncs slowly');
+    this.#writeFor(idleMs, []);
+    this.#restart(leader);
+    this.#demandWrites(healthy);
   }
 
   /** Demands that slow members elect within a number of their steps. */
@@ -263,8 +279,12 @@ export class LivenessSimulation extends EnsembleWorld {
     if (this.#faults.faulty.has(member)) return this.inject(() => this.#faults.strike(member));
     // A slow member is elected only if it has had the time to catch up.
     if (this.#isSlow && this.#slow.percent(50)) this.#writeFor(idleMs, []);
+    this.#restart(member);
+  }
+
+  #restart(member: EnsembleMember): void {
     this.crash(member, 'kill');
-    this.#writeFor(random.below(random.percent(50) ? 50 : 3000));
+    this.#writeFor(this.#random.below(this.#random.percent(50) ? 50 : 3000));
     this.start(member);
   }
 

@@ -62,9 +62,10 @@ export class PermanentFaults implements Obstacles {
     inject();
   }
 
-  /** Makes the same part of some members slow. */
-  slowDown(members: readonly EnsembleMember[]): void {
-    const [name, slowdown] = pick(this.#random, Object.entries(slowdowns));
+  /** Makes the same part of some members slow; by default any part. */
+  slowDown(members: readonly EnsembleMember[], part?: string): void {
+    const parts = Object.entries(slowdowns).filter(([name]) => name === (part ?? name));
+    const [name, slowdown] = pick(this.#random, parts);
     // Only the slowest members keep others waiting for seconds.
     let factor = this.#random.percent(30) ? factorMax : drawFactor(this.#random);
     factor = Math.min(factor, this.#promisedFactorMax(name, members.length > 1));

@@ -16,7 +16,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-not-awaited',
     fault: 'a leader leaves the clients of a silent member no time to move',
-    detectedBy: { script: 'leases.test.ts' },
+    detectedBy: { seed: 94 },
     file: 'engine/sessions/session-expirer.js',
     find: 'if (leftMs > 0)',
     replace: 'if (false)',
@@ -43,7 +43,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'deaf-leader-expires',
     fault: 'a leader that hears no quorum proposes the end of its sessions',
-    detectedBy: { seed: 14 },
+    detectedBy: { seed: 69 },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'if (isUnheard)',
     replace: 'if (false)',
@@ -61,7 +61,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'throttled-leader-stays',
     fault: 'followers stay with a leader that sends now and then, but commits too late',
-    detectedBy: { script: 'leases.test.ts' },
+    detectedBy: { seed: 60 },
     file: 'engine/replication/learner/lease-renewal.js',
     find: 'if (!round.isLate)',
     replace: 'if (true)',
@@ -70,7 +70,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-candidate-stays',
     fault: 'a candidate with a slow disk keeps a healthy quorum waiting',
-    detectedBy: { script: 'slow-disks.test.ts' },
+    detectedBy: { seed: 51 },
     file: 'engine/replication/leader/disk-wait.js',
     find: 'this.#onOverdue({',
     replace: 'void ({',
@@ -79,7 +79,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-majority-gives-way',
     fault: 'each candidate gives way, although all disks are equally slow',
-    detectedBy: { script: 'slow-disks.test.ts' },
+    detectedBy: { seed: 161 },
     file: 'engine/replication/leader/disk-wait.js',
     find: 'Math.max(this.#followersMs, tookMs)',
     replace: '0',

@@ -202,10 +202,11 @@ export const standingMutants: readonly Mutant[] = [
   {
     name: 'new-list-serves-unknown',
     fault: 'a leader serves before a quorum of the old list has stored its new one',
-    detectedBy: { script: 'other-lists.test.ts' },
+    detectedBy: { seed: 15 },
     file: otherLists,
     find: 'lists.slice(0, -1)',
     replace: '[]',
+    isOfLiveness: true,
   },
   {
     name: 'half-a-list-elects',
