@@ -25,7 +25,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'failed-leader-stands-again',
     fault: 'a member whose leadership has failed wins the next election too',
-    detectedBy: { seed: 6 },
+    detectedBy: { seed: 7 },
     file: 'engine/replication/state/backoff.js',
     find: 'this.#turns === 0 || this.#isNeeded',
     replace: 'true',
@@ -52,7 +52,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'uncommitted-proposals-count',
     fault: 'a failed leader supports no candidate that lacks its uncommitted proposals',
-    detectedBy: { seed: 32 },
+    detectedBy: { seed: 18 },
     file: 'engine/replication/state/backoff.js',
     find: 'return Math.min(lastZxid, zxid);',
     replace: 'return lastZxid;',
@@ -70,7 +70,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'timeout-not-shared',
     fault: 'each faulty candidate gets the whole of syncLimit',
-    detectedBy: { seed: 18 },
+    detectedBy: { seed: 60 },
     file: 'engine/replication/state/join-timeout.js',
     find: 'failures.all < suspects',
     replace: 'false',
@@ -88,7 +88,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-quorum-noticed-late',
     fault: 'a leader notices a silent quorum only when it has dropped its followers',
-    detectedBy: { seed: 69 },
+    detectedBy: { seed: 61 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'onSilent() {',
     replace: 'onSilent() { if (this.#leader.servingSinceMs > 0) return;',
@@ -131,7 +131,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'hung-disk-ignored',
     fault: 'a member collects all transactions for a disk that hangs',
-    detectedBy: { seed: 48 },
+    detectedBy: { seed: 1 },
     file: 'engine/replication/state/member-context.js',
     find: '!isOverdue && pendingBytes <= unloggedBytesMax',
     replace: 'true',

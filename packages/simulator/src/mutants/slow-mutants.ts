@@ -7,7 +7,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-ignored',
     fault: 'a member answers its clients although no leader confirms their sessions',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 24 },
     file: 'engine/replication/state/session-lease.js',
     find: 'if (leftMs > 0)',
     replace: 'if (true)',
@@ -25,7 +25,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-without-quorum',
     fault: 'a leader grants leases that no quorum has confirmed',
-    detectedBy: { seed: 18 },
+    detectedBy: { seed: 27 },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'return agreedRound(answered, view);',
     replace: 'return this.#roundMs;',
@@ -34,7 +34,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'sessions-behind-data',
     fault: 'sessions are reported in the answers to PINGs, which wait behind a burst',
-    detectedBy: { seed: 4 },
+    detectedBy: { seed: 1 },
     file: 'engine/replication/learner-master/lease-streams.js',
     find: 'this.onReport === null ||',
     replace: 'true ||',
@@ -43,7 +43,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'deaf-leader-expires',
     fault: 'a leader that hears no quorum proposes the end of its sessions',
-    detectedBy: { seed: 69 },
+    detectedBy: { seed: 96 },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'if (isUnheard)',
     replace: 'if (false)',
@@ -52,7 +52,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-leader-stays',
     fault: 'a leader on a slow link keeps a healthy quorum waiting',
-    detectedBy: { seed: 9 },
+    detectedBy: { seed: 10 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'if (this.#isTooSlow)',
     replace: 'if (false)',
