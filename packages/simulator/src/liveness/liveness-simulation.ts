@@ -151,6 +151,7 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#faults.slowDown(this.members);
     const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
+    const crashedMs = this.nowMs();
     this.crash(leader, 'kill');
     if (!this.#isQuorum(this.#commonVoters.filter(({ isUp }) => isUp))) {
       this.start(leader);
@@ -162,7 +163,7 @@ export class LivenessSimulation extends EnsembleWorld {
     // An answer may be on its way.
     this.#writeFor(100);
     const isServed = (): boolean =>
-      (this.leader?.roleSinceMs ?? 0) > beganMs &&
+      (this.leader?.roleSinceMs ?? 0) > crashedMs &&
       this.#writers.some(({ succeededMs }) => succeededMs.any > (this.leader?.roleSinceMs ?? 0));
     while (!isServed()) {
       this.#writeFor(stepMs);
