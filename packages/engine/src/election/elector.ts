@@ -75,6 +75,7 @@ export class Elector implements TimerListener {
   #postponed: CandidateState | null = null;
   /** Runs during an election, to replace the links that are silent. */
   #timer = 0;
+  #watchMs = 0;
 
   constructor(
     options: ElectorOptions,
@@ -153,11 +154,11 @@ export class Elector implements TimerListener {
     this.election.forgetOutcome();
   }
 
-  onTimer(delayMs: number): void {
+  onTimer(): void {
     this.#timer = 0;
     if (this.election.isStopped || this.election.state !== PeerState.looking) return;
     this.#links.replaceSilent();
-    this.#watchLinks(Math.min(2 * delayMs, silentLinkMsMax));
+    this.#watchLinks(Math.min(2 * this.#watchMs, silentLinkMsMax));
   }
 
   /** Closes the election port and all links. */
@@ -176,7 +177,10 @@ export class Elector implements TimerListener {
       const text = `ignored a notification of server ${sid}: ${vote.malformed}`;
       return this.#events.onNotice({ kind: 'malformed notification', sid, text });
     }
+    const { proposal } = this.election;
     this.#events.onVote(sid, vote);
+    // A long wait may be about to end, and its links may have been lost meanwhile.
+    if (this.#watchMs === silentLinkMsMax && this.election.proposal !== proposal) this.#watchAnew();
   }
 
   #startPostponed(): void {
@@ -187,16 +191,19 @@ export class Elector implements TimerListener {
 
   #startLooking(standing: CandidateState): void {
     assert(this.#port.isListening, 'a member that can be elected can be reached');
-    if (this.#timer === 0 || this.election.state !== PeerState.looking) {
-      this.#links.listenAnew();
-      this.#watchLinks(silentLinkMsMin);
-    }
+    if (this.#timer === 0 || this.election.state !== PeerState.looking) this.#watchAnew();
     this.election.startLooking(standing);
+  }
+
+  #watchAnew(): void {
+    this.#links.listenAnew();
+    this.#watchLinks(silentLinkMsMin);
   }
 
   #watchLinks(delayMs: number): void {
     this.#clock.cancelTimer(this.#timer);
-    this.#timer = this.#clock.startTimer(delayMs, this, delayMs);
+    this.#watchMs = delayMs;
+    this.#timer = this.#clock.startTimer(delayMs, this, 0);
   }
 }
 

@@ -445,6 +445,13 @@ test('a reserve does not vote for a server without weight', () => {
   assert.equal(one.hear(3, { zxid: 9 }).election.proposal.leader, 1);
 });
 
+test('a reserve completes the quorum of an elected leader that has its history', () => {
+  const electedWith = (lastZxid: number): string | null =>
+    member(1, { ...fresh, lastZxid, reserve: 'failedLeader' }).hear(3, { state: leading, zxid: 5 })
+      .elected;
+  assert.deepEqual([5, 6, -1].map(electedWith), [`${following} 3 @1 by 1,3`, null, null]);
+});
+
 test('two members that refuse each other as candidates do not answer each other forever', () => {
   const one = member(1, fresh, `${three}\ngroup.1=1:2:3\nweight.3=0`).hear(3, { zxid: 9 });
   one.takeSent();

@@ -384,7 +384,7 @@ export class FastLeaderElection implements TimerListener {
       view: this.#view,
       electionEpoch: this.#electionEpoch,
       // It may not hear the leader's other followers, or the leader may have no quorum without it.
-      isSupporter: this.#hasOwnVote() && vote.peerEpoch >= currentEpoch,
+      isSupporter: this.#wouldVoteFor(vote) && vote.peerEpoch >= currentEpoch,
       hasOtherList: this.#announcedConfigs.differsAt(vote.leader),
     });
     if (supporters !== null) this.#join(vote, supporters);
@@ -552,6 +552,14 @@ export class FastLeaderElection implements TimerListener {
     const { leader, zxid } = this.#proposal;
     const isCounted = votingZxid(this.#candidateState) !== -1 && zxid !== -1;
     return isCounted && this.#view.isVoter(this.#myId) && this.#view.isVoter(leader);
+  }
+
+  /** Whether this member's vote counts for a leader that others have elected. */
+  #wouldVoteFor(vote: Vote): boolean {
+    if (!isReserveCandidate(this.#proposal)) return this.#hasOwnVote();
+    return (
+      this.#proposal.zxid !== -1 && this.#asReserve(this.#proposal, vote, vote.leader) === vote
+    );
   }
 
   #initialCandidate(): Candidate {

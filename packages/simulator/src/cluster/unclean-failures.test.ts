@@ -52,6 +52,23 @@ test('members elect although a firewall has forgotten their idle election links'
   assert.deepEqual(served(cluster, '/before'), [1, 2]);
 });
 
+test('members that have waited long replace a forgotten link as soon as a candidate returns', () => {
+  const cluster = started({ voters: 5 });
+  cluster.crash(
+    [3, 4, 5].map((id) => cluster.member(id)),
+    'kill',
+  );
+  cluster.advance(20_100);
+  const forgottenMs = cluster.clock.monotonicMs();
+  obstruct(cluster, {
+    passes: (_from, _to, port, _bytes, openedMs) =>
+      port !== electionPort || openedMs >= forgottenMs,
+  });
+  cluster.world.start(cluster.member(3));
+  untilElected(cluster, [1, 2, 3], 1000);
+  assert.deepEqual(served(cluster, '/before'), [1, 2, 3]);
+});
+
 test('a proxy that accepts in the place of a leader that does not listen yet costs no election', () => {
   const cluster = started();
   obstruct(cluster, { onDial: () => 'proxied' });

@@ -99,7 +99,7 @@ export const livenessMutants: readonly Mutant[] = [
     fault: 'a member joins no leader whose other followers it cannot hear',
     detectedBy: { script: 'unclean-failures.test.ts' },
     file: 'engine/election/fast-leader-election.js',
-    find: 'isSupporter: this.#hasOwnVote()',
+    find: 'isSupporter: this.#wouldVoteFor(vote)',
     replace: 'isSupporter: false',
     isOfLiveness,
   },
