@@ -309,7 +309,7 @@ export class LivenessSimulation extends EnsembleWorld {
       Math.max(beganMs, ...writers.map(({ succeededMs }) => succeededMs[kind]));
     const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
     const unproved = new Set(this.#faults.slowUnderLoad);
-    let slowLeadsMs = 0;
+    let [slowLeadsMs, spentBackoffMs] = [0, 0];
     while (lastMs('large') < steadyMs() + this.#boundMs) {
       this.#writeFor(stepMs);
       if (this.#isSlowLeaderNeeded(healthy)) return;
@@ -318,9 +318,11 @@ export class LivenessSimulation extends EnsembleWorld {
       if (this.leader && this.#faults.slowUnderLoad.has(this.leader))
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
       const waitedMs = nowMs - Math.max(lastMs('any'), slowLeadsMs);
-      this.longestShare = Math.max(this.longestShare, waitedMs / this.#boundMs);
+      if (isBackoffSpent(healthy)) spentBackoffMs = nowMs;
+      const boundMs = this.#boundMs + (spentBackoffMs > lastMs('any') ? 1000 : 0);
+      this.longestShare = Math.max(this.longestShare, waitedMs / boundMs);
       const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
-      demand(waitedMs <= this.#boundMs, 'a healthy quorum takes writes in time', describe);
+      demand(waitedMs <= boundMs, 'a healthy quorum takes writes in time', describe);
       demand(
         nowMs - lastMs('large') <= largeBoundMs,
         'a healthy quorum takes large writes',
@@ -432,6 +434,13 @@ export async function simulateLiveness(
   const percent = Math.round(100 * longestShare);
   runs.print(`${seeds} seeds, ${failed} failed; the longest wait took ${percent} % of its bound`);
   return failed;
+}
+
+/** Whether a voter has seen two elections fail while another still follows (`guarantees.md`). */
+function isBackoffSpent(healthy: readonly EnsembleMember[]): boolean {
+  const hasFailed = ({ role, replica }: EnsembleMember): boolean =>
+    role === 'looking' && (replica?.member?.context.joinTimeout.failedRoles ?? 0) > 2;
+  return healthy.some(({ isServing }) => isServing) && healthy.some(hasFailed);
 }
 
 /** Keeps the defaults that the promise assumes, and draws what it does not depend on. */
