@@ -34,14 +34,15 @@ export function checkFlood(
   const notice = (): void => {
     if (heavy.underWay < count) firstMs = Math.min(firstMs, world.nowMs());
   };
-  // An epoch may be used up meanwhile, which ends the connections.
+  // An epoch may be used up meanwhile, which ends or holds the connections.
   const isUndisturbed = (): boolean => connection?.isOver === false && light.isConnected;
   while (heavy.underWay > 0 && isUndisturbed()) {
     const sentMs = world.nowMs();
     const waitedMs = probe(world, light, notice);
     const needed = world.settings.linearizableReads ? world.members : [member];
     const pausedMs = needed.reduce((sum, each) => sum + each.timePausedMs(sentMs), 0);
-    if (isUndisturbed()) checkLatency(world, member, waitedMs - pausedMs);
+    const wasHeld = member.roleSinceMs > sentMs;
+    if (isUndisturbed() && !wasHeld) checkLatency(world, member, waitedMs - pausedMs);
     for (let ms = 0; ms < probeGapMs && heavy.underWay > 0; ms++) {
       world.runFor(1);
       notice();
