@@ -204,7 +204,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
     if (this.#isActive) this.ackTimes.update(this.#context, this.learners, this.epochZxid);
-    // If the file of a proposed configuration cannot be written, the followers' may not either.
+    // A reconfiguration leaves once its file is written. A failure could end all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
     this.#resignIfReplaced();
   }
