@@ -24,6 +24,24 @@ test('the oracle has the rows of the table in recovery.md', () => {
   assert.deepEqual(found.sort(), names.sort());
 });
 
+test('empty voters with new lines found a second ensemble, unless they hear the first one', async () => {
+  const resultOf = async (last: string) => {
+    const { setup, steps } = parseScenario(
+      `3 autocreate replacing: start all, kill 1, list 1, kill all, ${last}`,
+    );
+    const run = new Run(newSite(setup));
+    const results = [];
+    for (const step of steps) results.push(await run.take(step));
+    assert.deepEqual(
+      results.flatMap(({ faults }) => faults),
+      [],
+    );
+    return results.at(-1)?.rows;
+  };
+  assert.deepEqual(await resultOf('wipe 1, list 4, start all'), ['twoEnsembles']);
+  assert.deepEqual(await resultOf('start 2, wipe 1, list 4'), ['listsDiffer']);
+});
+
 test('the text of a scenario is read as it was printed', () => {
   const text = '3+1 init dynamic: start all, write, kill 1, clone 1 2 !4';
   assert.equal(formatScenario(parseScenario(text)), text);

@@ -59,6 +59,15 @@ export function checkWait(scene: Scene): Result {
   return result;
 }
 
+/** Whether two members lead, each with its own lines and a history that it has had before. */
+export function hasTwoEnsembles({ running }: Scene): boolean {
+  const [a, b, ...more] = running.filter(({ isLeading }) => isLeading);
+  if (a === undefined || b === undefined || more.length > 0) return false;
+  const [first, second] = [a.machine.content.id, b.machine.content.id];
+  const areOfOneHistory = first === null || second === null || first === second;
+  return !areOfOneHistory && String(a.voters) !== String(b.voters);
+}
+
 /** Checks the members that do not serve while a leader does, whose content is `served`. */
 export function checkAbsent(scene: Scene, leader: Running, served: Content): Result {
   const result: Result = { rows: [], faults: [] };

@@ -9,6 +9,7 @@ export const rows = {
   listsDiffer: 'The `server.N` lines differ',
   acceptedLoss: 'An operator runs `accept-loss`',
   otherHistory: 'A majority comes back empty',
+  twoEnsembles: 'After that, the others are a majority by their own lines',
   olderCopy: 'A voter gets an older copy of its own disk',
   otherProgram: 'A wrong or empty disk',
 } as const;

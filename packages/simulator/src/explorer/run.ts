@@ -5,7 +5,7 @@ import { visit } from '../ensemble/made-disks.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
 import { operate } from './operator.ts';
-import { checkAbsent, checkService, checkWait, type Result } from './oracle.ts';
+import { checkAbsent, checkService, checkWait, hasTwoEnsembles, type Result } from './oracle.ts';
 import type { Step } from './scenario.ts';
 import { type SavedSite, Site, tickTimeMs } from './site.ts';
 import { type Content, type Mark, machineOf, missingIn } from './truth.ts';
@@ -85,6 +85,7 @@ export class Run {
     if (site.up.length > 1 || site.leader !== undefined) this.#advanceUntilAllServe(waitMs);
     if (this.#checkWaits().faults.length > 0) this.#advanceUntilAllServe(patienceMs);
     this.#crashAt = -1;
+    if (hasTwoEnsembles(site.scene)) return { rows: ['twoEnsembles'], faults: [] };
     const waits = this.#checkWaits();
     if (site.leader === undefined) return waits;
     const { rows, faults } = this.#write(site.leader);

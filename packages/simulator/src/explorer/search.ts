@@ -118,8 +118,8 @@ export class Search {
       for (const row of rows) this.rows.add(row);
       for (const fault of faults) this.#report(fault, path);
       // After a loss as in ZooKeeper, the table promises nothing.
-      if (rows.includes('otherProgram') || faults.some((fault) => fault !== silentWait))
-        return false;
+      if (rows.includes('otherProgram') || rows.includes('twoEnsembles')) return false;
+      if (faults.some((fault) => fault !== silentWait)) return false;
     }
     return true;
   }

@@ -86,7 +86,7 @@ export const slowMutants: readonly Mutant[] = [
     isOfLiveness,
   },
   {
-    name: 'deserted-leader-kept',
+    name: 'leader-without-followers-kept',
     fault: 'a member goes on joining a slow leader that its followers have left',
     detectedBy: { script: 'leases.test.ts' },
     file: 'engine/replication/state/join-timeout.js',

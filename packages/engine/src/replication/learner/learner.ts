@@ -252,10 +252,10 @@ export class Learner
 
   limitMs(): number {
     const { joinTimeout, ensemble, config } = this.#context;
-    const isDeserted = this.#phase !== 'serving' && joinTimeout.isDeserted(this.#epoch);
-    if (this.#isSettled && !isDeserted) return ensemble.syncLimitTicks * config.tickTimeMs;
+    const hasQuorumLeft = this.#phase !== 'serving' && joinTimeout.hasQuorumLeft(this.#epoch);
+    if (this.#isSettled && !hasQuorumLeft) return ensemble.syncLimitTicks * config.tickTimeMs;
     // The history begins with the leader's claim.
-    if (this.#reports.isAllowed && !isDeserted) return joinTimeout.longestMs;
+    if (this.#reports.isAllowed && !hasQuorumLeft) return joinTimeout.longestMs;
     return joinTimeout.limitMs(this.#phase === 'dialling');
   }
 

@@ -325,6 +325,11 @@ test('row 4.5: half of the voters are not enough if they miss a quorum of a long
   assert.equal(admitWith(viewOf(5).current), 'refused');
 });
 
+test('row 4.5: a quorum of this list is not enough if it misses a quorum of another', () => {
+  const table = standings(ours, { 2: ours, 3: { claim: emptyClaim, list: viewOf(5).current } });
+  assert.equal(admit(table, all), 'refused');
+});
+
 test('row 4.5: a list that a voter only shows counts unless the files tell which lists have led', () => {
   const lines = [1, 3, 4].map((sid) => `server.${sid}=host${sid}:1:2`).join('\n');
   const list = quorumVerifierOf(parseQuorumConfig(lines), null);
