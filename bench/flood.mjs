@@ -62,9 +62,9 @@ async function measureAll(title, { server, other }, settings) {
   const results = names.flatMap((name) =>
     [server, other].map((target) => ({ name, target, rounds: /** @type {Round[]} */ ([]) })),
   );
-  // A light client makes the other server slow the flood down in the same way.
+  // A light client that asks every millisecond makes the other server slow the flood down in the
+  // same way.
   const bystander = await connect(other.connectString);
-  const timer = setInterval(() => void bystander.exists('/'), 200);
   const quietRounds = [];
   // While servers and clients are being compiled, the base is up to ten times too high.
   for (const { name, target } of results)
@@ -73,7 +73,9 @@ async function measureAll(title, { server, other }, settings) {
     for (const { name, target, rounds } of results) {
       await measureLatency(clients, settleSeconds);
       quietRounds.push(await measureLatency(clients, settings.seconds / 2));
+      const timer = target === other ? setInterval(() => void bystander.exists('/'), 1) : undefined;
       rounds.push(await measureFlood(name, target, clients, settings));
+      clearInterval(timer);
     }
   }
   const quiet = medianLatency(quietRounds);
@@ -84,7 +86,6 @@ async function measureAll(title, { server, other }, settings) {
       ...cellsOf(rounds, quiet),
     ]),
   ];
-  clearInterval(timer);
   await Promise.all([...clients, bystander].map((client) => client.close()));
   printTable(
     `Latency of 20 clients of ${title} during ${settings.seconds} s of a flood, median of ${settings.rounds} rounds`,

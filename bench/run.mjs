@@ -39,6 +39,7 @@ Scenarios (default: throughput):
   write-path  the same with and without authors, the changes for watches, and the archiver
   write-tail  the 99.9th percentile of writes with and without these
   flood       latency of 20 clients while another one floods a server, or a follower
+  steps       the longest steps of the engine that one client can cause
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
@@ -133,6 +134,7 @@ async function runScenarios(names) {
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { flood } = await import('./flood.mjs');
+  const { longestSteps } = await import('./steps.mjs');
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
   const { tlsChains } = await import('./tls-chains.mjs');
@@ -153,6 +155,7 @@ async function runScenarios(names) {
     restore,
     sizing,
     flood,
+    steps: longestSteps,
     ensemble,
     elections,
     ...tls,

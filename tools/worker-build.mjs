@@ -8,6 +8,19 @@ import { build } from 'esbuild';
 const innerKeysOfSeeds =
   /^(on|is(?!Final)|has|may|can)[A-Z]|(Hi|Lo|Text|Directory|Index|Addresses|Path|Type)$/;
 
+/** Further keys of the engine's own objects, which no worker writes or shows. */
+const engineKeys = new Set(
+  `lastProcessedZxid dataStart dataEnd authIds authStart durableZxids identityConnections pathLength
+  offersKeeperWrites recentChanges ephemeralError unnamedPaths parentDigest admitSession hashSeed
+  idsByScheme longLists signIns failedRemovals averagedPauses writeShares lightDivisor statsPath
+  limitsPath toFollowers toObservers replaceSmallFile writePath writeRecord skipRecord aclId parentOf
+  digestHash lastType lastXid endOffset requestRoll confirmEpoch aloneZxid neededZxid acceptedZxid
+  fuzzyZxid coveredZxid paceZxid paceTick sharedZxid oldestZxid lastHeardHalfTick deadlineTick
+  clearMessages proposedMembers lookingVote selectMembers skippedSnapshots pingSearchesPerTimeout
+  allowSaslFailedClients certificateScheme saslSuperusers anySaslUserId requiredSchemes
+  listenOnAllIps decreaseRatio dropIncrease dropDecrease claimText loggedText`.split(/\s+/),
+);
+
 /** Quantities and settings. A trace has those that the simulator names, and those of elections. */
 const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Length|Enabled|File)$/;
 
@@ -18,7 +31,7 @@ const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Length|Enabled|File)$
  * @param {RegExp} [innerKeys] see `renamableMembers`
  */
 export async function buildWorker(options, page, innerKeys) {
-  const plugins = [withoutWebAssembly(), ...(options.plugins ?? [])];
+  const plugins = [withoutWebAssembly(), withoutRules(), withoutSasl(), ...(options.plugins ?? [])];
   const { outputFiles, metafile } = await build({ ...options, plugins, metafile: true });
   const inputs = Object.keys(metafile.inputs).map((path) =>
     resolve(options.absWorkingDir ?? '', path),
@@ -83,7 +96,7 @@ export function renamableMembers(worker, page, innerKeys = innerKeysOfSeeds) {
     ...builtInNames(),
     ...(page.match(/\w+/g) ?? []),
     ...(worker.join('\n').match(/(?<=["'`])\w+(?=["'`])/g) ?? []),
-    ...keys.filter((name) => !innerKeys.test(name)),
+    ...keys.filter((name) => !innerKeys.test(name) && !engineKeys.has(name)),
   ]);
   const names = [...new Set([...members, ...keys])];
   return names.filter((name) => /^[a-z]+[A-Z]/.test(name) && !kept.has(name));
@@ -128,6 +141,37 @@ function withoutWebAssembly() {
   return {
     name: 'without-web-assembly',
     setup: (plugin) => plugin.onLoad({ filter: /simd[\\/]generated\.js$/ }, () => ({ contents })),
+  };
+}
+
+/**
+ * Leaves out the rules for users and addresses. No lesson and no seed of an ensemble sets one.
+ * @returns {import('esbuild').Plugin}
+ */
+function withoutRules() {
+  const contents = `
+    export class RuleTable { covers() {} forbids() {} }
+    export class RuleEnforcement { refresh() {} onOpened() {} onSignedIn() {} }`;
+  return {
+    name: 'without-rules',
+    setup: (plugin) =>
+      plugin.onLoad({ filter: /[\\/]rule-(table|enforcement)\.js$/ }, () => ({ contents })),
+  };
+}
+
+/**
+ * Leaves out the client's mechanisms for SASL. No client of a lesson or a seed has that option.
+ * @returns {import('esbuild').Plugin}
+ */
+function withoutSasl() {
+  const contents =
+    "export function createMechanism() { throw new Error('This page has no SASL'); }";
+  return {
+    name: 'without-sasl',
+    setup: (plugin) =>
+      plugin.onLoad({ filter: /client[\\/]dist[\\/]sasl[\\/]mechanism\.js$/ }, () => ({
+        contents,
+      })),
   };
 }
 

@@ -111,6 +111,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} will soon refuse clients. Raise its limit of open files."
 
+      - alert: MeerkatMemoryAlmostFull
+        expr: meerkat_memory_used_bytes / meerkat_memory_limit_bytes > 0.7 or meerkat_heap_used_bytes / meerkat_heap_limit_bytes > 0.7
+        labels: { severity: critical }
+        annotations:
+          summary: "The memory of {{ $labels.instance }} is almost full, and writes that add data will be refused. See meerkat status."
+
       - alert: MeerkatChildListAlmostTooLong
         expr: max by (job) (meerkat_largest_child_list_bytes / meerkat_max_buffer_bytes) > 0.7
         for: 5m

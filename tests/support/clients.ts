@@ -2,13 +2,19 @@ import { createHash } from 'node:crypto';
 import { type ConnectOptions, connect, type ZooKeeper } from '@meerkat/client';
 import type { ServerProcess } from '../harness/server-process.ts';
 
+/** A server or an ensemble, with what a client needs to get in. */
+export interface Servers {
+  readonly connectString: string;
+  readonly clientOptions?: ConnectOptions;
+}
+
 /** Runs `use` with a new session, and closes it afterwards. */
 export async function withClient<T>(
-  { connectString }: { readonly connectString: string },
+  { connectString, clientOptions }: Servers,
   use: (zk: ZooKeeper) => Promise<T>,
   options: ConnectOptions = {},
 ): Promise<T> {
-  const zk = await connect(connectString, options);
+  const zk = await connect(connectString, { ...clientOptions, ...options });
   try {
     return await use(zk);
   } finally {

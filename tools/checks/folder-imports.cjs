@@ -29,8 +29,9 @@ const engine = {
   election: ['base', 'quorum'],
   access: ['base', ...tree],
   audit: ['base', 'access', 'storage/files'],
-  transactions: ['base', 'access', 'audit', 'sessions', ...tree, 'watches'],
-  connections: ['base', 'sessions', 'watches'],
+  rules: ['base', 'access', ...tree],
+  transactions: ['base', 'access', 'audit', 'rules', 'sessions', ...tree, 'watches'],
+  connections: ['base', 'rules', 'sessions', 'watches'],
   authentication: ['base', 'access', 'connections', 'transactions'],
   database: ['base', 'access', 'storage', 'transactions', ...tree],
   'requests/reads': ['base', 'access', 'connections', 'transactions', ...tree, 'watches'],
@@ -51,6 +52,7 @@ const engine = {
     'database',
     'requests/reads',
     'requests/writes',
+    'rules',
     'sessions',
     'transactions',
     'watches',
@@ -168,9 +170,9 @@ const layers = {
     audit configuration/values listener threads threads/placement security security/access
     configuration/keys four-letter-words security/sasl security/tls threads/tls configuration
     offline kit security/members backup
-    members admin/base admin/channel admin/sampling admin/access admin/listener admin/static
+    members memory admin/base admin/channel admin/sampling admin/access admin/listener admin/static
     admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes
-    admin/changes admin/past admin/sessions admin/locks admin/commands admin/backup admin`,
+    admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands

@@ -5,9 +5,11 @@ import { ignoredSignIns } from './access/sign-in-events.ts';
 import type { AuditSink } from './audit/audit-records.ts';
 import { AuditTrail } from './audit/audit-trail.ts';
 import type { AuthorTracker } from './audit/author-tracker.ts';
+import { unlimitedMemory } from './base/memory-guard.ts';
 import type { Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
+import { RuleTable } from './rules/rule-table.ts';
 import { SessionTable } from './sessions/session-table.ts';
 import { OutstandingChanges } from './transactions/outstanding-changes.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
@@ -33,6 +35,8 @@ export function createReplicaState(
     limits: config.limits,
     schemes,
     permissions: new Permissions(schemes, config),
+    rules: new RuleTable(tree),
+    memory: unlimitedMemory,
     signIns: events.signIns ?? ignoredSignIns,
     identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
     audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),

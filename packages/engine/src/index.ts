@@ -16,6 +16,7 @@ export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
 export type { LeaderWait, VoterContact } from './base/leader-wait.ts';
 export * from './base/limits.ts';
+export type { MemoryGuard } from './base/memory-guard.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
 export {
@@ -35,6 +36,7 @@ export {
   type ConnectionStats,
   type OpenedClient,
 } from './connections/client-connection.ts';
+export type { ClientRequest } from './connections/client-request.ts';
 export { isAcceptable } from './database/history-proof.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';
@@ -50,7 +52,10 @@ export { PacketReader, type PacketReceiver } from './replication/wire/packet-rea
 export { PacketType } from './replication/wire/packet-types.ts';
 export { dataReader, type ReceivedPacket } from './replication/wire/quorum-packet.ts';
 export { ClientIntake } from './requests/client-intake.ts';
+export type { CostObserver } from './requests/dispatch-host.ts';
 export { operationName } from './requests/operations.ts';
+export type { ClientRules } from './rules/client-rules.ts';
+export * from './rules/rule-format.ts';
 export { moveXid, Session } from './sessions/session.ts';
 export * from './sessions/session-observer.ts';
 export { passwordBytes, writeSessionPassword } from './sessions/session-password.ts';
@@ -69,6 +74,7 @@ export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
+export { aclHeapBytes, openAcl } from './tree/znodes/acl-table.ts';
 export { digestVersion } from './tree/znodes/digest.ts';
 export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

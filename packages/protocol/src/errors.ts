@@ -37,7 +37,7 @@ export const errorTable: readonly ErrorRow[] = [
     'SESSIONCLOSEDREQUIRESASLAUTH',
     'The session was closed because it had not authenticated',
   ),
-  row(-125, 'QUOTAEXCEEDED', 'The write would exceed a quota'),
+  row(-125, 'QUOTAEXCEEDED', 'The write would exceed a quota, a limit, or the memory of a member'),
   row(-127, 'THROTTLEDOP', 'The server is overloaded and dropped the request'),
 ];
 

@@ -26,10 +26,20 @@ import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
 import { MemberBackup } from './member-backup.ts';
 import { Inquirer } from './members/inquirer.ts';
+import {
+  backupQuestion,
+  lossQuestion,
+  noAnswer,
+  roomQuestion,
+  rulesQuestion,
+} from './members/inquiry.ts';
 import { InquiryDesk } from './members/inquiry-desk.ts';
 import { LossAcceptor } from './members/loss-acceptor.ts';
 import { keepAddresses } from './members/member-addresses.ts';
 import { stepDown } from './members/step-down.ts';
+import { MemoryBudget, withinMemory } from './memory/memory-budget.ts';
+import { MemoryWatch } from './memory/memory-watch.ts';
+import { processLimits } from './memory/process-limits.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -76,6 +86,9 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   readonly #syncs: SyncWatch;
+  readonly #limits = processLimits();
+  readonly #memory: MemoryBudget;
+  readonly #memoryWatch: MemoryWatch;
   readonly #backup: MemberBackup;
   readonly #losses: LossAcceptor | null;
   #purge: PurgeTask | null = null;
@@ -126,18 +139,20 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
+    this.#memory = new MemoryBudget(this.replica, this.#limits, config.listener.secure !== null);
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
     this.#syncs = new SyncWatch(clock, log, () => this.replica.diskBusyMs, warningMs);
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
-    this.#words = new FourLetterWords(words, log);
+    this.#words = new FourLetterWords(words, log, this.replica.state.rules);
     const desk = new InquiryDesk(this.#peers, words, (order) =>
       stepDown(this.replica.member, log, order),
     );
     const inquirer = new Inquirer(this.#peers, this.replica);
     this.#backup = this.#createBackup(words, inquirer);
-    desk.joinedStore = () => this.#backup.joinedStore();
-    this.#losses = this.#createLossAcceptor(desk, inquirer);
+    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, { inquirer, clock, log });
+    this.#losses = this.#createLossAcceptor(inquirer);
+    this.#answerAt(desk);
     this.#peers.onInquiry = (stream) => desk.accept(stream);
     this.#peers.onProxyHeader = (protocol, address) => logProxyHeader(log, protocol, address);
     this.#admin = AdminServer.create({
@@ -195,6 +210,7 @@ export class Server implements RunningServer {
     }
     this.#purge.start();
     this.#syncs.onTimer();
+    this.#memoryWatch.onTimer();
     this.#backup.watch();
     this.#losses?.start();
     const { member, config } = this.replica;
@@ -261,12 +277,18 @@ export class Server implements RunningServer {
     return new MemberBackup({ words, replica, inquirer, leaderId, clock, log });
   }
 
-  #createLossAcceptor(desk: InquiryDesk, inquirer: Inquirer): LossAcceptor | null {
+  #answerAt({ answers }: InquiryDesk): void {
+    answers
+      .set(backupQuestion, () => this.#backup.joinedStore())
+      .set(lossQuestion, () => this.#losses?.answer() ?? noAnswer)
+      .set(roomQuestion, () => this.#memoryWatch.answer())
+      .set(rulesQuestion, () => String(this.replica.state.rules.zxid));
+  }
+
+  #createLossAcceptor(inquirer: Inquirer): LossAcceptor | null {
     const { member } = this.replica;
     if (member === null || this.#config.acceptsLoss !== true) return null;
-    const acceptor = new LossAcceptor(member, inquirer, this.#clock, this.#log);
-    desk.lossOffer = () => acceptor.answer();
-    return acceptor;
+    return new LossAcceptor(member, inquirer, this.#clock, this.#log);
   }
 
   #createNetwork(): NodeNetwork {
@@ -306,7 +328,10 @@ export class Server implements RunningServer {
 
   #createReplica(): Replica {
     const { file, replica } = this.#config;
-    const config = { ...replica, configPath: resolvePath(file ?? replica.dataDir) };
+    const config = {
+      ...withinMemory(replica, this.#limits),
+      configPath: resolvePath(file ?? replica.dataDir),
+    };
     const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';
     return new Replica(
       {
@@ -323,7 +348,9 @@ export class Server implements RunningServer {
         ...this.#security.schemes,
         audit: this.#audit?.writes,
         authors: this.#authors && new AuthorTracker(this.#authors),
-        admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
+        admitSession: (isRenewal) =>
+          (isRenewal || this.#memory.hasRoomForSession) &&
+          this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
       },
     );
   }
@@ -340,6 +367,7 @@ export class Server implements RunningServer {
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
         ...this.#backup.figures(),
+        ...this.#memory.figures(),
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
       syncOverdueMs: () => this.#syncs.overdueMs,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { NoAuthError } from '@meerkat/client';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
@@ -71,6 +72,36 @@ test("step-down works in a member's directory, but not for an ordinary user", as
   }
   const logs = [...ensemble.members.values()].map(({ output }) => output).join('');
   assert.match(logs, /"operator":"x509:CN=admin".*asked this leader to step down/);
+});
+
+test('a user is confined to its subtree, and one command removes it', async () => {
+  const added = await ensemble.init('--add-user', 'billing=/apps/billing');
+  assert.match(added, /confined it to \/apps\/billing/);
+  assert.match(readFileSync(join(ensemble.user('billing'), 'connect.txt'), 'utf8'), /only \/apps/);
+  const [billing, orders] = [
+    await ensemble.connect('billing', 2),
+    await ensemble.connect('orders', 3),
+  ];
+  await orders.create('/open');
+  await billing.create('/apps/billing/invoices');
+  await assert.rejects(billing.getData('/open'), NoAuthError);
+  await assert.rejects(orders.getData('/apps/billing'), NoAuthError);
+
+  const refusal = async (...args: string[]) =>
+    (await runMeerkat(['init', ...args, ensemble.folder])).stderr;
+  assert.match(await refusal('--add-user', 'all=/apps'), /one subtree contains the other/);
+  assert.match(await refusal('--add-user', 'a=apps'), /expected a path such as \/a/);
+  assert.match(await refusal('--remove-user', 'admin'), /expected one of orders, billing/);
+
+  await ensemble.init('--remove-user', 'billing');
+  await until('its connection is closed', () => billing.state.status !== 'connected');
+  const asBilling = ['--client-configuration', join(ensemble.user('billing'), 'client.properties')];
+  assert.match((await runMeerkat(['sessions', ...asBilling])).stderr, /A rule blocks/);
+  assert.match(
+    await meerkat(ensemble.machine(1), 'rules'),
+    /CN=billing +block.*All members enforce/s,
+  );
+  assert.match(await refusal('--add-user', 'billing'), /its earlier certificate would work again/);
 });
 
 test('a member is added in two runs, votes, and is removed', async (t) => {

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Ensemble } from '../../harness/ensemble.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { RunningProgram } from '../../harness/running-program.ts';
 import type { Config } from '../../harness/server-process.ts';
+import type { Servers } from '../clients.ts';
 import { applicationPatienceMs, type JvmOptions, startJvm } from './programs.ts';
 import { Workload } from './workload.ts';
 import { untilChildren, untilValue } from './znodes.ts';
@@ -37,13 +37,13 @@ export interface KafkaOptions extends Pick<JvmOptions, 'systemProperties'> {
 /** Three brokers of Kafka on 127.0.0.1. They are killed after the test. */
 export class Kafka {
   readonly #test: TestContext;
-  readonly #ensemble: Ensemble;
+  readonly #ensemble: Servers;
   readonly #options: KafkaOptions;
   readonly #folder = temporaryDirectory('kafka');
   readonly #addresses: string[] = [];
   readonly #brokers = new Map<number, RunningProgram>();
 
-  private constructor(t: TestContext, ensemble: Ensemble, options: KafkaOptions) {
+  private constructor(t: TestContext, ensemble: Servers, options: KafkaOptions) {
     this.#test = t;
     this.#ensemble = ensemble;
     this.#options = options;
@@ -51,7 +51,7 @@ export class Kafka {
 
   static async start(
     t: TestContext,
-    ensemble: Ensemble,
+    ensemble: Servers,
     options: KafkaOptions = {},
   ): Promise<Kafka> {
     const kafka = new Kafka(t, ensemble, options);

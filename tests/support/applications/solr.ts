@@ -1,11 +1,11 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Ensemble } from '../../harness/ensemble.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { RunningProgram } from '../../harness/running-program.ts';
-import { applicationPatienceMs, sourcesOf, startJvm } from './programs.ts';
+import type { Servers } from '../clients.ts';
+import { applicationPatienceMs, type JvmOptions, sourcesOf, startJvm } from './programs.ts';
 import { Workload } from './workload.ts';
 import { untilValue } from './znodes.ts';
 
@@ -14,15 +14,18 @@ export const collection = 'books';
 
 const logging = { 'log4j2.configurationFile': join(sourcesOf('solr'), 'log4j2.properties') };
 
+/** An ensemble, and the settings with which the JVMs of Solr connect to it. */
+type SolrServers = Servers & Pick<JvmOptions, 'systemProperties'>;
+
 /** A node of SolrCloud on 127.0.0.1. It is killed after the test. */
 export class SolrNode {
   readonly #test: TestContext;
-  readonly #ensemble: Ensemble;
+  readonly #ensemble: SolrServers;
   readonly #port: number;
   readonly #home = temporaryDirectory('solr');
   #program: RunningProgram | undefined;
 
-  constructor(t: TestContext, ensemble: Ensemble, port: number) {
+  constructor(t: TestContext, ensemble: SolrServers, port: number) {
     this.#test = t;
     this.#ensemble = ensemble;
     this.#port = port;
@@ -41,7 +44,11 @@ export class SolrNode {
       `${this.#port}`,
       this.#ensemble.connectString,
     ] as const;
-    const systemProperties = { ...logging, 'solr.install.dir': this.#home };
+    const systemProperties = {
+      ...logging,
+      ...this.#ensemble.systemProperties,
+      'solr.install.dir': this.#home,
+    };
     this.#program = await startJvm(this.#test, 'solr', program, { systemProperties });
     await this.#program.printed(/^ready$/m, applicationPatienceMs);
   }
@@ -59,18 +66,19 @@ export class SolrNode {
 /** Starts two nodes and creates the collection. Runs `use` while a client indexes documents. */
 export async function withSolr(
   t: TestContext,
-  ensemble: Ensemble,
+  ensemble: SolrServers,
   use: (nodes: readonly SolrNode[], load: Workload) => Promise<void>,
 ): Promise<void> {
   const nodes = [await freePort(), await freePort()].map((port) => new SolrNode(t, ensemble, port));
   await Promise.all(nodes.map((node) => node.start()));
   const configset = join(sourcesOf('solr'), 'configset');
   const program = ['SolrLoad', ensemble.connectString, collection, configset] as const;
-  await Workload.with('solr', program, { systemProperties: logging }, (load) => use(nodes, load));
+  const systemProperties = { ...logging, ...ensemble.systemProperties };
+  await Workload.with('solr', program, { systemProperties }, (load) => use(nodes, load));
 }
 
 /** Waits until one of these nodes is the overseer, and returns it. */
-export function overseerOf(ensemble: Ensemble, nodes: readonly SolrNode[]): Promise<SolrNode> {
+export function overseerOf(ensemble: SolrServers, nodes: readonly SolrNode[]): Promise<SolrNode> {
   return untilValue(ensemble, '/overseer_elect/leader', (text) =>
     nodes.find(({ name }) => text.includes(name)),
   );

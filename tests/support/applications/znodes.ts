@@ -6,11 +6,11 @@ import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { until } from '../../harness/until.ts';
 import { backup } from '../archive/backup-commands.ts';
-import { withClient } from '../clients.ts';
+import { type Servers, withClient } from '../clients.ts';
 import { applicationPatienceMs } from './programs.ts';
 
 /** The session of each child of a znode, such as the registrations of brokers. */
-export function ownersOf(ensemble: Ensemble, path: string): Promise<Map<string, unknown>> {
+export function ownersOf(ensemble: Servers, path: string): Promise<Map<string, unknown>> {
   return withClient(ensemble, async (zk) => {
     await zk.sync(path);
     const owners = new Map<string, unknown>();
@@ -22,11 +22,7 @@ export function ownersOf(ensemble: Ensemble, path: string): Promise<Map<string, 
 }
 
 /** Waits until a znode has this number of children. */
-export async function untilChildren(
-  ensemble: Ensemble,
-  path: string,
-  count: number,
-): Promise<void> {
+export async function untilChildren(ensemble: Servers, path: string, count: number): Promise<void> {
   await withClient(ensemble, (zk) =>
     until(
       `${path} has ${count} children`,
@@ -40,7 +36,7 @@ export async function untilChildren(
 
 /** Waits until `pick` finds something in the text of a znode, and returns that. */
 export function untilValue<T>(
-  ensemble: Ensemble,
+  ensemble: Servers,
   path: string,
   pick: (text: string) => T | false | undefined,
 ): Promise<T> {

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { flag, noOtherFields, nullable, TimeMs } from './common.ts';
+import { Cost } from './costs.ts';
 import { ClusterMember } from './members.ts';
 
 /** The urgency of a finding. */
@@ -39,6 +40,17 @@ export const ClusterLimit = Type.Object({
   children: nullable(Type.Integer(), 'The length of the child list'),
 });
 export type ClusterLimit = Static<typeof ClusterLimit>;
+
+/** The memory or the JavaScript heap of a member. */
+export const MemberMemory = Type.Object({
+  member: Type.String({ description: 'Its name' }),
+  kind: Type.Enum(['memory', 'heap']),
+  level: Level,
+  used: Type.Number({ description: 'An estimate, bytes' }),
+  max: Type.Number(),
+  refusalBytes: Type.Number({ description: 'From here on, writes that add data are refused' }),
+});
+export type MemberMemory = Static<typeof MemberMemory>;
 
 /** The backup of the ensemble, according to the archivers of its Meerkat members. */
 export const ClusterBackup = Type.Object(
@@ -132,6 +144,11 @@ export const Cluster = Type.Object({
   backup: Type.Optional(ClusterBackup),
   members: Type.Array(ClusterMember),
   limits: Type.Array(ClusterLimit, { description: 'The fullest first' }),
+  // The commands of earlier releases refuse unknown kinds of limits, but not unknown fields.
+  memory: Type.Optional(Type.Array(MemberMemory, { description: 'The fullest first' })),
+  heavyClients: Type.Optional(
+    Type.Array(Cost, { description: 'The address and the user that may slow others down' }),
+  ),
   events: Type.Array(ClusterEvent, { description: 'The last 20, newest first' }),
 });
 export type Cluster = Static<typeof Cluster>;

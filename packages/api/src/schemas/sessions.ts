@@ -1,6 +1,7 @@
 /** Schemas of `/sessions` and `/watches`. Null stands for a fact that the member does not know. */
 import { type Static, Type } from 'typebox';
 import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
+import { CostRates } from './costs.ts';
 
 /** The client of a session. */
 export const Client = Type.Object({
@@ -27,6 +28,11 @@ export const Session = Type.Object({
   requestsPerSecond: nullable(
     Type.Number({ description: 'With pings, since the previous list or since it connected' }),
   ),
+  // ZooKeeper and earlier releases do not count these four.
+  timeMsPerSecond: Type.Optional(CostRates.properties.timeMsPerSecond),
+  bytesPerSecond: Type.Optional(CostRates.properties.bytesPerSecond),
+  waitMsPerSecond: Type.Optional(CostRates.properties.waitMsPerSecond),
+  unreadBytes: Type.Optional(Type.Number({ description: 'Replies and events that wait for it' })),
   latencyMs: nullable(Type.Number({ description: 'Average of its connection' })),
   outstandingRequests: nullable(Type.Integer()),
   ephemerals: Type.Integer(),
@@ -95,9 +101,12 @@ export const SessionsQuery = Type.Object({
   user: Type.Optional(Type.String({ description: 'A part of an identity' })),
   path: Type.Optional(Path),
   sort: Type.Optional(
-    Type.Enum(['id', 'requests', 'latency', 'ephemerals', 'watches'], {
-      description: 'Order of open sessions: by id (default), or the largest value first',
-    }),
+    Type.Enum(
+      ['id', 'requests', 'latency', 'ephemerals', 'watches', 'time', 'bytes', 'waits', 'unread'],
+      {
+        description: 'Order of open sessions: by id (default), or the largest value first',
+      },
+    ),
   ),
   ...paging,
 });

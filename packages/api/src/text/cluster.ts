@@ -6,6 +6,7 @@ import type {
   HeldConnections,
   HoldEndReason,
   LeaderChange,
+  MemberMemory,
 } from '../schemas/cluster.ts';
 import type { Language } from './language.ts';
 import { isServing, memberHint, namesText, overdueText, slowText } from './members.ts';
@@ -174,6 +175,31 @@ export function limitText(limit: ClusterLimit, language: Language): string {
       zh: `当前纪元还可容纳 ${countText(max - used)} 个事务，用尽后将重新选举。`,
     },
   }[limit.kind][language];
+}
+
+/** Says how much of a member's memory is used, and what to do if it gets short. */
+export function memoryText(memory: MemberMemory, language: Language): string {
+  const { member, kind, level, used, max, refusalBytes } = memory;
+  const [percent, refusal] = [used, refusalBytes].map((bytes) => Math.round((100 * bytes) / max));
+  const usage = {
+    en: `The ${kind} of ${member} is ${percent} % full, of ${bytesText(max)}.`,
+    zh: `${member} 的${kind === 'heap' ? '堆' : '内存'}已使用 ${percent}%，上限为 ${bytesText(max)}。`,
+  };
+  if (level === 'ok') return usage[language];
+  const [en, zh] =
+    kind === 'heap'
+      ? [
+          ['new ACLs', 'raise --max-old-space-size in NODE_OPTIONS'],
+          ['新的 ACL', '调高 NODE_OPTIONS 中的 --max-old-space-size'],
+        ]
+      : [
+          ['writes that add data', 'give it more memory'],
+          ['增加数据的写入', '为它增加内存'],
+        ];
+  return {
+    en: `${usage.en} From ${refusal} % on, ${en[0]} are refused. Delete znodes, or ${en[1]}.`,
+    zh: `${usage.zh}达到 ${refusal}% 后将拒绝${zh[0]}。请删除 znode，或${zh[1]}。`,
+  }[language];
 }
 
 /** Describes an event, without its time. */

@@ -1,6 +1,7 @@
 /** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
 
 export * from './backup.ts';
+export * from './clients.ts';
 export * from './cluster.ts';
 export type { Language } from './language.ts';
 export * from './locks.ts';

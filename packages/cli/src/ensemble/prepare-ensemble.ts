@@ -6,7 +6,7 @@ import { commandName } from '../base/invocation.ts';
 import { adminUrlKey, serverKey } from '../connection/client-file.ts';
 import { type Addresses, clientProperties } from '../init/client-properties.ts';
 import { InitFolder, writePrivateFile } from '../init/init-folder.ts';
-import { superuser } from '../init/manifest.ts';
+import { subtreeOf, superuser } from '../init/manifest.ts';
 import { writeFirstDatabase } from '../init/root-acl.ts';
 import { userStores } from '../init/user-files.ts';
 import { checkEnsembleFolder, writeEnsemble } from './ensemble-folder.ts';
@@ -58,7 +58,7 @@ export async function prepareEnsemble(
   if (!dataDirectories.some((directory) => existsSync(join(directory, 'version-2')))) {
     await writeFirstDatabase(folder, manifest, dataDirectories);
   }
-  const user = manifest.users[0] ?? superuser;
+  const user = manifest.users.find((name) => subtreeOf(name, manifest) === undefined) ?? superuser;
   const file = join(local, 'client.properties');
   const stores = userStores(`../clients/${user}/`);
   await writePrivateFile(file, clientProperties(addressesOf(prepared.plan), stores));

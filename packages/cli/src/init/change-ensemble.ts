@@ -15,11 +15,13 @@ import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import {
   checkNewUsers,
+  checkSubtrees,
   hasPorts,
   type Manifest,
   type Member,
   parseMembers,
   superuser,
+  type Users,
 } from './manifest.ts';
 import {
   commonSettings,
@@ -30,9 +32,10 @@ import {
   writeMemberTrust,
   writeToolProperties,
 } from './member-files.ts';
-import { admitUsers } from './root-acl.ts';
+import { asSuperuser } from './root-acl.ts';
 import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
 import { checkOwnHost } from './shared-hosts.ts';
+import { admit, expel } from './user-access.ts';
 import {
   writeInstructions,
   writeUser,
@@ -75,25 +78,61 @@ export async function renewCertificates(
  */
 export async function addUsers(
   folder: InitFolder,
-  names: readonly string[],
+  added: Users,
   days: number,
   connectString: string,
 ): Promise<void> {
   const manifest = await folder.readManifest();
+  const names = added.users;
   checkNewUsers(names, manifest.users);
+  checkSubtrees({ ...manifest.subtrees, ...added.subtrees });
   const authorities = await authoritiesOf(folder, manifest);
   const expires = expiryAfter(days, authorities);
   try {
-    await admitUsers(folder, connectString, names);
+    await asSuperuser(folder, connectString, (zk) => admit(zk, added));
   } catch (error) {
+    if (error instanceof InitError) throw error;
     throw new InitError(
       `Cannot add ${names.join(', ')} to the ACL of /: ${reasonOf(error)}. Start the ensemble, or pass its addresses with --server`,
     );
   }
   for (const name of names) {
-    await writeUser(folder, name, authorities, expires, manifest.members);
+    await writeUser(folder, name, authorities, expires, { ...manifest, ...added });
   }
-  await folder.updateManifest({ users: [...manifest.users, ...names] });
+  await folder.updateManifest({
+    users: [...manifest.users, ...names],
+    ...(added.subtrees && { subtrees: { ...manifest.subtrees, ...added.subtrees } }),
+  });
+}
+
+/**
+ * Blocks a user in the running ensemble, and takes it out of the manifest. Its directory stays.
+ *
+ * @throws InitError when it is unknown, or the ensemble cannot be reached
+ */
+export async function removeUser(
+  folder: InitFolder,
+  name: string,
+  connectString: string,
+): Promise<void> {
+  const { users, subtrees } = await folder.readManifest();
+  if (!users.includes(name)) {
+    const expected =
+      users.length === 0 ? 'but there are no users' : `expected one of ${users.join(', ')}`;
+    throw new InitError(`Cannot remove a user: the name is "${name}", ${expected}`);
+  }
+  try {
+    await asSuperuser(folder, connectString, (zk) => expel(zk, name));
+  } catch (error) {
+    throw new InitError(
+      `Cannot remove ${name}: ${reasonOf(error)}. Start the ensemble, or pass its addresses with --server`,
+    );
+  }
+  const { [name]: _removed, ...rest } = subtrees ?? {};
+  await folder.updateManifest({
+    users: users.filter((each) => each !== name),
+    ...(subtrees && { subtrees: rest }),
+  });
 }
 
 /** Puts a line into the zoo.cfg of every member. */
@@ -198,7 +237,7 @@ export async function setMembers(folder: InitFolder, members: readonly Member[])
   }
   for (const name of [superuser, ...before.users]) {
     await updateAddresses(folder.user(name, 'client.properties'), addressesOf(members, name));
-    await writeInstructions(folder, name, members);
+    await writeInstructions(folder, name, { ...before, members });
   }
   await folder.updateManifest({ members });
 }

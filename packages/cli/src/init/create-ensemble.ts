@@ -57,7 +57,7 @@ async function writeFiles(
     await writeMember(folder, member, members, authorities, expires, settings);
   }
   for (const name of [superuser, ...users]) {
-    await writeUser(folder, name, authorities, expires, members);
+    await writeUser(folder, name, authorities, expires, manifest);
   }
   const voters = members.filter(({ isObserver }) => !isObserver);
   const dataDirectories = voters.map(({ id }) => folder.member(id, 'data'));

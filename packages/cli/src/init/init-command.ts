@@ -8,6 +8,8 @@ Writes a directory for each member and each user. All ports require TLS and a ce
 the users can access /, and the audit log is on. The user admin is the superuser. An existing
 folder is never overwritten. See docs/security.md.
 
+A user is a name, or name=/subtree to confine it there. --remove-user blocks it at once.
+
 A member is a host, or host:clientPort:quorumPort:electionPort[:adminPort] (default
 2281:2888:3888:8080). With --observers, the files of the applications name only the observers.
 --backup also works on an existing folder. Next, run meerkat set-up on each machine.
@@ -21,7 +23,8 @@ Each run waits until all members have loaded their files.
 Examples:
   meerkat init --members zk1.example,zk2.example,zk3.example --user orders --folder cluster
   meerkat init --members zk1,zk2,zk3 --observers zk4,zk5 --backup s3://backups/zk
-  meerkat init --add-user billing cluster
+  meerkat init --add-user billing=/billing cluster
+  meerkat init --remove-user billing cluster
   meerkat init --renew cluster
   meerkat init --renew --new-authority cluster
 `;
@@ -30,9 +33,11 @@ Examples:
 export function initCommand(): Command {
   const layout = ['members', 'observers', 'user', 'name'];
   const creation = [...layout, 'backup'];
-  const notRenewal = [...creation, 'addUser', 'addMember', 'removeMember'];
+  const notRenewal = [...creation, 'addUser', 'removeUser', 'addMember', 'removeMember'];
   return new Command('init')
-    .description('Create the files of a secure ensemble, add users and members, renew certificates')
+    .description(
+      'Create the files of a secure ensemble, change users and members, renew certificates',
+    )
     .argument('[folder]', 'the same as --folder')
     .option('-f, --folder <folder>', 'directory of all files', 'cluster')
     .option('-m, --members <host,...>', 'hosts of the members', '127.0.0.1,127.0.0.1,127.0.0.1')
@@ -48,6 +53,14 @@ export function initCommand(): Command {
       new Option('--add-user <name,...>', 'add users to the running ensemble')
         .argParser(appendNames)
         .conflicts(creation),
+    )
+    .addOption(
+      new Option('--remove-user <name>', 'lock a user out of the running ensemble').conflicts([
+        ...creation,
+        'addUser',
+        'addMember',
+        'removeMember',
+      ]),
     )
     .addOption(
       new Option('--add-member <host,...>', 'write the directories of further members').conflicts([

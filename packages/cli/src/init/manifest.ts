@@ -1,6 +1,6 @@
 import { isIP, isIPv6 } from 'node:net';
 import { hostAsJavaPrintsIt } from '@meerkat/engine';
-import { sideFormat, unknownFormatText } from '@meerkat/protocol';
+import { checkPath, isInSubtree, sideFormat, unknownFormatText, utf8 } from '@meerkat/protocol';
 import { InitError } from './init-error.ts';
 
 /** The content of `ensemble.json`: everything that later commands need to know. */
@@ -8,6 +8,8 @@ export interface Manifest {
   readonly members: readonly Member[];
   /** Without the superuser. */
   readonly users: readonly string[];
+  /** The subtrees of those users that are confined, for a new database. Default: none. */
+  readonly subtrees?: Readonly<Record<string, string>>;
   /** The latest step of a replacement of the authorities; null when none is in progress. */
   readonly rotation: Rotation | null;
 }
@@ -126,6 +128,55 @@ function sharesAdminAddress(host: string, other: string): boolean {
   return isSameHost(host, other) || (isLoopback(host) && isLoopback(other));
 }
 
+/**
+ * Parses users, each `name` or `name=/subtree`.
+ *
+ * @throws InitError when a subtree is invalid
+ */
+export function parseUsers(texts: readonly string[]): Users {
+  const pairs = texts.map((text) => /^([^=]*)(?:=(.*))?$/s.exec(text)?.slice(1) ?? []);
+  const subtrees: Record<string, string> = {};
+  for (const [name = '', subtree] of pairs) {
+    if (subtree === undefined) continue;
+    if (!isSubtree(subtree)) {
+      throw new InitError(
+        `Cannot create the user ${name}: its subtree is "${subtree}", expected a path such as /${name}, outside /zookeeper`,
+      );
+    }
+    subtrees[name] = subtree;
+  }
+  checkSubtrees(subtrees);
+  const users = pairs.map(([name = '']) => name);
+  return Object.keys(subtrees).length === 0 ? { users } : { users, subtrees };
+}
+
+/**
+ * The znodes above a subtree are open to all users, so they cannot be the subtree of another one.
+ *
+ * @throws InitError when one subtree contains another
+ */
+export function checkSubtrees(subtrees: Manifest['subtrees'] = {}): void {
+  for (const [name, path] of Object.entries(subtrees)) {
+    for (const [other, above] of Object.entries(subtrees)) {
+      if (path === above || !isInSubtree(path, above)) continue;
+      throw new InitError(
+        `Cannot confine ${name} to ${path} and ${other} to ${above}: one subtree contains the other. Choose subtrees that are apart`,
+      );
+    }
+  }
+}
+
+/** Some users, with their subtrees. */
+export type Users = Pick<Manifest, 'users' | 'subtrees'>;
+
+/** A user can have the name of a property of all objects. */
+export function subtreeOf(
+  name: string,
+  { subtrees = {} }: Pick<Users, 'subtrees'>,
+): string | undefined {
+  return Object.hasOwn(subtrees, name) ? subtrees[name] : undefined;
+}
+
 /** @throws InitError when a name is invalid or in use */
 export function checkNewUsers(names: readonly string[], existing: readonly string[]): void {
   const taken = new Set([superuser, ...existing]);
@@ -148,17 +199,18 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
  * @throws Error that names the invalid field; InitError when a later release has written it
  */
 export function parseManifest(text: string): Manifest {
-  const { format, members, users, rotation } = fieldsOf(JSON.parse(text));
+  const { format, members, users, subtrees, rotation } = fieldsOf(JSON.parse(text));
   const problem = unknownFormatText(format, observersFormat);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),
     users: Array.isArray(users) && users.every(isUserName),
+    subtrees: Object.values(fieldsOf(subtrees)).every(isSubtree),
     rotation: rotation === null || isBetween(fieldsOf(rotation).step, 1, 3),
   };
   const invalid = Object.entries(isValid).find(([, valid]) => !valid);
   if (invalid !== undefined) throw new Error(`the field "${invalid[0]}" is invalid`);
-  return { members, users, rotation } as Manifest;
+  return { members, users, ...(subtrees !== undefined && { subtrees }), rotation } as Manifest;
 }
 
 /** A release that reads only the first format would write observers into the files as voters. */
@@ -202,6 +254,12 @@ function isHost(value: unknown): boolean {
 /** Such a name needs no escapes in a path, a subject or an ACL. */
 function isUserName(value: unknown): boolean {
   return typeof value === 'string' && /^[a-z\d][a-z\d._-]{0,63}$/.test(value);
+}
+
+function isSubtree(value: unknown): boolean {
+  if (typeof value !== 'string' || value === '/' || isInSubtree(value, '/zookeeper')) return false;
+  const bytes = utf8(value);
+  return checkPath(bytes, 0, bytes.length) === 0;
 }
 
 function isBetween(value: unknown, least: number, most: number): boolean {

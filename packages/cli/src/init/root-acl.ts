@@ -1,11 +1,12 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type AclEntry, connect, parsePerms, type ZooKeeper } from '@meerkat/client';
+import { connect, type ZooKeeper } from '@meerkat/client';
 import { historyIdFile } from '@meerkat/engine';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, superuser } from './manifest.ts';
+import { admit, restrict } from './user-access.ts';
 
 /**
  * Writes a database in which only the users can access `/`, so that the ensemble is never open.
@@ -15,16 +16,21 @@ import { type Manifest, superuser } from './manifest.ts';
  */
 export async function writeFirstDatabase(
   folder: InitFolder,
-  { members, users }: Manifest,
+  manifest: Manifest,
   dataDirectories: readonly string[],
 ): Promise<void> {
   const scratch = await mkdtemp(join(folder.path, 'database-'));
   try {
     const file = join(scratch, 'zoo.cfg');
-    await writePrivateFile(file, standaloneSettings(scratch, folder.member(members[0]?.id ?? 1)));
+    await writePrivateFile(
+      file,
+      standaloneSettings(scratch, folder.member(manifest.members[0]?.id ?? 1)),
+    );
     const server = await startServer(readConfigurationFile(file).config, silentLog);
     try {
-      await asSuperuser(folder, `127.0.0.1:${server.securePort}`, (zk) => restrict(zk, users));
+      await asSuperuser(folder, `127.0.0.1:${server.securePort}`, (zk) =>
+        restrict(zk).then(() => admit(zk, manifest)),
+      );
     } finally {
       await server.close();
     }
@@ -37,40 +43,6 @@ export async function writeFirstDatabase(
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
-}
-
-/**
- * Adds users to the ACL of `/` in a running ensemble. Existing entries stay as they are.
- *
- * @throws ZooKeeperError
- */
-export function admitUsers(
-  folder: InitFolder,
-  connectString: string,
-  users: readonly string[],
-): Promise<void> {
-  return asSuperuser(folder, connectString, async (zk) => {
-    const { acl, stat } = await zk.getAcl('/');
-    const added = users
-      .map((user) => entryOf(user, userPermissions))
-      .filter(({ scheme, id }) => !acl.some((entry) => entry.scheme === scheme && entry.id === id));
-    await zk.setAcl('/', [...acl, ...added], { version: stat.aversion });
-  });
-}
-
-/** Everything except changing the ACL. */
-const userPermissions = 'cdrw';
-
-async function restrict(zk: ZooKeeper, users: readonly string[]): Promise<void> {
-  const owner = entryOf(superuser, 'cdrwa');
-  const readers = { scheme: 'world', id: 'anyone', perms: parsePerms('r') };
-  await zk.setAcl('/', [owner, ...users.map((user) => entryOf(user, userPermissions))]);
-  // Otherwise every user could set quotas for the others.
-  for (const path of ['/zookeeper', '/zookeeper/quota']) await zk.setAcl(path, [owner, readers]);
-}
-
-function entryOf(user: string, permissions: string): AclEntry {
-  return { scheme: 'x509', id: `CN=${user}`, perms: parsePerms(permissions) };
 }
 
 /** Opens a session of the superuser for one action. */
@@ -98,5 +70,6 @@ function standaloneSettings(dataDirectory: string, storeDirectory: string): stri
     `ssl.keyStore.location=${escapeValue(join(storeDirectory, 'server.pem'))}`,
     `ssl.trustStore.location=${escapeValue(join(storeDirectory, 'clients-ca.pem'))}`,
     'ssl.clientAuth=need',
+    `X509AuthenticationProvider.superUser=CN=${superuser}`,
   ].join('\n');
 }

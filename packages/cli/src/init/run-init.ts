@@ -11,12 +11,20 @@ import {
   confirmRotationStep,
   RotationStep,
   removeMember,
+  removeUser,
   renewCertificates,
 } from './change-ensemble.ts';
 import { createEnsemble } from './create-ensemble.ts';
 import { InitError } from './init-error.ts';
 import { InitFolder } from './init-folder.ts';
-import { connectStringOf, type Member, parseMembers, superuser } from './manifest.ts';
+import {
+  connectStringOf,
+  type Member,
+  parseMembers,
+  parseUsers,
+  subtreeOf,
+  superuser,
+} from './manifest.ts';
 import { memberLine } from './member-files.ts';
 import { settingOf } from './settings-file.ts';
 import { sharedHostWarnings } from './shared-hosts.ts';
@@ -33,6 +41,7 @@ export interface InitOptions {
   readonly hasLayout: boolean;
   readonly user?: readonly string[];
   readonly addUser?: readonly string[];
+  readonly removeUser?: string;
   readonly addMember?: string;
   readonly removeMember?: number;
   readonly renew?: boolean;
@@ -54,6 +63,7 @@ export async function runInit(options: InitOptions): Promise<number> {
     if (options.newAuthority === true) await rotate(folder, options);
     else if (options.renew === true) await renew(folder, options);
     else if (options.addUser !== undefined) await add(folder, options.addUser, options);
+    else if (options.removeUser !== undefined) await remove(folder, options.removeUser, options);
     else if (options.addMember !== undefined) await grow(folder, options.addMember, options);
     else if (options.removeMember !== undefined)
       await shrink(folder, options.removeMember, options);
@@ -71,16 +81,26 @@ export async function runInit(options: InitOptions): Promise<number> {
 }
 
 async function create(folder: InitFolder, options: InitOptions): Promise<void> {
-  const { user: users = [], name = basename(resolve(folder.path)), backup, days } = options;
+  const users = parseUsers(options.user ?? []);
+  const { name = basename(resolve(folder.path)), backup, days } = options;
   const members = membersOf(options);
   const settings = [
     settingOf('admin.clusterName', name),
     ...(backup === undefined ? [] : [settingOf('backup.store', backup)]),
   ];
-  const expires = await createEnsemble(folder, { members, users, rotation: null }, days, settings);
+  const expires = await createEnsemble(
+    folder,
+    { members, ...users, rotation: null },
+    days,
+    settings,
+  );
   const places = new Map<string, string>();
   for (const member of members) places.set(folder.member(member.id), setUpAdvice(member));
-  for (const user of users) places.set(folder.user(user), `the user CN=${user}: see connect.txt`);
+  for (const name of users.users) {
+    const subtree = subtreeOf(name, users);
+    const place = subtree === undefined ? '' : `, confined to ${subtree}`;
+    places.set(folder.user(name), `the user CN=${name}${place}: see connect.txt`);
+  }
   places.set(folder.user(superuser), `the superuser CN=${superuser}: see connect.txt`);
   places.set(
     folder.authority(),
@@ -120,14 +140,33 @@ function storeAdvice(store: string | undefined): string[] {
 
 async function add(
   folder: InitFolder,
-  names: readonly string[],
+  texts: readonly string[],
   { days, server }: InitOptions,
 ): Promise<void> {
   const { members } = await folder.readManifest();
-  await addUsers(folder, names, days, server ?? connectStringOf(members));
-  for (const name of names) {
-    print(`Added CN=${name} to the ACL of /. Next: see ${folder.user(name, 'connect.txt')}`);
+  const users = parseUsers(texts);
+  await addUsers(folder, users, days, server ?? connectStringOf(members));
+  for (const name of users.users) {
+    const subtree = subtreeOf(name, users);
+    const place = subtree === undefined ? '' : `, and confined it to ${subtree}`;
+    print(
+      `Added CN=${name} to the ACL of /${place}. Next: see ${folder.user(name, 'connect.txt')}`,
+    );
   }
+  if (users.subtrees !== undefined) print(rulesAdvice(folder));
+}
+
+async function remove(folder: InitFolder, name: string, { server }: InitOptions): Promise<void> {
+  const { members } = await folder.readManifest();
+  await removeUser(folder, name, server ?? connectStringOf(members));
+  print(`Blocked CN=${name}, and took it out of the ACL of /. Its znodes stay.`);
+  print(`Delete ${folder.user(name)}. Keep the rule until its certificates have expired.`);
+  print(rulesAdvice(folder));
+}
+
+function rulesAdvice(folder: InitFolder): string {
+  const file = shellWord(folder.user(superuser, 'client.properties'));
+  return `See whether all members enforce it: ${commandName} rules --client-configuration ${file}`;
 }
 
 async function grow(folder: InitFolder, text: string, options: InitOptions): Promise<void> {

@@ -6,7 +6,7 @@ import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import type { Member } from './manifest.ts';
+import { type Manifest, subtreeOf } from './manifest.ts';
 import { encodePkcs12 } from './pkcs12.ts';
 
 /** Writes a new key and certificate of a user, as PEM and as PKCS#12. The password stays. */
@@ -43,13 +43,13 @@ export async function writeUser(
   name: string,
   authorities: Authorities,
   expires: Date,
-  members: readonly Member[],
+  layout: Layout,
 ): Promise<void> {
   await writeUserCertificate(folder, name, authorities, expires);
   await writeUserTrust(folder, name, authorities);
-  const properties = clientProperties(addressesOf(members, name), userStores(''));
+  const properties = clientProperties(addressesOf(layout.members, name), userStores(''));
   await writePrivateFile(folder.user(name, 'client.properties'), properties);
-  await writeInstructions(folder, name, members);
+  await writeInstructions(folder, name, layout);
 }
 
 /** The stores of a user for `clientProperties`. @param prefix the way to its directory */
@@ -62,18 +62,21 @@ export function userStores(prefix: string): Record<string, string> {
 }
 
 /** Writes the `connect.txt` of a user. */
-export function writeInstructions(
-  folder: InitFolder,
-  name: string,
-  members: readonly Member[],
-): Promise<void> {
-  return writePrivateFile(folder.user(name, 'connect.txt'), instructions(name, members));
+export function writeInstructions(folder: InitFolder, name: string, layout: Layout): Promise<void> {
+  return writePrivateFile(folder.user(name, 'connect.txt'), instructions(name, layout));
 }
 
-function instructions(name: string, members: readonly Member[]): string {
-  const { server: connectString, adminUrl } = addressesOf(members, name);
+type Layout = Pick<Manifest, 'members' | 'subtrees'>;
+
+function instructions(name: string, layout: Layout): string {
+  const { server: connectString, adminUrl } = addressesOf(layout.members, name);
+  const subtree = subtreeOf(name, layout);
+  const place =
+    subtree === undefined
+      ? ''
+      : `You can use only ${subtree}. Add it to the connect string as a chroot, or to each path.\n`;
   return `Your identity in ACLs is x509:CN=${name}. Keep client.pem and client.password secret.
-Run the examples in this directory.
+${place}Run the examples in this directory.
 
 Shell:
   meerkat shell -server ${shellWord(connectString)} -client-configuration client.properties

@@ -7,19 +7,22 @@ import {
   signInHelp,
 } from '../connection/connection-options.ts';
 import {
+  costGroups,
   ExitStatus,
   type LocksOptions,
+  orders,
   type SessionsOptions,
   type StatusOptions,
   type StepDownOptions,
-  sessionOrders,
+  sessionOrderOf,
   type TopOptions,
 } from './options.ts';
+import { rulesCommand } from './rules-command.ts';
 
 /** Returns the commands that ask a member's admin server. */
 export function adminCommands(): Command[] {
   const views = [statusCommand(), locksCommand(), sessionsCommand(), topCommand()];
-  return [...views, stepDownCommand()].map((command) =>
+  return [...views, rulesCommand(), stepDownCommand()].map((command) =>
     command
       .addOption(
         new Option(
@@ -33,7 +36,7 @@ export function adminCommands(): Command[] {
       .option('--server <host:port,...>', 'members by their client addresses')
       .addOption(clientConfigurationOption())
       .option('--json', 'print the answer of the API')
-      // A step-down includes the wait for an election.
+      // A change includes the wait for other members.
       .option(
         '--timeout <seconds>',
         'time limit of a request',
@@ -98,7 +101,8 @@ const sessionsHelp = `
 Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer or refused.
 
 Examples:
-  meerkat sessions --sort requests -n 10     the busiest clients
+  meerkat sessions --by address -n 10        the clients that cost most
+  meerkat sessions --sort bytes --user orders
   meerkat sessions --ended --address 10.0.3.7
   meerkat sessions 0x1000a2f                 its state, or why it ended
 `;
@@ -111,16 +115,27 @@ function sessionsCommand(): Command {
     .option('--address <text>', 'only clients whose address:port contains the text')
     .option('--user <text>', 'only clients with an identity that contains the text')
     .option('--path <path>', 'only owners of ephemerals in this subtree', znodePath)
+    .addOption(
+      new Option('--by <name>', 'add up the costs, with those of ended sessions')
+        .choices(costGroups)
+        .conflicts(['ended', 'address', 'user', 'path', 'close']),
+    )
     .addOption(sortOption().conflicts('ended'))
     .option('-n, --limit <count>', 'number of sessions', wholeNumber(1, 10_000), 1000)
     .option('--close', 'close the session <id>: its client loses ephemerals and locks')
     .addHelpText('after', sessionsHelp)
     .action(async (id: string | undefined, options: SessionsOptions, command: Command) => {
       if (id === undefined && options.close) command.error('error: --close needs a session id');
-      const { printReport, sessionReport, sessionsReport } = await import('./reports.ts');
-      await printReport(options, (client) =>
-        id === undefined ? sessionsReport(client, options) : sessionReport(client, id, options),
-      );
+      const { by, sort } = options;
+      if (id !== undefined && by !== undefined) command.error('error: --by takes no session id');
+      if (by === undefined && sort !== undefined && sessionOrderOf(sort) !== sort) {
+        command.error(`error: --sort ${sort} needs --by`);
+      }
+      const reports = await import('./reports.ts');
+      await reports.printReport(options, (client) => {
+        if (id !== undefined) return reports.sessionReport(client, id, options);
+        return (by === undefined ? reports.sessionsReport : reports.costsReport)(client, options);
+      });
     });
 }
 
@@ -134,7 +149,7 @@ function topCommand(): Command {
   return new Command('top')
     .description('Watch members, load, locks and the busiest clients')
     .option('-i, --interval <seconds>', 'time between updates', wholeNumber(1, 3600), 2)
-    .addOption(sortOption().default('requests'))
+    .addOption(sortOption().default('load'))
     .addHelpText('after', topHelp)
     .action(async (options: TopOptions) => {
       const { runTop } = await import('./run-top.ts');
@@ -165,7 +180,7 @@ function stepDownCommand(): Command {
 }
 
 function sortOption(): Option {
-  return new Option('-s, --sort <column>', 'largest first').choices(sessionOrders);
+  return new Option('-s, --sort <column>', 'largest first').choices(orders);
 }
 
 function adminUrl(text: string): string {

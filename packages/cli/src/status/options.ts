@@ -1,11 +1,37 @@
+import type { RuleBody, RuleRemoval } from '@meerkat/api';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
 
 /** The exit statuses of the commands. They are those of Nagios plugins. */
 export const ExitStatus = { ok: 0, no: 1, warning: 1, critical: 2, noAnswer: 3 } as const;
 
 /** The columns by which sessions can be sorted. */
-export const sessionOrders = ['requests', 'latency', 'ephemerals', 'watches'] as const;
-export type SessionOrder = (typeof sessionOrders)[number];
+export const sessionOrders = [
+  'requests',
+  'latency',
+  'ephemerals',
+  'watches',
+  'time',
+  'bytes',
+  'waits',
+  'unread',
+] as const;
+
+/** The same with those that only addresses and users have. */
+export const orders: readonly Order[] = ['load', ...sessionOrders, 'sessions', 'new-sessions'];
+export type Order = (typeof sessionOrders)[number] | 'load' | 'sessions' | 'new-sessions';
+
+/** The names for which costs are added up. */
+export const costGroups = ['address', 'user', 'subtree'] as const;
+
+/** Returns the order of sessions that comes nearest. */
+export function sessionOrderOf(order: Order): (typeof sessionOrders)[number] {
+  return sessionOrders.find((each) => each === order) ?? 'requests';
+}
+
+/** Returns the order of costs that comes nearest. */
+export function costOrderOf(order: Order = 'load'): Exclude<Order, 'latency'> {
+  return order === 'latency' ? 'waits' : order;
+}
 
 /** The options of all commands, as parsed by commander. */
 export interface AdminOptions extends ConnectionOptions {
@@ -36,7 +62,8 @@ export interface SessionsOptions extends AdminOptions {
   readonly address?: string;
   readonly user?: string;
   readonly path?: string;
-  readonly sort?: SessionOrder;
+  readonly by?: (typeof costGroups)[number];
+  readonly sort?: Order;
   readonly limit: number;
   readonly close?: true;
 }
@@ -45,5 +72,10 @@ export interface SessionsOptions extends AdminOptions {
 export interface TopOptions extends AdminOptions {
   /** Seconds. */
   readonly interval: number;
-  readonly sort: SessionOrder;
+  readonly sort: Order;
 }
+
+/** A request that changes the rules. */
+export type RuleChange =
+  | { readonly path: '/rules'; readonly body: RuleBody }
+  | { readonly path: '/rules/remove'; readonly body: RuleRemoval };

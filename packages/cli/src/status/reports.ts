@@ -1,25 +1,31 @@
 import {
   AnySession,
   Cluster,
+  CostList,
   EndedSessionList,
   LeaderChange,
   LockList,
+  RuleList,
   SessionList,
 } from '@meerkat/api';
-import { stopText } from '@meerkat/api/text';
+import { laxMemberText, ruleText, stopText } from '@meerkat/api/text';
 import { Connection } from '../connection/connection.ts';
 import { printable } from '../terminal/printable.ts';
-import { proseLines } from '../terminal/prose.ts';
-import { type Display, displayOf } from '../terminal/table.ts';
+import { joinBlocks, proseLines } from '../terminal/prose.ts';
+import { type Column, type Display, displayOf, tableLines } from '../terminal/table.ts';
 import { AdminClient, AdminError, type AdminTarget, unusableSettings } from './admin-client.ts';
+import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
 import {
   type AdminOptions,
+  costOrderOf,
   ExitStatus,
   type LocksOptions,
+  type RuleChange,
   type SessionsOptions,
   type StatusOptions,
   type StepDownOptions,
+  sessionOrderOf,
 } from './options.ts';
 import { endedSessionLines, sessionDetailLines, sessionLines } from './session-lines.ts';
 import { statusLines } from './status-lines.ts';
@@ -90,7 +96,7 @@ export async function statusReport(
   const cluster = await client.get('/cluster', Cluster, { fresh: true });
   if (canStop !== undefined)
     return stopReport(cluster, canStop === true ? cluster.selfId : canStop);
-  const findings = [cluster.health, cluster.backup, ...cluster.limits];
+  const findings = [cluster.health, cluster.backup, ...cluster.limits, ...(cluster.memory ?? [])];
   const statuses = findings.map((finding) => ExitStatus[finding?.level ?? 'ok']);
   return {
     json: cluster,
@@ -156,9 +162,62 @@ export async function sessionsReport(
     const list = await client.get('/sessions', EndedSessionList, { ...filters, ended, limit });
     return report(list, (display) => endedSessionLines(list, display));
   }
-  const list = await client.get('/sessions', SessionList, { ...filters, sort, limit });
+  const list = await client.get('/sessions', SessionList, {
+    ...filters,
+    sort: sort && sessionOrderOf(sort),
+    limit,
+  });
   return report(list, (display) => sessionLines(list, display));
 }
+
+/** `meerkat sessions --by`. */
+export async function costsReport(
+  client: AdminClient,
+  { by, sort, limit }: SessionsOptions,
+): Promise<Report> {
+  const list = await client.get('/costs', CostList, { by, sort: costOrderOf(sort), limit });
+  const isEmpty = by !== undefined && list[by].length === 0;
+  return {
+    json: list,
+    exitStatus: ExitStatus.ok,
+    lines: (display) =>
+      joinBlocks(isEmpty ? [`No ${by} has costs.`] : [], costLines(list, display)),
+  };
+}
+
+/** `meerkat rules`: the table, after the change if there is one. */
+export async function rulesReport(client: AdminClient, change: RuleChange | null): Promise<Report> {
+  const list = await (change === null
+    ? client.get('/rules', RuleList)
+    : client.post(change.path, RuleList, change.body));
+  const { rules, problem, nowMs } = list;
+  const warnings = [
+    ...(problem === null ? [] : [`A part of the stored rules is ignored: ${problem}.`]),
+    ...(rules.length === 0 ? [] : list.notEnforcedBy.map((member) => laxMemberText(member, 'en'))),
+  ];
+  const columns: Column<RuleList['rules'][number]>[] = [
+    { title: 'CLIENT', cell: (rule) => rule.client },
+    { title: 'RULE', cell: ({ kind }) => kind },
+    { title: 'EFFECT', cell: (rule) => ruleText(rule, nowMs, 'en') },
+  ];
+  const summary = rules.length === 0 ? 'There are no rules.' : 'All members enforce these rules.';
+  const advice = rules.some(({ client }) => /^(digest|sasl):/.test(client)) ? signInAdvice : null;
+  return {
+    json: list,
+    exitStatus: warnings.length === 0 ? ExitStatus.ok : ExitStatus.warning,
+    lines: (display) =>
+      joinBlocks(
+        tableLines(columns, rules, display),
+        warnings.length === 0
+          ? [summary]
+          : warnings.flatMap((text) => proseLines(text, display, 'yellow')),
+        advice === null ? [] : proseLines(advice, display, 'dim'),
+      ),
+  };
+}
+
+const signInAdvice =
+  'A rule for a digest or SASL user holds only after it has signed in. Unless ACLs make it sign in, name its address or its certificate.';
 
 /** `meerkat sessions <id>`. */
 export async function sessionReport(

@@ -4,7 +4,7 @@ import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { plainStyle } from '../terminal/style.ts';
 import { displayOf } from '../terminal/table.ts';
 import { AdminClient, AdminError } from './admin-client.ts';
-import { ExitStatus, type SessionOrder, sessionOrders, type TopOptions } from './options.ts';
+import { ExitStatus, type Order, orders, type TopOptions } from './options.ts';
 import { printFailure, printReport, targetOf } from './reports.ts';
 import { askTopView, type TopView, topLines } from './top-view.ts';
 
@@ -33,7 +33,7 @@ class LiveTop implements ScreenEvents {
   readonly #screen = new FullScreen(this);
   #view: TopView;
   #failure: string | null = null;
-  #sort: SessionOrder;
+  #sort: Order;
   #isPaused = false;
   #wake = (): void => {};
 
@@ -62,8 +62,7 @@ class LiveTop implements ScreenEvents {
     if (key === 'q') return this.onInterrupt();
     if (key !== 's' && key !== ' ') return;
     this.#isPaused = key === ' ' && !this.#isPaused;
-    if (key === 's')
-      this.#sort = sessionOrders[sessionOrders.indexOf(this.#sort) + 1] ?? 'requests';
+    if (key === 's') this.#sort = orders[orders.indexOf(this.#sort) + 1] ?? 'load';
     this.#wake();
   }
 

@@ -1,5 +1,6 @@
 import type {
   AnySession,
+  Cost,
   EndedSession,
   EndedSessionList,
   Session,
@@ -7,6 +8,7 @@ import type {
   UnlistedMember,
 } from '@meerkat/api';
 import {
+  bytesText,
   countText,
   elapsedText,
   endedByText,
@@ -16,6 +18,7 @@ import {
   explainUnlistedMember,
   latencyText,
   localWording,
+  percentText,
   sessionStateText,
   sessionsSummary,
 } from '@meerkat/api/text';
@@ -83,6 +86,11 @@ export function heardCell({ state, silentMs }: Pick<Session, 'state' | 'silentMs
   return `${elapsedText(silentMs, 'en')} ago`;
 }
 
+/** Formats a number per second. */
+export function rateText(rate: number): string {
+  return rate < 10 ? rate.toFixed(1) : countText(rate);
+}
+
 /** Returns the timeout of a session. */
 export function timeoutCell({ timeoutMs }: { timeoutMs: number | null }): Cell {
   return timeoutMs === null ? null : elapsedText(timeoutMs, 'en');
@@ -123,17 +131,25 @@ const optionalColumns: Column<Session | EndedSession>[] = [
 ];
 
 const openColumns: Column<Session>[] = [
-  numberColumn(
-    'REQ/S',
-    ({ requestsPerSecond }) => requestsPerSecond,
-    (rate) => (rate < 10 ? rate.toFixed(1) : countText(rate)),
-  ),
+  numberColumn('REQ/S', ({ requestsPerSecond }) => requestsPerSecond, rateText),
   numberColumn('LATENCY', ({ latencyMs }) => latencyMs, latencyText),
   numberColumn('EPHEMERALS', ({ ephemerals }) => ephemerals),
   numberColumn('WATCHES', ({ watches }) => watches),
   { title: 'LAST HEARD', isOptional: true, cell: heardCell },
   ...optionalColumns,
+  costColumn('BYTES/S', 'bytesPerSecond', bytesText),
+  costColumn('TIME', 'timeMsPerSecond', (ms) => percentText(ms / 1000)),
+  costColumn('WAITS', 'waitMsPerSecond', (ms) => percentText(ms / 1000)),
+  costColumn('UNREAD', 'unreadBytes', bytesText),
 ];
+
+function costColumn(
+  title: string,
+  field: keyof Session & keyof Cost,
+  format: (value: number) => string,
+): Column<Session> {
+  return { ...numberColumn<Session>(title, (row) => row[field] ?? null, format), isOptional: true };
+}
 
 function endedColumns(nowMs: number): Column<EndedSession>[] {
   const wording = localWording('en', nowMs);

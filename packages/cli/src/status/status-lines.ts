@@ -1,6 +1,7 @@
 import type { Cluster, ClusterMember } from '@meerkat/api';
 import {
   acceptsLossText,
+  busyClientText,
   eventText,
   healthText,
   isServing,
@@ -8,6 +9,7 @@ import {
   localWording,
   memberCells,
   memberColumns,
+  memoryText,
 } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import type { Tone } from '../terminal/style.ts';
@@ -27,14 +29,18 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
   return joinBlocks(overviewLines(cluster, display), events);
 }
 
-/** Returns the health of an ensemble, its backup, limits that are near, and its members. */
+/**
+ * Returns the health of an ensemble, its backup, limits that are near, heavy clients, and its
+ * members.
+ */
 export function overviewLines(cluster: Cluster, display: Display): string[] {
   const { headline, detail } = healthText(cluster, 'en');
   const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
   const limits = cluster.limits
     .filter(({ level }) => level !== 'ok')
     .flatMap((limit) => proseLines(limitText(limit, 'en'), display, tones[limit.level]));
-  const { backup } = cluster;
+  const memory = cluster.memory?.filter(({ level }) => level !== 'ok') ?? [];
+  const { backup, heavyClients = [] } = cluster;
   const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
   const loss = acceptsLossText(cluster.members, 'en');
   return joinBlocks(
@@ -43,6 +49,8 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
       ...proseLines(detail, display),
       ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
       ...limits,
+      ...memory.flatMap((each) => proseLines(memoryText(each, 'en'), display, tones[each.level])),
+      ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
       ...(loss === null ? [] : proseLines(loss, display, tones.warning)),
     ],
     tableLines(memberColumns('en').map(memberColumn), cluster.members, display),

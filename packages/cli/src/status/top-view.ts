@@ -1,10 +1,11 @@
-import { Cluster, History, LockList, SessionList } from '@meerkat/api';
+import { Cluster, CostList, History, LockList, SessionList } from '@meerkat/api';
 import { countText, latencyText } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { type Display, tableLines } from '../terminal/table.ts';
 import { type AdminClient, AdminError } from './admin-client.ts';
+import { costLines } from './cost-lines.ts';
 import { lockTable } from './lock-lines.ts';
-import type { SessionOrder } from './options.ts';
+import { costOrderOf, type Order, sessionOrderOf } from './options.ts';
 import { sessionTable } from './session-lines.ts';
 import { overviewLines } from './status-lines.ts';
 
@@ -13,6 +14,7 @@ export interface TopView {
   readonly cluster: Cluster;
   readonly history: History | null;
   readonly locks: LockList | null;
+  readonly costs: CostList | null;
   readonly sessions: SessionList | null;
   /** The reasons for the parts that are null. */
   readonly failures: readonly string[];
@@ -22,7 +24,7 @@ export interface TopView {
  * Asks a member for a view. A member that recovers, for example, has only the first part.
  * @throws AdminError
  */
-export async function askTopView(client: AdminClient, sort: SessionOrder): Promise<TopView> {
+export async function askTopView(client: AdminClient, sort: Order): Promise<TopView> {
   const failures = new Set<string>();
   const orNull = (error: unknown): null => {
     if (!(error instanceof AdminError)) throw error;
@@ -30,23 +32,27 @@ export async function askTopView(client: AdminClient, sort: SessionOrder): Promi
     return null;
   };
   const series = charts.map(({ name }) => name).join(',');
-  const [cluster, history, locks, sessions] = await Promise.all([
+  const [cluster, history, locks, costs, sessions] = await Promise.all([
     client.get('/cluster', Cluster),
     client.get('/history', History, { series, seconds: chartSeconds }).catch(orNull),
     client.get('/locks', LockList, { waiting: true, limit: shownLocks }).catch(orNull),
-    client.get('/sessions', SessionList, { sort, limit: shownSessions }).catch(orNull),
+    client.get('/costs', CostList, { sort: costOrderOf(sort), limit: shownCosts }).catch(orNull),
+    client
+      .get('/sessions', SessionList, { sort: sessionOrderOf(sort), limit: shownSessions })
+      .catch(orNull),
   ]);
-  return { cluster, history, locks, sessions, failures: [...failures] };
+  return { cluster, history, locks, costs, sessions, failures: [...failures] };
 }
 
-/** Returns the lines of a view. The clients are last, so that a short screen loses idle ones. */
+/** Returns the lines of a view. The sessions are last, so that a short screen loses idle ones. */
 export function topLines(view: TopView, display: Display): string[] {
-  const { cluster, history, locks, sessions } = view;
+  const { cluster, history, locks, costs, sessions } = view;
   return joinBlocks(
     overviewLines(cluster, display),
     view.failures.flatMap((failure) => proseLines(failure, display, 'yellow')),
     history === null ? [] : chartLines(history, display),
     locks === null ? [] : lockTable(locks.locks, locks.nowMs, display),
+    costs === null ? [] : costLines(costs, display),
     sessions === null ? [] : sessionTable(sessions.sessions, display),
   );
 }
@@ -86,4 +92,5 @@ const bars = '▁▂▃▄▅▆▇█';
 /** One character per second fits into 80 columns. */
 const chartSeconds = 45;
 const shownLocks = 3;
+const shownCosts = 4;
 const shownSessions = 50;

@@ -36,6 +36,8 @@ export const limits = {
   expandedZnodes: 64,
   /** Rows on one page of a table. */
   rowsPerPage: 100,
+  /** Number of addresses, of users and of subtrees in the list of costs. */
+  costRows: 20,
   /** Longer JSON is shown without colours. */
   colouredCharacters: 50_000,
   /** Deeper JSON is not indented further. */

@@ -3,20 +3,58 @@ import { sessionsSummary } from '@meerkat/api/text';
 import { limits } from '../base/limits.ts';
 import { linkWith, route } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
-import { withQuery } from '../base/route.ts';
+import { linkTo, withQuery } from '../base/route.ts';
 import { useQuery } from '../data/use-query.ts';
 import { language, t } from '../language/translate.ts';
 import { Filter, Pager } from '../widgets/fields.tsx';
 import { Empty, NoMatch, ScreenHeading, Tabs } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { UnlistedMembers } from '../widgets/unlisted-members.tsx';
+import { Costs } from './costs.tsx';
+import { AddRule, Rules } from './rules.tsx';
 import { SessionPage } from './session-page.tsx';
 import { EndedTable, OpenTable } from './session-tables.tsx';
 
-/** The open or the ended sessions, or one of them. */
+/** The open or the ended sessions, one of them, the costs of the clients, or the rules. */
 export function ClientsScreen() {
-  const { session } = route.value.parameters;
-  return session ? <SessionPage key={session} id={session} /> : <Sessions />;
+  const { session, tab } = route.value.parameters;
+  if (session) return <SessionPage key={session} id={session} />;
+  if (tab !== 'costs' && tab !== 'rules') return <Sessions />;
+  const note =
+    tab === 'costs'
+      ? t('Over all members and the last seconds, with sessions that have ended.')
+      : t('No rule applies to a superuser.');
+  return (
+    <>
+      <ScreenHeading title={t('Clients')} note={note} actions={<AddRule />} />
+      <div class="stack">
+        <div class="card">
+          <ClientTabs />
+        </div>
+        {tab === 'costs' ? <Costs /> : <Rules />}
+      </div>
+    </>
+  );
+}
+
+function ClientTabs() {
+  const { ended, tab, sort } = route.value.parameters;
+  const sessions = [false, true].map((isEnded) => ({
+    text: isEnded ? t('Ended') : t('Open'),
+    link: linkWith({
+      ended: isEnded,
+      page: undefined,
+      tab: undefined,
+      sort: tab ? undefined : sort,
+    }),
+    isCurrent: !tab && isEnded === Boolean(ended),
+  }));
+  const others = (['costs', 'rules'] as const).map((name) => ({
+    text: name === 'costs' ? t('Costs') : t('Rules'),
+    link: linkTo('clients', { tab: name }),
+    isCurrent: tab === name,
+  }));
+  return <Tabs label={t('Sessions')} tabs={[...sessions, ...others]} />;
 }
 
 function Sessions() {
@@ -30,11 +68,6 @@ function Sessions() {
     limit: limits.rowsPerPage,
   });
   const query = useQuery<SessionList | EndedSessionList>(url, limits.listRefreshMs);
-  const tabs = [false, true].map((isEnded) => ({
-    text: isEnded ? t('Ended') : t('Open'),
-    link: linkWith({ ended: isEnded, page: undefined }),
-    isCurrent: isEnded === Boolean(ended),
-  }));
   const filters = (
     <>
       <Filter label={t('Address')} parameter="address" />
@@ -54,7 +87,7 @@ function Sessions() {
         {(list) => (
           <div class="stack">
             <div class="card">
-              <Tabs label={t('Sessions')} tabs={tabs} />
+              <ClientTabs />
               {list.total === 0 && (address || user || path) ? <NoMatch /> : <List list={list} />}
             </div>
             {list.sessions.some((each) => each.state === 'connected' && each.watches === null) && (

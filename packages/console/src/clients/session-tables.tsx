@@ -7,7 +7,13 @@ import {
   usersText,
 } from '@meerkat/api/text';
 import { linkWith, route, setParameters } from '../base/navigation.ts';
-import { formatAge, formatLatency, formatNumber, unknown } from '../language/format.ts';
+import {
+  formatAge,
+  formatBytes,
+  formatLatency,
+  formatNumber,
+  unknown,
+} from '../language/format.ts';
 import { language, type PlainText, t } from '../language/translate.ts';
 import { Badge } from '../widgets/status.tsx';
 import { type Column, Table } from '../widgets/table.tsx';
@@ -23,6 +29,7 @@ export function OpenTable({ sessions }: { sessions: readonly Session[] }) {
         one.state === 'disconnected' ? <SessionState session={one} /> : lastRequest(one),
     },
     sortable('Requests/s', 'requests', (one) => formatNumber(one.requestsPerSecond)),
+    sortable('Bytes/s', 'bytes', (one) => formatBytes(one.bytesPerSecond)),
     sortable('Latency', 'latency', (one) => formatLatency(one.latencyMs)),
     sortable('Ephemerals', 'ephemerals', (one) => formatNumber(one.ephemerals)),
     sortable('Watches', 'watches', (one) => formatNumber(one.watches)),

@@ -21,6 +21,7 @@ export const clusterTexts = {
   'Last events': '最近事件',
   '{age}: {lost}; {elected}.': '{age}：{lost}；{elected}。',
   Limits: '资源上限',
+  Heap: '堆',
   'File descriptors': '文件描述符',
   Disk: '磁盘',
   'Largest child list': '最大的子节点列表',

@@ -1,20 +1,29 @@
-import type { ClusterLimit } from '@meerkat/api';
-import { limitText } from '@meerkat/api/text';
+import type { Cluster, ClusterLimit } from '@meerkat/api';
+import { limitText, memoryText } from '@meerkat/api/text';
 import { linkTo } from '../base/route.ts';
 import { formatShare } from '../language/format.ts';
 import { language, type PlainText, t } from '../language/translate.ts';
 import { Section } from '../widgets/layout.tsx';
 import { Meter, Status } from '../widgets/status.tsx';
 
-const titles: Record<ClusterLimit['kind'], PlainText> = {
+const titles: Record<ClusterLimit['kind'] | 'memory' | 'heap', PlainText> = {
+  memory: 'Memory',
+  heap: 'Heap',
   descriptors: 'File descriptors',
   disk: 'Disk',
   childList: 'Largest child list',
   epoch: 'Transactions of the epoch',
 };
 
-/** The resources that can run out, the fullest first. */
-export function Limits({ limits }: { limits: readonly ClusterLimit[] }) {
+/** The resources that can run out, the fullest first. Memory is that of the fullest member. */
+export function Limits({ cluster }: { cluster: Cluster }) {
+  const memory = (['memory', 'heap'] as const).flatMap(
+    (kind) => cluster.memory?.find((each) => each.kind === kind) ?? [],
+  );
+  const limits = [
+    ...cluster.limits.map((limit) => ({ ...limit, text: limitText(limit, language.value) })),
+    ...memory.map((each) => ({ ...each, path: null, text: memoryText(each, language.value) })),
+  ].sort((a, b) => b.used / b.max - a.used / a.max);
   return (
     <Section title={t('Limits')}>
       <ul class="card list limits">
@@ -30,7 +39,7 @@ export function Limits({ limits }: { limits: readonly ClusterLimit[] }) {
                 ) : (
                   title
                 )}
-                <small>{limitText(limit, language.value)}</small>
+                <small>{limit.text}</small>
               </div>
               <div class="share">
                 {level === 'ok' ? (

@@ -1,5 +1,12 @@
 import type { Cluster } from '@meerkat/api';
-import { acceptsLossText, healthText, limitText } from '@meerkat/api/text';
+import {
+  acceptsLossText,
+  busyClientText,
+  healthText,
+  limitText,
+  memoryText,
+} from '@meerkat/api/text';
+import { linkTo } from '../base/route.ts';
 import { Charts } from '../charts/charts.tsx';
 import { mainCharts } from '../charts/definitions.ts';
 import { language, t } from '../language/translate.ts';
@@ -52,12 +59,28 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
             {limitText(limit, language.value)}
           </Notice>
         ))}
+      {cluster.memory
+        ?.filter((memory) => memory.level !== 'ok')
+        .map((memory) => (
+          <Notice key={`${memory.kind} ${memory.member}`} tone={memory.level}>
+            {memoryText(memory, language.value)}
+          </Notice>
+        ))}
+      {cluster.heavyClients?.map((cost) => (
+        <Notice
+          key={cost.name}
+          tone="info"
+          action={<a href={linkTo('clients', { tab: 'costs' })}>{t('Costs')}</a>}
+        >
+          {busyClientText(cost, language.value)}
+        </Notice>
+      ))}
       <Charts
         charts={mainCharts}
         name={cluster.members.length === 1 ? cluster.members[0]?.name : undefined}
       />
       <div class="columns">
-        <Limits limits={cluster.limits} />
+        <Limits cluster={cluster} />
         <Events cluster={cluster} />
       </div>
     </div>

@@ -8,10 +8,13 @@ export function isValidAddressExpression(expression: string): boolean {
 
 /** Whether a client at `address` matches `expression`. A malformed expression matches no client. */
 export function addressMatches(address: string, expression: string): boolean {
-  const own = parseAddress(address);
+  return addressMatcher(expression)(parseAddress(address) ?? []);
+}
+
+/** Like `addressMatches`, for many results of `parseAddress`. */
+export function addressMatcher(expression: string): (address: readonly number[]) => boolean {
   const wanted = parseExpression(expression);
-  if (own === null || wanted === null || own.length !== wanted.bytes.length) return false;
-  return samePrefix(own, wanted.bytes, wanted.bits);
+  return (own) => own.length === wanted?.bytes.length && samePrefix(own, wanted.bytes, wanted.bits);
 }
 
 /** Room for an IPv6 address, its zone and the bits. Stored entries are parsed for each client. */
@@ -35,7 +38,8 @@ function samePrefix(a: readonly number[], b: readonly number[], bits: number): b
   return true;
 }
 
-function parseAddress(text: string): readonly number[] | null {
+/** Returns the bytes of an address; null if it is malformed. */
+export function parseAddress(text: string): readonly number[] | null {
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
 }
 

@@ -18,6 +18,8 @@ export interface AuthenticationHost {
   notice(kind: string, connection: ClientConnection, detail: string): void;
   refuse(connection: ClientConnection, kind: string, detail: string): void;
   close(connection: ClientConnection): void;
+  /** Applies the rules for a new identity, which may close the connection. */
+  readonly ruleEnforcement: { onSignedIn(connection: ClientConnection): void };
   /** Delays the requests behind a token. */
   onSaslToken(connection: ClientConnection): void;
   /** Runs the requests that waited for the answer to a token, and ends the turn. */

@@ -83,6 +83,7 @@ export class SaslRequests {
     if ('reason' in result) this.#fail(connection, xid, result.reason);
     else if (result.user === null || this.#complete(connection, xid, result.user)) {
       this.#host.replies.saslToken(connection, xid, ErrorCode.ok, result.token);
+      if (result.user !== null) this.#host.ruleEnforcement.onSignedIn(connection);
     }
     this.#host.onSaslAnswered(connection);
   }

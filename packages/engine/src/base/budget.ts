@@ -21,4 +21,11 @@ export class Budget {
     this.#paidAtMs = nowMs + this.#creditMs + debtMs;
     return debtMs;
   }
+
+  /** Spends the income of `ms` if that leaves no debt. Returns whether it has. */
+  take(ms: number, nowMs: number): boolean {
+    const isCovered = Math.max(this.#paidAtMs - nowMs, 0) + ms <= this.#creditMs;
+    if (isCovered) this.spend(ms, nowMs, 0);
+    return isCovered;
+  }
 }

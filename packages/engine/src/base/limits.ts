@@ -94,6 +94,11 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * `maxSessionsPerAddress`. Not in ZooKeeper.
    */
   readonly addressSessionsMax: number;
+  /**
+   * Number of ephemeral znodes of a session, which its end deletes in one step; 0 for no limit.
+   * `maxEphemeralsPerSession`. Not in ZooKeeper.
+   */
+  readonly sessionEphemeralsMax?: number;
   /** Size of a log group, bytes. Not in ZooKeeper. */
   readonly logGroupBytesMax: number;
   /**
@@ -120,6 +125,13 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * send requests; 0 for no limit. `fairServiceQuota`. Not in ZooKeeper.
    */
   readonly quotaUnits: number;
+  /**
+   * The quota is multiplied by the pause between light requests in ms, up to this factor. Not in
+   * ZooKeeper.
+   */
+  readonly quotaGrowthMax?: number;
+  /** Size of the pending writes that a member's clients may always have (`WriteWindow`), bytes. */
+  readonly writeWindowBytesMin?: number;
   /** Cost above which a request is long: all clients notice it. Not in ZooKeeper. */
   readonly longRequestUnits: number;
   /** Time for which an address can save its budget for long requests, ms. Not in ZooKeeper. */
@@ -190,7 +202,16 @@ export const defaultTreeCapacity: TreeCapacity = {
 /** The defaults. `packages/server` replaces them with values from zoo.cfg. */
 export const defaultLimits: Limits &
   Required<
-    Pick<Limits, 'setAsideBytesMax' | 'setAsideMax' | 'keeperFrameBytesMax' | 'keeperReadBytesMax'>
+    Pick<
+      Limits,
+      | 'setAsideBytesMax'
+      | 'setAsideMax'
+      | 'keeperFrameBytesMax'
+      | 'keeperReadBytesMax'
+      | 'quotaGrowthMax'
+      | 'writeWindowBytesMin'
+      | 'sessionEphemeralsMax'
+    >
   > = {
   ...defaultThresholds,
   frameBytesMax: 0xfffff,
@@ -216,6 +237,7 @@ export const defaultLimits: Limits &
   authIdBytesMax: 8 * 1024,
   identityConnectionsMax: 0,
   addressSessionsMax: 10_000,
+  sessionEphemeralsMax: 250_000,
   logGroupBytesMax: 4 * 1024 * 1024,
   pendingBytesMax: 64 * 1024 * 1024,
   watchesMax: 50_000_000,
@@ -223,6 +245,9 @@ export const defaultLimits: Limits &
   connectionWatchesMax: 1_000_000,
   connectionWatchBytesMax: 256 * 1024 * 1024,
   quotaUnits: 256,
+  // A turn of about 8 ms.
+  quotaGrowthMax: 64,
+  writeWindowBytesMin: 512 * 1024,
   longRequestUnits: 1024,
   longRequestCreditMs: 10_000,
   unfinishedBytesMax: 256 * 1024 * 1024,
@@ -268,6 +293,16 @@ export const fairServiceLimits = {
   lightDivisor: 16,
   /** Time for which a connection counts as active, or as heavy, ms. */
   activeMs: 1000,
+  /** Number of pauses between light requests that their moving average mostly consists of. */
+  averagedPauses: 8,
+  /** Time in which the pending writes of a member's clients should be answered, ms. */
+  writeWindowMs: 200,
+  /** The same where short writes take longer than half of that, at most. */
+  writeWindowMsMax: 2000,
+  /** A connection may always have `Limits.writeWindowBytesMin` divided by this. */
+  writeShares: 16,
+  /** Time that a connection has waited in all, from which on its waits are reported, ms. */
+  reportedWaitMs: 1000,
   /** Time for which unused quotas are saved, ms. */
   burstMs: 4,
   /** The largest debt, as the time that it takes to pay, ms. */
@@ -276,6 +311,19 @@ export const fairServiceLimits = {
   pingSearchesPerTimeout: 16,
   /** @deprecated The default of `Limits.backlogBytesMax`. */
   backlogBytesMax: 131_072,
+} as const;
+
+/** The limits of the rules for users and addresses. */
+export const ruleLimits = {
+  rulesMax: 1000,
+  /** Number of subtrees that a rule lets a client write, and of those that it lets it read. */
+  subtreesMax: 32,
+  /** Time for which a client can save its rate, ms. */
+  burstMs: 100,
+  /** The largest debt of a client with a rate, as the time that it takes to pay, ms. */
+  debtMsMax: 30_000,
+  /** Number of sessions that a blocked address gets per second, to sign in as a superuser. */
+  signInsPerSecond: 50,
 } as const;
 
 /** The limits of the election port, `ElectionConfig.limits`. They have no configuration keys. */

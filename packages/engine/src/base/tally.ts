@@ -7,7 +7,7 @@ export class Tally {
   }
 
   /** Changes a count, and returns the new one. */
-  add(key: string, change: 1 | -1): number {
+  add(key: string, change: number): number {
     const count = this.get(key) + change;
     if (count > 0) this.#counts.set(key, count);
     else this.#counts.delete(key);

@@ -1,5 +1,7 @@
 import type { Limits } from '../base/limits.ts';
+import type { MemoryGuard } from '../base/memory-guard.ts';
 import type { Network } from '../base/ports.ts';
+import { Tally } from '../base/tally.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
 
 /** The requests and transactions of all connections that are in progress. */
@@ -23,6 +25,8 @@ export class Backpressure {
   readonly #paused = new Set<ClientConnection>();
   /** Bytes that wait to be sent to slow clients. Their connections are paused. */
   #slowBytes = 0;
+  /** The same for all clients. A connection may have sent its bytes since it was checked. */
+  #unsentBytes = 0;
 
   constructor(network: Network, limits: Limits, load: Load) {
     this.#network = network;
@@ -55,11 +59,11 @@ export class Backpressure {
     if (this.#paused.size === 0 || this.#load.isBlocked) return;
     const hasRoom = this.#hasRoom();
     for (const connection of this.#paused) {
-      this.#noteSlow(connection, this.unsentBytes(connection));
-      if (connection.slowBytes === 0) onUnread(connection);
+      const isSlow = this.#note(connection, this.unsentBytes(connection));
+      if (!isSlow) onUnread(connection);
       if (connection.backlog?.mayGrow === false) continue;
       const idle = connection.pendingWrites + connection.deferredCount === 0;
-      if ((!hasRoom && !idle) || this.#isOverfull(connection) || connection.slowBytes > 0) continue;
+      if ((!hasRoom && !idle) || this.#isOverfull(connection) || isSlow) continue;
       connection.isPaused = false;
       this.#paused.delete(connection);
       this.#network.setReading(connection.id, true);
@@ -74,7 +78,7 @@ export class Backpressure {
   /** Removes a closed connection. */
   forget(connection: ClientConnection): void {
     this.#paused.delete(connection);
-    this.#noteSlow(connection, 0);
+    this.#note(connection, 0);
   }
 
   /** Returns the size of the replies that wait for a client after the end of a turn, bytes. */
@@ -100,16 +104,46 @@ export class Backpressure {
    * @param unsentBytes bytes that wait for this client
    */
   isOverLimit(connection: ClientConnection, unsentBytes: number): boolean {
-    this.#noteSlow(connection, unsentBytes);
+    const isSlow = this.#note(connection, unsentBytes);
     const { unsentBytesMax, unsentTotalBytesMax } = this.#limits;
-    if (unsentBytes > unsentBytesMax) return true;
-    return connection.slowBytes > 0 && this.#slowBytes > unsentTotalBytesMax;
+    return unsentBytes > unsentBytesMax || (isSlow && this.#slowBytes > unsentTotalBytesMax);
   }
 
-  #noteSlow(connection: ClientConnection, unsentBytes: number): void {
-    const slowBytes = unsentBytes > this.#limits.unreadBytesMax ? unsentBytes : 0;
-    this.#slowBytes += slowBytes - connection.slowBytes;
-    connection.slowBytes = slowBytes;
+  /**
+   * Returns the connections to cut because the replies of all clients do not fit into the memory:
+   * the largest ones of the addresses with the most. They leave room for an eighth more, so that
+   * all connections are counted only now and then.
+   */
+  findExcess(all: { all(): Iterable<ClientConnection> }, memory: MemoryGuard): ClientConnection[] {
+    if (this.#unsentBytes <= memory.queueBytesMax) return none;
+    const totals = new Tally();
+    const connections = Array.from(all.all());
+    for (const connection of connections) {
+      this.#note(connection, this.unsentBytes(connection));
+      totals.add(connection.address, connection.unsentBytes);
+    }
+    let excessBytes = this.#unsentBytes - memory.queueBytesMax * (7 / 8);
+    // Such connections cannot be the cause, even all together.
+    const smallBytes = memory.queueBytesMax / 2 / connections.length;
+    const totalOf = ({ address }: ClientConnection): number => totals.get(address);
+    return connections
+      .filter(({ unsentBytes }) => unsentBytes > smallBytes)
+      .sort((a, b) => totalOf(b) - totalOf(a) || b.unsentBytes - a.unsentBytes)
+      .filter(({ unsentBytes }) => {
+        excessBytes -= unsentBytes;
+        return excessBytes + unsentBytes > 0;
+      });
+  }
+
+  /** Returns whether the client is slow. */
+  #note(connection: ClientConnection, unsentBytes: number): boolean {
+    const { unreadBytesMax } = this.#limits;
+    const before = connection.unsentBytes;
+    if (before > unreadBytesMax) this.#slowBytes -= before;
+    if (unsentBytes > unreadBytesMax) this.#slowBytes += unsentBytes;
+    this.#unsentBytes += unsentBytes - before;
+    connection.unsentBytes = unsentBytes;
+    return unsentBytes > unreadBytesMax;
   }
 
   #isOverfull(connection: ClientConnection): boolean {
@@ -117,3 +151,5 @@ export class Backpressure {
     return (deferred?.size ?? 0) + keeperReadBytes > this.#limits.deferredBytesMax;
   }
 }
+
+const none: ClientConnection[] = [];

@@ -1,6 +1,7 @@
 import { FrameDecoder, type Id, type JuteWriter } from '@meerkat/protocol';
 import type { ConnectionId } from '../base/ports.ts';
 import { defaultThresholds } from '../base/thresholds.ts';
+import type { ClientRules } from '../rules/client-rules.ts';
 import type { Session } from '../sessions/session.ts';
 import type { Backlog } from './backlog.ts';
 import { DeferredRequests } from './deferred-requests.ts';
@@ -44,6 +45,8 @@ export class ClientConnection {
   hasReadOnlyField = false;
   /** The client's identities: its address, then what it has proved. */
   authIds: readonly Id[];
+  /** The rules for its identities; null if there are none. */
+  rules: ClientRules | null = null;
   /** Whether an identity is required that the connection is not known to have yet. */
   mustSignIn = false;
   /** Whether its only SASL exchange has begun. */
@@ -52,6 +55,8 @@ export class ClientConnection {
   awaitsSasl = false;
   /** Number of this connection's transactions that are not applied yet. */
   pendingWrites = 0;
+  /** Their approximate size, bytes. */
+  pendingBytes = 0;
   /** Sequence number of its newest pending transaction. */
   newestPendingSequence = 0;
   /** Requests that wait for its transactions; null until there is one. */
@@ -70,6 +75,16 @@ export class ClientConnection {
   unfinishedBytes = 0;
   /** Cost of its latest requests, which `FairService` has not taken from its quota yet. */
   unsettledUnits = 0;
+  /** Cost of all its earlier requests. */
+  settledUnits = 0;
+  /** Size of all its requests, replies and events, bytes. */
+  transferredBytes = 0;
+  /** Number of times that replies or events were passed to the network. */
+  sendCount = 0;
+  /** Whether its handshake has asked for a new session, and got one. */
+  hasCreatedSession = false;
+  /** Total time for which it has waited in favour of other clients, ms. */
+  waitedMs = 0;
   /** Monotonic time until which it counts as heavy, ms. */
   heavyUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Whether it has used up its quota, so that its next request has to wait. */
@@ -96,8 +111,8 @@ export class ClientConnection {
   isExpiring = false;
   /** Whether reading from it is paused. */
   isPaused = false;
-  /** Bytes that wait to be sent, as last checked; 0 unless the client is slow. */
-  slowBytes = 0;
+  /** Bytes that wait to be sent, as last checked. */
+  unsentBytes = 0;
   /** Monotonic time of its start, ms, for `cons`. */
   readonly openedMs: number;
   readonly stats: ConnectionStats = {

@@ -1,32 +1,40 @@
 import { Budget } from '../base/budget.ts';
-import { fairServiceLimits, type Limits } from '../base/limits.ts';
+import { defaultLimits, fairServiceLimits, type Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
+import { WriteWindow } from './write-window.ts';
 
 /**
- * Decides which connections have to wait, so that a client that floods the server does not delay
- * the others (`docs/limits.md`). Work is counted in the cost units of `operations.ts`.
+ * Decides which connections have to wait (`docs/limits.md`). A request is never interrupted or
+ * refused: it runs, and the next one of its connection waits. There are three reasons to wait.
  *
- * A connection is *light* while it uses a small part of a quota, and *heavy* otherwise. Heavy
- * connections are limited to their quotas only while light ones send requests. A request is never
- * interrupted or refused: it runs, and the next one of its connection waits until it is paid for.
+ * **The thread.** Work is counted in the cost units of `operations.ts`. A connection is *light*
+ * while it uses a small part of a quota, and *heavy* otherwise. While light ones send requests or
+ * pings, a heavy one gets one quota per turn, which keeps turns short on a slow machine, and one
+ * per millisecond, which leaves most turns to the others on a fast one. The quota grows with the
+ * pauses between the light requests, since a longer turn then delays few of them. The heavy
+ * connections of an address share one quota, so that more connections do not make a flood stronger.
  *
- * A connection gets at most one quota per turn, which keeps turns short on a slow machine, and one
- * per millisecond, which leaves most turns to the others on a fast one. The heavy connections of
- * an address share one quota, so that more connections do not make a flood stronger.
+ * **The disks and links.** Large writes wait for room in the `WriteWindow`.
+ *
+ * **A rule** limits the rate of the client.
  */
 export class FairService {
   readonly #limits: Limits;
   readonly #clock: { readonly nowMs: number };
   /** Cost at which a connection's requests are settled. */
   readonly #quota: number;
+  readonly #growthMax: number;
+  readonly #window: WriteWindow;
   readonly #accounts = new Map<ClientConnection, Account>();
   readonly #addresses = new Map<string, AddressAccount>();
   readonly #overQuota = new Set<Account>();
   readonly #lightConnections = new LastSeen<number>();
   readonly #lightAddresses = new LastSeen<string>();
+  /** The moving average of the pauses between light requests, ms. */
+  #pauseMs = 0;
   readonly #onOverQuota: (connection: ClientConnection) => void;
 
-  /** @param onOverQuota called when a connection has to wait for longer than a turn */
+  /** @param onOverQuota called when a connection has to wait for others, for longer than a turn */
   constructor(
     limits: Limits,
     clock: { readonly nowMs: number },
@@ -35,6 +43,8 @@ export class FairService {
     this.#limits = limits;
     this.#clock = clock;
     this.#quota = limits.quotaUnits;
+    this.#growthMax = limits.quotaGrowthMax ?? defaultLimits.quotaGrowthMax;
+    this.#window = new WriteWindow(limits, clock);
     this.#onOverQuota = onOverQuota;
   }
 
@@ -43,37 +53,70 @@ export class FairService {
     return this.#overQuota.size;
   }
 
-  /** Notes that a connection has sent requests other than pings. */
+  /** Notes that a connection has sent requests or pings. */
   noteActive(connection: ClientConnection): void {
     const { nowMs } = this.#clock;
     if (nowMs < connection.heavyUntilMs) return;
+    const pauseMs = Math.min(nowMs - this.#lightConnections.ms, this.#growthMax);
+    this.#pauseMs += (pauseMs - this.#pauseMs) / averagedPauses;
     this.#lightConnections.note(connection.id, nowMs);
     this.#lightAddresses.note(connection.address, nowMs);
   }
 
-  /** Charges a request or its answer. May set `connection.isOverQuota`. */
-  charge(connection: ClientConnection, units: number): void {
+  /**
+   * Charges work to a connection. May set `connection.isOverQuota`, like the methods below.
+   *
+   * @param longUnits by how much a request exceeds `longRequestUnits`
+   */
+  charge(connection: ClientConnection, units: number, longUnits = 0): void {
     connection.unsettledUnits += units;
-    const longUnits = units - this.#limits.longRequestUnits;
     if (connection.unsettledUnits >= this.#quota || longUnits > 0) {
       this.#settle(connection, longUnits);
     }
   }
 
-  /**
-   * Charges work that never makes a request a long one: the watch events of a write, because the
-   * writer does not choose its watchers, and a slice of a read.
-   */
-  chargeShort(connection: ClientConnection, units: number): void {
-    connection.unsettledUnits += units;
-    if (connection.unsettledUnits >= this.#quota) this.#settle(connection, 0);
+  /** Charges a request or a reply to the rules that limit a connection, if it has any. */
+  chargeRules(connection: ClientConnection, requests: number, bytes: number): void {
+    const { nowMs } = this.#clock;
+    const waitMs = connection.rules?.spend(requests, bytes, nowMs) ?? 0;
+    if (waitMs <= 0 || connection.phase === ConnectionPhase.closed) return;
+    const account = this.#accountOf(connection);
+    if (!connection.isOverQuota) account.deadlineMs = never;
+    this.#hold(account);
+    account.limitedUntilMs = Math.max(account.limitedUntilMs, nowMs + waitMs);
+  }
+
+  /** Counts a write that a connection has submitted. */
+  onSubmitted(connection: ClientConnection, bytes: number): void {
+    this.#window.add(connection, bytes);
+    this.holdLargeWriter(connection);
+  }
+
+  /** Counts the answer to a write. */
+  onAnswered(connection: ClientConnection, receivedMs: number): void {
+    this.#window.remove(connection, connection.pendingWrites + 1, this.#clock.nowMs - receivedMs);
+  }
+
+  /** Lets a connection wait if it sends large writes, and the window is full. */
+  holdLargeWriter(connection: ClientConnection): void {
+    if (!this.#window.isFullFor(connection) || this.#quota === 0 || connection.isOverQuota) return;
+    const account = this.#accountOf(connection);
+    // It keeps its deadline until a write has run, however often others have taken the room.
+    if (account.deadlineMs !== never && this.#clock.nowMs >= account.deadlineMs) return;
+    this.#hold(account);
+    this.#onOverQuota(connection);
   }
 
   /** Starts a turn: releases the connections that have paid, or are no longer in the way. */
   releaseDue(): void {
+    const { nowMs } = this.#clock;
     for (const { address } of this.#overQuota) address.hasReleased = false;
     for (const account of this.#overQuota) {
       const { connection, address } = account;
+      if (account.countedMs >= account.limitedUntilMs) {
+        connection.waitedMs += nowMs - account.countedMs;
+      }
+      account.countedMs = nowMs;
       if (this.#mustWait(account)) continue;
       address.hasReleased = true;
       connection.isOverQuota = false;
@@ -83,6 +126,7 @@ export class FairService {
 
   /** Removes a closed connection. */
   forget(connection: ClientConnection): void {
+    this.#window.remove(connection, 1, Infinity);
     const account = this.#accounts.get(connection);
     if (account === undefined) return;
     this.#accounts.delete(connection);
@@ -90,60 +134,81 @@ export class FairService {
     if (--account.address.connections === 0) this.#addresses.delete(connection.address);
   }
 
-  /** @param longUnits by how much the last request exceeds `longRequestUnits` */
   #settle(connection: ClientConnection, longUnits: number): void {
     const units = connection.unsettledUnits;
     connection.unsettledUnits = 0;
+    connection.settledUnits += units;
     if (this.#quota === 0 || connection.phase === ConnectionPhase.closed) return;
     const { nowMs } = this.#clock;
-    const account = this.#accounts.get(connection) ?? this.#open(connection);
-    const { address } = account;
-    const costMs = units / this.#quota;
-    // Many connections must not multiply the burst that a light one is allowed.
-    const isFurtherBurst =
-      nowMs === account.settledMs &&
-      (nowMs < address.heavyUntilMs || address.bursts.spend(costMs * lightDivisor, nowMs, 1) > 0);
-    account.settledMs = nowMs;
-    const isOverdrawn = account.light.spend(costMs * lightDivisor, nowMs, 1) > 0;
-    if (isOverdrawn || isFurtherBurst || longUnits > 0) {
+    const account = this.#accountOf(connection);
+    if (!connection.isOverQuota) account.deadlineMs = never;
+    if (this.#exceedsLight(account, units) || longUnits > 0) {
       connection.heavyUntilMs = Math.max(connection.heavyUntilMs, nowMs + activeMs);
     }
     if (nowMs >= connection.heavyUntilMs || !this.#isContended(connection)) return;
+    const { address } = account;
     address.heavyUntilMs = nowMs + activeMs;
-    let waitMs = account.quota.spend(costMs, nowMs, debtMsMax);
+    // The current pause counts only in part, because a long turn must not earn a longer one.
+    const silentMs = nowMs - this.#lightConnections.ms;
+    const pauseMs = Math.max(1, this.#pauseMs, silentMs / averagedPauses);
+    const quota = this.#quota * Math.min(pauseMs, this.#growthMax);
+    let waitMs = account.quota.spend(units / quota, nowMs, debtMsMax);
     if (this.#isAddressContended(connection)) {
-      waitMs = Math.max(waitMs, address.quota.spend(costMs, nowMs, debtMsMax));
+      waitMs = Math.max(waitMs, address.quota.spend(units / quota, nowMs, debtMsMax));
     }
     if (longUnits > 0) {
-      const longMs = (longUnits / this.#quota) * lightDivisor;
+      const longMs = (longUnits / quota) * lightDivisor;
       waitMs = Math.max(waitMs, address.long.spend(longMs, nowMs, debtMsMax));
     }
-    this.#delay(account, waitMs);
+    account.turnUnits += units;
+    if (waitMs > 0 || account.turnUnits >= quota || longUnits > 0) this.#delay(account, waitMs);
   }
 
-  /** Delays a connection until the next `releaseDue`, and for `waitMs` if that is positive. */
+  /** Spends the budget of a light connection. Returns whether it is overdrawn. */
+  #exceedsLight(account: Account, units: number): boolean {
+    const { nowMs } = this.#clock;
+    const { address, light, settledMs } = account;
+    const costMs = (units / this.#quota) * lightDivisor;
+    account.settledMs = nowMs;
+    // Many connections must not multiply the burst that a light one is allowed.
+    const isFurtherBurst =
+      nowMs === settledMs &&
+      (nowMs < address.heavyUntilMs || address.bursts.spend(costMs, nowMs, 1) > 0);
+    return light.spend(costMs, nowMs, 1) > 0 || isFurtherBurst;
+  }
+
+  /** Delays a heavy connection for a turn, and for `waitMs` if that is positive. */
   #delay(account: Account, waitMs: number): void {
     const { connection } = account;
-    const { nowMs } = this.#clock;
-    if (!connection.isOverQuota) {
-      connection.isOverQuota = true;
-      // Clients ping after a third of their timeout and give up after two thirds.
-      account.deadlineMs = nowMs + connection.sessionTimeoutMs / 4;
-      account.dueMs = nowMs;
-      this.#overQuota.add(account);
-    }
+    this.#hold(account);
     if (waitMs <= 0) return;
-    account.dueMs = Math.min(Math.max(account.dueMs, nowMs + waitMs), account.deadlineMs);
+    const dueMs = Math.max(account.dueMs, this.#clock.nowMs + waitMs);
+    account.dueMs = Math.min(dueMs, account.deadlineMs);
     // Waiting does not make a connection light.
     connection.heavyUntilMs = account.dueMs + activeMs;
     this.#onOverQuota(connection);
   }
 
-  #mustWait({ connection, address, dueMs, deadlineMs }: Account): boolean {
+  /** Stops a connection until `releaseDue` finds no reason to wait. */
+  #hold(account: Account): void {
+    const { connection } = account;
+    if (connection.isOverQuota) return;
     const { nowMs } = this.#clock;
-    if (nowMs >= deadlineMs || !this.#isContended(connection)) return false;
-    if (nowMs < dueMs) return true;
-    return address.hasReleased && this.#isAddressContended(connection);
+    connection.isOverQuota = true;
+    // Clients ping after a third of their timeout and give up after two thirds.
+    if (account.deadlineMs === never) account.deadlineMs = nowMs + connection.sessionTimeoutMs / 4;
+    account.dueMs = account.countedMs = nowMs;
+    account.turnUnits = 0;
+    this.#overQuota.add(account);
+  }
+
+  #mustWait({ connection, address, dueMs, deadlineMs, limitedUntilMs }: Account): boolean {
+    const { nowMs } = this.#clock;
+    if (nowMs >= deadlineMs) return false;
+    if (nowMs < limitedUntilMs && connection.rules !== null) return true;
+    if (this.#window.isFullFor(connection) && this.#quota > 0) return true;
+    if (!this.#isContended(connection)) return false;
+    return nowMs < dueMs || (address.hasReleased && this.#isAddressContended(connection));
   }
 
   #isAddressContended({ address }: ClientConnection): boolean {
@@ -154,8 +219,10 @@ export class FairService {
     return this.#clock.nowMs - this.#lightConnections.otherThan(id) < activeMs;
   }
 
-  /** A connection gets its account when it has used its first quota. */
-  #open(connection: ClientConnection): Account {
+  /** A connection gets its account when it has used its first quota, or has to wait. */
+  #accountOf(connection: ClientConnection): Account {
+    const known = this.#accounts.get(connection);
+    if (known !== undefined) return known;
     const address = this.#addresses.get(connection.address) ?? {
       connections: 0,
       hasReleased: false,
@@ -166,23 +233,24 @@ export class FairService {
     };
     address.connections++;
     this.#addresses.set(connection.address, address);
-    const light = new Budget(activeMs);
-    const quota = new Budget(burstMs);
     const account = {
       connection,
       address,
-      light,
-      quota,
+      light: new Budget(activeMs),
+      quota: new Budget(burstMs),
+      turnUnits: 0,
       settledMs: never,
-      dueMs: 0,
-      deadlineMs: 0,
+      countedMs: never,
+      dueMs: never,
+      limitedUntilMs: never,
+      deadlineMs: never,
     };
     this.#accounts.set(connection, account);
     return account;
   }
 }
 
-const { activeMs, burstMs, debtMsMax, lightDivisor } = fairServiceLimits;
+const { activeMs, averagedPauses, burstMs, debtMsMax, lightDivisor } = fairServiceLimits;
 const never = Number.NEGATIVE_INFINITY;
 
 interface Account {
@@ -191,10 +259,16 @@ interface Account {
   /** The connection becomes heavy when this is overdrawn. */
   readonly light: Budget;
   readonly quota: Budget;
+  /** Cost of its work as a heavy connection since it last waited. */
+  turnUnits: number;
   /** When it last used up a quota. */
   settledMs: number;
+  /** Until when its wait is in `connection.waitedMs`. */
+  countedMs: number;
   /** When its debt is paid. */
   dueMs: number;
+  /** When its rules allow the next request. */
+  limitedUntilMs: number;
   /** When it is released in any case. */
   deadlineMs: number;
 }
@@ -216,17 +290,18 @@ interface AddressAccount {
 
 /** Tells in constant space when any key except a given one was last seen. */
 class LastSeen<Key> {
+  /** When any key was last seen. */
+  ms: number = never;
   #key: Key | null = null;
-  #ms = never;
   #otherMs = never;
 
   note(key: Key, nowMs: number): void {
-    if (key !== this.#key) this.#otherMs = this.#ms;
+    if (key !== this.#key) this.#otherMs = this.ms;
     this.#key = key;
-    this.#ms = nowMs;
+    this.ms = nowMs;
   }
 
   otherThan(key: Key): number {
-    return key === this.#key ? this.#otherMs : this.#ms;
+    return key === this.#key ? this.#otherMs : this.ms;
   }
 }

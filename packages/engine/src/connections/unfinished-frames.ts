@@ -1,4 +1,5 @@
 import type { Limits } from '../base/limits.ts';
+import { type MemoryGuard, unlimitedMemory } from '../base/memory-guard.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { largestOfHeaviestAddress } from './heaviest-address.ts';
 
@@ -9,11 +10,11 @@ import { largestOfHeaviestAddress } from './heaviest-address.ts';
 export class UnfinishedFrames {
   /** Memory for the unfinished frames of all connections, bytes. */
   bytes = 0;
-  readonly #bytesMax: number;
+  readonly #limits: Limits;
   readonly #connections = new Set<ClientConnection>();
 
-  constructor({ unfinishedBytesMax, frameBytesMax }: Limits) {
-    this.#bytesMax = Math.max(unfinishedBytesMax, 2 * frameBytesMax);
+  constructor(limits: Limits) {
+    this.#limits = limits;
   }
 
   /** Sets the memory that a connection uses; 0 when it is closed. */
@@ -29,8 +30,10 @@ export class UnfinishedFrames {
    * Returns the connection to close: the one with the largest frame, of the address that uses the
    * most. Null within the limit.
    */
-  findExcess(): ClientConnection | null {
-    if (this.bytes <= this.#bytesMax) return null;
+  findExcess({ queueBytesMax }: MemoryGuard = unlimitedMemory): ClientConnection | null {
+    const { unfinishedBytesMax, frameBytesMax } = this.#limits;
+    if (this.bytes <= 2 * frameBytesMax) return null;
+    if (this.bytes <= Math.min(unfinishedBytesMax, queueBytesMax / 2)) return null;
     return largestOfHeaviestAddress(
       this.#connections,
       ({ address }) => address,

@@ -3,6 +3,7 @@ import { signInByCertificate } from '../authentication/authenticate.ts';
 import type { Authenticator } from '../authentication/authenticator.ts';
 import { RequiredIdentity } from '../authentication/required-identity.ts';
 import { SaslRequests } from '../authentication/sasl-requests.ts';
+import { fairServiceLimits } from '../base/limits.ts';
 import type { Clock, ConnectionId, Network } from '../base/ports.ts';
 import { ServerCounters } from '../base/server-counters.ts';
 import { TurnClock } from '../base/turn-clock.ts';
@@ -18,10 +19,12 @@ import { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { Session } from '../sessions/session.ts';
 import { CloseXid, type ClosingSide } from '../sessions/session-observer.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
+import type { CostObserver } from './dispatch-host.ts';
 import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { type FlowHost, RequestFlow } from './request-flow.ts';
+import { RuleEnforcement } from './rule-enforcement.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
 import { unwrapReply } from './writes/lone-keeper-write.ts';
 import type { WriteRoute } from './writes/write-route.ts';
@@ -37,7 +40,7 @@ export interface IntakeHost {
   admitSession(isRenewal: boolean): boolean;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
   notice(kind: string, connection: ClientConnection, detail: string): void;
-  /** Reports that a connection has used up its quota. */
+  /** Reports that a connection keeps having to wait in favour of others. */
   onOverQuota(connection: ClientConnection): void;
 }
 
@@ -55,6 +58,8 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   readonly counters: ServerCounters = new ServerCounters();
   readonly clock: TurnClock;
   readonly fairService: FairService;
+  readonly ruleEnforcement: RuleEnforcement;
+  costObserver: CostObserver | null = null;
   /** Sessions that were active since the last report to the leader. */
   readonly touchedSessions: TouchedSessions;
   readonly opening: SessionOpening;
@@ -82,8 +87,9 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.clock = new TurnClock(host.clock);
     this.fairService = new FairService(state.limits, this.clock, (connection) => {
       this.counters.fairServiceWaits++;
-      host.onOverQuota(connection);
+      if (connection.waitedMs >= fairServiceLimits.reportedWaitMs) host.onOverQuota(connection);
     });
+    this.ruleEnforcement = new RuleEnforcement(state, this);
     this.watchEvents = new EventDelivery(state, this, this.connections);
     this.#dispatcher = new RequestDispatcher(state, this);
     this.opening = new SessionOpening(state, this, this.#dispatcher);
@@ -175,6 +181,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
 
   onOpened(id: ConnectionId, { address, port, secure, identities = [] }: OpenedClient): void {
     const openedMs = this.#host.clock.monotonicMs();
+    this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     const connection = this.connections.add({ id, address, port, secure, openedMs });
     this.requiredIdentity.add(connection);
     if (this.#state.audit?.isBlocking === true) {
@@ -184,6 +191,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       const refusal = signInByCertificate(this.#state, connection, identity);
       if (refusal !== null) return this.refuse(connection, 'auth-failed', refusal);
     }
+    this.ruleEnforcement.onOpened(connection);
     this.#closeExcess();
   }
 
@@ -201,6 +209,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     const { session } = connection;
     if (session !== null) this.#state.sessions.observer?.onDisconnected(session, by, reason);
     this.counters.connectionsEnded++;
+    this.costObserver?.onClosed(connection);
     this.#flow.forget(connection);
     this.opening.holder?.forget(connection);
     this.#dispatcher.waiting.remove(connection);
@@ -248,6 +257,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   /** Ends a turn: sends replies, and resumes connections that have caught up. */
   flush(): void {
     if (this.#state.identityConnections.excess.size > 0) this.#closeExcess();
+    this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     this.#state.audit?.flush();
     this.#flow.endTurn();
     this.#dispatcher.writes.submitted?.removeAnswered();
@@ -314,6 +324,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
       return this.opening.onAppliedAfterLoss(connection);
     }
     if (error === ErrorCode.sessionMoved) return this.close(connection);
+    this.fairService.onAnswered(connection, receivedMs);
     if (type === OpCode.createSession) {
       // An upgraded session was answered long ago.
       if (connection.phase === ConnectionPhase.establishing) this.opening.establish(connection);

@@ -7,6 +7,7 @@ import type { ClientRequest } from '../connections/client-request.ts';
 import type { FairService } from '../connections/fair-service.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
 import type { ReplyWriter } from './reply-writer.ts';
+import type { RuleEnforcement } from './rule-enforcement.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
@@ -18,6 +19,8 @@ export interface DispatchHost {
   readonly counters: ServerCounters;
   readonly clock: TurnClock;
   readonly fairService: FairService;
+  readonly ruleEnforcement: RuleEnforcement;
+  readonly costObserver: CostObserver | null;
   /** Whether the open connections are held through an election. */
   readonly isHolding: boolean;
   /** Sessions to report to the leader. */
@@ -28,6 +31,17 @@ export interface DispatchHost {
   close(connection: ClientConnection): void;
   /** Closes a connection without an answer, counts it, and reports the reason once. */
   refuse(connection: ClientConnection, kind: string, detail: string): void;
+}
+
+/** Receives the cost of each request, and that of each large answer. */
+export interface CostObserver {
+  /**
+   * @param request valid during the call, and must not be changed
+   * @param requests 1 for the request itself, 0 for its answer
+   */
+  onCost(request: ClientRequest, requests: number, units: number, bytes: number): void;
+  /** A connection has ended, so its counters are final. */
+  onClosed(connection: ClientConnection): void;
 }
 
 /** The two queues that keep the requests of a connection in order. */

@@ -38,6 +38,7 @@ export class EventDelivery implements EventSink {
     const connection = this.#connections.bySlot(watcher);
     if (connection === null || connection.phase !== ConnectionPhase.open) return;
     if (!this.#state.permissions.isPermitted(acl, Perms.read, connection.authIds)) return;
+    if (connection.rules?.mayNotify(type, bytes, start, end) === false) return;
     const writer = this.#host.replies.outbox(connection);
     const before = writer.length;
     writeNotification(writer, type, bytes, start, end, zxid);
@@ -57,6 +58,6 @@ export class EventDelivery implements EventSink {
   /** Charges the events of the transaction that was applied last. */
   chargeWriter(writer: ClientConnection): void {
     if (this.#zxid !== this.#state.lastProcessedZxid) return;
-    this.#host.fairService.chargeShort(writer, this.#count);
+    this.#host.fairService.charge(writer, this.#count);
   }
 }

@@ -260,7 +260,7 @@ export class KeeperReads {
     const units = Math.floor(entry.read.units - entry.paidUnits);
     entry.paidUnits += units;
     this.#waiting.spend(0, units);
-    this.#host.fairService.chargeShort(entry.read.connection, units);
+    this.#host.fairService.charge(entry.read.connection, units);
     this.#recount(entry);
   }
 
@@ -277,14 +277,15 @@ export class KeeperReads {
   /** Fails the largest requests of the address that uses the most memory. */
   #limitMemory(): void {
     const { keeperReadBytesMax = defaultLimits.keeperReadBytesMax } = this.#state.limits;
-    while (this.#bytes > keeperReadBytesMax) {
+    const bytesMax = Math.min(keeperReadBytesMax, this.#state.memory.queueBytesMax / 2);
+    while (this.#bytes > bytesMax) {
       const stored = [...this.#stored.values()].flatMap((entries) => [...entries.values()]);
       const entry = largestOfHeaviestAddress(
         [...stored, ...this.#running.values()],
         ({ read }) => read.connection.address,
         ({ bytes }) => bytes,
       ) as Entry;
-      this.#evict(entry, `Keeper's reads need more than ${keeperReadBytesMax} bytes together`);
+      this.#evict(entry, `Keeper's reads need more than ${bytesMax} bytes together`);
     }
   }
 

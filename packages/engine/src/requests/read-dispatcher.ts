@@ -168,7 +168,7 @@ export class ReadDispatcher {
       const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes`;
       this.#host.notice('long-response', connection, detail);
     }
-    this.#chargeAnswer(connection, type, length);
+    this.#chargeAnswer(connection, request, length);
     this.#host.replies.answered(connection, request);
   }
 
@@ -199,7 +199,8 @@ export class ReadDispatcher {
     return true;
   }
 
-  #chargeAnswer(connection: ClientConnection, type: OpCode, bytes: number): void {
+  #chargeAnswer(connection: ClientConnection, request: ClientRequest, bytes: number): void {
+    const { type } = request;
     let units = answerCost(type, bytes);
     const { session } = connection;
     if (type === OpCode.getEphemerals && session !== null) {
@@ -209,6 +210,7 @@ export class ReadDispatcher {
     if (units === 0) return;
     if (isLong(type)) this.#order.waiting.spend(0, units);
     this.#host.fairService.charge(connection, units);
+    this.#host.costObserver?.onCost(request, 0, units, bytes);
   }
 
   #chargeWatches(connection: ClientConnection, bytes: number): void {

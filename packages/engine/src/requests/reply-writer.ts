@@ -4,6 +4,7 @@ import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ClientRequest } from '../connections/client-request.ts';
+import type { FairService } from '../connections/fair-service.ts';
 import { OutboxPool } from '../connections/outbox.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { isWrite } from './operations.ts';
@@ -12,6 +13,7 @@ import { isWrite } from './operations.ts';
 export interface ReplyHost {
   readonly clock: TurnClock;
   readonly counters: ServerCounters;
+  readonly fairService: FairService;
   /** Whether the replies may show uncommitted transactions, and must wait. */
   readonly isHolding: boolean;
   close(connection: ClientConnection): void;
@@ -134,6 +136,7 @@ export class ReplyWriter {
 
   /** Sends a part of that body, which must not change afterwards. */
   sendPart(connection: ClientConnection, bytes: Uint8Array): void {
+    connection.transferredBytes += bytes.length;
     this.#network.send(connection.id, bytes, 0, bytes.length);
   }
 
@@ -155,6 +158,9 @@ export class ReplyWriter {
     counters.answeredAfter(latencyMs, isWrite(type));
     if (this.#lastError === ErrorCode.ok || !isWrite(type)) counters.countOperation(type);
     if (type !== OpCode.ping) counters.responseBytes += this.sizes.last;
+    if (connection.rules !== null && type !== OpCode.ping) {
+      this.#host.fairService.chargeRules(connection, 0, this.sizes.last);
+    }
     const { stats } = connection;
     stats.sent++;
     stats.lastType = type;
@@ -232,6 +238,8 @@ export class ReplyWriter {
     if (this.#host.isHolding) return this.#host.close(connection);
     if (connection.isOutboxHeld) return this.#host.onSlowClient(connection);
     connection.outbox = null;
+    connection.transferredBytes += writer.length;
+    connection.sendCount++;
     const reusable = this.#network.send(connection.id, writer.bytes, 0, writer.length);
     if (reusable) this.#pool.release(writer);
     if (this.#network.unsentBytes(connection.id) > 0) this.#host.onSlowClient(connection);

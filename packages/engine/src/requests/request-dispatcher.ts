@@ -146,6 +146,9 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     const { type, wasDeferred } = request;
     const { session } = connection;
     if (session === null) return;
+    if (connection.rules?.isBlocked === true && type !== OpCode.auth && type !== OpCode.sasl) {
+      return this.#host.ruleEnforcement.reject(connection);
+    }
     if (type === watchPart && !wasDeferred) return this.reads.rejectUnknown(connection, request);
     const isSigningIn = connection.mustSignIn || connection.awaitsSasl || type === OpCode.sasl;
     if (isSigningIn && this.#handleSignIn(connection, session, request)) return;
@@ -208,7 +211,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     }
     const error = refusal === null ? ErrorCode.ok : ErrorCode.authFailed;
     if (refusal?.isSilent !== true) this.#host.replies.header(connection, xid, 0, error);
-    if (refusal === null) return;
+    if (refusal === null) return this.#host.ruleEnforcement.onSignedIn(connection);
     this.#host.counters.authFailures++;
     this.#host.notice('auth-failed', connection, refusal.reason);
     this.#host.close(connection);

@@ -4,6 +4,7 @@ import { Backlog } from '../connections/backlog.ts';
 import { Backpressure } from '../connections/backpressure.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest, frameLengthBytes } from '../connections/client-request.ts';
+import type { ConnectionTable } from '../connections/connection-table.ts';
 import { UnfinishedFrames } from '../connections/unfinished-frames.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { badLengthText } from './bad-length.ts';
@@ -15,6 +16,7 @@ import type { SessionOpening } from './session-opening.ts';
 
 /** Services of `ClientIntake` that `RequestFlow` uses. */
 export interface FlowHost extends DispatchHost {
+  readonly connections: ConnectionTable;
   /** Removes a connection that has ended. */
   onClosed(id: ConnectionId, by: 'member', reason: string): void;
 }
@@ -36,7 +38,7 @@ export class RequestFlow implements FrameReceiver {
   readonly #backlogged = new Set<ClientConnection>();
   readonly #request = new ClientRequest();
   #current: ClientConnection | null = null;
-  /** Whether the current bytes had a request other than a ping. */
+  /** Whether the current bytes had a request or a ping. */
   #hasRequests = false;
   /** Whether the end of this turn has left requests to run, or transactions to write. */
   #needsTurn = false;
@@ -129,8 +131,10 @@ export class RequestFlow implements FrameReceiver {
     connection.stats.received++;
     this.#host.counters.received++;
     this.#host.counters.receivedBytes += end - start + frameLengthBytes;
+    connection.transferredBytes += end - start + frameLengthBytes;
     if (connection.phase === ConnectionPhase.handshake) {
       this.#opening.begin(connection, bytes, start, end);
+      this.#host.fairService.chargeRules(connection, 1, end - start);
     } else {
       const request = this.#request.reset(bytes, start, end, nowMs);
       if (connection.speaksKeeper)
@@ -159,12 +163,15 @@ export class RequestFlow implements FrameReceiver {
 
   #onRequest(connection: ClientConnection, request: ClientRequest): void {
     const { start, end } = request;
-    const { config, tree } = this.#state;
-    this.#host.fairService.charge(
-      connection,
-      requestCost(request, config.keeperExtensions ? tree : null),
-    );
-    if (request.type !== OpCode.ping) this.#hasRequests = true;
+    const { config, limits, tree } = this.#state;
+    const { fairService, costObserver } = this.#host;
+    const units = requestCost(request, config.keeperExtensions ? tree : null);
+    fairService.charge(connection, units, units - limits.longRequestUnits);
+    if (connection.rules !== null && request.type !== OpCode.ping) {
+      fairService.chargeRules(connection, 1, end - start);
+    }
+    costObserver?.onCost(request, 1, units, end - start);
+    this.#hasRequests = true;
     if (connection.phase === ConnectionPhase.establishing) {
       this.#dispatcher.keep(connection, request);
     } else if (this.#isTooLarge(end - start)) {
@@ -186,6 +193,8 @@ export class RequestFlow implements FrameReceiver {
 
   /** Runs frames until the quota is used up. Returns the offset of the bytes that must wait. */
   #decode(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): number {
+    this.#host.fairService.holdLargeWriter(connection);
+    if (connection.isOverQuota) return start;
     this.#current = connection;
     this.#hasRequests = false;
     const at = connection.frames.push(bytes, start, end, this);
@@ -199,7 +208,9 @@ export class RequestFlow implements FrameReceiver {
   #limitUnfinished(connection: ClientConnection): void {
     const unfinished = this.#unfinished;
     unfinished.set(connection, connection.frames.partialBytes);
-    for (let excess = unfinished.findExcess(); excess !== null; excess = unfinished.findExcess()) {
+    for (;;) {
+      const excess = unfinished.findExcess(this.#state.memory);
+      if (excess === null) return;
       const detail = `unfinished requests take ${unfinished.bytes} bytes, and this address has the most`;
       this.#host.refuse(excess, 'unfinished-frames', detail);
     }
@@ -294,14 +305,17 @@ export class RequestFlow implements FrameReceiver {
   /** Pauses a connection whose client reads more slowly than it asks, and cuts it in the end. */
   onSlowClient(connection: ClientConnection): void {
     const unsent = this.#backpressure.unsentBytes(connection);
-    if (this.#backpressure.isOverLimit(connection, unsent)) {
-      this.#host.counters.slowClientsCut++;
-      this.#host.notice('slow-client', connection, `it has not read ${unsent} bytes`);
-      this.#network.destroy(connection.id);
-      this.#host.onClosed(connection.id, 'member', 'it did not read its replies');
-    } else if (this.#backpressure.isSlow(connection)) {
-      this.#backpressure.pause(connection);
-    }
+    if (this.#backpressure.isOverLimit(connection, unsent)) this.#cut(connection);
+    else if (this.#backpressure.isSlow(connection)) this.#backpressure.pause(connection);
+    const excess = this.#backpressure.findExcess(this.#host.connections, this.#state.memory);
+    for (const each of excess) this.#cut(each);
+  }
+
+  #cut(connection: ClientConnection): void {
+    this.#host.counters.slowClientsCut++;
+    this.#host.notice('slow-client', connection, `it has not read ${connection.unsentBytes} bytes`);
+    this.#network.destroy(connection.id);
+    this.#host.onClosed(connection.id, 'member', 'it did not read its replies');
   }
 
   #connection(): ClientConnection {

@@ -148,6 +148,7 @@ export class SessionOpening {
         ? sessions.createLocal(sessionTimeoutMs, nowMs)
         : sessions.create(sessionTimeoutMs, nowMs);
     sessions.setCreator(session, address);
+    connection.hasCreatedSession = true;
     this.#host.counters.countOperation(OpCode.createSession);
     this.#host.connections.attach(connection, session);
     session.owner = this.#dispatcher.pipeline;

@@ -77,6 +77,9 @@ export class WriteDispatcher {
       const mayBeWrite = true;
       return this.#order.waiting.defer(connection, request, mayBeWrite);
     }
+    if (connection.rules?.mayWrite(request.type, request.reader) === false) {
+      return this.#fail(connection, request, ErrorCode.noAuth);
+    }
     if (this.#refusesEagerly(connection, request)) return;
     if (session.isLocal && this.#handleLocalSession(connection, session, request)) return;
     const error = this.#submitRequest(connection, session, request);
@@ -94,6 +97,8 @@ export class WriteDispatcher {
     const { type, reader } = request;
     if (type === OpCode.closeSession || this.#order.pipeline.isReadOnly) return false;
     if (session.isLocal && createsEphemeral(type, reader)) return false;
+    if (connection.rules?.isBlocked || connection.rules?.mayWrite(type, reader) === false)
+      return false;
     return this.#submitRequest(connection, session, request) === null;
   }
 
@@ -182,13 +187,15 @@ export class WriteDispatcher {
   ): JuteError | null {
     const { xid, type, reader, receivedMs } = request;
     const { pipeline } = this.#order;
-    const expectedBytes = pipeline.pendingBytes + reader.remaining;
+    const bytes = reader.remaining;
+    const expectedBytes = pipeline.pendingBytes + bytes;
     try {
       this.submit(connection, session, xid, type, reader, receivedMs);
       this.#state.audit?.onSubmitted(connection, type, request.rewind());
       // Identities are added to a forwarded request, and to an ACL with the scheme `auth`.
       const addedBytes = pipeline.pendingBytes - expectedBytes;
       if (addedBytes > 0) this.#host.fairService.charge(connection, writtenCost(addedBytes));
+      this.#host.fairService.onSubmitted(connection, bytes + Math.max(0, addedBytes));
       return null;
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;

@@ -7,7 +7,9 @@ import type { AuditTrail } from '../audit/audit-trail.ts';
 import type { AuthorTracker } from '../audit/author-tracker.ts';
 import type { Budget } from '../base/budget.ts';
 import type { Limits } from '../base/limits.ts';
+import type { MemoryGuard } from '../base/memory-guard.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
+import type { RuleTable } from '../rules/rule-table.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 import type { KnownChange, Tree } from '../tree/tree.ts';
 import type { LongLists } from '../tree/walks/long-lists.ts';
@@ -21,6 +23,9 @@ export interface ReplicaState {
   readonly limits: Limits;
   readonly schemes: Schemes;
   readonly permissions: Permissions;
+  readonly rules: RuleTable;
+  /** Set by a server that knows its memory. */
+  memory: MemoryGuard;
   readonly signIns: SignInEvents;
   readonly identityConnections: IdentityConnections;
   /** Null unless writes are recorded in an audit log. */

@@ -95,6 +95,16 @@ export class Tree {
     return this.#store.approximateDataBytes;
   }
 
+  /** The part of `memory` that znodes occupy, bytes. It is the same on all members. */
+  get usedBytes(): number {
+    return this.#store.nodes.usedBytes + this.#store.slab.usedBytes;
+  }
+
+  /** Gives up memory of deleted znodes. Its time grows with that memory. */
+  trimMemory(): void {
+    this.#store.slab.trim();
+  }
+
   /** Returns the memory used for znodes. */
   memory(): TreeMemory {
     return this.#store.memory();
@@ -111,12 +121,7 @@ export class Tree {
     const { acls } = this;
     if (bytes > 0 && !this.#store.slab.canAllocate(bytes)) return `${treeBytesMax / 2 ** 30} GiB`;
     if (isNew && this.znodes.count >= znodesMax) return `${znodesMax} znodes`;
-    const { size } = acls;
-    if (size < aclsMax) return null;
-    const id = acls.convertAcls(acl);
-    const isUnknown = acls.size > size;
-    acls.removeUsage(id);
-    return isUnknown ? `${aclsMax} distinct ACLs` : null;
+    return acls.size < aclsMax || acls.contains(acl) ? null : `${aclsMax} distinct ACLs`;
   }
 
   /** Resets the tree to that of a new server. */

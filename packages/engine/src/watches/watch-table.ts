@@ -63,6 +63,8 @@ export type WatchBounds = Pick<
 export class WatchTable {
   /** Number of watches that `hasRoomFor` has refused. */
   refusedCount = 0;
+  /** Limit for `bytes`. Watchers with few watches are exempt, so that a leak stops only itself. */
+  bytesMax: number = Infinity;
   /** Number of watchers per fired event, by kind (`node_created_watch_count` and similar). */
   readonly firedCounts: Readonly<Record<ZnodeEvent, Summary>> = {
     [EventType.nodeCreated]: new Summary(),
@@ -109,8 +111,10 @@ export class WatchTable {
     const { connectionWatchesMax, connectionWatchBytesMax } = this.#bounds;
     const [data, children] = [this.#data.load, this.#children.load];
     const pathBytes = data.pathBytesOf(watcher) + children.pathBytesOf(watcher);
+    const count = this.watchCountOf(watcher);
     return (
-      this.watchCountOf(watcher) + tablesOfWatch <= connectionWatchesMax &&
+      (this.bytes <= this.bytesMax || count * watchBytes + pathBytes + pathLength < exemptBytes) &&
+      count + tablesOfWatch <= connectionWatchesMax &&
       pathBytes + tablesOfWatch * pathLength <= connectionWatchBytesMax
     );
   }
@@ -118,6 +122,11 @@ export class WatchTable {
   /** Returns the number of watches of a watcher in both tables. */
   watchCountOf(watcher: WatcherId): number {
     return this.#data.load.countOf(watcher) + this.#children.load.countOf(watcher);
+  }
+
+  /** An upper estimate of the memory for all watches, bytes. */
+  get bytes(): number {
+    return this.watchCount * watchBytes + this.pathBytes;
   }
 
   /** Memory for watched paths, bytes. */
@@ -359,3 +368,8 @@ function childModes(type: WatcherType): number {
       return 0;
   }
 }
+
+/** Memory for a watch without its path, while its arrays grow. */
+const watchBytes = 128;
+/** Memory for the watches that a watcher may always have: about a thousand. */
+const exemptBytes = 160_000;

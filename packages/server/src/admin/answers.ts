@@ -4,9 +4,11 @@ import { ChangeAnswers } from './changes/answers.ts';
 import type { ServerQueries } from './channel/server-queries.ts';
 import { ClusterAnswers } from './cluster/answers.ts';
 import { CommandAnswers } from './commands/answers.ts';
+import { CostAnswers } from './costs/answers.ts';
 import { IdentityAnswers } from './identity/answers.ts';
 import { InquiryAnswers } from './inquiries/answers.ts';
 import { LockAnswers } from './locks/answers.ts';
+import { RuleAnswers } from './rules/answers.ts';
 import { SessionAnswers } from './sessions/answers.ts';
 import { ConnectionAnswers } from './writes/answers.ts';
 import { ZnodeAnswers } from './znodes/answers.ts';
@@ -24,9 +26,11 @@ export interface RouteAnswers
     Methods<ClusterAnswers>,
     Methods<ChangeAnswers>,
     Methods<ConnectionAnswers>,
+    Methods<CostAnswers>,
     Methods<IdentityAnswers>,
     Methods<InquiryAnswers>,
     Methods<LockAnswers>,
+    Methods<RuleAnswers>,
     Methods<SessionAnswers>,
     Methods<ZnodeAnswers> {}
 
@@ -38,9 +42,11 @@ export function createAnswers(context: AdminContext): RouteAnswers {
     ...boundMethods(new ClusterAnswers(context)),
     ...boundMethods(new ChangeAnswers(context)),
     ...boundMethods(new ConnectionAnswers(context)),
+    ...boundMethods(new CostAnswers(context)),
     ...boundMethods(new IdentityAnswers(context)),
     ...boundMethods(new InquiryAnswers(context)),
     ...boundMethods(new LockAnswers(context)),
+    ...boundMethods(new RuleAnswers(context)),
     ...boundMethods(new SessionAnswers(context)),
     ...boundMethods(new ZnodeAnswers(context)),
   };

@@ -12,7 +12,8 @@ export function memberQuestions(services: Services): (question: string) => Promi
   const authors = new ChangeAuthors(admin.settings.dataLogDir, sessions, others);
   const answers: MemberQuestions = {
     sessions: async () =>
-      [...(await ownSessions(admin.main)).values()].filter(({ state }) => state === 'connected'),
+      [...(await ownSessions(admin.main)).values()].filter(({ address }) => address !== null),
+    costs: () => admin.main.ask('costRates'),
     ends: async () => [...(await sessions.ended()).values()],
     authors: (transactions) => authors.ownEvidence(transactions),
     history: async (seconds) => ({ ...samples.history(null, seconds), nowMs: Date.now() }),

@@ -3,6 +3,8 @@ import { CommittedLog } from './changes/committed-log.ts';
 import { changeRoutes } from './changes/routes.ts';
 import { ClusterRoutes } from './cluster/routes.ts';
 import { commandRoutes, wordRoutes } from './commands/routes.ts';
+import { EnsembleCosts } from './costs/ensemble-costs.ts';
+import { costRoutes } from './costs/routes.ts';
 import type { Api } from './http/api.ts';
 import { consoleRoutes } from './http/console-routes.ts';
 import { createApp } from './http/create-app.ts';
@@ -14,6 +16,7 @@ import { historyRoute, metricsRoute } from './metrics/routes.ts';
 import { PastThread } from './past/past-thread.ts';
 import { pastRoutes } from './past/routes.ts';
 import { UndoRoutes } from './past/undo-routes.ts';
+import { ruleRoutes } from './rules/routes.ts';
 import type { Services } from './services.ts';
 import { EndedSessions } from './sessions/ended-sessions.ts';
 import { OpenSessions } from './sessions/open-sessions.ts';
@@ -37,7 +40,8 @@ export async function createRoutes(services: Services): Promise<Api> {
   const ended = new EndedSessions(services.sessions, others);
   const root = createApp(admin.log);
   consoleRoutes(root);
-  const cluster = new ClusterRoutes(admin, services.samples, others);
+  const costs = new EnsembleCosts(admin.main, others, open);
+  const cluster = new ClusterRoutes(admin, services.samples, others, costs);
   cluster.addProbe(root);
   metricsRoute(root, admin, services.samples);
   const addApi = async (api: Api): Promise<void> => {
@@ -53,6 +57,8 @@ export async function createRoutes(services: Services): Promise<Api> {
     pastRoutes(api, admin, log, past);
     new UndoRoutes(admin, { log, past, authors, sessions }).add(api);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, ended));
+    costRoutes(api, costs);
+    ruleRoutes(api, admin, sessions, others);
     lockRoutes(api, admin.main, open, log);
   };
   await root.register(addApi, { prefix: '/api/v1' });

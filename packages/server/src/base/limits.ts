@@ -212,10 +212,74 @@ export interface ServerLimits {
   readonly lockHeartbeatMs: number;
   /** Time without a touch after which the lock of another machine is stale, ms. */
   readonly lockStaleMs: number;
+  readonly sendQueue: typeof sendQueue;
+  readonly memory: typeof memory;
 }
+
+/** The sizes of a `SendQueue`. */
+const sendQueue = {
+  /** Number of writes that wait in a socket before further ones are joined. */
+  socketWritesMax: 8,
+  /** Sizes of the buffers in which they are joined, bytes. */
+  chunkBytesMin: 1024,
+  chunkBytesMax: 65_536,
+  /** Size of the joined writes that the socket gets at a time, bytes. */
+  flushBytes: 1_048_576,
+} as const;
+
+/** The division of the memory (`MemoryBudget`). */
+const memory = {
+  /** Interval in which it is counted, ms. */
+  intervalMs: 200,
+  /** Interval in which a leader asks each member for its room, ms. */
+  askIntervalMs: 2000,
+  /** The same for a follower, which may have to lead while the smallest member is down, ms. */
+  followerAskIntervalMs: 60_000,
+  /** Number of sessions that are admitted in any case, so that an operator can delete znodes. */
+  sessionsMin: 1000,
+  /** Fractions of the limit. */
+  shares: {
+    /** From here on the server warns, and refuses the watches of clients that have many. */
+    warning: 0.7,
+    /** From here on the leader refuses writes that add data. The rest is for queues and garbage. */
+    refusal: 0.8,
+    /** Watches may always have this much. */
+    watches: 0.05,
+    /** From here on new sessions are refused. */
+    sessions: 0.9,
+    /** The queues are sized as if at least this much were free. */
+    freeMin: 0.1,
+    /** Pending transactions have at most this much, and so have those kept for learners. */
+    transactions: 0.03125,
+    /** The requests of a connection that wait for its writes have at most this much. */
+    deferred: 0.002,
+    /** The memory of deleted znodes counts as free up to this much. */
+    idle: 0.04,
+  },
+  /** Estimates, bytes. */
+  sizes: {
+    /** An idle server with its threads, and the part of that in the heap of the main thread. */
+    process: 134_217_728,
+    processHeap: 16_777_216,
+    /** A session and a connection in the heap. */
+    session: 1024,
+    connection: 6144,
+    /** A connection outside the heap, and the same on a server with a secure port. */
+    socket: 2048,
+    secureSocket: 32_768,
+    /** The entries of a znode in the index and among the ephemerals. */
+    index: 32,
+    /** The same with its row. */
+    znode: 96,
+    /** The heap takes this multiple of its live objects from the memory, because of garbage. */
+    heapFactor: 3,
+  },
+} as const;
 
 /** The limits in use. */
 export const serverLimits: ServerLimits = {
+  sendQueue,
+  memory,
   readBufferBytes: 64 * 1024,
   closeTimeoutMs: 5000,
   lastRepliesTimeoutMs: 1000,

@@ -1,5 +1,6 @@
+import type { ReplicaState } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
-import type { ClientPeer } from '../listener/client-connection.ts';
+import type { ClientConnection, ClientPeer } from '../listener/client-connection.ts';
 import type { WordAnswer } from '../listener/long-answers.ts';
 import type { WordListener } from '../listener/node-network.ts';
 import type { Log } from '../logging/log.ts';
@@ -30,8 +31,14 @@ const wordsByName: Readonly<Record<string, Word>> = {
   wchs,
 };
 
+/** The sender of a word. */
+type WordPeer = ClientPeer & { readonly stream: Partial<ClientConnection['stream']> };
+
 /** The words that change something. */
 const adminWords: readonly string[] = ['crst', 'srst', 'stmk'];
+
+/** The words that a rule takes away: those, and the ones that list paths. */
+const restrictedWords: readonly string[] = [...adminWords, 'dump', 'wchc', 'wchp'];
 
 /** The bytes that telnet sends when it is closed. They get no answer. */
 const telnetClose = 0xfff4fffd | 0;
@@ -45,9 +52,11 @@ names.set(telnetClose, telnetCloseName);
 export class FourLetterWords implements WordListener {
   readonly #context: WordContext;
   readonly #log: Log;
+  readonly #rules: ReplicaState['rules'] | null;
   readonly #isAllowed: (word: string) => boolean;
 
-  constructor(context: WordContext, log: Log) {
+  constructor(context: WordContext, log: Log, rules: ReplicaState['rules'] | null = null) {
+    this.#rules = rules;
     this.#context = context;
     this.#log = log;
     const { words, replica } = context.config;
@@ -62,7 +71,7 @@ export class FourLetterWords implements WordListener {
     return code === setTraceMask && this.#isAllowed('stmk') ? 8 : 0;
   }
 
-  onWord(connection: ClientPeer, code: number, argument: bigint): WordAnswer | null {
+  onWord(connection: WordPeer, code: number, argument: bigint): WordAnswer | null {
     const name = names.get(code) ?? '';
     this.#context.view.onWordReceived();
     if (adminWords.includes(name)) {
@@ -76,6 +85,9 @@ export class FourLetterWords implements WordListener {
     if (!this.#isAllowed(name)) {
       return `${name} is not executed because it is not in the whitelist.\n`;
     }
+    if (restrictedWords.includes(name) && this.#isRestricted(connection)) {
+      return `${name} is not executed because a rule blocks or confines this client.\n`;
+    }
     const word = wordsByName[name];
     if (word === undefined) return null;
     this.#log.debug('four-letter word', { word: name, peer: peerText(connection) });
@@ -87,6 +99,14 @@ export class FourLetterWords implements WordListener {
       this.#logFailure(name, error);
       return null;
     }
+  }
+
+  /** A word has no sign-in, so only the address and the certificate are known. */
+  #isRestricted({ address, stream: { identities = [] } }: WordPeer): boolean {
+    const { x509Superuser } = this.#context.config.replica.access;
+    if (identities.some(({ id }) => id === x509Superuser)) return false;
+    const rules = this.#rules?.inForce.of([{ scheme: 'ip', id: address }, ...identities]);
+    return rules?.isBlocked === true || rules?.isConfined === true;
   }
 
   /** Passes lines on. An error ends the answer. */

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import { SendQueue } from '../runtime/send-queue.ts';
 import { startReading, usesStaticBuffer } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
 
@@ -9,22 +10,25 @@ export class SocketStream implements ClientStream {
   readonly secure: boolean = false;
   readonly identities: readonly Id[] = noIdentities;
   readonly #socket: Socket;
+  /** Null until a write has found the socket busy. */
+  #queue: SendQueue | null = null;
 
   constructor(socket: Socket) {
     this.#socket = socket;
   }
 
   get unsentBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + (this.#queue?.length ?? 0);
   }
 
   get isFull(): boolean {
-    return this.#socket.writableNeedDrain || !this.#socket.writable;
+    const { writable, writableNeedDrain, writableHighWaterMark } = this.#socket;
+    return writableNeedDrain || !writable || (this.#queue?.length ?? 0) >= writableHighWaterMark;
   }
 
   get idleSocket(): Socket | null {
     const socket = this.#socket;
-    const isIdle = socket.readable && socket.writable && socket.writableLength === 0;
+    const isIdle = socket.readable && socket.writable && this.unsentBytes === 0;
     return isIdle && !this.secure && usesStaticBuffer(socket) ? socket : null;
   }
 
@@ -35,6 +39,14 @@ export class SocketStream implements ClientStream {
   send(bytes: Buffer): boolean {
     const socket = this.#socket;
     if (socket.destroyed) return true;
+    if (socket.writableLength > 0)
+      this.#queue ??= new SendQueue(socket, (each) => this.write(each));
+    return this.#queue?.take(bytes) === true || this.write(bytes);
+  }
+
+  /** Like `send`, for the bytes whose turn has come. */
+  protected write(bytes: Buffer): boolean {
+    const socket = this.#socket;
     const at = writeAtOnce(socket, bytes, 0, bytes.length);
     if (at === bytes.length) return true;
     socket.write(at === 0 ? bytes : bytes.subarray(at));
@@ -48,7 +60,8 @@ export class SocketStream implements ClientStream {
   }
 
   close(): void {
-    this.#socket.destroySoon();
+    if (this.#queue === null) this.#socket.destroySoon();
+    else this.#queue.finish(() => this.#socket.destroySoon());
   }
 
   destroy(): void {

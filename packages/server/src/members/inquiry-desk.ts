@@ -4,7 +4,7 @@ import { conf } from '../four-letter-words/machine-words.ts';
 import { lossSetting, mntr, overdueSync } from '../four-letter-words/monitor-word.ts';
 import { srvr } from '../four-letter-words/status-words.ts';
 import { answerText, type WordContext } from '../four-letter-words/word-context.ts';
-import { backupQuestion, Inquiry, lossQuestion, noAnswer } from './inquiry.ts';
+import { Inquiry, noAnswer } from './inquiry.ts';
 import { type StepDownAnswer, type StepDownOrder, stepDownOrderOf } from './step-down.ts';
 
 /**
@@ -14,10 +14,8 @@ import { type StepDownAnswer, type StepDownOrder, stepDownOrderOf } from './step
 export class InquiryDesk {
   /** Answers the questions that are no words. Resolves with null for an unknown one. */
   answerLater: (question: string) => Promise<string | null> = () => Promise.resolve(null);
-  /** Answers `backupQuestion`. */
-  joinedStore: () => string = () => noAnswer;
-  /** Answers `lossQuestion`. */
-  lossOffer: () => string = () => noAnswer;
+  /** Answers the questions of `inquiry.ts`, by their text. */
+  readonly answers: Map<string, () => string> = new Map();
   readonly #network: PeerNetwork;
   readonly #words: WordContext;
   readonly #stepDown: (order: StepDownOrder) => StepDownAnswer;
@@ -51,8 +49,8 @@ export class InquiryDesk {
       const words = wordsByQuestion.get(question);
       if (words !== undefined)
         return inquiry.send(words.map((word) => answerText(word, this.#words)).join(''));
-      if (question === backupQuestion) return inquiry.send(this.joinedStore());
-      if (question === lossQuestion) return inquiry.send(this.lossOffer());
+      const known = this.answers.get(question);
+      if (known !== undefined) return inquiry.send(known());
       const order = stepDownOrderOf(question);
       if (order !== null) return inquiry.send(this.#stepDown(order));
       isWorking = true;

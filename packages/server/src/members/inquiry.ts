@@ -68,5 +68,11 @@ export const noAnswer = 'null';
 /** Asks for the backup store that a member has joined. Earlier releases expect JSON. */
 export const backupQuestion = '["backup"]';
 
+/** Asks how much data fits into the memory of a member. */
+export const roomQuestion = '["room"]';
+
+/** Asks for the zxid of the rules that a member enforces. */
+export const rulesQuestion = '["rules"]';
+
 /** Asks for the data from which a member would accept a loss. */
 export const lossQuestion = '["loss"]';

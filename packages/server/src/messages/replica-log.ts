@@ -54,7 +54,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
     onClientOverQuota(connection, address) {
       log.warnRateLimited(
         'client-held',
-        'a busy client is slowed down in favour of others; raise fairServiceQuota to give it more',
+        'a busy client is slowed down in favour of others: see meerkat top',
         { connection, address },
       );
     },

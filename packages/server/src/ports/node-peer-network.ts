@@ -13,6 +13,7 @@ import type {
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { hasProxyHeader } from '../base/proxy-header.ts';
+import { SendQueue } from '../runtime/send-queue.ts';
 import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
 import { hostNames } from './host-names.ts';
@@ -133,19 +134,11 @@ export class NodePeerNetwork implements PeerNetwork {
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {
     const stream = this.#streams.get(id);
     if (stream === undefined || stream.isClosed || stream.socket.destroyed) return true;
-    const { socket } = stream;
-    // OpenSSL copies the first write at once, but Node counts it as unsent until the next turn.
-    const isCopied = stream.peer?.isTls === true && socket.writableLength === 0;
-    const at = writeAtOnce(socket, bytes, start, end);
-    if (at === end && start < end) return true;
-    socket.write(Buffer.from(bytes.buffer, bytes.byteOffset + at, end - at), stream.onWritten);
-    // Node writes immediately and buffers only the bytes that the kernel does not accept.
-    stream.isDrainAwaited = socket.writableLength > 0;
-    return isCopied || !stream.isDrainAwaited;
+    return stream.send(bytes, start, end);
   }
 
   unsentBytes(id: PeerStreamId): number {
-    return this.#streams.get(id)?.socket.writableLength ?? 0;
+    return this.#streams.get(id)?.unsentBytes ?? 0;
   }
 
   close(id: PeerStreamId): void {
@@ -155,7 +148,8 @@ export class NodePeerNetwork implements PeerNetwork {
     const { socket } = stream;
     // The remaining data is read and ignored, so that the end of the stream arrives.
     socket.resume();
-    socket.end();
+    if (stream.queue === null) socket.end();
+    else stream.queue.finish(() => socket.end());
     const timer = setTimeout(() => socket.destroy(), serverLimits.closeTimeoutMs);
     socket.once('close', () => clearTimeout(timer));
   }
@@ -255,7 +249,9 @@ class PeerStream {
   reason = 'closed by the peer';
   /** Whether the stream has ended, or this side has closed it. */
   isClosed = false;
-  isDrainAwaited = false;
+  /** Null until a write has found the socket busy. */
+  queue: SendQueue | null = null;
+  #isDrainAwaited = false;
   /** Only an accepted stream has it, until its first bytes. */
   onProxyHeader: (() => void) | null = null;
 
@@ -265,10 +261,31 @@ class PeerStream {
     this.#onEvent = onEvent;
   }
 
+  get unsentBytes(): number {
+    return this.socket.writableLength + (this.queue?.length ?? 0);
+  }
+
+  /** See `PeerNetwork.send`. */
+  send(bytes: Uint8Array, start: number, end: number): boolean {
+    const { socket } = this;
+    const isIdle = this.unsentBytes === 0;
+    const at = isIdle ? writeAtOnce(socket, bytes, start, end) : start;
+    if (at === end && start < end) return true;
+    const rest = Buffer.from(bytes.buffer, bytes.byteOffset + at, end - at);
+    if (!isIdle) this.queue ??= new SendQueue(socket, this.#write);
+    if (this.queue?.take(rest) !== true) this.#write(rest);
+    // Node writes immediately and buffers only the bytes that the kernel does not accept.
+    this.#isDrainAwaited = this.unsentBytes > 0;
+    // OpenSSL copies the first write at once, but Node counts it as unsent until the next turn.
+    return (isIdle && this.peer?.isTls === true) || !this.#isDrainAwaited;
+  }
+
+  readonly #write = (bytes: Buffer): void => void this.socket.write(bytes, this.#onWritten);
+
   /** Called when the kernel has accepted written bytes. */
-  readonly onWritten = (): void => {
-    if (!this.isDrainAwaited || this.isClosed || this.socket.writableLength > 0) return;
-    this.isDrainAwaited = false;
+  readonly #onWritten = (): void => {
+    if (!this.#isDrainAwaited || this.isClosed || this.unsentBytes > 0) return;
+    this.#isDrainAwaited = false;
     this.#onEvent();
     this.events?.onPeerDrained(this.id);
   };

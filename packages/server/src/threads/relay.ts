@@ -82,7 +82,7 @@ export class Relay implements StreamReceiver {
   }
 
   onDrain(): void {
-    this.#returnCredit(0);
+    this.#returnCredit((this.#stream as ClientStream).unsentBytes);
   }
 
   onEnd(): void {

@@ -17,7 +17,12 @@ class HeavyReader {
   readonly #light: ScriptedClient;
 
   constructor() {
-    const limits = { ...defaultLimits, quotaUnits: 16, unsentBytesMax: 4_000_000 };
+    const limits = {
+      ...defaultLimits,
+      quotaUnits: 16,
+      quotaGrowthMax: 1,
+      unsentBytesMax: 4_000_000,
+    };
     this.#server = new InProcessServer({ limits }).start();
     this.#light = ScriptedClient.open(this.#server, {}, '10.0.0.2');
     this.client = ScriptedClient.open(this.#server, { timeOut });
@@ -71,7 +76,7 @@ for (const [reads, hasWrite] of [
 }
 
 test('a held request extends its session, also if its connection ends before it runs', () => {
-  const limits = { ...defaultLimits, quotaUnits: 1 };
+  const limits = { ...defaultLimits, quotaUnits: 1, quotaGrowthMax: 1 };
   const server = new InProcessServer({
     limits,
     config: { tickTimeMs: 100, minSessionTimeoutMs: 2000 },

@@ -30,7 +30,8 @@ type Client = ScriptedClient<ScriptedConnection>;
 
 /** A light connection may use 1,000 units per second. */
 const quotaUnits = 16;
-const limits: Limits = { ...defaultLimits, quotaUnits, longRequestCreditMs: 0 };
+/** The quota does not grow, as if the light clients sent a request in each millisecond. */
+const limits: Limits = { ...defaultLimits, quotaUnits, quotaGrowthMax: 1, longRequestCreditMs: 0 };
 
 function single(changes: Partial<Limits> = {}): InProcessServer {
   return new InProcessServer({ limits: { ...limits, ...changes } }).start();
@@ -142,10 +143,52 @@ for (const [place, start] of [
   });
 }
 
-test('no quota applies while the other clients are heavy or only ping', () => {
+test('a client that only pings counts as light', () => {
   const server = single();
-  const [first, second, idle] = [open(server), open(server, '10.0.0.3'), open(server)];
-  idle.send(OpCode.ping, undefined, -2);
+  const [flooder, holder] = [open(server), open(server, '10.0.0.2')];
+  holder.send(OpCode.ping, undefined, -2);
+  flood(flooder, 3800, exists('/'));
+  assertAbout(answersIn100Ms(server, flooder)[0], 100 * quotaUnits);
+});
+
+for (const [pauseMs, factor] of [
+  [1, 1],
+  [10, 10],
+  [500, 64],
+] as const) {
+  test(`beside a request every ${pauseMs} ms, a flood gets ${factor} quotas per millisecond`, () => {
+    const server = single({ quotaGrowthMax: defaultLimits.quotaGrowthMax });
+    const light = open(server, '10.0.0.2');
+    light.call(...setData('/', new Uint8Array(12_800)));
+    const run = (ms: number): void => {
+      for (let at = 0; at < ms; at++) {
+        if (server.clock.monotonicMs() % pauseMs === 0) light.send(...exists('/zookeeper'));
+        server.advance(1);
+      }
+    };
+    run(40 * pauseMs);
+    const flooder = open(server);
+    flood(flooder, 100 * factor, getData('/'));
+    run(50);
+    flooder.take();
+    run(100);
+    assertAbout(flooder.take().length, (100 * factor * quotaUnits) / 51);
+  });
+}
+
+test('a long answer does not make its request a long one', () => {
+  const server = single({ longRequestUnits: 4 });
+  const flooder = open(server);
+  flooder.call(...setData('/', new Uint8Array(12_800)));
+  server.advance(1100);
+  openLight(server);
+  flood(flooder, 100, getData('/'));
+  assertAbout(answersIn100Ms(server, flooder)[0], (100 * quotaUnits) / 51);
+});
+
+test('no quota applies while the other clients are heavy', () => {
+  const server = single();
+  const [first, second] = [open(server), open(server, '10.0.0.3')];
   for (const client of [first, second]) flood(client, 2000, exists('/'));
   server.settle();
   assert.deepEqual([first.received.length, second.received.length], [2000, 2000]);

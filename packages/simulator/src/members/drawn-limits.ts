@@ -62,7 +62,7 @@ function drawBounds(
   const own = new SeededRandom(quotaSeed);
   return {
     areTight: true,
-    limits: { ...limits, ...drawQuotas(own), ...drawReplayLimits(own) },
+    limits: { ...limits, ...drawQuotas(own), ...drawReplayLimits(own), ...drawWindow(own) },
     ensembleLimits: small(leastEnsembleLimits, defaultEnsembleLimits),
   };
 }
@@ -75,7 +75,14 @@ function drawQuotas(random: SeededRandom): Partial<Limits> {
     longRequestUnits: 20 + random.below(200),
     longRequestCreditMs: random.below(1000),
     unfinishedBytesMax: 0,
+    // `checkFlood` expects one quota per millisecond.
+    quotaGrowthMax: 1,
   };
+}
+
+/** A window that the writes of ordinary clients fill. */
+function drawWindow(random: SeededRandom): Partial<Limits> {
+  return random.percent(50) ? {} : { writeWindowBytesMin: 100 + random.below(5000) };
 }
 
 /** Room for a few dozen changes, or replays of very few events. */

@@ -28,7 +28,9 @@ public class SolrLoad {
   public static void main(String[] args) throws Exception {
     collection = args[1];
     patienceMs = Long.parseLong(args[3]);
-    client = new CloudHttp2SolrClient.Builder(List.of(args[0].split(",")), Optional.empty()).build();
+    String[] ensemble = args[0].split("(?=/)", 2);
+    Optional<String> chroot = Arrays.stream(ensemble).skip(1).findFirst();
+    client = new CloudHttp2SolrClient.Builder(List.of(ensemble[0].split(",")), chroot).build();
     state = ZkStateReader.from(client);
     ZkMaintenanceUtils.uploadToZK(state.getZkClient(), Path.of(args[2]), "/configs/" + collection, null);
     CollectionAdminRequest.createCollection(collection, collection, SHARDS, REPLICAS).process(client);

@@ -211,6 +211,20 @@ tests:
         exp_samples: [{labels: '{job="bad"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'meerkat_memory_used_bytes{job="bad"}', values: '71x30'}
+      - {series: 'meerkat_memory_used_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_memory_limit_bytes{job="bad"}', values: '100x30'}
+      - {series: 'meerkat_memory_limit_bytes{job="good"}', values: '100x30'}
+      - {series: 'meerkat_heap_used_bytes{job="heap"}', values: '71x30'}
+      - {series: 'meerkat_heap_used_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_heap_limit_bytes{job="heap"}', values: '100x30'}
+      - {series: 'meerkat_heap_limit_bytes{job="good"}', values: '100x30'}
+    promql_expr_test:
+      - expr: count by (job) (ALERTS{alertname="MeerkatMemoryAlmostFull",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{job="bad"}', value: 1}, {labels: '{job="heap"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'meerkat_largest_child_list_bytes{job="bad"}', values: '80x30'}
       - {series: 'meerkat_largest_child_list_bytes{job="good"}', values: '50x30'}
       - {series: 'meerkat_max_buffer_bytes{job="bad"}', values: '100x30'}

@@ -417,15 +417,17 @@ export class LearnerHandler implements PacketReceiver {
    * @returns false when the learner reads too slowly
    *
    * @param catchUpBytesMax its share of the further bytes that may wait
+   * @param memoryBytesMax limit for all that waits
    */
-  flush(catchUpBytesMax = 0): boolean {
+  flush(catchUpBytesMax = 0, memoryBytesMax: number = Infinity): boolean {
     if (this.#isClosed) return true;
     this.#outbox.endTurn();
     const unsentBytes = this.#send();
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
     const extraBytes = this.isCatchingUp ? this.#outbox.streamedBytes / 2 : 0;
-    return unsentBytes <= this.#buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
+    const bytesMax = this.#buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
+    return unsentBytes <= Math.min(bytesMax, memoryBytesMax);
   }
 
   /** Continues the stream after the network has sent everything, or after a pause. */

@@ -93,7 +93,11 @@ export class LearnerHandlers {
     let sharers = 0;
     for (const link of this.#all) if (link.isCatchingUp) sharers++;
     const shareBytes = this.#catchUpBytesMax / Math.max(1, sharers);
-    for (const link of this.#all) if (!link.flush(shareBytes)) slow.push(link);
+    const memoryBytes = 2 * this.#context.state.memory.queueBytesMax;
+    for (const link of this.#all) {
+      const count = link.isCatchingUp ? sharers : Math.max(2, this.#all.length);
+      if (!link.flush(shareBytes, memoryBytes / count)) slow.push(link);
+    }
     this.buffers.toFollowers.clear();
     this.buffers.toObservers.clear();
     return slow;

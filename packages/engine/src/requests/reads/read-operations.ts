@@ -42,6 +42,9 @@ export function exists(
   const path = readPath(reader);
   const watch = reader.readBoolean();
   if (containsNul(reader.bytes, path)) return ErrorCode.badArguments;
+  if (connection.rules?.maySee(reader.bytes, path.start, path.end) === false) {
+    return ErrorCode.noAuth;
+  }
   const node = findZnode(state.tree, reader.bytes, path.start, path.end);
   if (node !== noNode && !mayRead(state, connection, node)) return ErrorCode.noAuth;
   if (watch) {
@@ -145,8 +148,8 @@ export function isAnswerReady(
   // Length, path and watch. Anything else is an error, which is answered quickly.
   const pathEnd = end - 1;
   if (pathEnd < start + 4) return true;
-  const node = findZnode(state.tree, bytes, start + 4, pathEnd);
-  if (node === noNode || !mayRead(state, connection, node)) return true;
+  const node = findReadable(state, connection, bytes, { start: start + 4, end: pathEnd });
+  if (node < 0) return true;
   return state.longLists.prepare(node, nowMs, state.limits.responseBytesMax);
 }
 
@@ -176,6 +179,9 @@ export function getAcl(
   reply: JuteWriter,
 ): ErrorCode {
   const path = readPath(reader);
+  if (connection.rules?.mayRead(reader.bytes, path.start, path.end) === false) {
+    return ErrorCode.noAuth;
+  }
   const node = findZnode(state.tree, reader.bytes, path.start, path.end);
   if (node === noNode) return ErrorCode.noNode;
   const acl = aclOf(state, node);
@@ -211,7 +217,8 @@ export function getEphemerals(
     for (const node of inOrderOfHashes(owned, (each) => state.tree.znodes.pathOf(each))) {
       const before = reply.length;
       state.tree.encoder.writePath(reply, node);
-      if (beginsWith(reply.bytes, before + 4, reply.length, start)) count++;
+      const isHidden = connection.rules?.mayRead(reply.bytes, before + 4, reply.length) === false;
+      if (!isHidden && beginsWith(reply.bytes, before + 4, reply.length, start)) count++;
       else reply.length = before;
     }
   }
@@ -273,7 +280,7 @@ export function whoAmI(
   return ErrorCode.ok;
 }
 
-/** Whether the connection may read a znode. */
+/** Whether the ACL of a znode lets the connection read it. */
 export function mayRead(state: ReplicaState, connection: ClientConnection, node: NodeId): boolean {
   if (state.tree.znodes.aclId(node) === -1) return true;
   return state.permissions.isPermitted(aclOf(state, node), Perms.read, connection.authIds);
@@ -286,6 +293,7 @@ export function findReadable(
   bytes: Uint8Array,
   { start, end }: PathRange,
 ): NodeId {
+  if (connection.rules?.mayRead(bytes, start, end) === false) return ErrorCode.noAuth;
   const node = findZnode(state.tree, bytes, start, end);
   if (node === noNode) return ErrorCode.noNode;
   return mayRead(state, connection, node) ? node : ErrorCode.noAuth;

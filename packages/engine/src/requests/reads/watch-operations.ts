@@ -17,7 +17,7 @@ import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, readPath } from '../../transactions/request-path.ts';
 import { type NodeId, noNode } from '../../tree/tree.ts';
 import type { WatchTable } from '../../watches/watch-table.ts';
-import { mayRead } from './read-operations.ts';
+import { findReadable } from './read-operations.ts';
 
 /** addWatch: sets a persistent watch on a path, with or without a znode. */
 export function addWatch(
@@ -97,19 +97,27 @@ export function setWatches(
     isFull = true;
     return false;
   };
+  const missed = (bytes: Uint8Array, start: number, end: number, change: EventType): EventType =>
+    missedEvent(
+      state,
+      findReadable(state, connection, bytes, { start, end }),
+      change,
+      relativeZxid,
+    );
   const isComplete =
     forEachPath(reader, (bytes, start, end) => {
-      const event = dataEvent(state, connection, find(state, bytes, start, end), relativeZxid);
+      const event = missed(bytes, start, end, EventType.nodeDataChanged);
       if (event !== EventType.none) writeNotification(events, event, bytes, start, end, -1);
       else if (fits(start, end)) watches.addData(slot, bytes, start, end);
     }) &&
     forEachPath(reader, (bytes, start, end) => {
-      const exists = find(state, bytes, start, end) !== noNode;
+      const maySee = connection.rules?.maySee(bytes, start, end) !== false;
+      const exists = maySee && findZnode(state.tree, bytes, start, end) !== noNode;
       if (exists) writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);
       else if (fits(start, end)) watches.addData(slot, bytes, start, end);
     }) &&
     forEachPath(reader, (bytes, start, end) => {
-      const event = childEvent(state, connection, find(state, bytes, start, end), relativeZxid);
+      const event = missed(bytes, start, end, EventType.nodeChildrenChanged);
       if (event !== EventType.none) writeNotification(events, event, bytes, start, end, -1);
       else if (fits(start, end)) watches.addChild(slot, bytes, start, end);
     }) &&
@@ -186,30 +194,20 @@ export function forEachPath(
   return count >= 0;
 }
 
-function find(state: ReplicaState, bytes: Uint8Array, start: number, end: number): number {
-  return findZnode(state.tree, bytes, start, end);
-}
-
-function dataEvent(
-  state: ReplicaState,
-  connection: ClientConnection,
+/**
+ * Returns the event that a watch has missed.
+ *
+ * @param node the result of `findReadable`
+ * @param change the event of the watch for a changed znode
+ */
+function missedEvent(
+  { tree }: ReplicaState,
   node: NodeId,
+  change: EventType,
   relativeZxid: number,
 ): EventType {
-  if (node === noNode) return EventType.nodeDeleted;
-  if (!mayRead(state, connection, node)) return EventType.nodeDataChanged;
-  return state.tree.znodes.mzxid(node) > relativeZxid ? EventType.nodeDataChanged : EventType.none;
-}
-
-function childEvent(
-  state: ReplicaState,
-  connection: ClientConnection,
-  node: NodeId,
-  relativeZxid: number,
-): EventType {
-  if (node === noNode) return EventType.nodeDeleted;
-  if (!mayRead(state, connection, node)) return EventType.nodeChildrenChanged;
-  return state.tree.znodes.pzxid(node) > relativeZxid
-    ? EventType.nodeChildrenChanged
-    : EventType.none;
+  if (node < 0) return node === ErrorCode.noNode ? EventType.nodeDeleted : change;
+  const isOfData = change === EventType.nodeDataChanged;
+  const zxid = isOfData ? tree.znodes.mzxid(node) : tree.znodes.pzxid(node);
+  return zxid > relativeZxid ? change : EventType.none;
 }

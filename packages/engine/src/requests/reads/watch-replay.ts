@@ -73,6 +73,7 @@ export class WatchReplay implements WatchSink {
     const acl = this.#block?.acl(this.#at, aclOf === AclOf.parent);
     const { authIds } = this.#connection;
     if (acl !== undefined && !this.#state.permissions.isPermitted(acl, Perms.read, authIds)) return;
+    if (this.#connection.rules?.mayNotify(type, bytes, start, end) === false) return;
     writeNotification(this.#events, type, bytes, start, end, zxid);
     this.eventCount++;
     this.units += unitsPerEvent;

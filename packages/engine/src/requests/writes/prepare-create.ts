@@ -9,7 +9,12 @@ import { continueHash } from '../../tree/memory/path-index.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
-import { exceedsCapacity, exceedsQuota, isMalformedQuota } from './quota-check.ts';
+import {
+  exceedsCapacity,
+  exceedsEphemerals,
+  exceedsQuota,
+  isMalformedQuota,
+} from './quota-check.ts';
 
 /**
  * Prepares create, create2, createContainer and createTTL
@@ -63,9 +68,8 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
     return ErrorCode.quotaExceeded;
   }
   const nameBytes = name.end - name.start - (slash + 1 - path.start);
-  if (exceedsCapacity(context.state, true, nameBytes + dataBytes, request.acl)) {
-    return ErrorCode.quotaExceeded;
-  }
+  const error = checkRoom(context, request, nameBytes + dataBytes);
+  if (error !== ErrorCode.ok) return error;
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
   const counter = isRaised ? counterMin : (parent.createCounter + 1) | 0;
   const recordStart = context.writer.length;
@@ -109,6 +113,20 @@ function checkMode(context: WriteContext, request: CreateRequest): ErrorCode {
     if (session !== undefined) session.newestEphemeralZxid = context.zxid;
   }
   return ErrorCode.ok;
+}
+
+/** A rule needs no room, so that an operator can stop the client that has filled the memory. */
+function checkRoom(context: WriteContext, request: CreateRequest, bytes: number): ErrorCode {
+  const { name, dataStart, dataLength, ownerHi, ownerLo } = request;
+  const { rules, config } = context.state;
+  if (rules.covers(name.bytes, name.start, name.end)) {
+    const data = context.reader.bytes.subarray(dataStart, dataStart + Math.max(0, dataLength));
+    return rules.checkWrite(context.authIds, name.bytes.subarray(name.start, name.end), data);
+  }
+  const isFull =
+    (isEphemeralOwner(ownerHi, ownerLo, config) && exceedsEphemerals(context)) ||
+    exceedsCapacity(context, true, bytes, request.acl);
+  return isFull ? ErrorCode.quotaExceeded : ErrorCode.ok;
 }
 
 function fixAcl(context: WriteContext, request: CreateRequest): ErrorCode {

@@ -25,6 +25,7 @@ export function prepareDelete(context: WriteContext): ErrorCode {
   }
   const record = state.outstanding.find(bytes, path.start, path.end);
   if (record === null) return ErrorCode.noNode;
+  if (state.rules.forbids(context.authIds, bytes, path.start, path.end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
   if (record.childCount > 0) return ErrorCode.notEmpty;
   writeDelete(context, bytes, path.start, path.end, parent, record);

@@ -35,9 +35,14 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   const growth = Math.max(0, dataLength) - Math.max(0, record.dataLength);
   if (exceedsQuota(state, bytes, start, end, growth, 0)) return ErrorCode.quotaExceeded;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
-  if (growth > 0) {
+  if (state.rules.covers(bytes, start, end)) {
+    const data = bytes.subarray(dataEnd - Math.max(0, dataLength), dataEnd);
+    const error = state.rules.checkWrite(context.authIds, bytes.subarray(start, end), data);
+    if (error !== ErrorCode.ok) return error;
+  } else if (growth > 0) {
     const nameBytes = end - lastSlash(bytes, start, end) - 1;
-    if (exceedsCapacity(state, false, nameBytes + dataLength, null)) return ErrorCode.quotaExceeded;
+    if (exceedsCapacity(context, false, nameBytes + dataLength, null))
+      return ErrorCode.quotaExceeded;
   }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);
@@ -84,8 +89,9 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   if (!state.permissions.isPermitted(record.acl, Perms.admin, context.authIds)) {
     return ErrorCode.noAuth;
   }
+  if (state.rules.forbids(context.authIds, bytes, start, end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
-  if (exceedsCapacity(state, false, 0, acl)) return ErrorCode.quotaExceeded;
+  if (exceedsCapacity(context, false, 0, acl)) return ErrorCode.quotaExceeded;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);

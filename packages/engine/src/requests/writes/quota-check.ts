@@ -1,5 +1,5 @@
 import { type Acl, decodeUtf8 } from '@meerkat/protocol';
-import type { ReplicaState } from '../../transactions/replica-state.ts';
+import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import { QuotaPart, quotaPartOf, quotaSubject } from '../../tree/quotas/quota-roots.ts';
 import { StatsTrack } from '../../tree/quotas/stats-track.ts';
 
@@ -54,19 +54,34 @@ export function exceedsQuota(
 }
 
 /**
- * Whether the tree has no room for a write; see `Tree.exceededLimit`. Like quotas, this uses the
- * applied state.
+ * Whether the tree or the memory of a member has no room for a write; see `Tree.exceededLimit` and
+ * `MemoryGuard.admit`. Call it as the last check.
  */
 export function exceedsCapacity(
-  state: ReplicaState,
+  { state, zxid }: WriteContext,
   isNew: boolean,
   bytes: number,
   acl: readonly Acl[] | null,
 ): boolean {
   const limit = state.tree.exceededLimit(isNew, bytes, acl);
-  if (limit === null) return false;
+  const refusal =
+    limit === null
+      ? state.memory.admit(zxid, bytes, acl)
+      : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
+  if (refusal !== null) state.onWriteRefused(refusal);
+  return refusal !== null;
+}
+
+/**
+ * Whether the session has as many ephemeral znodes as its end may delete in one step. Like quotas,
+ * this uses the applied state.
+ */
+export function exceedsEphemerals({ state, sessionHi, sessionLo }: WriteContext): boolean {
+  const { sessionEphemeralsMax: countMax = 0 } = state.limits;
+  if (countMax === 0 || state.tree.ephemerals.countOf(sessionHi, sessionLo) < countMax)
+    return false;
   state.onWriteRefused(
-    `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`,
+    `a session has ${countMax} ephemerals, the limit of maxEphemeralsPerSession`,
   );
   return true;
 }

@@ -54,10 +54,11 @@ export class SubtreeRemoval {
    * @returns the number of deletions, or an error code, which is negative
    */
   prepare(): number {
-    const { reader } = this.#context;
+    const { reader, state, authIds } = this.#context;
     const { start, end } = readPath(reader);
     const limit = reader.readInt() >>> 0;
     if (isSpecialPath(reader.bytes, start, end)) return ErrorCode.badArguments;
+    if (state.rules.forbids(authIds, reader.bytes, start, end)) return ErrorCode.noAuth;
     const root = decodeUtf8(reader.bytes, start, end);
     const parent = this.#find(parentOf(root));
     if (parent !== null && !this.#mayDelete(parent)) return ErrorCode.noAuth;

@@ -37,6 +37,11 @@ export class NodeTable {
     return this.#rows.count;
   }
 
+  /** Size of the rows and extensions in use, bytes. */
+  get usedBytes(): number {
+    return 4 * (this.#rows.count * rowInts + this.#extensions.count * extensionInts);
+  }
+
   /** Size of all pages, bytes. */
   get reservedBytes(): number {
     return this.#rows.reservedBytes + this.#extensions.reservedBytes + this.owners.reservedBytes;

@@ -128,3 +128,18 @@ test('a block cannot be released twice, or with the wrong size', () => {
   assert.throws(() => slab.release(block, 100), /page in use/);
   assert.throws(() => slab.allocate(-1), /no negative size/);
 });
+
+test('trimming gives up empty segments, and their numbers are used again', () => {
+  const slab = new Slab(2 ** 24);
+  const fill = (): number[] => {
+    const blocks = Array.from({ length: 12_000 }, () => slab.allocate(1024));
+    for (const block of blocks) slab.viewOf(block).setInt32(slab.offsetOf(block), block);
+    return blocks;
+  };
+  const kept = fill().filter((block, at) => at % 5000 === 0 || slab.release(block, 1024));
+  slab.trim();
+  assert.ok(slab.reservedBytes < 3 * 2 ** 20);
+  for (const block of [...fill(), ...kept]) {
+    assert.ok(block > 0 && slab.viewOf(block).getInt32(slab.offsetOf(block)) === block);
+  }
+});

@@ -16,6 +16,8 @@ export class Slab {
   readonly #views: DataView[] = [];
   #pages: Int32Array = new Int32Array(16 * pageFields);
   #segmentsBytes = 0;
+  /** The numbers of the segments that `trim` has given up. */
+  readonly #trimmed: number[] = [];
   #freePage = none;
   /** For each class, the first page with free blocks. */
   readonly #roomy: Int32Array = new Int32Array(classCount).fill(none);
@@ -110,6 +112,26 @@ export class Slab {
     if (!hadRoom) this.#link(page, sizeClass);
   }
 
+  /** Gives up the segments of full size without a block, so that their memory is collected. */
+  trim(): void {
+    const free: number[] = [];
+    const counts = new Uint8Array(this.#segments.length);
+    for (let page = this.#freePage; page !== none; ) {
+      free.push(page);
+      const number = Math.floor(page / segmentPages);
+      counts[number] = (counts[number] as number) + 1;
+      if (counts[number] === segmentPages) {
+        this.#setSegment(number, 0);
+        this.#trimmed.push(number);
+      }
+      page = this.#pages[page * pageFields + nextField] as number;
+    }
+    this.#freePage = none;
+    for (const page of free.reverse()) {
+      if (counts[Math.floor(page / segmentPages)] !== segmentPages) this.#freeWholePage(page);
+    }
+  }
+
   /** Whether blocks for both sizes are equally large, so that one can be reused for the other. */
   isSameClass(bytes: number, otherBytes: number): boolean {
     if (bytes === otherBytes) return true;
@@ -137,7 +159,8 @@ export class Slab {
 
   /** Whether there is an empty page, or room for another segment. */
   get #hasPage(): boolean {
-    return this.#freePage !== none || this.#segments.length * segmentBytes < this.#bytesMax;
+    const count = this.#segments.length - this.#trimmed.length;
+    return this.#freePage !== none || count * segmentBytes < this.#bytesMax;
   }
 
   #hasRoom(page: number, size: number): boolean {
@@ -184,13 +207,10 @@ export class Slab {
   }
 
   #addSegment(): void {
-    const number = this.#segments.length;
+    const number = this.#trimmed.pop() ?? this.#segments.length;
     // A small tree takes little memory: pages that a small segment lacks are never used.
     const pages = number < smallSegments ? segmentPages >> (smallSegments - number) : segmentPages;
-    const buffer = new ArrayBuffer(pages * pageBytes);
-    this.#segmentsBytes += buffer.byteLength;
-    this.#segments.push(new Uint8Array(buffer));
-    this.#views.push(new DataView(buffer));
+    this.#setSegment(number, pages);
     const first = number * segmentPages;
     if ((first + segmentPages) * pageFields > this.#pages.length) {
       const grown = new Int32Array(this.#pages.length * 2);
@@ -199,6 +219,13 @@ export class Slab {
     }
     // In reverse, so that pages are used in the order of their addresses.
     for (let page = first + pages - 1; page >= first; page--) this.#freeWholePage(page);
+  }
+
+  #setSegment(number: number, pages: number): void {
+    const buffer = new ArrayBuffer(pages * pageBytes);
+    this.#segmentsBytes += buffer.byteLength - (this.#segments[number]?.length ?? 0);
+    this.#segments[number] = new Uint8Array(buffer);
+    this.#views[number] = new DataView(buffer);
   }
 
   #allocateLarge(bytes: number): BlockRef {

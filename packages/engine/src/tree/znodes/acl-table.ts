@@ -18,6 +18,8 @@ import { continueHash } from '../memory/path-index.ts';
  * `Tree.createNode` or `Tree.setAcl`, or releases it with `removeUsage`.
  */
 export class AclTable {
+  /** Estimated size of all ACLs in the JavaScript heap, bytes. */
+  heapBytes = 0;
   readonly #byId = new Map<number, AclEntry>();
   /** ACLs by a hash of their bytes. ACLs with the same hash share an array. */
   readonly #byHash = new Map<number, AclEntry[]>();
@@ -77,6 +79,15 @@ export class AclTable {
    */
   has(id: number): boolean {
     return id === openAclId || this.#byId.has(id);
+  }
+
+  /** Whether the table has an ACL already, or needs no entry for it. */
+  contains(acls: readonly Acl[] | null): boolean {
+    const { size } = this;
+    const id = this.convertAcls(acls);
+    const isKnown = this.size === size;
+    this.removeUsage(id);
+    return isKnown;
   }
 
   /** Yields all ACLs but the open one. The table may change in between. */
@@ -161,11 +172,13 @@ export class AclTable {
 
   /** Removes all ACLs. Their numbers are reused only after all others. */
   clear(): void {
+    this.heapBytes = 0;
     this.#byId.clear();
     this.#byHash.clear();
   }
 
   #put(entry: AclEntry): void {
+    this.heapBytes += aclHeapBytes(entry.acls);
     this.#byId.set(entry.id, entry);
     const sharing = this.#byHash.get(entry.hash);
     // A snapshot can contain one ACL under two numbers. The later one is used, as in ZooKeeper.
@@ -174,6 +187,7 @@ export class AclTable {
   }
 
   #forget(entry: AclEntry): void {
+    this.heapBytes -= aclHeapBytes(entry.acls);
     this.#byId.delete(entry.id);
     // A running snapshot and `RecentChanges` still know the number, so it must not return soon.
     if ((entry.id - this.#lastId + idMax) % idMax < idGap) this.#lastId = entry.id;
@@ -234,7 +248,14 @@ function readList(reader: JuteReader): readonly Acl[] | null {
   if (count === -1) return null;
   const acls: Acl[] = [];
   for (let i = 0; i < count; i++) acls.push(readAcl(reader));
-  return acls;
+  // A decoded string is a chain of its characters. The copy has flat ones, at a third of the
+  // memory.
+  return JSON.parse(JSON.stringify(acls)) as Acl[];
+}
+
+/** Returns an upper estimate of the memory for a stored ACL in the JavaScript heap, bytes. */
+export function aclHeapBytes(acls: readonly Acl[]): number {
+  return acls.reduce((sum, { id }) => sum + 128 + 2 * (id.scheme.length + id.id.length), 512);
 }
 
 function isSame(a: Uint8Array, bytes: Uint8Array, start: number, end: number): boolean {

@@ -1,7 +1,9 @@
 import { Perms } from '@meerkat/protocol';
+import { publicName } from '../../base/public-name.ts';
 import { ApiError } from '../base/api-error.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { AdminContext } from './admin-context.ts';
+import { isSuperuser } from './visitor-access.ts';
 
 /**
  * Checks that the ACL of `/` gives a visitor all permissions by name. Java also accepts
@@ -21,6 +23,33 @@ export function requireOperator(context: AdminContext, visitor: Visitor, command
     'NOAUTH',
     `${command} needs all permissions on /, and world:anyone does not count.`,
     'Check the password of the superuser, or of a user that the ACL of / names. For an address or a certificate, send "Authorization: ip" or "Authorization: x509".',
+  );
+}
+
+/**
+ * Returns the name of a superuser.
+ *
+ * @param action what the command does, as in "step down"
+ * @throws ApiError for any other visitor
+ */
+export function requireSuperuser(
+  context: AdminContext,
+  visitor: Visitor,
+  command: string,
+  action: string,
+): string {
+  const id = visitor.ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
+  const name = id && `${id.scheme}:${publicName(context.replica.state, id)}`;
+  const refusal = context.access.refusalOf(visitor);
+  if (refusal === null && isSuperuser(visitor)) return name ?? visitor.address;
+  auditCommand(context, visitor, command, 'failure');
+  throw (
+    refusal ??
+    new ApiError(
+      name === undefined ? 'NOTSIGNEDIN' : 'NOAUTH',
+      `Cannot ${action}: only a superuser may, and ${name === undefined ? 'you are not signed in' : `${name} is none`}.`,
+      'Sign in with the password of DigestAuthenticationProvider.superDigest, or as X509AuthenticationProvider.superUser: the user admin of meerkat init.',
+    )
   );
 }
 

@@ -1,4 +1,5 @@
 import {
+  type ClientRules,
   type NodeId,
   noNode,
   type Replica,
@@ -6,7 +7,7 @@ import {
   rootNode,
   type TreeObserver,
 } from '@meerkat/engine';
-import { type Acl, Perms, parentOf } from '@meerkat/protocol';
+import { type Acl, Perms, parentOf, utf8 } from '@meerkat/protocol';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import { ApiError } from '../base/api-error.ts';
@@ -35,6 +36,7 @@ export class VisitorAccess implements TreeObserver {
 
   /** Returns why the visitor may see no znode at all; null if the ACLs decide. */
   refusalOf(visitor: Visitor): ApiError | null {
+    if (this.#rulesOf(visitor)?.isBlocked === true) return blocked();
     const known = this.#refusals.get(visitor);
     if (known !== undefined) return known;
     const refusal = this.connectionRefusalOf(visitor) ?? schemeRefusal(this.#config, visitor);
@@ -53,9 +55,40 @@ export class VisitorAccess implements TreeObserver {
     if (refusal !== null) throw refusal;
   }
 
+  /** Like `requireAdmitted`, for an answer with paths that are not checked one by one. */
+  requireUnconfined(visitor: Visitor): void {
+    this.requireAdmitted(visitor);
+    this.requireUnrestricted(visitor);
+  }
+
+  /** Throws if a rule blocks or confines the visitor. */
+  requireUnrestricted(visitor: Visitor): void {
+    if (this.#rulesOf(visitor)?.isBlocked === true) throw blocked();
+    if (!this.#isConfined(visitor)) return;
+    throw new ApiError(
+      'NOAUTH',
+      'A rule confines you to your subtrees, and this request is not limited to them.',
+      'Sign in as a superuser, or as a user that is not confined.',
+    );
+  }
+
+  /** Whether a rule keeps a path from the visitor. It must not learn whether the znode exists. */
+  isHidden(visitor: Visitor, path: string): boolean {
+    if (!this.#isConfined(visitor)) return false;
+    const bytes = utf8(path);
+    return this.#rulesOf(visitor)?.mayRead(bytes, 0, bytes.length) === false;
+  }
+
   /** Whether the visitor has one of the permissions in `perms`. */
   isPermitted(visitor: Visitor, node: NodeId, perms: number): boolean {
-    return this.#grants(this.aclOf(node), perms, visitor);
+    const rules = this.#rulesOf(visitor);
+    let left = perms;
+    if (rules?.isConfined === true) {
+      const path = utf8(this.#state.tree.znodes.pathOf(node));
+      if (!rules.mayRead(path, 0, path.length)) return false;
+      if (!rules.mayChange(path, 0, path.length)) left &= Perms.read;
+    }
+    return left !== 0 && this.#grants(this.aclOf(node), left, visitor);
   }
 
   /** Whether the visitor has READ. */
@@ -66,7 +99,8 @@ export class VisitorAccess implements TreeObserver {
   /** Whether the visitor has READ on a path, or on the nearest ancestor of a missing one. */
   mayRead(visitor: Visitor, path: string): boolean {
     const node = this.commits.areAclsCommitted ? this.nearestNode(path) : noNode;
-    return node !== noNode && this.mayReadNode(visitor, node);
+    if (node === noNode || this.isHidden(visitor, path)) return false;
+    return this.#grants(this.aclOf(node), Perms.read, visitor);
   }
 
   /** Whether the visitor may see the name of the znode that had a path after `zxid`. */
@@ -80,7 +114,7 @@ export class VisitorAccess implements TreeObserver {
    * up to the nearest one that has survived.
    */
   visibility(visitor: Visitor, path: string, zxid: number): Visibility {
-    if (!this.commits.areAclsCommitted) return 'nothing';
+    if (!this.commits.areAclsCommitted || this.isHidden(visitor, path)) return 'nothing';
     const { znodes } = this.#state.tree;
     for (const each of lineage(path)) {
       const node = znodes.findString(each);
@@ -97,7 +131,12 @@ export class VisitorAccess implements TreeObserver {
     return 'nothing';
   }
 
-  /** The zxid from which on every client could read every znode; Infinity if it is not known. */
+  /** Like `publicSinceZxid`, but Infinity while a rule keeps znodes from any client. */
+  get uncheckedSinceZxid(): number {
+    return this.#state.rules.inForce.hidesZnodes ? Infinity : this.publicSinceZxid;
+  }
+
+  /** The zxid from which on every ACL lets every client read; Infinity if it is not known. */
   get publicSinceZxid(): number {
     const { acls } = this.#state.tree;
     if (acls.size > adminLimits.publicAclsMax || ![...acls.all()].every(isPublic)) return Infinity;
@@ -111,7 +150,7 @@ export class VisitorAccess implements TreeObserver {
    * @param ids those of its identities that entries can name
    */
   isGrantedByName(visitor: Visitor, perms: number, ids: Visitor['ids'] = visitor.ids): boolean {
-    if (this.refusalOf(visitor) !== null) return false;
+    if (this.refusalOf(visitor) !== null || this.#isConfined(visitor)) return false;
     if (isSuperuser(visitor)) return true;
     if (!this.commits.areAclsCommitted) return false;
     const entries = this.aclOf(rootNode).filter((entry) => this.names(entry, { ids }));
@@ -167,6 +206,14 @@ export class VisitorAccess implements TreeObserver {
     if (znodes.aclId(node) !== znodes.aclId(parent)) this.#keepAcl(node, zxid);
   }
 
+  #rulesOf({ ids }: Visitor): ClientRules | null {
+    return this.#state.rules.inForce.of(ids);
+  }
+
+  #isConfined(visitor: Visitor): boolean {
+    return this.#rulesOf(visitor)?.isConfined === true;
+  }
+
   #keepAcl(node: NodeId, zxid: number): void {
     const acl = this.aclOf(node);
     if (!this.#formerAcls.keeps(acl)) return;
@@ -182,6 +229,11 @@ export class VisitorAccess implements TreeObserver {
 /** Whether a visitor passes every ACL. */
 export function isSuperuser({ ids }: Visitor): boolean {
   return ids.some(({ scheme }) => scheme === 'super');
+}
+
+function blocked(): ApiError {
+  const hint = 'A superuser can see and remove it with meerkat rules.';
+  return new ApiError('FORBIDDEN', 'A rule blocks your address or your user.', hint);
 }
 
 /** Yields a path and its nearest ancestors. */

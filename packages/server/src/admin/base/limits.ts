@@ -169,6 +169,16 @@ export const adminLimits = {
   consBytesMax: 24_000_000,
   /** Number of transactions in one question for their authors. */
   askedAuthorsMax: 5000,
+  /** Rates of costs are those of the current period and of the one before, ms. */
+  costPeriodMs: 4500,
+  /** Number of addresses, of users and of subtrees whose costs are kept for a period. */
+  costNamesMax: 2000,
+  /** Length of the path of such a subtree. */
+  subtreeBytesMax: 256,
+  /** The load from which on `meerkat status` names a client. */
+  heavyLoad: 0.2,
+  /** Time that a change of the rules waits for the other members, ms. */
+  rulesWaitMs: 2000,
   /** Number of ended sessions that are remembered. */
   endedSessionsMax: 10_000,
   /** Number of deleted paths that are remembered of each. */

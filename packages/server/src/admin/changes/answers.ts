@@ -28,7 +28,7 @@ export class ChangeAnswers {
       committedZxid: commits.zxid,
       generation: commits.generation,
       isLive: commits.isLive,
-      publicSinceZxid: access.publicSinceZxid,
+      publicSinceZxid: access.uncheckedSinceZxid,
     };
   }
 
@@ -48,7 +48,7 @@ export class ChangeAnswers {
   readableAfter(visitor: Visitor, purpose: 'read' | 'undo'): number {
     const context = this.#context;
     const { access, commits, config } = context;
-    access.requireAdmitted(visitor);
+    access.requireUnconfined(visitor);
     commits.requireCommittedAcls();
     if (isSuperuser(visitor)) return 0;
     const isOpen = purpose === 'read' || config.admin.options.writes === 'open';

@@ -1,14 +1,11 @@
-import { publicName } from '../../base/public-name.ts';
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { AdminContext } from '../access/admin-context.ts';
-import { auditCommand } from '../access/operator-actions.ts';
-import { isSuperuser } from '../access/visitor-access.ts';
+import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
 import type { Visitor } from '../base/visitor.ts';
 import { LeaderChanger, type NewLeader } from './change-leader.ts';
-import { noSuperuser } from './step-down-errors.ts';
 
 /** Answers the queries about this member of the cluster. */
 export class ClusterAnswers {
@@ -47,13 +44,7 @@ export class ClusterAnswers {
 
   /** Throws unless the visitor is a superuser, and returns its name. */
   admitToStepDown(visitor: Visitor): string {
-    const { access, replica } = this.#context;
-    const id = visitor.ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
-    const name = id && `${id.scheme}:${publicName(replica.state, id)}`;
-    const refusal = access.refusalOf(visitor) ?? (isSuperuser(visitor) ? null : noSuperuser(name));
-    if (refusal === null) return name ?? visitor.address;
-    auditCommand(this.#context, visitor, 'step-down', 'failure');
-    throw refusal;
+    return requireSuperuser(this.#context, visitor, 'step-down', 'step down');
   }
 
   /** Has the leader step down for a superuser, and records the result in the audit log. */

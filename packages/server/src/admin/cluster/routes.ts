@@ -2,6 +2,7 @@ import {
   Cluster,
   ClusterQuery,
   ClusterSettings,
+  type Cost,
   isSet,
   LeaderChange,
   MemberStorage,
@@ -14,6 +15,7 @@ import { Type } from 'typebox';
 import { askMember } from '../../members/ask-member.ts';
 import { compareSettings } from '../../members/compare-settings.ts';
 import { memberPlaces } from '../../members/member-places.ts';
+import { adminLimits } from '../base/limits.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
@@ -25,6 +27,7 @@ import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { clusterBackup } from './cluster-backup.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits } from './cluster-limits.ts';
+import { clusterMemory } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
@@ -36,10 +39,12 @@ export class ClusterRoutes {
   readonly #admin: Admin;
   readonly #feed: SampleFeed;
   readonly #others: OtherMembers;
+  readonly #costs: HeavyClients;
   readonly #surveyor: Surveyor;
   readonly #settings = new SharedRuns(() => this.#compareSettings());
 
-  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers) {
+  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers, costs: HeavyClients) {
+    this.#costs = costs;
     this.#others = others;
     this.#admin = admin;
     this.#feed = feed;
@@ -68,7 +73,7 @@ export class ClusterRoutes {
         isSet(query.fresh) ? this.#surveyor.fresh() : this.#surveyor.recent(),
         this.#largestParent(visitor),
       ]);
-      return this.#describe(survey, parent);
+      return { ...this.#describe(survey, parent), ...(await this.#heavyClients(survey, visitor)) };
     });
     api.get('/cluster/settings', { schema: schemas.settings }, () => this.#settings.current());
     api.get('/cluster/storage', { schema: schemas.storage }, () => ({
@@ -96,6 +101,13 @@ export class ClusterRoutes {
     return await inTime(this.#admin.main.ask('largestParent', visitor));
   }
 
+  /** Asks the members for their costs only if one of them has a client that takes much. */
+  async #heavyClients({ members }: Survey, visitor: Visitor): Promise<Partial<Cluster>> {
+    const loads = members.map(({ figures }) => figures.get('meerkat_highest_client_load') ?? 0);
+    if (loads.reduce((sum, load) => sum + load, 0) < adminLimits.heavyLoad) return {};
+    return { heavyClients: (await inTime(this.#costs.heavyClients(visitor))) ?? [] };
+  }
+
   #describe(survey: Survey, largestParent: string | null): Cluster {
     const { settings } = this.#admin;
     const { facts } = survey;
@@ -114,6 +126,7 @@ export class ClusterRoutes {
       connectString: members.flatMap(({ address }) => address ?? []).join(','),
       explanation: `${headline} ${detail}`,
       limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
+      memory: clusterMemory(survey.members),
       events: [...facts.events],
     };
   }
@@ -130,6 +143,11 @@ export class ClusterRoutes {
     });
     return compareSettings(await Promise.all(members));
   }
+}
+
+/** See `EnsembleCosts`. */
+interface HeavyClients {
+  heavyClients(visitor: Visitor): Promise<Cost[]>;
 }
 
 const schemas = {

@@ -65,12 +65,3 @@ export function stepDownError(cause: Cause, leader = '', wanted?: string): ApiEr
       );
   }
 }
-
-/** @param name the visitor's identity, if it has one */
-export function noSuperuser(name: string | undefined): ApiError {
-  return new ApiError(
-    name === undefined ? 'NOTSIGNEDIN' : 'NOAUTH',
-    `Cannot step down: only a superuser may, and ${name === undefined ? 'you are not signed in' : `${name} is none`}.`,
-    'Sign in with the password of DigestAuthenticationProvider.superDigest, or as X509AuthenticationProvider.superUser: the user admin of meerkat init.',
-  );
-}

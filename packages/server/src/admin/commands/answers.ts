@@ -26,8 +26,10 @@ export class CommandAnswers {
   command(name: CommandName, input: CommandInput): SlicedParts<string> {
     const context = this.#context;
     if (!alwaysAnswered.includes(name)) requireServing(context);
+    const isChange = name.endsWith('_reset') || name === 'set_trace_mask';
+    if (isChange) context.access.requireUnrestricted(input.visitor);
     const payload = commands[name](context, input);
-    if (name.endsWith('_reset') || name === 'set_trace_mask') {
+    if (isChange) {
       auditCommand(context, input.visitor, name, 'error' in payload ? 'failure' : 'success');
     }
     return inParts(commandResponse(name, payload));
@@ -42,6 +44,7 @@ export class CommandAnswers {
   }
 
   resetStatistics(visitor: Visitor): void {
+    this.#context.access.requireUnrestricted(visitor);
     this.#context.view.resetStatistics();
     this.#context.view.resetConnectionStatistics();
     auditCommand(this.#context, visitor, 'stat_reset', 'success');

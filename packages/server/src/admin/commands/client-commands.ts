@@ -31,7 +31,7 @@ export function connections({ words, view }: AdminContext, form: 'brief' | 'full
 
 /** `dump`. A learner does not know when sessions expire. */
 export const dump: Command = ({ view, access }, { visitor }) => {
-  access.requireAdmitted(visitor);
+  access.requireUnconfined(visitor);
   const ownsSessions = view.state === 'standalone' || view.state === 'leader';
   const sets = ownsSessions
     ? [...view.sessionsByExpiry()].filter((set) => set.sessions.length > 0)
@@ -46,13 +46,13 @@ export const dump: Command = ({ view, access }, { visitor }) => {
 
 /** `watches`. */
 export const watches: Command = ({ view, access }, { visitor }) => {
-  access.requireAdmitted(visitor);
+  access.requireUnconfined(visitor);
   return { session_id_to_watched_paths: bySession(view.watchesBySession()) };
 };
 
 /** `watches_by_path`. */
 export const watchesByPath: Command = ({ view, access }, { visitor }) => {
-  access.requireAdmitted(visitor);
+  access.requireUnconfined(visitor);
   const paths = view.watchesByPath();
   return { path_to_session_ids: new Entries(map(paths, ([path, ids]) => [path, map(ids, idOf)])) };
 };

@@ -1,4 +1,4 @@
-import type { Change, History, Session } from '@meerkat/api';
+import type { Change, CostRates, History, Session } from '@meerkat/api';
 import type { SessionEnd } from '../channel/notices.ts';
 
 /**
@@ -6,8 +6,10 @@ import type { SessionEnd } from '../channel/notices.ts';
  * ACLs. Members of different releases ask each other, so fields may only be added.
  */
 export interface MemberQuestions {
-  /** The sessions that are connected to it. */
+  /** The sessions that are connected to it, and those that were. */
   sessions(): Promise<SampledSession[]>;
+  /** The costs of its clients. */
+  costs(): Promise<MemberRates>;
   /** Its records of ended sessions. */
   ends(): Promise<SessionEnd[]>;
   /** For each transaction: its own note as leader, and the last client that it has seen. */
@@ -16,11 +18,18 @@ export interface MemberQuestions {
   history(seconds: number): Promise<History & { readonly nowMs: number }>;
 }
 
-/** An open session, with a counter in place of its rate. */
-export interface SampledSession extends Omit<Session, 'requestsPerSecond'> {
-  /** Requests and pings of its connection. */
+/** An open session, with the counters of its connection in place of the rates. */
+export interface SampledSession extends Omit<Session, keyof CostRates> {
+  /** Requests and pings. */
   readonly received: number | null;
+  /** Absent on ZooKeeper and on earlier releases. */
+  readonly timeMs?: number;
+  readonly bytes?: number;
+  readonly waitedMs?: number;
 }
+
+/** The rates of one member, by name. */
+export type MemberRates = Record<'address' | 'user' | 'subtree', [string, CostRates][]>;
 
 /** The part of a transaction by which its author is found. */
 export interface Stamp {

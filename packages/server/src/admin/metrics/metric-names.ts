@@ -21,6 +21,7 @@ const counters = new Set(
 );
 
 const descriptions: Readonly<Record<string, string>> = {
+  meerkat_acls: 'Number of distinct ACLs.',
   meerkat_accepts_loss: '1 if acceptLossAutomatically is set; else absent.',
   meerkat_ack_stuck_seconds:
     'Time in which a voter has acknowledged none of its waiting proposals.',
@@ -45,6 +46,9 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_watch_replays_total: 'Times that persistent watches got all events that they had missed.',
   meerkat_skipped_watch_replays_total: 'Times that persistent watches were set again without them.',
   meerkat_fair_service_waits_total: 'Times that a busy client had to wait for others.',
+  meerkat_heap_limit_bytes: 'Limit of the JavaScript heap of the main thread.',
+  meerkat_heap_used_bytes:
+    'Estimated size of the ACLs, sessions and other objects that stay in it.',
   meerkat_io_thread_connections: 'Client connections whose sockets are in I/O threads.',
   meerkat_io_thread_failures_total: 'I/O threads that have failed or stopped responding.',
   meerkat_io_thread_moves_total: 'Moves of plain connections to an I/O thread.',
@@ -55,6 +59,9 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_learner_ping_seconds: 'Time from a ping of the leader to the answer of a learner.',
   meerkat_longest_stall_seconds: 'The longest stall of the main thread since the start.',
   meerkat_max_buffer_bytes: 'The value of jute.maxbuffer.',
+  meerkat_memory_limit_bytes: 'Memory of the container or service, or else of the machine.',
+  meerkat_memory_refused_writes_total: 'Writes that were refused because a member had no room.',
+  meerkat_memory_used_bytes: 'Estimated memory for the process, its data, sessions and watches.',
   meerkat_plain_peer_links: 'Connections to other members without TLS.',
   meerkat_quorum_sasl_reload_failed: '1 if changed credentials for members could not be loaded.',
   meerkat_sample_age_seconds: 'Age of these metrics. Grows while the main thread is blocked.',

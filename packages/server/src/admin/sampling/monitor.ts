@@ -37,6 +37,7 @@ export class Monitor implements TimerListener {
   /** Members are not compared by it, so a few requests are enough. */
   readonly #latency = new RecentAverages(adminLimits.latencySeconds, 1);
   readonly #sources: (() => Sample['numbers'])[] = [];
+  readonly #figureSources: (() => [string, number][])[] = [];
 
   /** Publishes a sample without numbers, which stays during the recovery. */
   constructor(parts: MonitoredParts) {
@@ -56,6 +57,11 @@ export class Monitor implements TimerListener {
   /** Adds further gauges and counters to each sample. */
   addNumbers(source: () => Sample['numbers']): void {
     this.#sources.push(source);
+  }
+
+  /** Adds further lines to `figures`. */
+  addFigures(source: () => [string, number][]): void {
+    this.#figureSources.push(source);
   }
 
   onTimer(): void {
@@ -80,6 +86,7 @@ export class Monitor implements TimerListener {
     yield* this.#latency.values();
     yield* this.#averages.values();
     yield* currentFigures(replica, clock.monotonicMs());
+    for (const source of this.#figureSources) yield* source();
   }
 
   facts(): MemberFacts {

@@ -93,6 +93,7 @@ function seriesOf(name: string): string {
 const ownCounters = [
   'meerkat_election_connections_kept',
   'meerkat_fair_service_waits',
+  'meerkat_memory_refused_writes',
   'meerkat_watch_replays',
   'meerkat_skipped_watch_replays',
   'meerkat_audit_dropped_events',

@@ -8,7 +8,7 @@ import type { Sliced, SlicedParts } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { SampledSession } from '../inquiries/questions.ts';
 import { closeSession } from './close-session.ts';
-import { findSession, learnerIdOf, ownMemberId, silentMsOf } from './session-facts.ts';
+import { findSession, learnerIdOf, ownMemberId, silentMsOf, totalsOf } from './session-facts.ts';
 import { SessionRecorder } from './session-recorder.ts';
 import { searchWatches, type WatchSearch } from './watch-search.ts';
 
@@ -144,7 +144,7 @@ export interface SessionSettings {
 }
 
 function sample(
-  { replica, clock }: AdminContext,
+  { replica, clock, network }: AdminContext,
   recorder: SessionRecorder,
   session: Session,
 ): SampledSession {
@@ -173,7 +173,8 @@ function sample(
     memberId: ownMemberId(replica),
     connectedAtMs: Math.round(clock.wallMs() - (nowMs - connection.openedMs)),
     lastOperation: stats.lastType === null ? null : operationName(stats.lastType),
-    received: stats.received,
+    ...totalsOf(connection),
+    unreadBytes: network.unsentBytes(connection.id),
     latencyMs: stats.answered === 0 ? null : stats.totalLatencyMs / stats.answered,
     outstandingRequests: connection.pendingWrites + connection.deferredCount,
     watches: replica.state.watches.watchCountOf(connection.slot),

@@ -50,6 +50,12 @@ export class OpenSessions {
     for (const remote of lists.flatMap(({ listed }) => listed)) {
       const own = known.get(remote.id) ?? (hasLocalSessions ? localSession : undefined);
       if (own === undefined || !isLater(remote, own)) continue;
+      if (remote.state !== 'connected') {
+        // Its client has left that member, which may not have been its last one.
+        if (this.#directory.recall(remote.id) === null)
+          this.#directory.remember(remote.id, { users: [], ...remote });
+        continue;
+      }
       const silentMs = own.connectedAtMs === null ? own.silentMs : null;
       const session = { ...own, silentMs, watches: null, ...remote };
       known.set(session.id, session);

@@ -1,5 +1,5 @@
 import type { Client } from '@meerkat/api';
-import type { ObservedClient, Replica, Session } from '@meerkat/engine';
+import type { ClientConnection, ObservedClient, Replica, Session } from '@meerkat/engine';
 import { publicName } from '../../base/public-name.ts';
 import { adminLimits } from '../base/limits.ts';
 
@@ -9,15 +9,19 @@ export function findSession({ state }: Replica, id: string): Session | undefined
   return state.sessions.get(Number(value >> 32n) | 0, Number(BigInt.asIntN(32, value)));
 }
 
-/** Returns the address of a connection and its first identities, without hashes of passwords. */
+/** Returns the address of a connection and its users. */
 export function clientOf(replica: Replica, { address, port, authIds }: ObservedClient): Client {
-  const users = authIds
+  return { address, port, users: usersOf(replica, authIds) };
+}
+
+/** Returns the first identities of a connection, without hashes of passwords. */
+export function usersOf(replica: Replica, authIds: ObservedClient['authIds']): string[] {
+  return authIds
     .filter(({ scheme }) => scheme !== 'ip' && scheme !== 'super')
     .slice(0, adminLimits.sessionUsersMax)
     .map((id) =>
       `${id.scheme}:${publicName(replica.state, id)}`.slice(0, adminLimits.userNameLengthMax),
     );
-  return { address, port, users };
 }
 
 /** The client of a session that was never connected to this member. */
@@ -45,3 +49,23 @@ export function silentMsOf(replica: Replica, session: Session, nowMs: number): n
     return null;
   return Math.round(nowMs - session.heardMs);
 }
+
+/** The totals of a connection. */
+export interface Totals {
+  readonly received: number;
+  readonly timeMs: number;
+  readonly bytes: number;
+  readonly waitedMs: number;
+}
+
+/** Returns the totals of a connection. */
+export function totalsOf(connection: ClientConnection): Totals {
+  const { stats, settledUnits, unsettledUnits, sendCount, transferredBytes, waitedMs } = connection;
+  const timeMs = (settledUnits + unsettledUnits) * unitMs + sendCount * exchangeMs;
+  return { received: stats.received, timeMs, bytes: transferredBytes, waitedMs };
+}
+
+/** The time for a cost unit of fair service. */
+export const unitMs = 0.0005;
+/** The time for the system calls of a read and a write. */
+const exchangeMs = 0.02;

@@ -40,7 +40,7 @@ export class SessionLists {
       (session) => matchesClient(session, query) && (owners?.has(session.id) ?? true),
     );
     const keyOf = (session: Session): string =>
-      (sort === 'id' ? '' : descendingKey(session[sortFields[sort]])) +
+      (sort === 'id' ? '' : descendingKey(session[sortFields[sort]] ?? null)) +
       session.id.slice(2).padStart(16, '0');
     const { items, next } = pageOf(found, keyOf, { limit: defaultLimit, ...query });
     return { nowMs: Date.now(), total: found.length, next, sessions: items, unlistedMembers };
@@ -99,6 +99,10 @@ function explained({ ephemerals, paths, ...end }: SessionEnd): EndedSession {
 
 const sortFields = {
   requests: 'requestsPerSecond',
+  time: 'timeMsPerSecond',
+  bytes: 'bytesPerSecond',
+  waits: 'waitMsPerSecond',
+  unread: 'unreadBytes',
   latency: 'latencyMs',
   ephemerals: 'ephemerals',
   watches: 'watches',

@@ -27,11 +27,16 @@ export class ConnectionAnswers {
         'Send the request to another member, or try again later.',
       );
     }
-    const stream = new ThreadStream(visitor, (bytes) => {
+    const { address, port, secure, ids } = visitor;
+    const identities = ids.filter(({ scheme }) => scheme === 'x509');
+    // Only a superuser has come so far against a block, and must not wait for its password.
+    const rules = context.replica.state.rules.inForce.of([...ids.slice(0, 1), ...identities]);
+    if (rules?.isBlocked === true)
+      identities.push(...ids.filter(({ scheme }) => scheme === 'super'));
+    const stream = new ThreadStream(secure, identities, (bytes) => {
       if (bytes === null) this.#streams.delete(id);
       context.notify('connectionBytes', { id, bytes });
     });
-    const { address, port, secure } = visitor;
     const portKind = secure ? 'secureClient' : 'client';
     if (!context.listener.accept(stream, { address, port, portKind })) {
       throw new ApiError(

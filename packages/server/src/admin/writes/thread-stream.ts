@@ -1,6 +1,5 @@
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
-import type { Visitor } from '../base/visitor.ts';
 
 /**
  * The connection of a client in the admin thread. It needs no limits of its own, because that
@@ -17,9 +16,13 @@ export class ThreadStream implements ClientStream {
   #isClosed = false;
 
   /** @param post sends bytes to the admin thread, and null at the end */
-  constructor({ secure, ids }: Visitor, post: (bytes: Uint8Array | null) => void) {
+  constructor(
+    secure: boolean,
+    identities: readonly Id[],
+    post: (bytes: Uint8Array | null) => void,
+  ) {
     this.secure = secure;
-    this.identities = ids.filter(({ scheme }) => scheme === 'x509');
+    this.identities = identities;
     this.#post = post;
   }
 

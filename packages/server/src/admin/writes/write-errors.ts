@@ -28,7 +28,10 @@ const answers: Readonly<Record<string, readonly [status: number, hint: string]>>
   NONODE: [404, 'Check the path. A new znode needs its parent.'],
   NODEEXISTS: [409, 'Choose another path, or set the data of this znode with its version.'],
   NOTEMPTY: [409, 'Delete its children first, or add ?recursive.'],
-  QUOTAEXCEEDED: [409, 'Delete other znodes, or raise the quota if there is one.'],
+  QUOTAEXCEEDED: [
+    409,
+    'Delete other znodes, or raise the quota. meerkat status shows if memory is full.',
+  ],
   BADVERSION: [412, 'Read the znode again, compare, and send its new version.'],
   MARSHALLINGERROR: [413, 'Send less in one request. The limit is jute.maxbuffer.'],
   THROTTLEDOP: [429, 'Try again later.'],

@@ -17,6 +17,7 @@ export function findReadable(
   perms: number = Perms.read,
 ): NodeId | Unread {
   access.requireAdmitted(visitor);
+  if (access.isHidden(visitor, path)) return 'unreadable';
   if (!commits.isTreeCommitted) {
     commits.requireCommittedAcls();
     const nearest = access.nearestNode(path);

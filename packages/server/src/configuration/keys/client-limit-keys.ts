@@ -7,7 +7,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'fairServiceQuota',
     integer({ min: 0, unit: 'cost units' }),
     '256',
-    'work per millisecond that a busy connection may cause while others send requests, counted in short reads; 0 for no limit. Only in Meerkat',
+    'work per millisecond that a busy connection may cause while others send a request every millisecond, counted in short reads; 0 for no limit. Only in Meerkat',
     'server.replica.limits.quotaUnits',
   ),
   supported(
@@ -23,6 +23,13 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     '10000',
     'maximum number of live sessions that one address has created at this server; 0 for no limit. Only in Meerkat',
     'server.replica.limits.addressSessionsMax',
+  ),
+  supported(
+    'maxEphemeralsPerSession',
+    integer({ min: 0, unit: 'znodes' }),
+    '250000',
+    'maximum number of ephemeral znodes of a session; further ones fail with QUOTAEXCEEDED; 0 for no limit. Only in Meerkat',
+    'server.replica.limits.sessionEphemeralsMax',
   ),
   supported(
     'maxIdentitiesPerCnxn',

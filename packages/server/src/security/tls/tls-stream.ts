@@ -34,12 +34,12 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
     this.setReading(true);
   }
 
-  override send(bytes: Buffer): boolean {
+  protected override write(bytes: Buffer): boolean {
     // OpenSSL copies a write at once, though Node counts it as unsent until the next turn. Writes
     // in the meantime are queued without a copy.
     const isIdle = this.unsentBytes === 0;
     if (this.#records.isActive) return this.#records.send(bytes) <= 1 && isIdle;
-    return super.send(bytes) || isIdle;
+    return super.write(bytes) || isIdle;
   }
 
   override setReading(reading: boolean): void {

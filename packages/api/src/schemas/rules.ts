@@ -1,0 +1,54 @@
+/** Schemas of `/rules`. */
+import { type Static, Type } from 'typebox';
+import { noOtherFields, nullable, Path, TimeMs } from './common.ts';
+
+const positive = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
+const subtrees = (description: string) => Type.Optional(Type.Array(Path, { description }));
+
+/** A rule. A client has at most one of each kind. */
+export const Rule = Type.Object({
+  kind: Type.Enum(['block', 'limit', 'confine']),
+  client: Type.String({
+    maxLength: 1024,
+    description: 'An address or a user, as in `ip:10.0.3.0/24` or `x509:CN=orders`',
+  }),
+  untilMs: positive('Of block: its end, ms since 1970. Default: none'),
+  requestsPerSecond: positive('Of limit: on each member'),
+  bytesPerSecond: positive('Of limit: requests and replies on each member'),
+  write: subtrees('Of confine: the subtrees that it may read and write'),
+  read: subtrees('Of confine: further subtrees that it may read'),
+});
+export type Rule = Static<typeof Rule>;
+
+/** The body of `POST /rules`. */
+export const RuleBody = Type.Object(
+  { ...Rule.properties, durationMs: positive('Of block, in place of `untilMs`') },
+  noOtherFields,
+);
+export type RuleBody = Static<typeof RuleBody>;
+
+/** The body of `POST /rules/remove`. */
+export const RuleRemoval = Type.Object(
+  { client: Rule.properties.client, kind: Type.Optional(Rule.properties.kind) },
+  noOtherFields,
+);
+export type RuleRemoval = Static<typeof RuleRemoval>;
+
+/** A member that does not apply the table to its clients. */
+export const LaxMember = Type.Object({
+  id: Type.String(),
+  name: Type.String(),
+  reason: Type.Enum(['unsupported', 'no-answer', 'behind'], {
+    description: 'unsupported: it runs ZooKeeper, or an earlier release',
+  }),
+});
+export type LaxMember = Static<typeof LaxMember>;
+
+/** The answer of all routes of `/rules`. */
+export const RuleList = Type.Object({
+  nowMs: TimeMs,
+  rules: Type.Array(Rule, { description: 'Those in force' }),
+  problem: nullable(Type.String(), 'Why a part of the stored table is ignored'),
+  notEnforcedBy: Type.Array(LaxMember),
+});
+export type RuleList = Static<typeof RuleList>;

@@ -1,0 +1,144 @@
+import type { Rule, RuleList } from '@meerkat/api';
+import { laxMemberText, ruleText } from '@meerkat/api/text';
+import { useContext, useState } from 'preact/hooks';
+import { limits } from '../base/limits.ts';
+import { useWriteButton, Visit } from '../data/access.ts';
+import { send } from '../data/request.ts';
+import { useQuery } from '../data/use-query.ts';
+import { language, t } from '../language/translate.ts';
+import { Button, Choice } from '../widgets/buttons.tsx';
+import { ConfirmedButton, WriteDialog } from '../widgets/dialog.tsx';
+import { Field } from '../widgets/fields.tsx';
+import { Empty } from '../widgets/layout.tsx';
+import { Loaded } from '../widgets/loaded.tsx';
+import { Notice } from '../widgets/status.tsx';
+import { type Column, Table } from '../widgets/table.tsx';
+
+/** The rules for users and addresses, and the members that do not enforce them. */
+export function Rules() {
+  const isSuperuser = useContext(Visit).visitor?.superuser === true;
+  return (
+    <Loaded query={useQuery<RuleList>('/rules', limits.listRefreshMs)}>
+      {({ rules, problem, notEnforcedBy, nowMs }) => (
+        <div class="stack">
+          {problem !== null && <Notice tone="critical">{problem}</Notice>}
+          {rules.length > 0 &&
+            notEnforcedBy.map((member) => (
+              <Notice key={member.id} tone="warning">
+                {laxMemberText(member, language.value)}
+              </Notice>
+            ))}
+          <div class="card">
+            {rules.length === 0 ? (
+              <Empty icon="clients" title={t('No rules.')}>
+                {t('A rule blocks, limits or confines a user or an address on all members.')}
+              </Empty>
+            ) : (
+              <Table
+                label={t('Rules')}
+                columns={columnsOf(nowMs, isSuperuser)}
+                rows={rules}
+                keyOf={({ kind, client }) => `${kind} ${client}`}
+              />
+            )}
+          </div>
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+function columnsOf(nowMs: number, isSuperuser: boolean): Column<Rule>[] {
+  const removal = ({ kind, client }: Rule) => (
+    <ConfirmedButton
+      text={t('Remove rule')}
+      onConfirm={() => send('POST', '/rules/remove', { kind, client })}
+    >
+      {t('The rule no longer applies to {client}.', { client })}
+    </ConfirmedButton>
+  );
+  return [
+    { title: t('Client'), kind: 'wide', cell: ({ client }) => client },
+    { title: t('Rule'), cell: ({ kind }) => t(kindTexts[kind]) },
+    { title: t('Effect'), cell: (rule) => ruleText(rule, nowMs, language.value) },
+    ...(isSuperuser ? [{ title: t('Remove'), cell: removal }] : []),
+  ];
+}
+
+/** The button with which a superuser adds a rule. */
+export function AddRule() {
+  const asWriter = useWriteButton();
+  const [isOpen, setOpen] = useState(false);
+  const state = useContext(Visit).visitor?.superuser
+    ? asWriter
+    : { disabled: true, label: t('To change the rules, sign in as a superuser.') };
+  return (
+    <>
+      <Button {...state} onClick={() => setOpen(true)}>
+        {t('Add rule')}
+      </Button>
+      {isOpen && <RuleDialog onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function RuleDialog({ onClose }: { onClose: () => void }) {
+  const [kind, setKind] = useState<Rule['kind']>('block');
+  const [client, setClient] = useState('');
+  const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
+  const submit = async () => {
+    const filled = fields[kind].filter(({ name }) => texts[name]?.trim());
+    const values = filled.map(
+      ({ name, parse }) => [name, parse(texts[name]?.trim() ?? '')] as const,
+    );
+    await send('POST', '/rules', { kind, client: client.trim(), ...Object.fromEntries(values) });
+    onClose();
+  };
+  const options = (['block', 'limit', 'confine'] as const).map(
+    (each) => [each, t(kindTexts[each])] as const,
+  );
+  return (
+    <WriteDialog
+      title={t('Add rule')}
+      submitText={t('Add rule')}
+      canSubmit={client.trim() !== ''}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Choice label={t('Rule')} value={kind} options={options} onChange={setKind} />
+      <Field
+        label={t('Client, as in ip:10.0.3.7 or x509:CN=orders')}
+        value={client}
+        onInput={setClient}
+      />
+      {fields[kind].map(({ name, label }) => (
+        <Field
+          key={name}
+          label={t(label)}
+          value={texts[name] ?? ''}
+          onInput={(text) => setTexts({ ...texts, [name]: text })}
+        />
+      ))}
+    </WriteDialog>
+  );
+}
+
+const kindTexts = { block: 'Block', limit: 'Limit', confine: 'Confine' } as const;
+
+/** A text that is no number stays one, so that the server refuses it. */
+const times = (factor: number) => (text: string) => Math.round(factor * Number(text)) || text;
+const paths = (text: string) => text.split(',').map((path) => path.trim());
+
+const fields = {
+  block: [
+    { name: 'durationMs', label: 'Minutes; empty until it is removed', parse: times(60_000) },
+  ],
+  limit: [
+    { name: 'requestsPerSecond', label: 'Requests per second on each member', parse: times(1) },
+    { name: 'bytesPerSecond', label: 'Bytes per second on each member', parse: times(1) },
+  ],
+  confine: [
+    { name: 'write', label: 'Subtrees that it may write, with commas', parse: paths },
+    { name: 'read', label: 'Subtrees that it may only read, with commas', parse: paths },
+  ],
+} as const;

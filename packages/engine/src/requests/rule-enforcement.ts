@@ -1,0 +1,83 @@
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ConnectionTable } from '../connections/connection-table.ts';
+import type { FairService } from '../connections/fair-service.ts';
+import type { RuleSet } from '../rules/rule-set.ts';
+import type { Session } from '../sessions/session.ts';
+import { CloseXid } from '../sessions/session-observer.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+
+/** Services of `ClientIntake` that `RuleEnforcement` uses. */
+interface EnforcementHost {
+  readonly fairService: FairService;
+  readonly connections: ConnectionTable;
+  refuse(connection: ClientConnection, kind: string, detail: string): void;
+  closeSession(session: Session, xid: number): void;
+}
+
+/**
+ * Keeps the `rules` of each connection current, and closes the connections of blocked clients. Each
+ * member does so for its own clients, whichever program leads.
+ */
+export class RuleEnforcement {
+  readonly #state: ReplicaState;
+  readonly #host: EnforcementHost;
+  #applied: RuleSet;
+  /** Whether a superuser may be known only after the handshake. */
+  readonly #hasLateSuperusers: boolean;
+
+  constructor(state: ReplicaState, host: EnforcementHost) {
+    this.#state = state;
+    this.#host = host;
+    this.#applied = state.rules.inForce;
+    this.#hasLateSuperusers = [...state.schemes].some(
+      ([name, { superusers = [] }]) => name !== 'x509' && superusers.length > 0,
+    );
+  }
+
+  /** Applies a changed table to all connections. Call it after transactions were applied. */
+  refresh(wallMs: number): void {
+    const { rules } = this.#state;
+    rules.refresh(wallMs);
+    if (rules.inForce === this.#applied) return;
+    this.#applied = rules.inForce;
+    for (const connection of Array.from(this.#host.connections.all())) {
+      if (this.#update(connection)) this.#host.refuse(connection, 'blocked', detail);
+    }
+  }
+
+  /**
+   * Applies the rules to a new connection. A superuser with a password can come from a blocked
+   * address, so some of these connections stay until their first request has shown who they are.
+   */
+  onOpened(connection: ClientConnection): void {
+    if (!this.#update(connection)) return;
+    const rules = this.#applied.of(connection.authIds);
+    if (this.#hasLateSuperusers && rules?.admitsSignIn(connection.openedMs) === true) return;
+    this.#host.refuse(connection, 'blocked', detail);
+  }
+
+  /** Applies the rules to a connection that may have gained an identity. */
+  onSignedIn(connection: ClientConnection): void {
+    if (this.#update(connection)) this.reject(connection);
+    // Like the handshake, so that new connections do not get around a limit.
+    else this.#host.fairService.chargeRules(connection, 1, 0);
+  }
+
+  /**
+   * Closes a connection that is known to be blocked only after its handshake, and ends its session.
+   * Otherwise each attempt would extend the session, and keep its locks.
+   */
+  reject(connection: ClientConnection): void {
+    const { session } = connection;
+    this.#host.refuse(connection, 'blocked', detail);
+    if (session !== null) this.#host.closeSession(session, CloseXid.operator);
+  }
+
+  /** Returns whether the connection is blocked. */
+  #update(connection: ClientConnection): boolean {
+    connection.rules = this.#applied.of(connection.authIds);
+    return connection.rules?.isBlocked === true;
+  }
+}
+
+const detail = 'a rule blocks the client: see meerkat rules';

@@ -1,0 +1,58 @@
+import { ErrorCode, type Id, utf8 } from '@meerkat/protocol';
+import { noNode, type Tree } from '../tree/tree.ts';
+import { parseRules, rulesPath, rulesRoot, type StoredRules } from './rule-format.ts';
+import { isSuperuser, RuleSet } from './rule-set.ts';
+
+/** Reads the rules from the tree, and guards the znodes that store them. */
+export class RuleTable {
+  /** The last transaction that has changed the table; 0 without a table. */
+  zxid = 0;
+  stored: StoredRules = noRules;
+  inForce: RuleSet = new RuleSet([], 0);
+  readonly #tree: Tree;
+
+  constructor(tree: Tree) {
+    this.#tree = tree;
+  }
+
+  /** Replaces `inForce` if the table has changed, or a block has ended. */
+  refresh(wallMs: number): void {
+    const { znodes } = this.#tree;
+    const node = znodes.find(tablePath, 0, tablePath.length);
+    const zxid = node === noNode ? 0 : znodes.mzxid(node);
+    if (zxid !== this.zxid) {
+      this.zxid = zxid;
+      this.stored = zxid === 0 ? noRules : parseRules(znodes.copyData(node) ?? noData);
+    } else if (wallMs < this.inForce.endMs) return;
+    this.inForce = new RuleSet(this.stored.rules, wallMs);
+  }
+
+  /** Whether `bytes[start, end)` is a path in the subtree of the rules. */
+  covers(bytes: Uint8Array, start: number, end: number): boolean {
+    const { length } = rootPath;
+    if (end - start < length || (end - start > length && bytes[start + length] !== slash)) {
+      return false;
+    }
+    for (let at = 1; at < length; at++) if (bytes[start + at] !== rootPath[at]) return false;
+    return true;
+  }
+
+  /** Whether only a superuser may change a path, and `ids` are not those of one. */
+  forbids(ids: readonly Id[], bytes: Uint8Array, start: number, end: number): boolean {
+    return this.covers(bytes, start, end) && !isSuperuser(ids);
+  }
+
+  /** Checks a write of data to a path that it `covers`. */
+  checkWrite(ids: readonly Id[], path: Uint8Array, data: Uint8Array): ErrorCode {
+    if (!isSuperuser(ids)) return ErrorCode.noAuth;
+    const isTable = path.length === tablePath.length && path.every((b, at) => b === tablePath[at]);
+    const isInvalid = isTable && parseRules(data).problem !== null;
+    return isInvalid ? ErrorCode.badArguments : ErrorCode.ok;
+  }
+}
+
+const noRules: StoredRules = { rules: [], problem: null };
+const noData = new Uint8Array(0);
+const rootPath = utf8(rulesRoot);
+const tablePath = utf8(rulesPath);
+const slash = 0x2f;

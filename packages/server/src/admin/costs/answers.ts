@@ -1,0 +1,32 @@
+import type { AdminContext } from '../access/admin-context.ts';
+import type { Sliced } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { MemberRates } from '../inquiries/questions.ts';
+import { CostMeter } from './cost-meter.ts';
+
+/** Answers the queries about the costs of this member's clients. */
+export class CostAnswers {
+  readonly #context: AdminContext;
+  readonly #meter: CostMeter;
+
+  constructor(context: AdminContext) {
+    this.#context = context;
+    this.#meter = new CostMeter(context.replica, context.clock);
+    context.monitor.addFigures(() => [['meerkat_highest_client_load', this.#meter.highestLoad]]);
+  }
+
+  costRates(): MemberRates {
+    return this.#meter.rates();
+  }
+
+  /** Returns the first `limit` of the paths that the visitor can read. */
+  *readablePaths(visitor: Visitor, paths: readonly string[], limit: number): Sliced<string[]> {
+    const readable: string[] = [];
+    for (const path of paths) {
+      if (readable.length === limit) break;
+      if (this.#context.access.mayRead(visitor, path)) readable.push(path);
+      yield;
+    }
+    return readable;
+  }
+}

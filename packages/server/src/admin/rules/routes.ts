@@ -1,0 +1,120 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { type LaxMember, noOtherFields, RuleBody, RuleList, RuleRemoval } from '@meerkat/api';
+import type { Rule } from '@meerkat/engine';
+import type { FastifyRequest } from 'fastify';
+import { Type } from 'typebox';
+import { rulesQuestion } from '../../members/inquiry.ts';
+import type { MemberPlace } from '../../members/member-places.ts';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Visitor } from '../base/visitor.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { Api } from '../http/api.ts';
+import { requireWriter } from '../identity/require-writer.ts';
+import type { OtherMembers } from '../inquiries/other-members.ts';
+import type { WriteSessions } from '../writes/write-sessions.ts';
+import { changeRules, withRule } from './change-rules.ts';
+
+/** Registers `/rules`. */
+export function ruleRoutes(
+  api: Api,
+  admin: Admin,
+  sessions: WriteSessions,
+  others: OtherMembers,
+): void {
+  const list = async (visitor: Visitor, waitMs = 0): Promise<RuleList> => {
+    const { zxid, rules, problem } = await admin.main.ask('storedRules', visitor);
+    const lax = others.places.map((place) => awaitRules(others, place, zxid, waitMs));
+    const notEnforcedBy = (await Promise.all(lax)).flat();
+    const nowMs = Date.now();
+    const current = (rules as RuleList['rules']).filter(
+      ({ untilMs = Infinity }) => untilMs > nowMs,
+    );
+    return { nowMs, rules: current, problem, notEnforcedBy };
+  };
+  const change = async (
+    request: FastifyRequest & { body: RuleRemoval },
+    operation: 'setRule' | 'removeRule',
+    edit: (rules: readonly Rule[]) => readonly Rule[],
+  ): Promise<RuleList> => {
+    // The advice of `requireWriter` would be to sign in as any user.
+    await admin.main.ask('admitToRules', request.visitor);
+    await requireWriter(admin, request);
+    if (operation === 'setRule') await admin.main.ask('checkRuleClient', request.body.client);
+    await sessions.run(request, (zk) => changeRules(zk, edit));
+    await admin.main.ask(
+      'onRulesChanged',
+      request.visitor,
+      operation,
+      JSON.stringify(request.body),
+    );
+    return list(request.visitor, adminLimits.rulesWaitMs);
+  };
+  api.get('/rules', { schema: schemas.list }, ({ visitor }) => list(visitor));
+  api.post('/rules', { schema: schemas.set }, (request) =>
+    change(request, 'setRule', (rules) => withRule(rules, ruleOf(request.body))),
+  );
+  api.post('/rules/remove', { schema: schemas.remove }, (request) =>
+    change(request, 'removeRule', (rules) => without(rules, request.body)),
+  );
+}
+
+/** The result is validated with the table. */
+function ruleOf({ durationMs, ...rule }: RuleBody): Rule {
+  const lists = rule.kind === 'confine' && { write: [], read: [] };
+  const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
+  const { kind, client } = rule;
+  return Object.assign({ kind, client }, lists, rule, end) as Rule;
+}
+
+/** Without a kind, the end of a block could also end a confinement by mistake. */
+function without(rules: readonly Rule[], { client, kind }: RuleRemoval): Rule[] {
+  const found = rules.filter((rule) => rule.client === client && rule.kind === (kind ?? rule.kind));
+  const kinds = new Set(found.map((rule) => rule.kind));
+  if (kinds.size === 1) return rules.filter((rule) => !found.includes(rule));
+  if (kinds.size > 1) {
+    const hint = `Add the kind: ${[...kinds].join(' or ')}.`;
+    throw new ApiError('BADARGUMENTS', `Cannot remove a rule: ${client} has several.`, hint);
+  }
+  const message = `Cannot remove a rule: ${client} has none${kind ? ` to ${kind}` : ''}.`;
+  throw new ApiError('NOTFOUND', message, 'Name the client as the list of the rules does.');
+}
+
+/** Waits until a member has the table of `zxid`. Returns the member if it does not. */
+async function awaitRules(
+  others: OtherMembers,
+  { id, name }: MemberPlace,
+  zxid: number,
+  waitMs: number,
+): Promise<LaxMember[]> {
+  for (const endMs = performance.now() + waitMs; ; await delay(adminLimits.surveyPauseMs)) {
+    const result = await others.askText(id, rulesQuestion);
+    const lax = (reason: LaxMember['reason']): LaxMember[] => [{ id: String(id), name, reason }];
+    if (typeof result === 'string') return lax(result === 'unsupported' ? result : 'no-answer');
+    if (Number(result.answer) >= zxid) return [];
+    if (performance.now() >= endMs) return lax('behind');
+  }
+}
+
+const ofChange = {
+  description: 'Needs a superuser. Waits up to two seconds for the other members.',
+  querystring: Type.Object({}, noOtherFields),
+  response: { 200: RuleList },
+};
+
+const schemas = {
+  list: {
+    summary: 'The rules for users and addresses, and the members that do not enforce them',
+    response: { 200: RuleList },
+  },
+  set: {
+    summary: 'Adds a rule, or replaces that of its kind and client',
+    body: RuleBody,
+    ...ofChange,
+  },
+  remove: {
+    summary: 'Removes a rule. A client with several needs the kind',
+    body: RuleRemoval,
+    ...ofChange,
+  },
+};
