@@ -18,7 +18,7 @@ const engineKeys = new Set(
   fuzzyZxid coveredZxid paceZxid paceTick sharedZxid oldestZxid lastHeardHalfTick deadlineTick
   clearMessages proposedMembers lookingVote selectMembers skippedSnapshots pingSearchesPerTimeout
   allowSaslFailedClients certificateScheme saslSuperusers anySaslUserId requiredSchemes
-  listenOnAllIps decreaseRatio dropIncrease dropDecrease claimText loggedText`.split(/\s+/),
+  decreaseRatio dropIncrease dropDecrease claimText loggedText`.split(/\s+/),
 );
 
 /** Quantities and settings. A trace has those that the simulator names, and those of elections. */

@@ -75,7 +75,7 @@ export const experiments: readonly Experiment[] = [
   },
   {
     fault: 'parent-not-told',
-    seed: 4,
+    seed: 9,
     title: { en: 'Delete in silence', zh: '悄悄删除' },
     change: {
       en: 'Deleting a znode does not fire the watches on the children of its parent.',

@@ -8,7 +8,11 @@ import { zkCliDialect } from '../zkcli-dialect.ts';
 
 /** Runs a shell with a server in memory, and records its output. */
 export class ShellScript {
-  readonly server = new InProcessServer({ config: { extendedTypesEnabled: true } }).start();
+  /** Its time does not pass, so no client may have to wait for fair service. */
+  readonly server = new InProcessServer({
+    config: { extendedTypesEnabled: true },
+    limits: { quotaUnits: 0 },
+  }).start();
   readonly shell: Shell;
   /** All clients; the last one is the current one. */
   readonly clients: ZooKeeper[] = [];

@@ -14,6 +14,9 @@ function rootsOf(setup: Setup): Record<string, string> {
     'missed-write': 'start all, kill 1, kill all',
     'missed-epoch': `start all, kill ${voters}, write, kill all`,
     ...(hasTwoLists(setup) && { 'one-restarted': 'start all, kill 1, list 1' }),
+    ...(lists === 'replacing' && {
+      'founded-again': `start all, kill 1, list 1, kill all, wipe 1, list ${voters + 1}`,
+    }),
     ...(lists === 'growing' && {
       'half-grown': halfGrown,
       'growth-undone': `${halfGrown}, kill ${voters}, kill 1, list 1, kill 1`,
@@ -60,6 +63,7 @@ export const gatePlans: readonly string[] = [
   '2 autocreate growing; steps list; depth 2; from half-grown',
   '2 autocreate growing; steps wipe; disks 1; depth 2; from growth-undone',
   '3 autocreate replacing; steps list; depth 2; from one-restarted',
+  '3 autocreate replacing; steps list; depth 1; from founded-again',
   '4 init dynamic; steps reconfig; depth 1; from serving',
   '2; steps wipe; depth 2; crashes 2; disks 1; from stopped',
 ];

@@ -24,7 +24,8 @@ const undrawn: Record<string, string> = {
     limits.responseBytesMax limits.aclCharactersMax limits.authIdBytesMax limits.identityConnectionsMax
     limits.addressSessionsMax limits.watchesMax limits.watchBytesMax limits.connectionWatchesMax
     limits.connectionWatchBytesMax limits.repeatedEventsMax limits.transactionEventsMax limits.replayBytesMax
-    limits.replayListBytesMax limits.connectionReplayUnitsMax limits.keeperFrameBytesMax limits.keeperReadBytesMax`,
+    limits.replayListBytesMax limits.connectionReplayUnitsMax limits.keeperFrameBytesMax limits.keeperReadBytesMax
+    limits.sessionEphemeralsMax`,
   'Simulated clients use neither TLS nor SASL, and the model has one digest scheme': `
     digestAuth.enabled digestAuth.algorithm digestAuth.superDigest access.x509Enabled access.x509Superuser
     access.certificateScheme access.saslEnabled access.saslSuperusers access.anySaslUserId access.ensembleNames

@@ -158,7 +158,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-leader-serves',
     fault: 'a leader that has lost its quorum keeps serving',
-    detectedBy: { seed: 10 },
+    detectedBy: { seed: 4 },
     file: 'engine/replication/leader/leader.js',
     find: "return this.#end({ code: 'quorumLost' });",
     replace: 'return;',

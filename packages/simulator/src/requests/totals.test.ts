@@ -63,7 +63,7 @@ test('one client cannot fill the memory with long paths that it watches', () => 
 });
 
 test('the server stops reading from writers when too many bytes wait for the disk', () => {
-  const limits = { pendingBytesMax: megabyte };
+  const limits = { pendingBytesMax: megabyte, writeWindowBytesMin: 100 * megabyte };
   const server = new InProcessServer({ limits, disk: { latencyMs: 50 } }).start();
   const clients = [1, 2, 3, 4].map(() => ScriptedClient.open(server));
   server.advance(5000);
