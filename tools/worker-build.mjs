@@ -10,12 +10,12 @@ const innerKeysOfSeeds =
 
 /** Further keys of the engine's own objects, which no worker writes or shows. */
 const engineKeys = new Set(
-  `lastProcessedZxid dataStart dataEnd authIds authStart durableZxids identityConnections pathLength
+  `lastProcessedZxid dataStart dataEnd authIds authStart identityConnections pathLength
   offersKeeperWrites recentChanges ephemeralError unnamedPaths parentDigest admitSession hashSeed
   idsByScheme longLists signIns failedRemovals averagedPauses writeShares lightDivisor statsPath
   limitsPath toFollowers toObservers replaceSmallFile writePath writeRecord skipRecord aclId parentOf
-  digestHash lastType lastXid endOffset requestRoll confirmEpoch aloneZxid neededZxid acceptedZxid
-  fuzzyZxid coveredZxid paceZxid paceTick sharedZxid oldestZxid lastHeardHalfTick deadlineTick
+  digestHash lastType lastXid endOffset requestRoll confirmEpoch neededZxid
+  coveredZxid paceZxid paceTick sharedZxid oldestZxid lastHeardHalfTick deadlineTick
   clearMessages proposedMembers lookingVote selectMembers skippedSnapshots pingSearchesPerTimeout
   allowSaslFailedClients certificateScheme saslSuperusers anySaslUserId requiredSchemes
   decreaseRatio dropIncrease dropDecrease claimText loggedText`.split(/\s+/),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { CostList } from '@meerkat/api';
 import { NoAuthError } from '@meerkat/client';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { runMeerkat } from '../../harness/meerkat.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { Abuser } from '../../support/applications/abuses.ts';
@@ -76,7 +76,7 @@ async function assertHidden(ensemble: InitEnsemble): Promise<void> {
 /** Runs each abuse until `top` names the user and both applications have made progress. */
 async function abuse(ensemble: InitEnsemble, untilProgress: () => Promise<unknown>): Promise<void> {
   const meerkat = async (...args: string[]): Promise<string> =>
-    (await runMeerkatOk(args, { cwd: ensemble.machine(1) })).stdout;
+    (await runMeerkat(args, { cwd: ensemble.machine(1) })).stdout;
   const abuser = new Abuser(ensemble.clientPort(2), ensemble.tlsOf('noisy'), '/apps/noisy');
   await abuser.prepare();
   for (const [name, each] of Object.entries(abuser.abuses)) {

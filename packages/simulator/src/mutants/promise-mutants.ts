@@ -48,7 +48,7 @@ export const promiseMutants: readonly Mutant[] = [
     detectedBy: { seed: 8 },
     file: 'engine/connections/fair-service.js',
     find: 'this.#delay(account, waitMs);',
-    replace: '',
+    replace: ';',
   },
   {
     name: 'quota-too-large',
