@@ -5,7 +5,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-past-commit',
     fault: 'the archiver stores all logged transactions, also those that are not committed',
-    detectedBy: { seed: 3 },
+    detectedBy: { seed: 6 },
     file: 'archive/archiver/archiver.js',
     find: 'let segments = this.#log.segments(position, progress);',
     replace:
@@ -22,7 +22,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-trusts-new-epoch',
     fault: 'the archiver takes the first transaction of an epoch for the successor of any other',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 36 },
     file: 'archive/base/gaps.js',
     find: 'newest === undefined ? snapshots.length === 0 : newest.zxid <= last',
     replace: 'true',

@@ -8,7 +8,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'ring-loses-its-newest',
     fault: 'a growing ring of transactions loses the origin of the newest one',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 4 },
     file: 'engine/requests/writes/pending-transactions.js',
     find: 'for (let i = this.#head; i < this.#tail; i++) {',
     replace: 'for (let i = this.#head; i < this.#tail - 1; i++) {',

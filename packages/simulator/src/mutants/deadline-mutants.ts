@@ -49,7 +49,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'moved-client-costs-the-link',
     fault: 'a leader disconnects a learner that revalidates a session',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 2 },
     file: 'engine/replication/wire/session-packets.js',
     find: 'data.remaining < sessionReportBytes',
     replace: 'data.remaining <= sessionReportBytes',

@@ -24,7 +24,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'pause-rounded-up',
     fault: 'a pause of the leader gives every session more time than it took',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 5 },
     file: 'engine/sessions/running-time.js',
     find: 'this.#pausedMs += passedMs - runMs;',
     replace: 'this.#pausedMs += Math.ceil(Math.round(passedMs - runMs) / 2000) * 2000;',

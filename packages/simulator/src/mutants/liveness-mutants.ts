@@ -88,7 +88,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-quorum-noticed-late',
     fault: 'a leader notices a silent quorum only when it has dropped its followers',
-    detectedBy: { seed: 61 },
+    detectedBy: { seed: 79 },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'onSilent() {',
     replace: 'onSilent() { if (this.#leader.servingSinceMs > 0) return;',

@@ -13,7 +13,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-new-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the new voters alone',
-    detectedBy: { seed: 75 },
+    detectedBy: { seed: 90 },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
     replace:

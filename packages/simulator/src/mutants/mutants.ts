@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'new-leader-acked-at-once',
     fault: 'NEWLEADER is acknowledged before the history is durable',
-    detectedBy: { seed: 7 },
+    detectedBy: { seed: 8 },
     file: 'engine/replication/learner/learner.js',
     find: 'context.storage.barrier((error) => {\n            if (this.#phase !== ',
     replace: '((done) => done(null))((error) => {\n            if (this.#phase !== ',
@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshot-onto-old-tree',
     fault: 'a snapshot from the leader is loaded on top of the old state',
-    detectedBy: { seed: 5 },
+    detectedBy: { seed: 8 },
     file: 'engine/database/database.js',
     find: 'this.#state.tree.reset();\n        this.#state.sessions.clear();',
     replace: 'this.#state.tree.reset();',
@@ -174,7 +174,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'election-by-id',
     fault: 'votes are compared by id alone',
-    detectedBy: { seed: 35 },
+    detectedBy: { seed: 53 },
     file: 'engine/election/vote.js',
     find: 'if (a.zxid !== b.zxid)\n        return a.zxid > b.zxid;',
     replace: '',
@@ -286,7 +286,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'missed-events-not-made-up',
     fault: 'a reconnecting client does not receive the events that it missed',
-    detectedBy: { seed: 5 },
+    detectedBy: { seed: 13 },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
     replace: 'if',

@@ -82,7 +82,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'identities-not-forwarded',
     fault: 'a learner forwards requests without the identities of their client',
-    detectedBy: { seed: 1 },
+    detectedBy: { seed: 3 },
     file: 'engine/replication/wire/forwarded-request.js',
     find: 'endPacket(writer, packet, request.authIds);',
     replace: 'endPacket(writer, packet, []);',

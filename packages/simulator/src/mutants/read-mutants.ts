@@ -13,7 +13,7 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'read-joins-round-under-way',
     fault: 'a linearizable read is answered by a round that began before it arrived',
-    detectedBy: { seed: 27 },
+    detectedBy: { seed: 53 },
     file: 'engine/requests/read-rounds.js',
     find: 'return round;',
     replace: 'return this.#isUnderWay && this.#present.push(connection) ? this.#begun : round;',

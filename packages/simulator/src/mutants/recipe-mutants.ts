@@ -14,7 +14,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-replaced-unlisted',
     fault: 'a cache does not watch the children of a znode that was replaced',
-    detectedBy: { seed: 17 },
+    detectedBy: { seed: 26 },
     file: 'client/recipes/caches/cached-znodes.js',
     find: "withChildren || (isNew && method === 'oneShot')",
     replace: 'withChildren',
@@ -23,7 +23,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-snapshot-early',
     fault: 'a snapshot does not wait until the cache is in sync',
-    detectedBy: { seed: 2 },
+    detectedBy: { seed: 4 },
     file: 'client/recipes/caches/znode-cache.js',
     find: 'await this.whenInStep(signal);\n            for (',
     replace: 'for (',
@@ -41,7 +41,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'count-again',
     fault: 'an addition is repeated although it may have happened',
-    detectedBy: { seed: 18 },
+    detectedBy: { seed: 20 },
     file: 'client/recipes/values/atomic-value.js',
     find: 'return;\n        throw error;',
     replace: 'return;',
@@ -77,7 +77,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'reserved-time-ignored',
     fault: 'the next holder of a worker id ignores the reserved time',
-    detectedBy: { seed: 32 },
+    detectedBy: { seed: 34 },
     file: 'client/recipes/ids/snowflake-ids.js',
     find: 'Math.max(before.untilMs, epochMs)',
     replace: 'epochMs',
@@ -86,7 +86,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'given-back-unseen',
     fault: "a release deletes another client's znode",
-    detectedBy: { seed: 21 },
+    detectedBy: { seed: 26 },
     file: 'client/recipes/primitives/znodes.js',
     find: 'if (!isOwn(await syncAndRead(zk, path)))',
     replace: 'if (false)',
@@ -104,7 +104,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'decided-twice',
     fault: 'a decision can be replaced',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 9 },
     file: 'client/recipes/transactions/transaction-record.js',
     find: "{ op: 'setData', path, data, version: 0 }",
     replace: "{ op: 'setData', path, data }",

@@ -14,7 +14,7 @@ export const replayMutants: readonly Mutant[] = [
     name: 'watch-set-after-replay',
     fault:
       'persistent watches are set after the next turn with a transaction, not with their replay',
-    detectedBy: { seed: 8 },
+    detectedBy: { seed: 11 },
     file: 'engine/requests/read-dispatcher.js',
     find: 'counters.watchReplays++;',
     replace: `{

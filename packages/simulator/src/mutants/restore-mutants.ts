@@ -30,7 +30,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-ignores-old-disk',
     fault: 'a restore raises numbers only above those in the store',
-    detectedBy: { seed: 27 },
+    detectedBy: { seed: 29 },
     file: 'archive/restore/plan-restore.js',
     find: 'new LaterHistory(targetZxid, numbers, stored.last)',
     replace: 'new LaterHistory(targetZxid, null, stored.last)',
@@ -38,7 +38,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-without-allowance',
     fault: 'a restore without old disks does not skip ahead',
-    detectedBy: { seed: 11 },
+    detectedBy: { seed: 14 },
     file: 'archive/restore/plan-restore.js',
     find: 'const defaultSkipAhead = 1000;',
     replace: 'const defaultSkipAhead = 0;',

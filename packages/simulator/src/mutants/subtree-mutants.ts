@@ -5,7 +5,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',
     fault: 'the writes of a plan expect any version',
-    detectedBy: { seed: 23 },
+    detectedBy: { seed: 34 },
     file: 'archive/subtree/schedule.js',
     find: 'const version = this.#plan.present.get(path)?.version ?? 0;',
     replace: 'const version = -1;',
@@ -53,7 +53,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-repeated',
     fault: 'a part without a reply counts as not written',
-    detectedBy: { seed: 9 },
+    detectedBy: { seed: 12 },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'true',
@@ -61,7 +61,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-dropped',
     fault: 'a part without a reply counts as written',
-    detectedBy: { seed: 32 },
+    detectedBy: { seed: 36 },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'false',
@@ -69,7 +69,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'skipped-forgotten',
     fault: 'a resume does not report what earlier runs have skipped',
-    detectedBy: { seed: 50 },
+    detectedBy: { seed: 51 },
     file: 'archive/subtree/plan-rest.js',
     find: 'progress.skipped ?? []',
     replace: '[]',
@@ -77,7 +77,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
-    detectedBy: { seed: 19 },
+    detectedBy: { seed: 66 },
     file: 'archive/subtree/run-plan.js',
     find: 'if (progress.session === undefined)',
     replace: 'if (true)',
@@ -93,7 +93,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'acl-versions-forgotten',
     fault: 'a resume does not raise the ACL versions of the znodes of earlier runs',
-    detectedBy: { seed: 19 },
+    detectedBy: { seed: 22 },
     file: 'archive/subtree/schedule.js',
     find: 'plan.earlierEdits ?? []',
     replace: '[]',
