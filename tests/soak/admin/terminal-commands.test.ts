@@ -94,10 +94,10 @@ peerTest(
     const own = await startAdminServer(sessionKeys);
     t.after(() => own.server.kill());
     const terminal = new PseudoTerminal(t, `meerkat top -i 1 --timeout 60 -u ${own.url}`);
-    await terminal.expect(/sort: requests/);
+    await terminal.expect(/sort: load/);
     const { zk, id } = await openClient(t, own.server.connectString);
     await terminal.expect(RegExp(id));
-    await terminal.type('s', /sort: latency/);
+    await terminal.type('s', /sort: requests/);
     await terminal.type(' ', /space resume/);
     await zk.close();
     await own.server.kill();

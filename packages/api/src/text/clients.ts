@@ -23,8 +23,9 @@ export function percentText(share: number): string {
   return `${share < 0.1 ? (100 * share).toFixed(1) : countText(100 * share)} %`;
 }
 
-/** Says what a client costs most: `3.6 MB/s`. */
+/** Says what a client costs most: `3.6 MB/s`. A load that rounds to 0 has no cause. */
 export function causeText(cost: Cost, language: Language): string {
+  if (cost.load < 0.0005) return '-';
   const value = cost[costFields[cost.cause as CostKind] ?? 'requestsPerSecond'];
   const [count, bytes, time] = [countText(value), bytesText(value), percentText(value / 1000)];
   const texts: Record<string, Record<Language, string>> = {
