@@ -59,10 +59,13 @@ data:
   start.sh: |
     export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
-  # Waits up to a minute until the other members are a quorum without this one.
+  # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
   before-stop.sh: |
-    until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop; do
-      ((SECONDS < 60)) || exit 1
+    until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
+      answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
+      [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
+    }; do
+      ((SECONDS < 180)) || exit 1
       sleep 1
     done
 
@@ -120,7 +123,7 @@ spec:
         checksum/config: 09cbbf747a43e5795411ffb727cb5f1882b6501260cb7cd6d8fe556ae4fec002
         meerkat/members: "3"
     spec:
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 210
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:

@@ -176,8 +176,8 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init member set-up ensemble source subtree backup restore
-    files doctor/probes doctor/checks doctor history undo accept-loss`,
+    shell/friendly shell completion bench init member service ensemble source subtree backup restore
+    set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness
     branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup explorer`,

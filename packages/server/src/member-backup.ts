@@ -4,6 +4,7 @@ import { errorText } from '@meerkat/protocol';
 import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
 import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
 import { backupFigures } from './backup/backup-figures.ts';
+import { FirstData } from './backup/first-data.ts';
 import { serverLimits } from './base/limits.ts';
 import { mntr } from './four-letter-words/monitor-word.ts';
 import { srvr } from './four-letter-words/status-words.ts';
@@ -19,6 +20,8 @@ export interface BackupParts {
   readonly inquirer: Pick<Inquirer, 'ask'>;
   /** The leader that this member serves with. */
   leaderId(): number | null;
+  /** Asks the owner of the server to close it and to start a new one. */
+  restart(): void;
   /** Its timers end with the server. */
   readonly clock: Clock;
   readonly log: Log;
@@ -42,7 +45,7 @@ export class MemberBackup implements TimerListener {
    * @param launcher see `ArchiverProcess`; null in a program that embeds the server
    */
   async start(launcher: readonly string[] | null): Promise<void> {
-    const { words, clock, log } = this.#parts;
+    const { words, replica, clock, log } = this.#parts;
     const { store } = words.config.backup;
     await this.#read();
     if (store === null) return;
@@ -51,8 +54,12 @@ export class MemberBackup implements TimerListener {
         'backup.store starts no archiver in an embedded server: use the command `meerkat server`, or run `meerkat backup run` beside this one',
       );
     }
-    this.#process = new ArchiverProcess(launcher, this.#answering(store), clock, log);
+    const firstData = FirstData.of(replica.member, store, clock, () => this.#parts.restart());
+    const answering = this.#answering(store, firstData !== null);
+    this.#process = new ArchiverProcess(launcher, answering, clock, log);
+    this.#process.onStoreChecked = (hasBackup) => firstData?.onAnswer(hasBackup);
     this.#process.onTimer();
+    await firstData?.checked;
   }
 
   /** Begins to watch, when the data is loaded. */
@@ -100,10 +107,10 @@ export class MemberBackup implements TimerListener {
     }
   }
 
-  #answering(store: string): Answering {
+  #answering(store: string, hasFirstData: boolean): Answering {
     const { words } = this.#parts;
     return {
-      job: () => jobOf(words.config, store),
+      job: () => ({ ...jobOf(words.config, store), hasFirstData }),
       srvr: () => answerText(srvr, words),
       mntr: () => answerText(mntr, words),
       joinedStores: () => this.#storesOfOthers(),

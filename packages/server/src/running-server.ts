@@ -12,7 +12,10 @@ export interface RunningServer {
   readonly replica: Replica;
   /** Resolves when the server has to stop because of an error; never after `close`. */
   readonly failed: Promise<ExitCode>;
-  /** Resolves when a restore has replaced the files: close this server and start a new one. */
+  /**
+   * Resolves when the files have to be loaded anew, as after a restore: close this server and start
+   * a new one.
+   */
   readonly restored: Promise<'restored'>;
   /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
   close(): Promise<void>;

@@ -69,6 +69,7 @@ export class Server implements RunningServer {
   readonly #authors: AuthorLog | null;
   readonly #locks: readonly DataDirectoryLock[];
   readonly #clock = new NodeClock();
+  readonly #startTimeMs = this.#clock.wallMs();
   readonly #disk = new NodeDisk(
     (bytes) => this.#admin?.health.onRead(bytes),
     (isBlocked) => this.#admin?.health.onDiskCall(isBlocked),
@@ -274,7 +275,8 @@ export class Server implements RunningServer {
   #createBackup(words: WordContext, inquirer: Inquirer): MemberBackup {
     const [replica, clock, log] = [this.replica, this.#clock, this.#log];
     const leaderId = () => this.#events.leaderId;
-    return new MemberBackup({ words, replica, inquirer, leaderId, clock, log });
+    const restart = () => this.#resolveRestored();
+    return new MemberBackup({ words, replica, inquirer, leaderId, restart, clock, log });
   }
 
   #answerAt({ answers }: InquiryDesk): void {
@@ -366,6 +368,7 @@ export class Server implements RunningServer {
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
+        ['meerkat_start_time_ms', this.#startTimeMs],
         ...this.#backup.figures(),
         ...this.#memory.figures(),
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],

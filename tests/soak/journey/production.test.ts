@@ -11,13 +11,18 @@ peerTest(
     const step = async (name: string, sessions: number, action: () => Promise<unknown>) => {
       t.diagnostic(name);
       await action();
-      await journey.checkWrites(sessions);
+      const waitMs = await journey.checkWrites(sessions);
+      t.diagnostic(`the longest wait for a write: ${waitMs} ms`);
+      // A lost leader or quorum would cost at least `syncLimit`.
+      assert.ok(name === 'recover' || waitMs < 10_000, `${name}: no write for ${waitMs} ms`);
     };
     await journey.setUp();
     await step('watch', 1, () => journey.watch());
     await step('back up', 1, () => journey.backUp([1, 2, 3]));
     await step('undo a deletion', 1, () => journey.undo());
     await step('repeat the set-up', 1, () => journey.repeatSetUp());
+    await step('share the folder', 1, () => journey.shareFolder());
+    await step('restart all at once', 1, () => journey.restartAtOnce([1, 2, 3]));
     const leader = Number((await journey.untilHealthy([1, 2, 3])).leaderId);
     const followers = [1, 2, 3].filter((id) => id !== leader);
     await step('restart, the leader last', 1, () => journey.restart([...followers, leader]));
@@ -28,9 +33,11 @@ peerTest(
     await step('replace a machine, new name', 1, () => journey.replaceMachine());
     await step('restart the voters behind observers', 1, () => journey.restartBehindObservers());
     await step('the new members back up', 1, () => journey.backUp([5, 6]));
+    await step('restart the observers at once', 1, () => journey.restartAtOnce([6, 7]));
+    await step('rebuild the folder', 1, () => journey.rebuildFolder([2, 3, 5, 6, 7]));
     await step('recover', 2, () => journey.recover([2, 3, 5], [6, 7]));
     await step('restart after the recovery', 2, () => journey.restart([7, 6, 5, 3, 2]));
     assert.deepEqual([...journey.unused], []);
   },
-  { timeoutMs: 1_200_000 },
+  { timeoutMs: 1_800_000 },
 );

@@ -36,7 +36,7 @@ export class S3Service {
   base = '';
 
   /** Starts a service that is closed after the test. */
-  static async start(t: TestContext): Promise<S3Service> {
+  static async start(t: Pick<TestContext, 'after'>): Promise<S3Service> {
     const s3 = new S3Service();
     const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
       s3.#handle(request, response).catch(() => response.destroy());

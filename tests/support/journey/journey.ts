@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -15,12 +15,13 @@ interface WriterReport {
   readonly missing: readonly string[];
   readonly sessions: number;
   readonly disconnects: number;
+  readonly waitMs: number;
   readonly zxid?: string;
 }
 
 /**
- * Follows `docs/production.md`, and the replacements of `docs/recovery.md`. Each method runs the
- * commands of a section as they are printed.
+ * Follows `docs/production.md`, the replacements of `docs/recovery.md`, and the adoption. Each
+ * method runs the commands of a section as they are printed.
  */
 export class Journey {
   readonly machines: Machines;
@@ -35,13 +36,16 @@ export class Journey {
   /** @param ids all members that the ensemble will ever have */
   constructor(ids: readonly number[]) {
     this.machines = new Machines(ids);
-    this.unused = new Set(this.#scripts.keys());
+    this.unused = new Set([...this.#scripts.keys()].filter((key) => !key.startsWith('Adopt')));
   }
 
   /** Sets up three members, and starts the application. */
   async setUp(): Promise<void> {
     await this.#follow(operator, 'Create the files');
-    for (const id of [1, 2, 3]) await this.#setUpMachine(id);
+    const waiting = await this.#setUpMachine(1);
+    assert.match(waiting, /new ensemble/i);
+    assert.doesNotMatch(waiting, /accept-loss/);
+    await Promise.all([2, 3].map((id) => this.#setUpMachine(id)));
     const [exports = ''] = this.#script('Connect').split('\n');
     const path = await this.machines.run(
       operator,
@@ -50,8 +54,13 @@ export class Journey {
     this.#exported.MEERKAT_CLIENT_CONFIGURATION = path.trim();
     await this.untilHealthy([1, 2, 3]);
     await this.#follow(operator, 'Connect');
+    await this.startWriter('cluster/clients/orders');
+  }
+
+  /** Starts the application, with the files in a directory of the operator. */
+  async startWriter(directory: string): Promise<void> {
     const program = fileURLToPath(new URL('writer.js', import.meta.url));
-    const script = `exec "${process.execPath}" "${program}" cluster/clients/orders`;
+    const script = `exec "${process.execPath}" "${program}" ${directory}`;
     const writer = this.machines.start(operator, script);
     writer.stderr.pipe(process.stderr);
     const lines = createInterface(writer.stdout)[Symbol.asyncIterator]();
@@ -74,7 +83,7 @@ export class Journey {
   }
 
   /** The key alone gives a current backup with a drill, and the doctor is content. */
-  async backUp(ids: readonly number[]): Promise<void> {
+  async backUp(ids: readonly number[], asked: number = operator): Promise<void> {
     await this.#untilBackedUp();
     await this.#askWriter('resume');
     const expected =
@@ -83,7 +92,7 @@ export class Journey {
     await until(
       'status shows the backup and its drill',
       async () => {
-        status = await this.#try(operator, 'sleep 1; meerkat status');
+        status = await this.#try(asked, 'sleep 1; meerkat status');
         return expected.test(status.replace(/\s+/g, ' '));
       },
       { deadlineMs: 180_000, detail: () => status },
@@ -118,20 +127,90 @@ export class Journey {
       await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
   }
 
+  /** One operator changes a setting on all machines at once. The other one has an older folder. */
+  async shareFolder(): Promise<void> {
+    const ids = [1, 2, 3];
+    await this.machines.run(operator, 'cp -r cluster laptop');
+    await this.machines.run(operator, 'meerkat init --add-user billing=/billing cluster');
+    for (const id of ids) {
+      appendFileSync(
+        this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`),
+        'backup.keep=forever\n',
+      );
+    }
+    this.#copy(1, 1);
+    const plan = await this.#follow(1, 'Change settings, or renew certificates', 1);
+    assert.match(plan, /backup.keep: not set -> "forever"\nMember 1 would restart/);
+    for (const output of await Promise.all(ids.map((id) => this.#setUpMachine(id)))) {
+      assert.match(output, /has restarted, and serves/);
+    }
+    this.#copy(1, 1, 'laptop');
+    assert.match(await this.#try(1, 'meerkat set-up zk1'), /would take later changes back/);
+    const update = this.#script('Share the folder').replace('cluster', 'laptop');
+    assert.match(await this.machines.run(operator, update), /backup.keep.*Users: orders, billing/s);
+    await this.machines.run(operator, 'meerkat init --renew laptop');
+    assert.ok(existsSync(this.machines.path(operator, 'home/laptop/clients/billing/client.pem')));
+    for (const folder of ['laptop', 'cluster']) {
+      this.#copy(1, 1, folder);
+      assert.match(await this.machines.run(1, 'meerkat set-up zk1'), /needs no restart/);
+    }
+  }
+
+  /** Loses the folder, and rebuilds it on a member. Then loses the authority too. */
+  async rebuildFolder(ids: readonly number[]): Promise<void> {
+    const [member = 0] = ids;
+    const [own, there] = [operator, member].map((id) => this.machines.path(id, 'home/cluster'));
+    assert.ok(own !== undefined && there !== undefined);
+    const rebuild = async (): Promise<string> => {
+      const output = await this.#follow(member, 'Rebuild a lost folder');
+      // The application keeps its own files.
+      cpSync(join(own, 'clients/orders'), join(there, 'clients/orders'), { recursive: true });
+      rmSync(own, { recursive: true });
+      renameSync(there, own);
+      return output;
+    };
+    cpSync(join(own, 'authority'), join(there, 'authority'), { recursive: true });
+    assert.match(await rebuild(), /have new keys/);
+    for (const id of ids) assert.match(await this.#setUpMachine(id), /needs no restart/);
+    assert.match(await rebuild(), /If authority is lost too/);
+    for (const step of [1, 2, 3]) {
+      const run = await this.#untilWaiting(
+        'meerkat init --new-authority cluster',
+        `Step ${step} of`,
+      );
+      await Promise.all(ids.map((id) => this.#setUpMachine(id)));
+      assert.match(await run.output, /is done on all members.*exit 0$/s);
+    }
+    assert.ok(existsSync(join(own, 'clients/billing/client.pem')));
+  }
+
+  /** Adopts an ensemble whose members run as the service, and gives it a backup. */
+  async adopt(ids: readonly number[]): Promise<void> {
+    assert.match(await this.#follow(1, 'Adopt the ensemble'), /reconfigEnabled.*superDigest/);
+    renameSync(this.machines.path(1, 'home/cluster'), this.machines.path(operator, 'home/cluster'));
+    for (const id of ids) this.#copy(id, id);
+    const setUps = ids.map((id) => this.#follow(id, 'Adopt the ensemble', 1));
+    for (const output of await Promise.all(setUps)) assert.match(output, /has restarted/);
+    await this.#follow(operator, 'Adopt the ensemble', 2);
+  }
+
   /** Deletes a subtree of the application, and gets it back. */
-  async undo(): Promise<void> {
+  async undo(machine: number = operator): Promise<void> {
     const shell = (...lines: string[]) =>
       this.machines.run(
-        operator,
+        machine,
         `printf '%s\\n' '${lines.join("' '")}' | meerkat shell`,
-        this.#exported,
+        this.#variables(machine),
       );
     await shell(
       'create /orders/archive',
       'create /orders/archive/a kept',
       'deleteall /orders/archive',
     );
-    assert.match(await this.#follow(operator, 'Undo a deletion'), /deleted .*CN=admin/);
+    assert.match(
+      await this.#follow(machine, 'Undo a deletion'),
+      /deleted .* 1 below.*(CN=admin|super)/,
+    );
     assert.match(await shell('get /orders/archive/a'), /^kept$/m);
   }
 
@@ -142,6 +221,11 @@ export class Journey {
       await this.#follow(id, 'Restart the members');
       assert.notEqual(this.machines.pidOf(id, 'meerkat'), before);
     }
+  }
+
+  /** Runs the script of a restart on all these machines at once. */
+  async restartAtOnce(ids: readonly number[]): Promise<void> {
+    await Promise.all(ids.map((id) => this.restart([id])));
   }
 
   /** Gives member 1 an empty data directory, or a new machine with the same name. */
@@ -161,6 +245,7 @@ export class Journey {
     const script = this.#script('Add a member');
     const first = await this.#untilWaiting(script);
     assert.match(await this.#try(operator, script), /another meerkat member uses/);
+    assert.match(await this.#try(operator, 'meerkat status'), /zk4 is being added/);
     first.interrupt();
     await first.output;
     assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
@@ -179,9 +264,19 @@ export class Journey {
     await until('member 1 leads', async () =>
       /leads/.test(await this.#try(1, 'meerkat step-down --to 1')),
     );
-    assert.match(await this.#join(this.#script('Replace a machine'), 5), /Member 1 is removed/);
+    assert.match(
+      await this.#join(this.#script('Replace a machine'), 5),
+      /Member 1 \(zk1.example\) is removed/,
+    );
     await this.#follow(1, 'Remove a member', 1);
     await this.untilHealthy([2, 3, 5]);
+  }
+
+  /** Replaces member 1 of an adopted ensemble by member 4. */
+  async replaceAdopted(): Promise<void> {
+    const script = this.#script('Replace a machine').replace('zk5', 'zk4');
+    assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
+    await this.#follow(1, 'Remove a member', 1);
   }
 
   /** Moves the application to the observers 6 and 7. It notices no restart of the voters. */
@@ -192,30 +287,27 @@ export class Journey {
     await this.#askWriter('move');
     await this.checkWrites(1);
     const { disconnects } = await this.#askWriter('resume');
-    await this.restart([2, 3, 5, 2, 3, 5]);
+    await this.restart([2, 3, 5]);
+    await this.restartAtOnce([2, 3, 5]);
     assert.equal((await this.#askWriter('resume')).disconnects, disconnects);
   }
 
   /** Loses all files of all members, restores the voters, and waits until the backup continues. */
   async recover(voters: readonly number[], observers: readonly number[]): Promise<void> {
-    const [first = 0, ...others] = voters;
     const ids = [...voters, ...observers];
     // The last seconds are never in a backup, so the application waits for them.
     await this.#untilBackedUp();
     for (const id of ids) {
-      await this.#follow(id, 'Recover');
-      await this.machines.run(id, 'rm -r /var/lib/meerkat');
+      await this.machines.run(id, 'systemctl disable --now meerkat; rm -r /var/lib/meerkat');
     }
-    for (const id of ids) {
-      this.#copy(id, id);
-      await this.#follow(id, 'Recover', 1);
+    // An operator who forgets the restore gets no empty ensemble.
+    for (const output of await Promise.all(voters.map((id) => this.#setUpMachine(id)))) {
+      assert.match(output, /founds no ensemble.*set-up <directory> --restore/s);
     }
     await this.#askWriter('resume');
-    const [printed] =
-      /meerkat restore .*--as .*/.exec(await this.#follow(first, 'Recover', 2)) ?? [];
-    assert.ok(printed !== undefined, 'the restore prints the command for the other voters');
-    for (const id of others) await this.machines.run(id, printed);
-    for (const id of ids) await this.#follow(id, 'Recover', 3);
+    for (const id of observers) this.#copy(id, id);
+    const outputs = await Promise.all(ids.map((id) => this.#follow(id, 'Recover')));
+    assert.equal(outputs.filter((output) => /^restored to /m.test(output)).length, 1);
     await this.untilHealthy(ids);
     await this.checkWrites(2);
     await this.#untilBackedUp();
@@ -224,14 +316,17 @@ export class Journey {
 
   /**
    * The application has written since the last check, misses nothing, and has had so many sessions.
+   *
+   * @returns the longest time that it has waited for a write since then, ms
    */
-  async checkWrites(sessions: number): Promise<void> {
+  async checkWrites(sessions: number): Promise<number> {
     await until('the application writes', async () => {
       return (await this.#askWriter('resume')).writes > this.#writes + 10;
     });
     const report = await this.#askWriter('check');
     assert.deepEqual([report.missing, report.sessions], [[], sessions]);
     this.#writes = report.writes;
+    return report.waitMs;
   }
 
   /** Returns the ensemble as the operator sees it, once it has these members and all serve. */
@@ -254,10 +349,10 @@ export class Journey {
   }
 
   /** Copies the directory of a member to a machine. */
-  #copy(id: number, machine: number): void {
+  #copy(id: number, machine: number, folder = 'cluster'): void {
     const target = this.machines.path(machine, `home/zk${id}`);
     rmSync(target, { recursive: true, force: true });
-    cpSync(this.machines.path(operator, `home/cluster/zk${id}`), target, { recursive: true });
+    cpSync(this.machines.path(operator, `home/${folder}/zk${id}`), target, { recursive: true });
   }
 
   /** Runs a command of `meerkat member`, and sets the new machine up while that waits. */
@@ -268,13 +363,16 @@ export class Journey {
     return output;
   }
 
-  /** Starts a command of `meerkat member`. Its output ends with the exit code. */
-  async #untilWaiting(script: string): Promise<{ output: Promise<string>; interrupt(): void }> {
+  /** Starts a command that waits for machines. Its output ends with the exit code. */
+  async #untilWaiting(
+    script: string,
+    sign = 'Waiting until',
+  ): Promise<{ output: Promise<string>; interrupt(): void }> {
     const child = this.machines.start(operator, `exec ${script}`);
     let text = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (text += part));
     const output = once(child, 'close').then(([code]) => `${text}exit ${code}`);
-    await until('it waits', () => text.includes('Waiting until'), { detail: () => text });
+    await until('it waits', () => text.includes(sign), { detail: () => text });
     return { output, interrupt: () => child.kill('SIGINT') };
   }
 
@@ -315,10 +413,13 @@ function manualScripts(): Map<string, string> {
   const sectionsOf = (page: string): string[] =>
     readFileSync(join(repositoryRoot, 'docs', page), 'utf8').split(/^##+ /m);
   const replacements = sectionsOf('recovery.md').filter((text) => text.startsWith('Replace a '));
-  const entries = [...sectionsOf('production.md'), ...replacements].flatMap((section) => {
-    const heading = section.slice(0, section.indexOf('\n'));
-    const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)];
-    return blocks.map(([, script = ''], index) => [`${heading} ${index}`, script] as const);
-  });
+  const adoption = sectionsOf('migrating.md').filter((text) => text.startsWith('Adopt '));
+  const entries = [...sectionsOf('production.md'), ...replacements, ...adoption].flatMap(
+    (section) => {
+      const heading = section.slice(0, section.indexOf('\n'));
+      const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)];
+      return blocks.map(([, script = ''], index) => [`${heading} ${index}`, script] as const);
+    },
+  );
   return new Map(entries);
 }

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { NamespaceNetwork } from '../../chaos/namespace-network.ts';
 import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
@@ -24,11 +32,13 @@ export function hasPackage(id: number): boolean {
 }
 
 /**
- * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt`. They know each
- * other as `zk<id>.example`. The user `zookeeper` is another name of root, who can read the clone.
+ * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt` on another file
+ * system. They know each other as `zk<id>.example`. The user `zookeeper` is another name of root,
+ * who can read the clone.
  */
 export class Machines {
   readonly #root = temporaryDirectory('journey');
+  readonly #shared = mkdtempSync('/dev/shm/meerkat-journey-');
   readonly #network: NamespaceNetwork;
   readonly #ids: readonly number[];
 
@@ -47,7 +57,7 @@ export class Machines {
       'bin/sudo': '#!/bin/sh\nshift 2\nexec "$@"\n',
       'bin/systemctl': readFileSync(join(programsDirectory, 'systemctl.sh'), 'utf8'),
     };
-    mkdirSync(join(this.#root, 'mnt/backup'), { recursive: true });
+    mkdirSync(join(this.#shared, 'backup'), { recursive: true });
     for (const id of this.#ids) {
       for (const name of ['home', 'run', 'var/lib']) {
         mkdirSync(this.path(id, name), { recursive: true });
@@ -97,6 +107,7 @@ export class Machines {
       for (const pid of stdout.match(/\d+/g) ?? []) spawnSync('sh', ['-c', `kill -KILL ${pid}`]);
     }
     this.#network.close();
+    rmSync(this.#shared, { recursive: true, force: true });
   };
 
   /**
@@ -110,12 +121,24 @@ export class Machines {
       UNITS: hasPackage(id) ? join(repositoryRoot, 'deploy/systemd') : '/nonexistent',
       ...env,
     };
-    const enter = `mount --bind "$1/../mnt" /mnt && mount --bind "$1/var/lib" /var/lib &&
+    const enter = `mount --bind "$3" /mnt && mount --bind "$1/var/lib" /var/lib &&
       mount --bind "$1/etc" /etc && cd "$HOME" && exec bash -ec "$2"`;
     const { launcher = [] } = this.#network.addressOf(id);
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
     const root = this.path(id, '');
-    return [...launcher, 'env', '-i', ...assignments, 'sh', '-c', enter, 'sh', root, script];
+    return [
+      ...launcher,
+      'env',
+      '-i',
+      ...assignments,
+      'sh',
+      '-c',
+      enter,
+      'sh',
+      root,
+      script,
+      this.#shared,
+    ];
   }
 
   #logs(id: number): string {

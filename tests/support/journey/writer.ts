@@ -4,20 +4,25 @@
  * writes and stops writing, `resume` continues, `check` prints the acknowledged writes that are
  * missing, and `move` takes the addresses that the user's files have now.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { connect, type ZooKeeper } from '@meerkat/client';
 
-const read = (name: string): string => readFileSync(join(process.argv[2] ?? '', name), 'utf8');
-const tls = { ca: read('ca.pem'), cert: read('client.pem'), key: read('client.pem') };
+const pathOf = (name: string): string => join(process.argv[2] ?? '', name);
+const read = (name: string): string => readFileSync(pathOf(name), 'utf8');
+// The client reads these files for each connection, so it follows a renewal.
+const tls = { ca: pathOf('ca.pem'), cert: pathOf('client.pem'), key: pathOf('client.pem') };
+const security = existsSync(tls.ca) ? { tls } : {};
 const servers = (): string => /^meerkat.server=(.*)/m.exec(read('client.properties'))?.[1] ?? '';
 const acknowledged: string[] = [];
 let sessions = 0;
 let disconnects = 0;
 let attempts = 0;
 let isPaused = false;
+/** The longest time without an acknowledged write since the last check. */
+let waitMs = 0;
 let zk = await open();
 let writing = write();
 
@@ -34,16 +39,18 @@ for await (const command of createInterface(process.stdin)) {
     missing,
     sessions,
     disconnects,
+    waitMs: Math.round(waitMs),
     zxid: zxid?.toString(),
   };
   process.stdout.write(`${JSON.stringify(report)}\n`);
+  if (command === 'check') waitMs = 0;
   isPaused = command === 'pause';
   writing = write();
 }
 
 async function open(): Promise<ZooKeeper> {
   const client = await connect(servers(), {
-    tls,
+    ...security,
     sessionTimeoutMs: 40_000,
     connectTimeoutMs: 120_000,
   });
@@ -57,14 +64,16 @@ async function open(): Promise<ZooKeeper> {
 }
 
 async function write(): Promise<void> {
-  while (!isPaused) {
+  for (let sinceMs = performance.now(), isDone = true; !isPaused || !isDone; ) {
     if (zk.state.status === 'expired') zk = await open();
     const name = `${attempts++}`;
     // A write that fails has an unknown outcome, and is not counted.
-    await zk.create(`/orders/${name}`).then(
-      () => acknowledged.push(name),
-      () => {},
+    isDone = await zk.create(`/orders/${name}`).then(
+      () => acknowledged.push(name) > 0,
+      () => false,
     );
+    waitMs = Math.max(waitMs, performance.now() - sinceMs);
     await delay(20);
+    if (isDone) sinceMs = performance.now();
   }
 }

@@ -13,10 +13,13 @@ data:
   start.sh: |
     export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
-  # Waits up to a minute until the other members are a quorum without this one.
+  # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
   before-stop.sh: |
-    until {{ $askMember }}/health/safe-to-stop; do
-      ((SECONDS < 60)) || exit 1
+    until {{ $askMember }}/health/safe-to-stop && {
+      answer=$({{ $askMember }}/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
+      [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
+    }; do
+      ((SECONDS < 180)) || exit 1
       sleep 1
     done
   {{- if (.Values.backup).store }}

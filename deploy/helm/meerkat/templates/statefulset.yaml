@@ -26,7 +26,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 210
       {{- with include "meerkat.serviceAccountName" . }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -81,7 +81,7 @@ spec:
             httpGet: { path: /health/ready, port: admin, scheme: {{ $scheme }} }
             periodSeconds: 5
             timeoutSeconds: 5
-          {{- if and $tier.votes (gt (int .Values.replicaCount) 1) }}
+          {{- if gt (int $tier.count) 1 }}
           lifecycle:
             preStop:
               exec: { command: [bash, /conf/before-stop.sh] }

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { HexId, nullable } from './common.ts';
+import { HexId, noOtherFields, nullable } from './common.ts';
 
 /** The state of a member. It serves clients in the first four. */
 export const MemberState = Type.Enum(
@@ -39,6 +39,16 @@ export const StopAdvice = Type.Object({
   missing: Type.Array(Type.String(), {
     description: 'The names of the other voters that are not known to serve',
   }),
+  // The commands of earlier releases refuse unknown reasons, but not unknown fields.
+  obstacle: Type.Optional(
+    Type.Enum(['permit', 'permitNotStored', 'lastObserver'], {
+      description:
+        'Replaces the reason quorumNeedsIt. `missing` then has the member with the permit, or the other observers',
+    }),
+  ),
+  hasPermit: Type.Optional(
+    Type.Boolean({ description: 'True while no other member may stop, because of this one' }),
+  ),
 });
 export type StopAdvice = Static<typeof StopAdvice>;
 
@@ -82,11 +92,28 @@ export const ClusterMember = Type.Object({
   syncOverdueMs: Type.Optional(
     Type.Number({ description: 'The duration of a sync that is overdue and has not ended' }),
   ),
+  isJoining: Type.Optional(
+    Type.Boolean({ description: 'True if `meerkat member` has not finished adding it' }),
+  ),
   acceptsLoss: Type.Optional(
     Type.Boolean({ description: 'True if it has acceptLossAutomatically. The level ignores that' }),
   ),
 });
 export type ClusterMember = Static<typeof ClusterMember>;
+
+/** The body of `POST /cluster/restart-permit`. */
+export const PermitBody = Type.Object(
+  {
+    member: Type.Optional(
+      Type.String({ maxLength: 255, description: 'Its id or name. Default: the answering member' }),
+    ),
+    force: Type.Optional(
+      Type.Boolean({ description: "Ignores another member's permit, and the last observer" }),
+    ),
+  },
+  noOtherFields,
+);
+export type PermitBody = Static<typeof PermitBody>;
 
 /** The answer to `GET /cluster/settings`: the output of `conf` of all members. */
 export const ClusterSettings = Type.Object({

@@ -75,7 +75,7 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
         ...hints,
         ...(health.wait ? [health.wait.text] : []),
         ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
-        spareText(health, language),
+        permitText(cluster, language) ?? spareText(health, language),
       ];
   }
 }
@@ -106,6 +106,15 @@ function servingText({ members }: Ensemble, language: Language): string {
   return {
     en: all === 1 ? 'The only member serves.' : `All ${all} members serve.`,
     zh: `全部 ${all} 个成员都在提供服务。`,
+  }[language];
+}
+
+function permitText({ members }: Ensemble, language: Language): string | null {
+  const name = members.find(({ stop }) => stop.hasPermit)?.name;
+  if (name === undefined) return null;
+  return {
+    en: `${name} has the permit to restart: do not stop another member now.`,
+    zh: `${name} 持有重启许可：现在请勿停止其他成员。`,
   }[language];
 }
 

@@ -15,11 +15,16 @@ export function stopText(
   language: Language,
 ): MemberAnswer {
   const texts = language === 'zh' ? chineseStopTexts : englishStopTexts;
-  const [short, sentence] = texts(name, namesText(stop.missing, language))[stop.reason];
+  const [short, sentence] = texts(name, namesText(stop.missing, language))[
+    stop.obstacle ?? stop.reason
+  ];
   return { short, sentence };
 }
 
-type StopTexts = Record<StopAdvice['reason'], readonly [string, string]>;
+type StopTexts = Record<
+  StopAdvice['reason'] | NonNullable<StopAdvice['obstacle']>,
+  readonly [string, string]
+>;
 
 function englishStopTexts(name: string, missing: string): StopTexts {
   const yes = `${name} can be stopped`;
@@ -32,6 +37,15 @@ function englishStopTexts(name: string, missing: string): StopTexts {
     notServing: ['yes', `${yes}: it does not serve.`],
     onlyMember: ['no, no other member', `${no}: there is no other member.`],
     quorumNeedsIt: ['no, the quorum needs it', `${no}: the quorum needs it. ${remedy}`],
+    permit: [
+      `no, ${missing} restarts`,
+      `${no}: ${missing} has the permit to restart. Wait until it serves again.`,
+    ],
+    permitNotStored: ['no, ask again', `${no}: its permit could not be stored. Ask again.`],
+    lastObserver: [
+      'no, the last observer',
+      `${no}: no other observer serves its clients. ${missing === '' ? 'Add one' : `Bring ${missing} back`} first.`,
+    ],
     noQuorum: ['no, a quorum needs it', `${no}: a quorum needs it to form.`],
     noEvidence: [
       'no, cannot check',
@@ -51,6 +65,12 @@ function chineseStopTexts(name: string, missing: string): StopTexts {
     notServing: ['可以', `${yes}：它当前未提供服务。`],
     onlyMember: ['不可以，没有其他成员', `${no}：没有其他成员。`],
     quorumNeedsIt: ['不可以，将失去法定人数', `${no}：集群将失去法定人数。${remedy}`],
+    permit: [`不可以，${missing} 正在重启`, `${no}：${missing} 持有重启许可，请等待它恢复服务。`],
+    permitNotStored: ['不可以，请重试', `${no}：无法保存其重启许可，请重试。`],
+    lastObserver: [
+      '不可以，最后一个观察者',
+      `${no}：没有其他观察者为其客户端提供服务。${missing === '' ? '请先增加观察者' : `请先恢复 ${missing}`}。`,
+    ],
     noQuorum: ['不可以，选举需要它', `${no}：需要它才能达到法定人数。`],
     noEvidence: [
       '不可以，无法确认',
@@ -146,11 +166,17 @@ export function isServing(state: MemberState): boolean {
   return ['standalone', 'leader', 'follower', 'observer'].includes(state);
 }
 
-/** Explains why a member does not serve; null if it serves. */
+/** Explains why a member does not serve, or not yet in its role; else null. */
 export function memberHint(
-  { id, name, state }: Pick<ClusterMember, 'id' | 'name' | 'state'>,
+  { id, name, state, isJoining }: Pick<ClusterMember, 'id' | 'name' | 'state' | 'isJoining'>,
   language: Language,
 ): string | null {
+  if (isJoining === true) {
+    return {
+      en: `${name} is being added. If its meerkat member has ended, ${isServing(state) ? '' : 'set its machine up, and '}run that again.`,
+      zh: `正在添加 ${name}。如果其 meerkat member 命令已结束，请${isServing(state) ? '' : '配置好该机器并'}再次运行该命令。`,
+    }[language];
+  }
   const hints: Partial<Record<MemberState, Record<Language, string>>> = {
     'read-only': { en: `${name} serves only reads.`, zh: `${name} 仅提供读服务。` },
     looking: { en: `${name} has not joined a leader.`, zh: `${name} 尚未加入领导者。` },

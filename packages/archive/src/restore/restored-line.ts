@@ -47,6 +47,14 @@ export class RestoredLine {
     return line && RestoredLine.of(line);
   }
 
+  /** Returns the first member that has offered to begin the restore that follows a line. */
+  static async claim(line: Line, serverId: number): Promise<number> {
+    const key = `${line.prefix}restore/next.json`;
+    await line.objects.putDocument(key, { serverId });
+    return (await line.objects.document<{ serverId: number }>(key, { serverId: field.natural }))
+      .serverId;
+  }
+
   /** Returns null unless a restore has begun the line. */
   static async of(line: Line): Promise<RestoredLine | null> {
     if (line.origin.reason !== 'restore') return null;

@@ -133,7 +133,8 @@ async function patiently(
   return true;
 }
 
-async function hasRepository(store: ObjectStore): Promise<boolean> {
+/** Unlike `Repository.exists`, it takes a missing folder for an empty one. */
+export async function hasRepository(store: ObjectStore): Promise<boolean> {
   const isMissing = (error: NodeJS.ErrnoException) => error.code === 'ENOENT';
   if (!isBucket(store.address) && (await access(store.address).catch(isMissing))) return false;
   return Repository.exists(store);

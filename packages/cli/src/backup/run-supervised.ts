@@ -22,6 +22,7 @@ import { joinByKey } from './join-by-key.ts';
 import { LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
 import { archivedMember, lowerPriority } from './local-member.ts';
 import { ServerChannel } from './server-channel.ts';
+import { watchStore } from './watch-store.ts';
 
 /** Archives, drills and prunes for the server that has started this process, until that ends. */
 export async function runSupervised(): Promise<void> {
@@ -30,10 +31,9 @@ export async function runSupervised(): Promise<void> {
   await yieldMemory(process.pid, 500);
   const job = await server.ask('job');
   const keyFile = job.keyFile ?? process.env.MEERKAT_KEY_FILE;
-  const backup = new SupervisedBackup(
-    { ...job, keyFile: keyFile ? resolve(keyFile) : null },
-    server,
-  );
+  const withKey = { ...job, keyFile: keyFile ? resolve(keyFile) : null };
+  if (job.hasFirstData === true) await watchStore(withKey, server);
+  const backup = new SupervisedBackup(withKey, server);
   await Promise.all([backup.keepArchiving(), backup.keepDrilling()]).catch((error: unknown) => {
     // The channel and the other loop would keep the process alive.
     process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`, () => {

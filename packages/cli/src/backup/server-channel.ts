@@ -27,6 +27,11 @@ export class ServerChannel {
     });
   }
 
+  /** @param hasBackup or the reason why that is unknown */
+  tellOfStore(hasBackup: boolean | string): void {
+    send({ hasBackup });
+  }
+
   /** Writes a line to the server's log. */
   log(level: 'info' | 'warn', text: string): void {
     send({ level, text });

@@ -14,8 +14,9 @@ export function commandLine(words: readonly string[], options: OptionValues = {}
 export function asSameUser(command: string): string {
   const uid = process.getuid?.() ?? 0;
   if (process.env.SUDO_USER === undefined || uid === 0) return command;
+  const keepsVariables = Object.keys(process.env).some((name) => name.startsWith('AWS_'));
   // sudo may refuse to set a variable itself.
-  return `sudo -u ${shellWord(userName(uid))} ${/^\w+=/.test(command) ? 'env ' : ''}${command}`;
+  return `sudo ${keepsVariables ? '-E ' : ''}-u ${shellWord(userName(uid))} ${/^\w+=/.test(command) ? 'env ' : ''}${command}`;
 }
 
 function userName(uid: number): string {

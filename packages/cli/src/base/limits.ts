@@ -34,6 +34,12 @@ export const cliLimits = {
 export const memberChangeLimits = {
   /** Pause between two questions while a command waits. */
   pollIntervalMs: 500,
+  /** Time after which a command goes on without the record of an ensemble that does not answer. */
+  recordTimeoutMs: 5000,
+  /** Time for a member that has started to join, before `set-up` prints why it waits. */
+  joinMs: 3000,
+  /** Number of replaced values that the record of a member's settings keeps. */
+  replacedValuesMax: 1000,
   /** Attempts of a reconfiguration that meets an election or another reconfiguration. */
   reconfigAttemptsMax: 10,
   /** Time for which a command waits after a reconfiguration, until the members serve again. */
@@ -54,6 +60,8 @@ export const archiverLimits = {
   reminderMs: 60_000,
   /** The last of the doubling pauses of the server's archiver after a store has refused it. */
   refusalPauseMsMax: 60_000,
+  /** Pause between two attempts to find out whether a store has a backup. */
+  storeCheckPauseMs: 2000,
   /** Seconds for which a member waits for another one to create the store, or to admit it. */
   joinPausesMax: 15,
   /** Rounds after which an archiver reads the result of the last drill again. */

@@ -1,4 +1,4 @@
-/** Finds and reads `client.properties`: the file of Java's client, with two keys of Meerkat. */
+/** Finds and reads `client.properties`: the file of Java's client, with three keys of Meerkat. */
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -54,10 +54,15 @@ export const serverKey = 'meerkat.server';
 /** The key with the addresses of the admin servers. */
 export const adminUrlKey = 'meerkat.adminUrl';
 
-const ownKeys = [serverKey, adminUrlKey];
+/** The key with the file that has a credential, in the form of `MEERKAT_AUTH`. */
+export const authFileKey = 'meerkat.authFile';
+
+/** The keys whose values are files. */
+export const pathKeys: RegExp =
+  /[Ss]tore\.(location|passwordPath)$|^java\.security\.(auth\.login\.config|krb5\.conf)$|^meerkat\.authFile$/;
+
+const ownKeys = [serverKey, adminUrlKey, authFileKey];
 const fileName = 'client.properties';
-const pathKeys =
-  /[Ss]tore\.(location|passwordPath)$|^java\.security\.(auth\.login\.config|krb5\.conf)$/;
 
 function readProperties(file: string): Map<string, string> {
   try {

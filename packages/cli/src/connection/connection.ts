@@ -1,4 +1,6 @@
 import type { ConnectOptions, TlsOptions } from '@meerkat/client';
+import { errorText } from '@meerkat/protocol';
+import { fileLimits, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import {
   type AddressSource,
@@ -9,7 +11,7 @@ import {
   sourceInVariables,
 } from './address-sources.ts';
 import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
-import { type Environment, findClientFile, readClientFile } from './client-file.ts';
+import { authFileKey, type Environment, findClientFile, readClientFile } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { withKafkaKeys } from './kafka-properties.ts';
@@ -50,6 +52,7 @@ export class Connection {
   readonly #properties: ReadonlyMap<string, string>;
   readonly #inFile: AddressSource;
   readonly #isFileEmpty: boolean;
+  readonly #isFileNamed: boolean;
   readonly #sources: readonly AddressSource[];
 
   constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
@@ -72,6 +75,7 @@ export class Connection {
       this.#inFile,
       lastSource(configured ?? new Map(), this.file ?? ''),
     ];
+    this.#isFileNamed = named !== undefined;
     this.#isFileEmpty = configured?.size === 0;
   }
 
@@ -95,11 +99,26 @@ export class Connection {
     return typeof tls === 'object' ? tls : undefined;
   }
 
-  /** The options of `connect`: TLS, SASL and the credential in `MEERKAT_AUTH`. */
+  /** The credential in `MEERKAT_AUTH`, or else that of the file, for the file's own ensemble. */
+  get auth(): string | undefined {
+    const { MEERKAT_AUTH: given } = this.#environment;
+    const path = this.#properties.get(authFileKey);
+    if (given || !path) return given || undefined;
+    const source = firstSourceWith(['server', 'url'], this.#sources);
+    if (source !== this.#inFile && !this.#isFileNamed) return undefined;
+    try {
+      return readText(path, fileLimits.valueBytesMax).trim();
+    } catch (error) {
+      const message = `Cannot read ${authFileKey} of ${this.file}: ${errorText(error)}`;
+      throw new CliError(message, invalidInvocation);
+    }
+  }
+
+  /** The options of `connect`: TLS, SASL and `auth`. */
   clientOptions(usesCredential = true): ConnectOptions {
     const client = { ...clientOptionsOf(this.#properties), ...saslOptionsOf(this.#properties) };
-    const credential = this.#environment.MEERKAT_AUTH;
-    if (!credential || !usesCredential) return client;
+    const credential = usesCredential ? this.auth : undefined;
+    if (credential === undefined) return client;
     const [, scheme, auth] = /^(\S+) (.+)$/s.exec(credential) ?? [];
     if (scheme !== undefined && auth !== undefined) return { ...client, auth: [{ scheme, auth }] };
     const message = "Cannot sign in: MEERKAT_AUTH has no scheme, expected 'digest user:password'.";

@@ -6,6 +6,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { Connection } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { asService } from '../service/as-service.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
@@ -117,7 +118,7 @@ function allChecks(
     backup: async () =>
       config
         ? checkBackup(
-            await probeBackup(config.replica.dataDir, config.backup),
+            await asService(config.file, () => probeBackup(config.replica.dataDir, config.backup)),
             Date.now(),
             configPath,
           )

@@ -23,7 +23,7 @@ export function withMemberAuthors(own: Authors, place: string | undefined): Auth
   const ask = async (zxid: string, session: string): Promise<Author | null> => {
     const connection = new Connection({}, { memberFile: place });
     const urls = connection.origins(`${bracketed(host)}:${admin.port ?? 8080}`);
-    const client = new AdminClient({ urls, tls: connection.tls, auth: process.env.MEERKAT_AUTH });
+    const client = new AdminClient({ urls, tls: connection.tls, auth: connection.auth });
     const query = { from: zxid, to: zxid, session, limit: 1 };
     const [change] = (await client.get('/changes', ChangesPage, query)).changes;
     if (change === undefined || (change.address === null && change.users.length === 0)) return null;

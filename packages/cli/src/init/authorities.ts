@@ -11,22 +11,15 @@ import { type InitFolder, writePrivateFile } from './init-folder.ts';
  * opens a port between members.
  */
 export interface Authorities {
-  readonly members: Authority;
-  readonly clients: Authority;
-}
-
-/** The authority for one kind of port. */
-export interface Authority {
-  /** Signs new certificates. */
-  readonly issuer: Credential;
-  /** The trusted certificates, PEM: two while the authority is replaced, otherwise one. */
-  readonly trusted: string;
+  readonly members: Credential;
+  readonly clients: Credential;
 }
 
 /** `next` exists only while the authorities are replaced. */
 export type Generation = 'current' | 'next';
 
-type Purpose = keyof Authorities;
+/** The kind of port that an authority is for. */
+export type Purpose = keyof Authorities;
 
 const purposes: readonly Purpose[] = ['members', 'clients'];
 const dayMs = 86_400_000;
@@ -35,19 +28,16 @@ const authorityDays = 3653;
 /**
  * Reads the authorities of a folder.
  *
- * @param issuing the generation that signs, if there are two
+ * @param issuing the generation that signs. `next` is the current one once it has replaced that.
  * @throws InitError when a file is missing or damaged
  */
 export async function readAuthorities(
   folder: InitFolder,
   issuing: Generation,
 ): Promise<Authorities> {
-  const read = async (purpose: Purpose): Promise<Authority> => {
-    const current = await readCredential(pathOf(folder, purpose, 'current'));
-    const nextPath = pathOf(folder, purpose, 'next');
-    if (!existsSync(nextPath)) return { issuer: current, trusted: current.cert };
-    const next = await readCredential(nextPath);
-    return { issuer: issuing === 'next' ? next : current, trusted: current.cert + next.cert };
+  const read = (purpose: Purpose): Promise<Credential> => {
+    const path = pathOf(folder, purpose, issuing);
+    return readCredential(existsSync(path) ? path : pathOf(folder, purpose, 'current'));
   };
   return { members: await read('members'), clients: await read('clients') };
 }
@@ -81,22 +71,13 @@ export async function promoteAuthorities(folder: InitFolder): Promise<void> {
 export function expiryAfter(days: number, authorities: Authorities): Date {
   const expires = new Date(Date.now() + days * dayMs);
   for (const purpose of purposes) {
-    const validTo = validToOf(authorities[purpose]);
+    const validTo = new X509Certificate(authorities[purpose].cert).validTo;
     if (new Date(validTo) >= expires) continue;
     throw new InitError(
       `Cannot issue certificates for ${days} days: their authority expires on ${validTo}. Replace it with --renew --new-authority, or use fewer --days`,
     );
   }
   return expires;
-}
-
-/** Whether an authority has expired, and with it all of its certificates. */
-export function hasExpired(authorities: Authorities): boolean {
-  return purposes.some((purpose) => Date.parse(validToOf(authorities[purpose])) < Date.now());
-}
-
-function validToOf({ issuer }: Authority): string {
-  return new X509Certificate(issuer.cert).validTo;
 }
 
 function pathOf(folder: InitFolder, purpose: Purpose, generation: Generation): string {
@@ -113,7 +94,7 @@ async function readCredential(path: string): Promise<Credential> {
     return { key: text, cert: certificate.toString() };
   } catch (error) {
     throw new InitError(
-      `Cannot read the authority ${path}: ${reasonOf(error)}. Copy the directory back from the place where you keep it`,
+      `Cannot read the authority ${path}: ${reasonOf(error)}. Copy the directory back from the place where you keep it. If it is lost, replace it with meerkat init --new-authority`,
     );
   }
 }

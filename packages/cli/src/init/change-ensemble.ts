@@ -1,15 +1,14 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
-import { normalize } from 'node:path';
-import { fileLimits, readBytes, readText } from '@meerkat/protocol/node';
+import { existsSync } from 'node:fs';
 import {
   type Authorities,
   createAuthorities,
   expiryAfter,
-  hasExpired,
+  type Purpose,
   promoteAuthorities,
   readAuthorities,
 } from './authorities.ts';
+import { certificatesIn } from './certificates.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
@@ -24,24 +23,18 @@ import {
   type Users,
 } from './manifest.ts';
 import {
-  commonSettings,
   memberStores,
+  modelOf,
   updateMemberLines,
-  writeMember,
   writeMemberCertificates,
-  writeMemberTrust,
+  writeMemberDirectory,
   writeToolProperties,
 } from './member-files.ts';
 import { asSuperuser } from './root-acl.ts';
 import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
 import { checkOwnHost } from './shared-hosts.ts';
 import { admit, expel } from './user-access.ts';
-import {
-  writeInstructions,
-  writeUser,
-  writeUserCertificate,
-  writeUserTrust,
-} from './user-files.ts';
+import { writeInstructions, writeUserCertificate, writeUserDirectory } from './user-files.ts';
 
 /*
  * Changes of an existing folder. Each one writes the manifest last, so that the same command
@@ -97,7 +90,8 @@ export async function addUsers(
     );
   }
   for (const name of names) {
-    await writeUser(folder, name, authorities, expires, { ...manifest, ...added });
+    await writeUserDirectory(folder, name, { ...manifest, ...added });
+    await writeUserCertificate(folder, name, authorities, expires);
   }
   await folder.updateManifest({
     users: [...manifest.users, ...names],
@@ -135,11 +129,14 @@ export async function removeUser(
   });
 }
 
-/** Puts a line into the zoo.cfg of every member. */
-export async function changeSetting(folder: InitFolder, setting: Setting): Promise<void> {
+/** Puts lines into the zoo.cfg of every member. */
+export async function changeSettings(
+  folder: InitFolder,
+  settings: readonly Setting[],
+): Promise<void> {
   for (const { id } of (await folder.readManifest()).members) {
     const path = folder.member(id, 'zoo.cfg');
-    await writeSettings(path, withSetting(readSettings(path), setting));
+    await writeSettings(path, settings.reduce(withSetting, readSettings(path)));
   }
 }
 
@@ -158,7 +155,7 @@ export async function addMembers(
 ): Promise<Member[]> {
   const manifest = await folder.readManifest();
   const members = [...manifest.members];
-  const added = parseMembers(text, members, nextId(folder, members), 'a part of --add-member');
+  const added = newMembers(folder, manifest, text, 'a part of --add-member');
   const parts = text.split(',');
   for (const [index, member] of added.entries()) {
     if (!hasPorts(parts[index] ?? '')) checkOwnHost(member, [...members, ...added.slice(0, index)]);
@@ -172,16 +169,28 @@ export async function addMembers(
   return added;
 }
 
-/** The id of a new member. The directory of a removed one may have its data, so it is skipped. */
-export function nextId(folder: InitFolder, members: readonly Member[]): number {
-  let id = Math.max(...members.map((member) => member.id)) + 1;
+/**
+ * Parses further members. They get no id that was used: its directory or machine may have its data.
+ *
+ * @param others the members whose ports they must not have
+ */
+export function newMembers(
+  folder: InitFolder,
+  { members, former = [] }: Pick<Manifest, 'members' | 'former'>,
+  text: string,
+  subject: string,
+  others: readonly Member[] = members,
+): Member[] {
+  let id = Math.max(...[...members, ...former].map((member) => member.id)) + 1;
   while (existsSync(folder.member(id))) id++;
-  return id;
+  const [{ adopted, clientPort, quorumPort, electionPort, adminPort = 8080 }] = members as [Member];
+  if (adopted === undefined) return parseMembers(text, others, id, subject);
+  const ports = { clientPort, quorumPort, electionPort, adminPort };
+  return parseMembers(text, others, id, subject, ports).map((member) => ({ ...member, adopted }));
 }
 
 /**
- * Returns a function that writes the directory of a further member. It gets the settings of an
- * existing one, and the files beside its zoo.cfg that these name, such as the key of a backup.
+ * Returns a function that completes the directory of a member, with the settings of another one.
  *
  * @throws InitError when the authorities are missing or outdated
  */
@@ -190,20 +199,12 @@ export async function memberWriter(
   manifest: Manifest,
   days: number,
 ): Promise<(member: Member, members: readonly Member[]) => Promise<void>> {
-  const authorities = await authoritiesOf(folder, manifest);
-  const expires = expiryAfter(days, authorities);
-  const model = modelId(folder, manifest);
-  const settings = commonSettings(folder, model);
-  const keyStores = memberStores.map(({ keyStore }) => keyStore);
-  const files = readdirSync(folder.member(model), { withFileTypes: true })
-    .flatMap((entry) => (entry.isFile() && !keyStores.includes(entry.name) ? entry.name : []))
-    .filter((name) => settings.some(({ value }) => normalize(value) === name));
+  const authorities = manifest.members[0]?.adopted ? null : await authoritiesOf(folder, manifest);
+  const expires = authorities && expiryAfter(days, authorities);
+  const model = modelOf(folder, manifest);
   return async (member, members) => {
-    for (const name of files) {
-      const bytes = await readBytes(folder.member(model, name), fileLimits.storeBytesMax);
-      await writePrivateFile(folder.member(member.id, name), bytes);
-    }
-    await writeMember(folder, member, members, authorities, expires, settings);
+    if (!folder.hasMember(member.id)) await writeMemberDirectory(folder, member, members, model);
+    if (authorities && expires) await writeMemberCertificates(folder, member, authorities, expires);
   };
 }
 
@@ -228,18 +229,29 @@ export async function removeMember(folder: InitFolder, id: number): Promise<void
 /**
  * Writes the members into the files of those in the manifest and of all users, and then into the
  * manifest. The zoo.cfg of a member that leaves lacks its own line, so no server starts with it.
+ *
+ * @param rest replaces the other fields of the manifest
  */
-export async function setMembers(folder: InitFolder, members: readonly Member[]): Promise<void> {
+export async function setMembers(
+  folder: InitFolder,
+  members: readonly Member[],
+  rest?: Manifest,
+): Promise<void> {
   const before = await folder.readManifest();
+  const isStaying = ({ id }: Pick<Member, 'id'>) => members.some((member) => member.id === id);
+  const former = [...(before.former ?? []), ...before.members]
+    .filter((member) => !isStaying(member))
+    .map(({ id, host }) => ({ id, host }));
+  const manifest = { ...(rest ?? { ...before, ...(former.length > 0 && { former }) }), members };
   for (const { id } of before.members) await updateMemberLines(folder, id, members);
   for (const own of members) {
     await updateAddresses(folder.member(own.id, 'client.properties'), addressesOf(members, own));
   }
-  for (const name of [superuser, ...before.users]) {
+  for (const name of [superuser, ...manifest.users]) {
     await updateAddresses(folder.user(name, 'client.properties'), addressesOf(members, name));
-    await writeInstructions(folder, name, { ...before, members });
+    if (!members[0]?.adopted) await writeInstructions(folder, name, manifest);
   }
-  await folder.updateManifest({ members });
+  await folder.writeManifest(manifest);
 }
 
 /** The steps that replace the authorities. The files of neighbouring steps work together. */
@@ -255,7 +267,12 @@ export const RotationStep = { trustBoth: 1, useNew: 2, forgetOld: 3 } as const;
 export async function beginRotationStep(folder: InitFolder, days: number): Promise<number> {
   const step = await writeNextStep(folder, days);
   if (step !== RotationStep.trustBoth) return step;
-  if (!hasExpired(await readAuthorities(folder, 'current'))) return step;
+  const manifest = await folder.readManifest();
+  const hasExpired = memberStores.some(({ authority }) => {
+    const present = certificatesIn(folder.trusted(manifest, authority)).at(-2) ?? '';
+    return Date.parse(new X509Certificate(present).validTo) < Date.now();
+  });
+  if (!hasExpired) return step;
   await confirmRotationStep(folder, step);
   return writeNextStep(folder, days);
 }
@@ -263,15 +280,16 @@ export async function beginRotationStep(folder: InitFolder, days: number): Promi
 async function writeNextStep(folder: InitFolder, days: number): Promise<number> {
   const before = await folder.readManifest();
   if (before.rotation !== null && !before.rotation.isConfirmed) return before.rotation.step;
-  await authoritiesOf(folder, before);
+  requireOwnAuthorities(before);
   const step = (before.rotation?.step ?? 0) + 1;
   const manifest = { ...before, rotation: { step, isConfirmed: false } };
   if (step === RotationStep.useNew) {
     await renewCertificates(folder, manifest, days);
   } else {
+    // No step needs the old keys, so these may be lost.
     if (step === RotationStep.trustBoth) await createAuthorities(folder, 'next');
-    else await promoteAuthorities(folder);
-    await writeTrust(folder, manifest);
+    else await authoritiesOf(folder, manifest).then(() => promoteAuthorities(folder));
+    await writeTrust(folder, manifest, step === RotationStep.trustBoth);
   }
   await folder.writeManifest(manifest);
   return step;
@@ -283,11 +301,25 @@ export function confirmRotationStep(folder: InitFolder, step: number): Promise<v
   return folder.updateManifest({ rotation: isLast ? null : { step, isConfirmed: true } });
 }
 
-async function writeTrust(folder: InitFolder, manifest: Manifest): Promise<void> {
-  const authorities = await readAuthorities(folder, 'current');
-  for (const member of manifest.members) await writeMemberTrust(folder, member, authorities);
+/** Lets all members and users trust the newest authorities. */
+async function writeTrust(
+  folder: InitFolder,
+  manifest: Manifest,
+  keepsOld: boolean,
+): Promise<void> {
+  const newest = await readAuthorities(folder, 'next');
+  const textOf = (purpose: Purpose): string => {
+    const [old, { cert }] = [keepsOld ? folder.trusted(manifest, purpose) : '', newest[purpose]];
+    return isNewest(cert, old) ? old : old + cert;
+  };
+  const texts = { members: textOf('members'), clients: textOf('clients') };
+  for (const { id } of manifest.members) {
+    for (const { trustStore, authority } of memberStores) {
+      await writePrivateFile(folder.member(id, trustStore), texts[authority]);
+    }
+  }
   for (const name of [superuser, ...manifest.users]) {
-    await writeUserTrust(folder, name, authorities);
+    await writePrivateFile(folder.user(name, 'ca.pem'), texts.clients);
   }
 }
 
@@ -296,21 +328,30 @@ async function writeTrust(folder: InitFolder, manifest: Manifest): Promise<void>
  * and an outdated copy would issue certificates that the members refuse.
  */
 async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Authorities> {
-  const usesNew = (manifest.rotation?.step ?? 0) >= RotationStep.useNew;
-  const authorities = await readAuthorities(folder, usesNew ? 'next' : 'current');
+  requireOwnAuthorities(manifest);
+  const newest = await readAuthorities(folder, 'next');
   for (const { trustStore, authority } of memberStores) {
-    const path = folder.member(modelId(folder, manifest), trustStore);
-    const text = readText(path, fileLimits.storeBytesMax);
-    const newest = new X509Certificate(text.slice(text.lastIndexOf('-----BEGIN')));
-    if (authorities[authority].trusted.includes(newest.toString())) continue;
+    const trusted = folder.trusted(manifest, authority);
+    // The first step may have been interrupted before it wrote the trust stores.
+    const current = manifest.rotation === null ? await readAuthorities(folder, 'current') : newest;
+    if ([newest, current].some((each) => isNewest(each[authority].cert, trusted))) continue;
     throw new InitError(
-      `Cannot use ${folder.authority()}: it lacks the newest authority of ${path}. Copy the latest version of the directory back`,
+      `Cannot use ${folder.authority()}: it lacks the newest authority of ${folder.member(folder.modelId(manifest), trustStore)}. Copy the latest version of the directory back`,
     );
   }
-  return authorities;
+  const usesNew = (manifest.rotation?.step ?? 0) >= RotationStep.useNew;
+  return usesNew ? newest : readAuthorities(folder, 'current');
 }
 
-/** The first member whose directory is complete. */
-function modelId(folder: InitFolder, { members }: Manifest): number {
-  return (members.find(({ id }) => folder.hasMember(id)) ?? members[0])?.id ?? 1;
+function isNewest(cert: string, trusted: string): boolean {
+  const last = certificatesIn(trusted).at(-1);
+  return last !== undefined && new X509Certificate(last).toString() === cert;
+}
+
+/** @throws InitError for an adopted ensemble */
+function requireOwnAuthorities({ members }: Manifest): void {
+  if (!members[0]?.adopted) return;
+  throw new InitError(
+    'Cannot change users or certificates: this ensemble was adopted, and the folder has no authorities. See docs/security.md for certificates and users of your own',
+  );
 }

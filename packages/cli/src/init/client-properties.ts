@@ -25,26 +25,30 @@ export function addressesOf(members: readonly Member[], own: Member | string): A
       : [own, ...listedOf(members).filter(({ id }) => id !== own.id)];
   const urls = ordered.map((member) => {
     const host = member === own || isLoopback(member.host) ? '127.0.0.1' : member.host;
-    return `https://${formatAddress(host, adminPortOf(member, members))}`;
+    // Without a scheme, a command uses HTTPS if its identity has TLS.
+    return `${member.adopted ? '' : 'https://'}${formatAddress(host, adminPortOf(member, members))}`;
   });
   return { server: connectStringOf(ordered), adminUrl: urls.join(',') };
 }
 
 /** The text of a `client.properties`. @param stores values by key, without `zookeeper.ssl.` */
 export function clientProperties(
-  { server, adminUrl }: Addresses,
+  addresses: Addresses,
   stores: Readonly<Record<string, string>>,
 ): string {
   const lines = Object.entries(stores).map(([key, value]) => `zookeeper.ssl.${key}=${value}`);
   return `# For all commands of meerkat, and for Java clients, which must run in this directory.
-meerkat.server=${server}
-meerkat.adminUrl=${adminUrl}
-zookeeper.client.secure=true
+${addressLines(addresses)}zookeeper.client.secure=true
 zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
 ${lines.join('\n')}
 # Otherwise Java 3.9 expects the name from reverse DNS in the certificate of a server's IP address.
 zookeeper.fips-mode=false
 `;
+}
+
+/** The lines of a `client.properties` that name the ensemble. */
+export function addressLines({ server, adminUrl }: Addresses): string {
+  return `meerkat.server=${server}\nmeerkat.adminUrl=${adminUrl}\n`;
 }
 
 /** Replaces the addresses in a `client.properties` that has some. All other lines stay. */

@@ -3,12 +3,13 @@ import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { createAuthorities, expiryAfter, readAuthorities } from './authorities.ts';
 import { InitError } from './init-error.ts';
-import { InitFolder, writePrivateFile } from './init-folder.ts';
+import { InitFolder } from './init-folder.ts';
 import { checkNewUsers, type Manifest, superuser } from './manifest.ts';
-import { writeMember } from './member-files.ts';
+import { memberStores, writeMemberCertificates, writeMemberDirectory } from './member-files.ts';
 import { writeFirstDatabase } from './root-acl.ts';
 import type { Setting } from './settings-file.ts';
-import { writeUser } from './user-files.ts';
+import { revised, writeRevision } from './settings-record.ts';
+import { writeUserCertificate, writeUserDirectory } from './user-files.ts';
 
 /**
  * Creates the folder of a new ensemble. It gets its name only when it is complete.
@@ -49,15 +50,21 @@ async function writeFiles(
   settings: readonly Setting[],
 ): Promise<Date> {
   const { members, users } = manifest;
-  await writePrivateFile(resolve(folder.path, '.gitignore'), '# Contains private keys.\n*\n');
+  await folder.protect();
   await createAuthorities(folder, 'current');
   const authorities = await readAuthorities(folder, 'current');
   const expires = expiryAfter(days, authorities);
+  const files = new Map(
+    memberStores.map(({ trustStore, authority }) => [trustStore, authorities[authority].cert]),
+  );
   for (const member of members) {
-    await writeMember(folder, member, members, authorities, expires, settings);
+    const lines = await writeMemberDirectory(folder, member, members, { settings, files });
+    await writeRevision(folder.member(member.id), revised(null, lines));
+    await writeMemberCertificates(folder, member, authorities, expires);
   }
   for (const name of [superuser, ...users]) {
-    await writeUser(folder, name, authorities, expires, manifest);
+    await writeUserDirectory(folder, name, manifest);
+    await writeUserCertificate(folder, name, authorities, expires);
   }
   const voters = members.filter(({ isObserver }) => !isObserver);
   const dataDirectories = voters.map(({ id }) => folder.member(id, 'data'));

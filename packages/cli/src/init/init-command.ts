@@ -18,13 +18,18 @@ meerkat member changes the members. --add-member and --remove-member change only
 the command that changes the running ensemble. A host that has a voter needs its ports named.
 
 --new-authority takes three runs: trust both authorities, use the new one, forget the old one.
-Each run waits until all members have loaded their files.
+Each run waits until all members have loaded their files. It also replaces a lost authority.
+
+The running ensemble has the record of members, users and settings. Each command first updates
+the folder from it; --update does only that. On a member's machine, --adopt rebuilds a lost folder,
+or writes one for an ensemble that never had one, such as one from ZooKeeper.
 
 Examples:
   meerkat init --members zk1.example,zk2.example,zk3.example --user orders --folder cluster
   meerkat init --members zk1,zk2,zk3 --observers zk4,zk5 --backup s3://backups/zk
   meerkat init --add-user billing=/billing cluster
   meerkat init --remove-user billing cluster
+  meerkat init --adopt /etc/meerkat/zoo.cfg --folder cluster
   meerkat init --renew cluster
   meerkat init --renew --new-authority cluster
 `;
@@ -72,6 +77,20 @@ export function initCommand(): Command {
       new Option('--remove-member <id>', 'take a member out of the files')
         .argParser(wholeNumber(1, 254))
         .conflicts([...creation, 'addUser', 'addMember']),
+    )
+    .addOption(
+      new Option(
+        '--adopt <zoo.cfg>',
+        "write the folder of this member's running ensemble",
+      ).conflicts([...notRenewal, 'renew', 'newAuthority', 'update', 'server']),
+    )
+    .option('--client-configuration <file>', 'with --adopt: the client.properties of a superuser')
+    .addOption(
+      new Option('--update', 'take over the changes of other operators').conflicts([
+        ...notRenewal,
+        'renew',
+        'newAuthority',
+      ]),
     )
     .addOption(new Option('--renew', 'replace all keys and certificates').conflicts(notRenewal))
     .addOption(new Option('--new-authority', 'replace the authorities too').conflicts(notRenewal))

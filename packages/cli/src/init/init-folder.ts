@@ -1,30 +1,57 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { fileStore } from '@meerkat/client';
-import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
+import { type ConnectOptions, fileStore } from '@meerkat/client';
+import { decodeText, fileLimits, readBytes, readText } from '@meerkat/protocol/node';
+import { Connection } from '../connection/connection.ts';
 import { InitError, reasonOf } from './init-error.ts';
-import { formatOf, type Manifest, parseManifest, superuser } from './manifest.ts';
+import { formatManifest, type Manifest, parseManifest, superuser } from './manifest.ts';
 
 /** The places of the files in a folder of `meerkat init`. */
 export class InitFolder {
   readonly path: string;
-  readonly #manifestPath: string;
+  readonly manifestPath: string;
 
   constructor(path: string) {
     this.path = path;
-    this.#manifestPath = join(path, 'ensemble.json');
+    this.manifestPath = join(path, 'ensemble.json');
   }
 
   /** Whether `meerkat init` has created this folder. */
   get hasManifest(): boolean {
-    return existsSync(this.#manifestPath);
+    return existsSync(this.manifestPath);
   }
 
   /** The paths of the files with which the superuser connects. */
   get superuserTls(): Readonly<Record<'ca' | 'cert' | 'key', string>> {
     const own = this.user(superuser, 'client.pem');
     return { ca: this.user(superuser, 'ca.pem'), cert: own, key: own };
+  }
+
+  /** The identity of the superuser. That of an adopted ensemble may have a password. */
+  connectOptions(): ConnectOptions {
+    const clientConfiguration = this.user(superuser, 'client.properties');
+    // Only users with certificates of this folder have that file.
+    const isOwn = existsSync(this.user(superuser, 'connect.txt'));
+    if (isOwn || !existsSync(clientConfiguration)) return { tls: this.superuserTls };
+    return new Connection({ clientConfiguration }, { environment: {} }).clientOptions();
+  }
+
+  /** The first member whose directory is complete. */
+  modelId({ members }: Pick<Manifest, 'members'>): number {
+    return (members.find(({ id }) => this.hasMember(id)) ?? members[0])?.id ?? 1;
+  }
+
+  /** The certificates that the members trust, PEM; empty for an adopted ensemble. */
+  trusted(manifest: Pick<Manifest, 'members'>, purpose: 'members' | 'clients'): string {
+    if (manifest.members[0]?.adopted) return '';
+    const path = this.member(this.modelId(manifest), `${purpose}-ca.pem`);
+    return readText(path, fileLimits.storeBytesMax);
+  }
+
+  /** Keeps the folder out of git. */
+  protect(): Promise<void> {
+    return writePrivateFile(join(this.path, '.gitignore'), '# Contains private keys.\n*\n');
   }
 
   /** The directory of a member, or a file in it. */
@@ -50,19 +77,18 @@ export class InitFolder {
   /** @throws InitError when the manifest is missing or invalid */
   async readManifest(): Promise<Manifest> {
     try {
-      const bytes = await readBytes(this.#manifestPath, fileLimits.settingsBytesMax);
+      const bytes = await readBytes(this.manifestPath, fileLimits.settingsBytesMax);
       return parseManifest(decodeText(bytes));
     } catch (error) {
       if (error instanceof InitError) throw error;
       const remedy = this.hasManifest ? 'Correct it' : 'Name a folder that meerkat init created';
-      throw new InitError(`Cannot read ${this.#manifestPath}: ${reasonOf(error)}. ${remedy}`);
+      throw new InitError(`Cannot read ${this.manifestPath}: ${reasonOf(error)}. ${remedy}`);
     }
   }
 
   /** Replaces the manifest. */
   writeManifest(manifest: Manifest): Promise<void> {
-    const text = JSON.stringify({ format: formatOf(manifest), ...manifest }, null, 2);
-    return writePrivateFile(this.#manifestPath, `${text}\n`);
+    return writePrivateFile(this.manifestPath, formatManifest(manifest));
   }
 
   /** Changes some fields, and keeps what other commands have changed while this one waited. */

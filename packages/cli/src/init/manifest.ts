@@ -1,5 +1,5 @@
 import { isIP, isIPv6 } from 'node:net';
-import { hostAsJavaPrintsIt } from '@meerkat/engine';
+import { hostAsJavaPrintsIt, isWildcardHost, type QuorumMember } from '@meerkat/engine';
 import { checkPath, isInSubtree, sideFormat, unknownFormatText, utf8 } from '@meerkat/protocol';
 import { InitError } from './init-error.ts';
 
@@ -12,6 +12,10 @@ export interface Manifest {
   readonly subtrees?: Readonly<Record<string, string>>;
   /** The latest step of a replacement of the authorities; null when none is in progress. */
   readonly rotation: Rotation | null;
+  /** The members that were removed. Their ids are not used again. */
+  readonly former?: readonly Pick<Member, 'id' | 'host'>[];
+  /** Counts the changes that the ensemble has recorded. Default: 0. */
+  readonly revision?: number;
 }
 
 /** A member of the ensemble. */
@@ -32,6 +36,8 @@ export interface Member {
    * joining, it is an observer, and only its own files name it.
    */
   readonly stage?: 'joining' | 'joined' | undefined;
+  /** The kind of `clientPort`, if the ensemble lacks the authorities of `meerkat init`. */
+  readonly adopted?: 'plain' | 'tls' | undefined;
 }
 
 /** A step whose files have been written. */
@@ -45,9 +51,11 @@ export interface Rotation {
 /** The user that has all permissions. */
 export const superuser = 'admin';
 
+const usualPorts = { clientPort: 2281, quorumPort: 2888, electionPort: 3888, adminPort: 8080 };
+
 /**
- * Parses `host[:clientPort:quorumPort:electionPort[:adminPort]],...`. The default ports are 2281,
- * 2888, 3888 and 8080, plus one for each earlier member that has the port on the same host.
+ * Parses `host[:clientPort:quorumPort:electionPort[:adminPort]],...`. The default ports are the
+ * usual ones, plus one for each earlier member that has the port on the same host.
  *
  * @param existing the members that the ensemble has already
  * @param subject the option or argument that has the text
@@ -58,6 +66,7 @@ export function parseMembers(
   existing: readonly Member[] = [],
   firstId = 1,
   subject = 'a part of --members',
+  usual: Required<Pick<Member, `${'client' | 'quorum' | 'election' | 'admin'}Port`>> = usualPorts,
 ): Member[] {
   const members = [...existing];
   for (const [index, part] of text.toLowerCase().split(',').entries()) {
@@ -69,13 +78,13 @@ export function parseMembers(
         : []),
       ...(sharesAdminAddress(other.host, host) ? [adminPortOf(other, members)] : []),
     ]);
-    const portAt = (group: number, usual: number): number =>
-      Number(match?.[group] ?? (taken.includes(usual) ? portAt(group, usual + 1) : usual));
+    const portAt = (group: number, port: number): number =>
+      Number(match?.[group] ?? (taken.includes(port) ? portAt(group, port + 1) : port));
     const ports = {
-      clientPort: portAt(3, 2281),
-      quorumPort: portAt(4, 2888),
-      electionPort: portAt(5, 3888),
-      adminPort: portAt(6, 8080),
+      clientPort: portAt(3, usual.clientPort),
+      quorumPort: portAt(4, usual.quorumPort),
+      electionPort: portAt(5, usual.electionPort),
+      adminPort: portAt(6, usual.adminPort),
     };
     const member = { id: firstId + index, host, ...ports, otherNames: ['127.0.0.1'] };
     const all = [...new Set(taken), ...Object.values(ports)];
@@ -87,6 +96,29 @@ export function parseMembers(
     members.push(member);
   }
   return members.slice(existing.length);
+}
+
+/**
+ * Returns the member of a `server.N` line; null if a manifest cannot describe it.
+ *
+ * @param like has the ports that the line lacks
+ */
+export function memberOfLine(
+  { id, type, addresses, client, secureClient }: QuorumMember,
+  like: Pick<Member, 'clientPort' | 'adminPort' | 'adopted'>,
+): Member | null {
+  const [address, ...others] = addresses;
+  if (address === undefined || others.length > 0 || isWildcardHost(address.host)) return null;
+  const { host, quorumPort, electionPort } = address;
+  const { adopted, adminPort = 8080 } = like;
+  const clientPort =
+    ((adopted === 'plain' ? null : secureClient) ?? client)?.port ?? like.clientPort;
+  const member = {
+    ...{ id, host, clientPort, quorumPort, electionPort, adminPort, otherNames: ['127.0.0.1'] },
+    ...(type === 'observer' && { isObserver: true }),
+    ...(adopted && { adopted }),
+  };
+  return isMember(member) ? member : null;
 }
 
 /** The members that the files of the others name. */
@@ -199,26 +231,36 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
  * @throws Error that names the invalid field; InitError when a later release has written it
  */
 export function parseManifest(text: string): Manifest {
-  const { format, members, users, subtrees, rotation } = fieldsOf(JSON.parse(text));
-  const problem = unknownFormatText(format, observersFormat);
+  const { format, ...fields } = fieldsOf(JSON.parse(text));
+  const { members, users, subtrees, rotation, former = [], revision = 0 } = fields;
+  if (typeof format === 'string') throw new Error('the field "format" is no number');
+  const problem = format === observersFormat ? null : unknownFormatText(format, adoptedFormat);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),
     users: Array.isArray(users) && users.every(isUserName),
     subtrees: Object.values(fieldsOf(subtrees)).every(isSubtree),
     rotation: rotation === null || isBetween(fieldsOf(rotation).step, 1, 3),
+    former: Array.isArray(former) && former.every((each) => isHost(fieldsOf(each).host)),
+    revision: isBetween(revision, 0, Infinity),
   };
   const invalid = Object.entries(isValid).find(([, valid]) => !valid);
   if (invalid !== undefined) throw new Error(`the field "${invalid[0]}" is invalid`);
-  return { members, users, ...(subtrees !== undefined && { subtrees }), rotation } as Manifest;
+  const known = Object.entries(fields).filter(([name]) => Object.hasOwn(isValid, name));
+  return Object.fromEntries(known) as unknown as Manifest;
 }
 
-/** A release that reads only the first format would write observers into the files as voters. */
-export function formatOf({ members }: Manifest): number {
-  return members.some(({ isObserver }) => isObserver) ? observersFormat : sideFormat;
+/** Returns the text of `ensemble.json`. It may have further fields. */
+export function formatManifest(manifest: Manifest & { readonly trust?: string }): string {
+  // An earlier release would write observers as voters, and adopted members with its certificates.
+  const { members } = manifest;
+  const format = members.some(({ isObserver }) => isObserver) ? observersFormat : sideFormat;
+  const fields = { format: members[0]?.adopted ? adoptedFormat : format, ...manifest };
+  return `${JSON.stringify(fields, null, 2)}\n`;
 }
 
 const observersFormat = 2;
+const adoptedFormat = 3;
 
 /** `host:port`, with brackets around an IPv6 address. */
 export function formatAddress(host: string, port: number): string {
@@ -233,11 +275,12 @@ export function connectStringOf(members: readonly Member[]): string {
 function isMember(value: unknown): boolean {
   const { id, host, clientPort, quorumPort, electionPort, adminPort, otherNames } = fieldsOf(value);
   const ports = [clientPort, quorumPort, electionPort, adminPort ?? 8080];
-  const { isObserver = false, stage = 'joined' } = fieldsOf(value);
+  const { isObserver = false, stage = 'joined', adopted } = fieldsOf(value);
   return (
     typeof isObserver === 'boolean' &&
     (stage === 'joining' || stage === 'joined') &&
-    isBetween(id, 1, 254) &&
+    (adopted === undefined || adopted === 'plain' || adopted === 'tls') &&
+    (adopted === undefined ? isBetween(id, 1, 254) : isBetween(id, 0, 255)) &&
     isHost(host) &&
     ports.every((port) => isBetween(port, 1, 65_535)) &&
     Array.isArray(otherNames) &&
@@ -256,7 +299,8 @@ function isUserName(value: unknown): boolean {
   return typeof value === 'string' && /^[a-z\d][a-z\d._-]{0,63}$/.test(value);
 }
 
-function isSubtree(value: unknown): boolean {
+/** Whether a user can be confined to a path. */
+export function isSubtree(value: unknown): boolean {
   if (typeof value !== 'string' || value === '/' || isInSubtree(value, '/zookeeper')) return false;
   const bytes = utf8(value);
   return checkPath(bytes, 0, bytes.length) === 0;

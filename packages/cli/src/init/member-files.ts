@@ -1,15 +1,18 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, normalize } from 'node:path';
+import { isWildcardHost } from '@meerkat/engine';
+import { fileLimits, readBytesSync } from '@meerkat/protocol/node';
 import { escapeValue } from '@meerkat/server/offline';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
-import { addressesOf, clientProperties } from './client-properties.ts';
+import { addressesOf, clientProperties, updateAddresses } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import {
   adminPortOf,
   formatAddress,
   isLoopback,
   listedOf,
+  type Manifest,
   type Member,
   superuser,
 } from './manifest.ts';
@@ -23,6 +26,7 @@ import {
   withSetting,
   writeSettings,
 } from './settings-file.ts';
+import { type SettingsRecord, withRecorded } from './settings-record.ts';
 
 /** The files for one kind of port. */
 export interface MemberStores {
@@ -44,25 +48,86 @@ export const memberStores: readonly MemberStores[] = [
   },
 ];
 
+/** The settings and files that a new member takes over from another one. */
+export interface MemberModel {
+  readonly settings: readonly Setting[];
+  /** Those beside zoo.cfg, by name, such as trust stores and the key of a backup. */
+  readonly files: ReadonlyMap<string, Uint8Array | string>;
+}
+
+/** Returns the model of a folder's new members. */
+export function modelOf(folder: InitFolder, manifest: Manifest): MemberModel {
+  const id = folder.modelId(manifest);
+  const model = modelIn(folder.member(id, 'zoo.cfg'));
+  if (!manifest.members[0]?.adopted) return model;
+  // The tools of an adopted member sign in as the superuser does.
+  const names = readdirSync(folder.user(superuser));
+  const identity = names.map((name) => [name, readFileSync(folder.user(superuser, name))] as const);
+  return { ...model, files: new Map([...model.files, ...identity]) };
+}
+
+/** Takes all of a zoo.cfg but the lines about members, and the files beside it that it names. */
+export function modelIn(
+  file: string,
+  settings: readonly Setting[] = readSettings(file),
+): MemberModel {
+  const own = /^(server\.|group|weight|dynamicConfigFile|peerType|leaderPriority|$)/;
+  const files = settings.flatMap(({ key, value }) => {
+    const [name, path] = [normalize(value), join(dirname(file), value)];
+    if (name !== basename(name) || /keyStore\.location$/.test(key) || own.test(key)) return [];
+    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    return isFile ? [[name, readBytesSync(path, fileLimits.storeBytesMax)] as const] : [];
+  });
+  return { settings: settings.filter(({ key }) => !own.test(key)), files: new Map(files) };
+}
+
 /**
- * Writes the directory of a new member, without a database. `client.properties` is its last file.
+ * Writes the directory of a member, without keys and data. `client.properties` is its last file.
  *
- * @param settings lines of zoo.cfg that replace or follow the usual ones
+ * @param recorded the settings that the member has, in place of the model's
+ * @returns the lines of its zoo.cfg
  */
-export async function writeMember(
+export async function writeMemberDirectory(
   folder: InitFolder,
   member: Member,
   members: readonly Member[],
-  authorities: Authorities,
-  expires: Date,
-  settings: readonly Setting[],
-): Promise<void> {
-  const usual = parseSettings(memberConfiguration(member, members));
-  await writeSettings(folder.member(member.id, 'zoo.cfg'), settings.reduce(withSetting, usual));
-  await writePrivateFile(folder.member(member.id, 'data/myid'), `${member.id}\n`);
-  await writeMemberCertificates(folder, member, authorities, expires);
-  await writeMemberTrust(folder, member, authorities);
+  model: MemberModel,
+  recorded: SettingsRecord | null = null,
+): Promise<readonly Setting[]> {
+  const path = (name: string): string => folder.member(member.id, name);
+  const usual = member.adopted
+    ? adoptedSettings(member, members, model.settings)
+    : model.settings
+        .filter(({ key }) => !/^((secureC|c)lientPort|admin\.(server|enableServer))/.test(key))
+        .reduce(withSetting, parseSettings(memberConfiguration(member, members)));
+  const settings = recorded === null ? usual : withRecorded(usual, recorded);
+  await writeSettings(path('zoo.cfg'), settings);
+  await writePrivateFile(path('data/myid'), `${member.id}\n`);
+  for (const [name, bytes] of model.files) await writePrivateFile(path(name), bytes);
   await writeToolProperties(folder, member, members);
+  await updateAddresses(path('client.properties'), addressesOf(members, member));
+  return settings;
+}
+
+/** Keeps the settings of the model, but not the addresses of its machine. */
+function adoptedSettings(
+  own: Member,
+  members: readonly Member[],
+  model: readonly Setting[],
+): Setting[] {
+  const portKey = own.adopted === 'tls' ? 'secureClientPort' : 'clientPort';
+  const settings = model.map((setting) => {
+    const { key, value } = setting;
+    if (key === portKey) return settingOf(key, `${own.clientPort}`);
+    const isOfMachine = /(PortA|^admin\.serverA)ddress$/.test(key) && !isWildcardHost(value);
+    return isOfMachine && !isLoopback(value) ? settingOf(key, own.host) : setting;
+  });
+  const adminPort = `${adminPortOf(own, members)}`;
+  const isUsual = (valuesOf(model).get('admin.serverPort') ?? '8080') === adminPort;
+  return [
+    ...(isUsual ? settings : withSetting(settings, settingOf('admin.serverPort', adminPort))),
+    ...memberSettings(own.id, members),
+  ];
 }
 
 /** Writes new keys and certificates of a member and its tools. */
@@ -73,7 +138,7 @@ export async function writeMemberCertificates(
   expires: Date,
 ): Promise<void> {
   for (const { keyStore, authority } of memberStores) {
-    const { key, cert } = await issueCertificate(authorities[authority].issuer, {
+    const { key, cert } = await issueCertificate(authorities[authority], {
       commonName: `Meerkat server ${member.id}`,
       hosts: [...new Set([member.host, ...member.otherNames])],
       // Members dial each other. The certificate of the client port must not pass as a user's.
@@ -84,7 +149,7 @@ export async function writeMemberCertificates(
   }
   // The tools repair private znodes. The key beside theirs can already write as any identity.
   const request = { commonName: superuser, hosts: [], usages: ['clientAuth'], expires } as const;
-  const { key, cert } = await issueCertificate(authorities.clients.issuer, request);
+  const { key, cert } = await issueCertificate(authorities.clients, request);
   await writePrivateFile(folder.member(member.id, 'tools.pem'), key + cert);
 }
 
@@ -100,22 +165,14 @@ export async function writeToolProperties(
   await writePrivateFile(path, clientProperties(addressesOf(members, member), stores));
 }
 
-/** Writes the trust stores of a member. */
-export async function writeMemberTrust(
-  folder: InitFolder,
-  member: Member,
-  authorities: Authorities,
-): Promise<void> {
-  for (const { trustStore, authority } of memberStores) {
-    await writePrivateFile(folder.member(member.id, trustStore), authorities[authority].trusted);
-  }
-}
-
-/** The value of a member's `server.N` line. After `;;` comes its client port with TLS. */
+/**
+ * The value of a member's `server.N` line. After `;` comes its client port, after `;;` with TLS.
+ */
 export function memberLine(member: Member): string {
   const { host, quorumPort, electionPort, clientPort, isObserver } = member;
   const client = isLoopback(host) ? formatAddress(host, clientPort) : clientPort;
-  return `${formatAddress(host, quorumPort)}:${electionPort}${isObserver ? ':observer' : ''};;${client}`;
+  const separator = member.adopted === 'plain' ? ';' : ';;';
+  return `${formatAddress(host, quorumPort)}:${electionPort}${isObserver ? ':observer' : ''}${separator}${client}`;
 }
 
 /** Replaces the `server.N` lines in the zoo.cfg of a directory, unless a server has moved them. */
@@ -135,13 +192,6 @@ export async function updateMemberLines(
     return old.split(';')[0] === line.value.split(';')[0] ? settingOf(line.key, old) : line;
   });
   await writeSettings(path, replaceSettings(settings, isMemberKey, lines));
-}
-
-/** The lines of a member's zoo.cfg that a new member takes over: all but those about members. */
-export function commonSettings(folder: InitFolder, id: number): Setting[] {
-  const own =
-    /^(server\.|group|weight|dynamicConfigFile|peerType|leaderPriority|(secureC|c)lientPort|admin\.(server|enableServer)|$)/;
-  return readSettings(folder.member(id, 'zoo.cfg')).filter(({ key }) => !own.test(key));
 }
 
 function memberSettings(ownId: number, members: readonly Member[]): Setting[] {

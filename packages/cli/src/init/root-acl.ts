@@ -51,7 +51,7 @@ export async function asSuperuser<T>(
   connectString: string,
   use: (zk: ZooKeeper) => Promise<T>,
 ): Promise<T> {
-  const zk = await connect(connectString, { tls: folder.superuserTls });
+  const zk = await connect(connectString, folder.connectOptions());
   try {
     return await use(zk);
   } finally {

@@ -1,13 +1,17 @@
+import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { shellWord } from '@meerkat/protocol';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
+import { ConfigurationError } from '@meerkat/server/offline';
+import { CliError } from '@meerkat/shell';
 import { commandName } from '../base/invocation.ts';
+import { adoptEnsemble } from './adopt-ensemble.ts';
 import { addressAdvice, setUpAdvice, tierAdvice } from './advice.ts';
 import {
   addMembers,
   addUsers,
   beginRotationStep,
-  changeSetting,
+  changeSettings,
   confirmRotationStep,
   RotationStep,
   removeMember,
@@ -15,7 +19,8 @@ import {
   renewCertificates,
 } from './change-ensemble.ts';
 import { createEnsemble } from './create-ensemble.ts';
-import { InitError } from './init-error.ts';
+import { EnsembleRecord, unrecordedText } from './ensemble-record.ts';
+import { InitError, reasonOf } from './init-error.ts';
 import { InitFolder } from './init-folder.ts';
 import {
   connectStringOf,
@@ -28,6 +33,7 @@ import {
 import { memberLine } from './member-files.ts';
 import { settingOf } from './settings-file.ts';
 import { sharedHostWarnings } from './shared-hosts.ts';
+import { publishFolder, updateFolder } from './update-folder.ts';
 import { waitForMembers } from './wait-for-members.ts';
 
 /** The options of `meerkat init`, as parsed by commander. */
@@ -44,6 +50,10 @@ export interface InitOptions {
   readonly removeUser?: string;
   readonly addMember?: string;
   readonly removeMember?: number;
+  /** The zoo.cfg of a member. */
+  readonly adopt?: string;
+  readonly clientConfiguration?: string;
+  readonly update?: boolean;
   readonly renew?: boolean;
   readonly newAuthority?: boolean;
   readonly days: number;
@@ -60,23 +70,87 @@ export interface InitOptions {
 export async function runInit(options: InitOptions): Promise<number> {
   const folder = new InitFolder(options.folder);
   try {
-    if (options.newAuthority === true) await rotate(folder, options);
-    else if (options.renew === true) await renew(folder, options);
-    else if (options.addUser !== undefined) await add(folder, options.addUser, options);
-    else if (options.removeUser !== undefined) await remove(folder, options.removeUser, options);
-    else if (options.addMember !== undefined) await grow(folder, options.addMember, options);
-    else if (options.removeMember !== undefined)
-      await shrink(folder, options.removeMember, options);
-    else if (options.backup !== undefined && folder.hasManifest && !options.hasLayout)
-      await backUp(folder, options.backup);
-    else await create(folder, options);
+    const change = changeOf(folder, options);
+    if (options.adopt !== undefined) await adopt(folder, options.adopt, options);
+    else if (change === null) await create(folder, options);
+    else {
+      await withRecord(folder, options, (record) => updateFolder(folder, record, print));
+      await change();
+    }
     return 0;
   } catch (error) {
-    if (error instanceof InitError) process.stderr.write(`${error.message}\n`);
+    const isKnown = [InitError, CliError, ConfigurationError].some((kind) => error instanceof kind);
+    if (isKnown) process.stderr.write(`${reasonOf(error)}\n`);
     else if (error instanceof Error && 'code' in error) {
       process.stderr.write(`Cannot write the files in ${folder.path}: ${error.message}\n`);
     } else throw error;
     return 1;
+  }
+}
+
+/** Returns the change of an existing folder that the options ask for; null for a new one. */
+function changeOf(folder: InitFolder, options: InitOptions): (() => Promise<void>) | null {
+  const { addUser, removeUser, addMember, removeMember, backup } = options;
+  if (options.update) return async () => print(`${folder.path} is up to date.`);
+  if (options.newAuthority) return () => rotate(folder, options);
+  if (options.renew) return () => renew(folder, options);
+  if (addUser !== undefined) return () => add(folder, addUser, options);
+  if (removeUser !== undefined) return () => remove(folder, removeUser, options);
+  if (addMember !== undefined) return () => grow(folder, addMember, options);
+  if (removeMember !== undefined) return () => shrink(folder, removeMember, options);
+  const isBackup = backup !== undefined && folder.hasManifest && !options.hasLayout;
+  return isBackup ? () => backUp(folder, backup) : null;
+}
+
+/**
+ * Only `--update` needs the ensemble. A renewal must also work when its certificates have expired.
+ */
+async function withRecord(
+  folder: InitFolder,
+  { server, update }: InitOptions,
+  action: (record: EnsembleRecord) => Promise<void>,
+): Promise<void> {
+  const addresses = server ?? connectStringOf((await folder.readManifest()).members);
+  try {
+    await EnsembleRecord.use(addresses, folder.connectOptions(), action);
+  } catch (error) {
+    if (error instanceof InitError || (error instanceof Error && 'path' in error)) throw error;
+    const reason = unrecordedText(error);
+    if (update) throw new InitError(`Cannot update ${folder.path}: ${reason}`);
+    print(`${folder.path} is not compared with the ensemble: ${reason}.`);
+  }
+}
+
+function publish(folder: InitFolder, options: InitOptions): Promise<void> {
+  return withRecord(folder, options, (record) => publishFolder(folder, record));
+}
+
+async function adopt(folder: InitFolder, file: string, options: InitOptions): Promise<void> {
+  const { clientConfiguration, days } = options;
+  const adoption = await adoptEnsemble(folder, file, clientConfiguration, print);
+  const manifest = await folder.readManifest();
+  const path = shellWord(folder.path);
+  print(`Created ${folder.path}. Keep it in a safe place: it has the identity of the superuser.`);
+  if (adoption.hasAuthorities && existsSync(folder.authority())) {
+    await renewCertificates(folder, manifest, days);
+    return print('All members and users have new keys in it. Their present ones stay valid.');
+  }
+  if (adoption.hasAuthorities) {
+    print(
+      `It has no keys of members and users. Copy authority into it, and run: ${commandName} init --renew ${path}`,
+    );
+    return print(`If authority is lost too, run: ${commandName} init --new-authority ${path}`);
+  }
+  if (adoption.addedKeys.length > 0) {
+    print(`Its zoo.cfg files add what the commands need: ${adoption.addedKeys.join(', ')}.`);
+  }
+  print('The set-up keeps the data where it is, and restarts one member at a time:');
+  for (const member of manifest.members)
+    print(`  ${folder.member(member.id)}  ${setUpAdvice(member)}`);
+  if (adoption.addedKeys.includes('admin.enableServer')) {
+    print(
+      'Without an admin server, no member can get a permit. So this first time, run systemctl stop meerkat before each set-up, on one machine at a time.',
+    );
   }
 }
 
@@ -125,10 +199,10 @@ function membersOf({ members, observers }: InitOptions): Member[] {
 }
 
 async function backUp(folder: InitFolder, store: string): Promise<void> {
-  await changeSetting(folder, settingOf('backup.store', store));
+  await changeSettings(folder, [settingOf('backup.store', store)]);
   print(`Wrote backup.store into the zoo.cfg of each member in ${folder.path}.`);
   for (const line of storeAdvice(store)) print(line);
-  print("Copy each member's directory to its machine, and run meerkat set-up on one at a time.");
+  print("Copy each member's directory to its machine, and run meerkat set-up there.");
 }
 
 function storeAdvice(store: string | undefined): string[] {
@@ -141,11 +215,13 @@ function storeAdvice(store: string | undefined): string[] {
 async function add(
   folder: InitFolder,
   texts: readonly string[],
-  { days, server }: InitOptions,
+  options: InitOptions,
 ): Promise<void> {
+  const { days, server } = options;
   const { members } = await folder.readManifest();
   const users = parseUsers(texts);
   await addUsers(folder, users, days, server ?? connectStringOf(members));
+  await publish(folder, options);
   for (const name of users.users) {
     const subtree = subtreeOf(name, users);
     const place = subtree === undefined ? '' : `, and confined it to ${subtree}`;
@@ -156,9 +232,10 @@ async function add(
   if (users.subtrees !== undefined) print(rulesAdvice(folder));
 }
 
-async function remove(folder: InitFolder, name: string, { server }: InitOptions): Promise<void> {
+async function remove(folder: InitFolder, name: string, options: InitOptions): Promise<void> {
   const { members } = await folder.readManifest();
-  await removeUser(folder, name, server ?? connectStringOf(members));
+  await removeUser(folder, name, options.server ?? connectStringOf(members));
+  await publish(folder, options);
   print(`Blocked CN=${name}, and took it out of the ACL of /. Its znodes stay.`);
   print(`Delete ${folder.user(name)}. Keep the rule until its certificates have expired.`);
   print(rulesAdvice(folder));
@@ -171,7 +248,9 @@ function rulesAdvice(folder: InitFolder): string {
 
 async function grow(folder: InitFolder, text: string, options: InitOptions): Promise<void> {
   const reconfig = await reconfigCommand(folder, options);
-  for (const member of await addMembers(folder, text, options.days)) {
+  const added = await addMembers(folder, text, options.days);
+  await publish(folder, options);
+  for (const member of added) {
     print(`Created ${folder.member(member.id)}: ${setUpAdvice(member)}`);
     print('Then add it to the ensemble, and wait until it follows:');
     print(`  ${reconfig} -add ${shellWord(`${member.id}=${memberLine(member)}`)}`);
@@ -181,6 +260,7 @@ async function grow(folder: InitFolder, text: string, options: InitOptions): Pro
 
 async function shrink(folder: InitFolder, id: number, options: InitOptions): Promise<void> {
   await removeMember(folder, id);
+  await publish(folder, options);
   const reconfig = await reconfigCommand(folder, options);
   print(`Remove member ${id} from the ensemble, then stop it and delete ${folder.member(id)}:`);
   print(`  ${reconfig} -remove ${id}`);
@@ -221,8 +301,10 @@ const stepTitles = [
 ];
 
 /** Runs one step. Only the operator knows when all clients are ready for the next one. */
-async function rotate(folder: InitFolder, { days, server, wait }: InitOptions): Promise<void> {
+async function rotate(folder: InitFolder, options: InitOptions): Promise<void> {
+  const { days, server, wait } = options;
   const step = await beginRotationStep(folder, days);
+  await publish(folder, options);
   const { members } = await folder.readManifest();
   print(`Step ${step} of 3: ${stepTitles[step - 1]}.`);
   print(copyAdvice);
@@ -232,6 +314,7 @@ async function rotate(folder: InitFolder, { days, server, wait }: InitOptions): 
     onProgress: (line) => print(`  ${line}`),
   });
   await confirmRotationStep(folder, step);
+  await publish(folder, options);
   const files = step === RotationStep.useNew ? 'ca.pem, client.pem and client.p12' : 'ca.pem';
   print(`Step ${step} is done on all members. Give each user its ${files}.`);
   print(

@@ -4,7 +4,7 @@ import type { Rule } from '@meerkat/engine';
 import { parentOf } from '@meerkat/protocol';
 import { changeRules, readRules, withRule } from '@meerkat/server';
 import { InitError } from './init-error.ts';
-import { subtreeOf, superuser, type Users } from './manifest.ts';
+import { isSubtree, subtreeOf, superuser, type Users } from './manifest.ts';
 
 /** Closes a new database to all but the superuser. */
 export async function restrict(zk: ZooKeeper): Promise<void> {
@@ -43,6 +43,21 @@ export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
     '/',
     users.map((name) => entryOf(name, 'cdrw')),
   );
+}
+
+/** Returns the users of a manifest, with those that the ACL of `/` and the rules show. */
+export async function admittedUsers(zk: ZooKeeper, known: Users): Promise<Users> {
+  const names = (await zk.getAcl('/')).acl.flatMap(({ scheme, id }) =>
+    scheme === 'x509' ? (/^CN=([a-z\d][a-z\d._-]{0,63})$/.exec(id)?.[1] ?? []) : [],
+  );
+  const added = names.filter((name) => name !== superuser && !known.users.includes(name));
+  const confined = (await readRules(zk)).flatMap((rule) => {
+    const name = added.find((each) => clientOf(each) === rule.client);
+    const [subtree] = rule.kind === 'confine' ? rule.write.filter(isSubtree) : [];
+    return name === undefined || subtree === undefined ? [] : [[name, subtree] as const];
+  });
+  const subtrees = { ...known.subtrees, ...Object.fromEntries(confined) };
+  return { users: [...known.users, ...added], ...(confined.length > 0 && { subtrees }) };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */

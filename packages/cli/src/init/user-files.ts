@@ -22,31 +22,19 @@ export async function writeUserCertificate(
   }
   const password = passwordIn(await readBytes(passwordPath, fileLimits.valueBytesMax));
   const request = { commonName: name, hosts: [], usages: ['clientAuth'], expires } as const;
-  const credential = await issueCertificate(authorities.clients.issuer, request);
+  const credential = await issueCertificate(authorities.clients, request);
   const store = await encodePkcs12(credential, name, password);
   await writePrivateFile(folder.user(name, 'client.pem'), credential.key + credential.cert);
   await writePrivateFile(folder.user(name, 'client.p12'), store);
 }
 
-/** Writes the trust store of a user. */
-export function writeUserTrust(
+/** Writes the files of a user, but no key. */
+export async function writeUserDirectory(
   folder: InitFolder,
   name: string,
-  authorities: Authorities,
-): Promise<void> {
-  return writePrivateFile(folder.user(name, 'ca.pem'), authorities.clients.trusted);
-}
-
-/** Writes all files of a new user. */
-export async function writeUser(
-  folder: InitFolder,
-  name: string,
-  authorities: Authorities,
-  expires: Date,
   layout: Layout,
 ): Promise<void> {
-  await writeUserCertificate(folder, name, authorities, expires);
-  await writeUserTrust(folder, name, authorities);
+  await writePrivateFile(folder.user(name, 'ca.pem'), folder.trusted(layout, 'clients'));
   const properties = clientProperties(addressesOf(layout.members, name), userStores(''));
   await writePrivateFile(folder.user(name, 'client.properties'), properties);
   await writeInstructions(folder, name, layout);

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { tlsDialerOf } from '@meerkat/client';
 import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
@@ -74,6 +75,8 @@ async function findProblem(
   const stale: string[] = [];
   for (const stores of memberStores) {
     for (const store of ['keyStore', 'trustStore'] as const) {
+      // A rebuilt folder has no keys before its first renewal.
+      if (!existsSync(folder.member(id, stores[store]))) continue;
       const loaded = settings.get(`${stores.prefix}${store}.fingerprints`);
       const written = await fingerprintsOf(folder.member(id, stores[store]));
       if (loaded !== written) stale.push(stores[store]);

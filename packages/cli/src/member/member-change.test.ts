@@ -44,6 +44,10 @@ class Ensemble implements RunningEnsemble {
     return this.current;
   }
 
+  async updateFolder(): Promise<void> {}
+
+  async publishFolder(): Promise<void> {}
+
   async serving(): Promise<ReadonlySet<number>> {
     return new Set([...this.current.members.keys()].filter((id) => !this.down.has(id)));
   }
@@ -198,7 +202,8 @@ test('unknown ids and names, and a second member at one address, are refused', a
   const ensemble = await created(t);
   const { change, folder } = ensemble;
   const refusals: [() => Promise<void>, RegExp][] = [
-    [() => change.remove(44), /the id is 44, expected one of 1, 2, 3$/],
+    [() => change.remove(44), /the id is 44, expected one of 1 \(zk1\), 2 \(zk2\), 3 \(zk3\)$/],
+    [() => change.remove('zk44'), /the host is zk44, expected one of/],
     [() => change.replace(44, 'zk4'), /the id is 44/],
     [() => change.add('zk4.exmaple', false), /does not resolve/],
     [() => change.replace(1, 'zk4.exmaple'), /does not resolve/],
@@ -255,6 +260,21 @@ test('a replacement is not taken for finished when the old member was removed', 
   await assertRefused(ensemble, () => change.replace(3, 'zk4'), /Use `meerkat member add`/);
   await change.add('zk4', false);
   await ensemble.assertMembers([1, 2, 4]);
+});
+
+test('a member is named by its host, and a repeated removal takes no other one', async (t) => {
+  const ensemble = await created(t);
+  const { change, printed } = ensemble;
+  ensemble.down.add(4);
+  await assert.rejects(change.add('zk4', false), /has not caught up yet/);
+  await change.remove('zk4');
+  await change.add('zk4', false);
+  await change.remove(4);
+  assert.equal(printed.at(-1), 'Member 4 (zk4) was already removed. Nothing has changed.');
+  await ensemble.assertMembers([1, 2, 3, 5]);
+  await change.remove('ZK4');
+  assert.match(printed.join('\n'), /^Member 5 \(zk4\) is removed/m);
+  await ensemble.assertMembers([1, 2, 3]);
 });
 
 test('a replacement at the same address waits for the member, and keeps the list', async (t) => {

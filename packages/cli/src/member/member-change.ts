@@ -10,6 +10,7 @@
  * Each step first looks whether it is done, so the same command continues after an interruption.
  */
 import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Reconfiguration, ZooKeeperError } from '@meerkat/client';
 import { isVoter, type QuorumConfig } from '@meerkat/engine';
@@ -17,7 +18,7 @@ import { ErrorCode } from '@meerkat/protocol';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
 import { addressAdvice, setUpAdvice, tierAdvice } from '../init/advice.ts';
-import { memberWriter, nextId, setMembers } from '../init/change-ensemble.ts';
+import { memberWriter, newMembers, setMembers } from '../init/change-ensemble.ts';
 import type { InitFolder } from '../init/init-folder.ts';
 import { hasPorts, isSameHost, type Member, parseMembers } from '../init/manifest.ts';
 import { memberLine } from '../init/member-files.ts';
@@ -46,6 +47,9 @@ export interface ChangeContext extends ChangeOptions {
   readonly print: (line: string) => void;
 }
 
+/** The id of a member, its host, or the first label of that as in `meerkat status`. */
+export type MemberName = number | string;
+
 /** The configuration of the ensemble, and the members of the manifest in the roles that it has. */
 interface State {
   readonly config: QuorumConfig;
@@ -62,6 +66,7 @@ export class MemberChange {
 
   /** @param host as for `parseMembers` */
   async add(host: string, isObserver: boolean): Promise<void> {
+    await this.#context.ensemble.updateFolder();
     const state = await this.#read();
     const known = findMember(state.members, host);
     if (known?.stage === 'joined' && (known.isObserver ?? false) === isObserver) {
@@ -71,9 +76,14 @@ export class MemberChange {
   }
 
   /** @param isForced whether `checkRemoval` is left out */
-  async remove(id: number, isForced = false): Promise<void> {
+  async remove(member: MemberName, isForced = false): Promise<void> {
+    const id = await this.#idOf(member, 'remove');
     const state = await this.#read(id);
-    this.#requireKnown(state, id, 'remove');
+    if (!state.config.members.has(id) && !state.members.some((each) => each.id === id)) {
+      return this.#context.print(
+        `${await this.#nameOf(id)} was already removed. Nothing has changed.`,
+      );
+    }
     await this.#reconfigure(async (config) => {
       if (!config.members.has(id)) return null;
       if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
@@ -84,11 +94,11 @@ export class MemberChange {
   }
 
   /** @param host that of the new machine, if it has another name */
-  async replace(id: number, host?: string): Promise<void> {
+  async replace(member: MemberName, host?: string): Promise<void> {
+    const id = await this.#idOf(member, 'replace');
     const state = await this.#read(id);
-    this.#requireKnown(state, id, 'replace');
     const { config, members } = state;
-    const old = members.find((member) => member.id === id);
+    const old = members.find((each) => each.id === id);
     const successor = host === undefined ? old : findMember(members, host);
     if (!config.members.has(id)) {
       // The manifest has the old member until the last step.
@@ -118,7 +128,7 @@ export class MemberChange {
       async ({ members }) => (members.has(id) ? null : { joining: `${id}=${memberLine(member)}` }),
       leaving,
     );
-    print(`Member ${id} is in the ensemble as an observer.`);
+    print(`Member ${id} (${member.host}) is in the ensemble as an observer.`);
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
     await this.#untilCaughtUp(id);
     const voter = `${id}=${memberLine({ ...member, isObserver: false })}`;
@@ -138,7 +148,8 @@ export class MemberChange {
     const { folder, resolve } = this.#context;
     // `checkAddress` refuses a twin, with a better remedy than other ports.
     const others = twin === undefined ? members : [];
-    const [member] = parseMembers(host, others, nextId(folder, members), 'the host') as [Member];
+    const layout = { ...(await folder.readManifest()), members };
+    const [member] = newMembers(folder, layout, host, 'the host', others) as [Member];
     await checkAddress(member, hasPorts(host), members, resolve);
     return { ...member, isObserver: true, stage: 'joining' };
   }
@@ -154,38 +165,45 @@ export class MemberChange {
     await this.#writeDirectory(member, members);
     if ((await ensemble.serving(config)).has(id)) {
       return print(
-        `Member ${id} serves. To replace its disk or machine, first run there: systemctl stop meerkat`,
+        `Member ${id} serves. To replace its disk or machine, first run on ${member.host}: systemctl stop meerkat`,
       );
     }
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
     await this.#untilCaughtUp(id);
-    print(`Member ${id} has caught up, and serves.`);
+    print(`Member ${id} has caught up, and serves on ${member.host}.`);
   }
 
   /** Brings the lists up to date, and issues certificates if the member has no directory. */
   async #writeDirectory(member: Member, members: readonly Member[]): Promise<void> {
-    const { folder, days } = this.#context;
+    const { folder, ensemble, days } = this.#context;
     const manifest = await folder.readManifest();
-    const write = folder.hasMember(member.id) ? null : await memberWriter(folder, manifest, days);
+    const isComplete =
+      folder.hasMember(member.id) && existsSync(folder.member(member.id, 'tools.pem'));
+    const write = isComplete ? null : await memberWriter(folder, manifest, days);
     // First the manifest, so that the next run finds the id of an incomplete directory.
     await setMembers(folder, members);
+    await ensemble.publishFolder();
     await write?.(member, members);
   }
 
   /** Writes all files after the last reconfiguration. */
   async #finish(joined?: Member, leaving?: number): Promise<void> {
-    const { folder, print } = this.#context;
+    const { folder, ensemble, print } = this.#context;
+    await ensemble.updateFolder();
     const state = await this.#read();
     const members = state.members
       .filter(({ id }) => id !== leaving)
       .map((each): Member => (each.id === joined?.id ? { ...each, stage: 'joined' } : each));
     await setMembers(folder, members);
+    await ensemble.publishFolder();
     if (joined !== undefined) {
       const role = isVoter(state.config, joined.id) ? 'a voter' : 'an observer';
       print(`Member ${joined.id} (${joined.host}) is ${role}.`);
     }
     if (leaving !== undefined) {
-      print(`Member ${leaving} is removed. On its machine, run: systemctl disable --now meerkat`);
+      print(
+        `${await this.#nameOf(leaving)} is removed. On its machine, run: systemctl disable --now meerkat`,
+      );
     }
     for (const line of [addressAdvice, ...tierAdvice(members)]) print(line);
   }
@@ -203,13 +221,34 @@ export class MemberChange {
     return { config, members };
   }
 
-  /** A member that was removed still has its directory, so its removal can be repeated. */
-  #requireKnown({ config, members }: State, id: number, action: string): void {
-    const ids = new Set([...members.map((member) => member.id), ...config.members.keys()]);
-    if (ids.has(id) || existsSync(this.#context.folder.member(id))) return;
-    throw new Error(
-      `Cannot ${action} a member: the id is ${id}, expected one of ${[...ids].join(', ')}`,
-    );
+  /**
+   * Updates the folder, and finds a member in it. A removed one counts if no other has the name, so
+   * that a command can be repeated.
+   */
+  async #idOf(name: MemberName, action: string): Promise<number> {
+    const { folder, ensemble } = this.#context;
+    await ensemble.updateFolder();
+    const { members, former = [] } = await folder.readManifest();
+    const isNamed = ({ id, host }: Pick<Member, 'id' | 'host'>): boolean =>
+      typeof name === 'number'
+        ? id === name
+        : isSameHost(host, name) || (!isIP(host) && host.startsWith(`${name.toLowerCase()}.`));
+    const [first, second] = members.filter(isNamed);
+    const found = second === undefined ? (first ?? former.findLast(isNamed))?.id : undefined;
+    if (found !== undefined) return found;
+    // Earlier releases have kept only the directory of a removed member.
+    const isLeft = typeof name === 'number' && existsSync(folder.member(name));
+    if (isLeft || (await ensemble.config()).members.has(name as number)) return name as number;
+    const all = members.map(({ id, host }) => `${id} (${host})`).join(', ');
+    const given = typeof name === 'number' ? `the id is ${name}` : `the host is ${name}`;
+    const expected = second === undefined ? 'expected one of' : 'which several have. Use an id:';
+    throw new Error(`Cannot ${action} a member: ${given}, ${expected} ${all}`);
+  }
+
+  async #nameOf(id: number): Promise<string> {
+    const { former = [] } = await this.#context.folder.readManifest();
+    const host = former.find((member) => member.id === id)?.host;
+    return `Member ${id}${host === undefined ? '' : ` (${host})`}`;
   }
 
   async #requireQuorum(config: QuorumConfig, promoted?: number, leaving?: number): Promise<void> {

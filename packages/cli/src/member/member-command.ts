@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
-import type { MemberChange } from './member-change.ts';
+import type { MemberChange, MemberName } from './member-change.ts';
 
 interface MemberOptions {
   readonly folder: string;
@@ -12,9 +12,10 @@ interface MemberOptions {
 }
 
 const help = `
-Changes the running ensemble and all files in its folder of meerkat init. A new member needs the
-directory authority there. It joins as an observer, and votes when it has caught up. Meanwhile the
-command waits for you to run meerkat set-up on its machine.
+Changes the running ensemble and all files in its folder of meerkat init, which it first brings up
+to date. A new member needs the directory authority there, unless the ensemble was adopted. It
+joins as an observer, and votes when it has caught up. Meanwhile the command waits for you to run
+meerkat set-up on its machine.
 
 Each command can be repeated, and continues after an interruption. To cancel an unfinished
 addition, remove the member. A host is as in meerkat init --members.
@@ -23,12 +24,14 @@ Exit status: 0 done, 1 refused or not finished.
 Examples:
   meerkat member add zk4.example --folder cluster
   meerkat member add zk5.example --observer
-  meerkat member replace 1                   a new disk, or a new machine with the same name
-  meerkat member replace 1 zk6.example       a machine with another name
-  meerkat member remove 4
+  meerkat member replace zk1.example                a new disk, or a new machine with the same name
+  meerkat member replace zk1.example zk6.example    a machine with another name
+  meerkat member remove zk4.example
 `;
 
-const memberId = wholeNumber(1, 254);
+function memberName(text: string): MemberName {
+  return /^\d+$/.test(text) ? wholeNumber(0, 255)(text) : text;
+}
 
 /** `meerkat member`: changes the members of an ensemble of `meerkat init`. */
 export function memberCommand(): Command {
@@ -39,15 +42,15 @@ export function memberCommand(): Command {
       run(options, (change) => change.add(host, options.observer === true)),
     );
   const remove = subcommand('remove', 'Remove a member, or cancel its addition')
-    .argument('<id>', 'the N of its directory zkN', memberId)
+    .argument('<id>', 'its host, or the N of its directory zkN', memberName)
     .option('--force', 'also the last observer, or the last voter but one')
-    .action((id: number, options: MemberOptions) =>
+    .action((id: MemberName, options: MemberOptions) =>
       run(options, (change) => change.remove(id, options.force === true)),
     );
   const replace = waiting(subcommand('replace', 'Replace the disk or the machine of a member'))
-    .argument('<id>', 'the N of its directory zkN', memberId)
+    .argument('<id>', 'its host, or the N of its directory zkN', memberName)
     .argument('[host]', 'the new machine, if it has another name')
-    .action((id: number, host: string | undefined, options: MemberOptions) =>
+    .action((id: MemberName, host: string | undefined, options: MemberOptions) =>
       run(options, (change) => change.replace(id, host)),
     );
   return new Command('member')

@@ -24,7 +24,7 @@ export function checkManifest(
     const actual = addresses.map((each) => `${each.host}:${each.quorumPort}:${each.electionPort}`);
     if (id === leaving || actual.join('|') === own) continue;
     throw new Error(
-      `Cannot change the members: the ensemble has member ${id} at ${actual.join('|')}, and ensemble.json has ${own ?? 'none'}. Use the latest copy of the folder, correct that file, or remove the member`,
+      `Cannot change the members: the ensemble has member ${id} at ${actual.join('|')}, and ensemble.json has ${own ?? 'none'}. If another operator changes the members, run the command again afterwards. Otherwise remove that member`,
     );
   }
 }

@@ -15,10 +15,10 @@ export function runMemberChange(
     const folder = new InitFolder(path);
     if (!folder.hasManifest) {
       throw new Error(
-        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. An ensemble without one is changed with reconfig: see docs/production.md#change-the-members-by-hand`,
+        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. If there is none, run meerkat init --adopt with the zoo.cfg of a member`,
       );
     }
-    const ensemble = runningEnsemble(folder);
+    const ensemble = runningEnsemble(folder, printLine);
     const lock = await DataDirectoryLock.acquire(path).catch((error: unknown) => {
       if (!(error instanceof DirectoryLockedError)) throw error;
       throw new Error(

@@ -1,12 +1,17 @@
 import { Cluster, type ClusterMember } from '@meerkat/api';
-import type { Reconfiguration, ZooKeeper } from '@meerkat/client';
-import { isVoter, parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
+import { type Reconfiguration, ZooKeeperError } from '@meerkat/client';
+import { isVoter, type QuorumConfig } from '@meerkat/engine';
+import { asZxid, counterOf, ErrorCode } from '@meerkat/protocol';
+import { askWord, parseSrvr } from '@meerkat/server/members';
 import { memberChangeLimits } from '../base/limits.ts';
+import { dialOf } from '../connection/dial.ts';
 import { addressesOf } from '../init/client-properties.ts';
-import { reasonOf } from '../init/init-error.ts';
+import { EnsembleRecord, unrecordedText } from '../init/ensemble-record.ts';
+import { InitError, reasonOf } from '../init/init-error.ts';
 import type { InitFolder } from '../init/init-folder.ts';
-import { superuser } from '../init/manifest.ts';
+import { type Member, superuser } from '../init/manifest.ts';
 import { asSuperuser } from '../init/root-acl.ts';
+import { publishFolder, updateFolder } from '../init/update-folder.ts';
 import { AdminClient } from '../status/admin-client.ts';
 
 /** The requests that a change of the members sends to the ensemble. */
@@ -15,27 +20,45 @@ export interface RunningEnsemble {
   config(): Promise<QuorumConfig>;
   /** The members that serve in the role that `config` gives them, and keep up with the leader. */
   serving(config: QuorumConfig): Promise<ReadonlySet<number>>;
+  /** See `updateFolder` and `publishFolder`. */
+  updateFolder(): Promise<void>;
+  publishFolder(): Promise<void>;
   /** @throws ZooKeeperError */
   reconfig(change: Reconfiguration): Promise<void>;
 }
 
-/** Asks the members of a folder as the superuser. */
-export function runningEnsemble(folder: InitFolder): RunningEnsemble {
-  const addresses = async () => addressesOf((await folder.readManifest()).members, superuser);
+/** Asks the members of a folder as the superuser. @param print gets the updates of the folder */
+export function runningEnsemble(
+  folder: InitFolder,
+  print: (line: string) => void,
+): RunningEnsemble {
+  const withRecord = async <T>(action: (record: EnsembleRecord) => Promise<T>): Promise<T> => {
+    const { server } = addressesOf((await folder.readManifest()).members, superuser);
+    const attempt = () => EnsembleRecord.use(server, folder.connectOptions(), action);
+    // A member closes its connections when a reconfiguration removes it or changes its role.
+    const repeat = (error: unknown) => {
+      if (error instanceof InitError) throw error;
+      return attempt();
+    };
+    return attempt()
+      .catch(repeat)
+      .catch(repeat)
+      .catch((error: unknown) => {
+        if (error instanceof InitError) throw error;
+        throw new Error(
+          `Cannot read the members from the ensemble: ${unrecordedText(error)}.\nCheck that ${folder.path} is the folder of this ensemble, and that meerkat status shows a leader`,
+        );
+      });
+  };
   return {
-    async config() {
-      const { server } = await addresses();
-      // A member closes its connections when a reconfiguration removes it or changes its role.
-      return asSuperuser(folder, server, (zk) => readConfig(zk).catch(() => readConfig(zk))).catch(
-        (error: unknown) => {
-          throw new Error(
-            `Cannot read the members from the ensemble: ${reasonOf(error)}\nA change needs a quorum. Start the members, or see docs/recovery.md#a-majority-has-lost-its-disks`,
-          );
-        },
-      );
-    },
+    config: () => withRecord((record) => record.config()),
+    updateFolder: () => withRecord((record) => updateFolder(folder, record, print)),
+    publishFolder: () => withRecord((record) => publishFolder(folder, record)),
     async serving(config) {
-      const { members } = await askAny(folder, (await addresses()).adminUrl.split(','));
+      const manifest = await folder.readManifest();
+      const members = await (manifest.members[0]?.adopted
+        ? askEach(folder, manifest.members)
+        : askAny(folder, addressesOf(manifest.members, superuser).adminUrl.split(',')));
       const serving = members.filter((member) => member.voter === isVoter(config, +member.id));
       return new Set(serving.filter(keepsUp).map(({ id }) => Number(id)));
     },
@@ -45,23 +68,43 @@ export function runningEnsemble(folder: InitFolder): RunningEnsemble {
       const staying = members.filter(({ id }) => ![change.leaving].flat().includes(`${id}`));
       await asSuperuser(folder, addressesOf(staying, superuser).server, (zk) =>
         zk.reconfig(change),
-      );
+      ).catch((error: unknown) => {
+        if (!(error instanceof ZooKeeperError && error.code === ErrorCode.reconfigDisabled))
+          throw error;
+        throw new Error(
+          `Cannot change the members: they lack reconfigEnabled=true. Add it to each zoo.cfg in ${folder.path}, and run meerkat set-up on each machine, which restarts one at a time`,
+        );
+      });
     },
   };
 }
 
-async function readConfig(zk: ZooKeeper): Promise<QuorumConfig> {
-  await zk.sync('/zookeeper/config');
-  return parseQuorumConfig(Buffer.from((await zk.getConfig()).data ?? []).toString());
+type MemberState = Pick<ClusterMember, 'id' | 'voter' | 'state' | 'lagTransactions'>;
+
+/** The admin ports of an adopted ensemble may be closed, and its members may run ZooKeeper. */
+async function askEach(folder: InitFolder, members: readonly Member[]): Promise<MemberState[]> {
+  const dial = await dialOf(folder.user(superuser, 'client.properties'));
+  const reports = await Promise.all(
+    members.map(async ({ id, host, clientPort: port }) => {
+      const text = await askWord(dial({ host, port }), 'srvr').catch(() => '');
+      return { id: `${id}`, ...parseSrvr(text) };
+    }),
+  );
+  const newest = reports.find(({ state }) => state === 'leader')?.zxid ?? 0;
+  return reports.map(({ id, state, zxid }) => {
+    // Until the first transaction of an epoch, an observer has a zxid of an earlier one.
+    const lagTransactions = Math.min(newest - (zxid ?? 0), counterOf(asZxid(newest)));
+    return { id, state, voter: state !== 'observer', lagTransactions };
+  });
 }
 
 /** The first answer of a member that serves. The others may have an outdated list. */
-async function askAny(folder: InitFolder, urls: readonly string[]): Promise<Cluster> {
+async function askAny(folder: InitFolder, urls: readonly string[]): Promise<MemberState[]> {
   const rest = new AbortController();
-  const ask = async (url: string): Promise<Cluster> => {
+  const ask = async (url: string): Promise<MemberState[]> => {
     const client = new AdminClient({ urls: [url], tls: folder.superuserTls, signal: rest.signal });
     const cluster = await client.get('/cluster', Cluster, { fresh: true });
-    if (cluster.members.some((member) => member.self && keepsUp(member))) return cluster;
+    if (cluster.members.some((member) => member.self && keepsUp(member))) return cluster.members;
     throw new Error(`${url} does not serve.`);
   };
   try {
@@ -75,7 +118,7 @@ async function askAny(folder: InitFolder, urls: readonly string[]): Promise<Clus
   }
 }
 
-function keepsUp({ voter, state, lagTransactions }: ClusterMember): boolean {
+function keepsUp({ voter, state, lagTransactions }: MemberState): boolean {
   if (voter) return state === 'leader' || state === 'follower';
   return state === 'observer' && (lagTransactions ?? 0) <= memberChangeLimits.lagTransactionsMax;
 }

@@ -29,7 +29,7 @@ export async function withLock(
   action: () => Promise<void>,
 ): Promise<void> {
   const owner = statSync(config.dataDir, { throwIfNoEntry: false })?.uid ?? 0;
-  if (process.getuid?.() === 0 && owner !== 0) {
+  if (process.geteuid?.() === 0 && owner !== 0) {
     throw new ArchiveError(
       `Cannot restore as root: ${config.dataDir} belongs to user ${owner}, and the server could not ` +
         `read the new files. Run the command with sudo -u '#${owner}'.`,

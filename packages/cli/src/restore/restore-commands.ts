@@ -36,7 +36,9 @@ export function restoreCommand(): Command {
         checkMode(command, file, 'server' in options);
         if ('server' in options)
           return (await import('../subtree/run-subtree.ts')).restoreSubtree(options);
-        await (await import('./run-restore.ts')).runRestore(file, options);
+        const { runRestore } = await import('./run-restore.ts');
+        const { asService } = await import('../service/as-service.ts');
+        await asService(file, () => runRestore(file, options));
         return 0;
       }),
     );

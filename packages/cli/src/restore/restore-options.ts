@@ -14,6 +14,8 @@ export interface RestoreOptions
   readonly back?: boolean;
   readonly clone?: boolean;
   readonly ignoreRunning?: boolean;
+  /** Whether `meerkat set-up` runs it, which needs no next step. */
+  readonly startsMember?: boolean;
   readonly apply?: boolean;
   readonly json?: boolean;
 }

@@ -125,7 +125,7 @@ function afterApply(report: Report): string[] {
   return [
     ...(former.length === 0 ? [] : [`The old files are in ${former.join(' and ')}.`]),
     ...(report.backupAdvice === null ? [] : [report.backupAdvice]),
-    ...nextSteps(report),
+    ...(report.options.startsMember ? [] : nextSteps(report)),
   ];
 }
 

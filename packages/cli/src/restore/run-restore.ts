@@ -24,16 +24,18 @@ import { openHistories, replacedId, repositoryOf, snapshotFile } from './restore
 import { findRunningMember } from './running-members.ts';
 
 /** Runs `meerkat restore <zoo.cfg>`. */
-export async function runRestore(file: string | undefined, options: RestoreOptions): Promise<void> {
+export async function runRestore(file: string | undefined, given: RestoreOptions): Promise<void> {
   if (file === undefined) {
     throw new ArchiveError(
       'Cannot restore: pass the zoo.cfg of a stopped member, or --path and --server for a running ensemble.',
     );
   }
-  checkOptions(options);
+  checkOptions(given);
   observePhases(terminalProgress());
   const { config } = readConfigurationFile(file, process.env);
   const { store, keyFile } = config.backup;
+  const needsStore = !given.back && /^(r\d+)?$/.test(given.as ?? '');
+  const options = needsStore && store !== null ? { source: store, ...given } : given;
   // Every reader of the store, and each printed command, takes the key from this variable.
   if (keyFile !== null && splitPlace(options.source ?? '').address === store)
     process.env.MEERKAT_KEY_FILE ||= keyFile;

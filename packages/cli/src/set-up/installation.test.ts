@@ -13,9 +13,11 @@ import {
 import { createEnsemble } from '../init/create-ensemble.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { parseMembers } from '../init/manifest.ts';
+import { readRevision, type SettingsRecord } from '../init/settings-record.ts';
+import { unitText } from '../service/service.ts';
 import { Installation } from './installation.ts';
 import { readMemberDirectory } from './member-directory.ts';
-import { unitText } from './service.ts';
+import type { Consent } from './settings-change.ts';
 
 const manifest = { members: parseMembers('zk1,zk2,zk3'), users: [], rotation: null };
 
@@ -23,6 +25,8 @@ const manifest = { members: parseMembers('zk1,zk2,zk3'), users: [], rotation: nu
 class Machine {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'meerkat-set-up-'));
   readonly folder = new InitFolder(join(this.root, 'cluster'));
+  /** The revision in the ensemble; null while that is out of reach. */
+  recorded: SettingsRecord | null = null;
 
   static async create(t: TestContext): Promise<Machine> {
     const machine = new Machine();
@@ -36,13 +40,15 @@ class Machine {
   }
 
   /** Returns the changed files and keys. */
-  async setUp(directory = this.folder.member(1)): Promise<string[]> {
+  async setUp(directory = this.folder.member(1), consent: Consent = {}): Promise<string[]> {
     const installation = new Installation(this.path(), readMemberDirectory(directory));
-    const { changedKeys } = installation;
+    installation.compare(this.recorded, consent);
+    const { changedFiles, changedKeys } = installation;
     await installation.removeFormerOwner();
-    const files = await installation.writeFiles();
+    await installation.writeFiles();
     await installation.writeSettings();
-    return [...files, ...changedKeys];
+    if (this.recorded !== null) this.recorded = installation.record;
+    return [...changedFiles, ...changedKeys];
   }
 
   /** Leaves the files of a server that has served, and whose members are now 1 and 7. */
@@ -139,7 +145,7 @@ test('each step that replaces the authorities is taken, and none is taken back',
     t.mock.method(Date, 'now', () => beganMs + step * 2000);
     await confirmRotationStep(machine.folder, await beginRotationStep(machine.folder, 30));
     assert.notDeepEqual(await machine.setUp(), []);
-    await assert.rejects(machine.setUp(earlier), /its certificates are older/);
+    assert.deepEqual(await machine.setUp(earlier), []);
   }
 });
 
@@ -150,6 +156,77 @@ test('a setting that was changed on the machine is not overwritten', async (t) =
   await assert.rejects(machine.setUp(), /has values of its own for tickTime\./);
   fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'tickTime=500\n');
   assert.deepEqual(await machine.setUp(), ['tickTime']);
+});
+
+test('an older copy takes no change back, and a second change needs no update', async (t) => {
+  const machine = await Machine.create(t);
+  const file = machine.folder.member(1, 'zoo.cfg');
+  await machine.setUp();
+  const first = machine.copy('first');
+  fs.appendFileSync(file, 'backup.keep=90d\nsyncLimit=6\n');
+  await machine.setUp();
+  const second = machine.copy('second');
+  fs.appendFileSync(file, 'backup.keep=forever\n');
+  assert.deepEqual(await machine.setUp(), ['backup.keep']);
+  await assert.rejects(machine.setUp(first), /syncLimit: "6" -> "5"\n.*"forever" -> not set/);
+  await assert.rejects(machine.setUp(second), /"forever" -> "90d"\n.*--revert backup.keep$/);
+  assert.match(machine.read('zoo.cfg'), /backup.keep=forever/);
+  assert.deepEqual(await machine.setUp(second, { revert: ['backup.keep'] }), ['backup.keep']);
+});
+
+test('a new machine does not get the settings of an older copy', async (t) => {
+  const machine = await Machine.create(t);
+  machine.recorded = readRevision(machine.folder.member(1));
+  const older = machine.copy('older');
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'backup.keep=forever\n');
+  await machine.setUp();
+  fs.rmSync(machine.path(), { recursive: true });
+  await assert.rejects(machine.setUp(older), /would take later changes back/);
+  assert.equal(fs.existsSync(machine.path()), false);
+});
+
+test('a key is removed only when it is named, also with the files of 0.4.0', async (t) => {
+  const machine = await Machine.create(t);
+  const file = machine.folder.member(1, 'zoo.cfg');
+  await machine.setUp();
+  for (const path of [file, machine.path('zoo.cfg')]) fs.rmSync(`${path}.revision`);
+  fs.writeFileSync(file, machine.read('zoo.cfg').replace('audit.enable', 'audit.enabel'));
+  await assert.rejects(machine.setUp(), /lacks keys.*\n {2}audit.enable: "true" -> not set/);
+  await assert.rejects(machine.setUp(undefined, { remove: ['syncLimit'] }), /lacks keys/);
+  await machine.setUp(undefined, { remove: ['audit.enable'] });
+  assert.doesNotMatch(machine.read('zoo.cfg'), /audit.enable/);
+});
+
+test('a secret is neither recorded nor printed, and is not taken back', async (t) => {
+  const machine = await Machine.create(t);
+  const file = machine.folder.member(1, 'zoo.cfg');
+  fs.appendFileSync(file, 'ssl.keyStore.password=hunter1\n');
+  await machine.setUp();
+  const older = machine.copy('older');
+  fs.appendFileSync(file, 'ssl.keyStore.password=hunter2\n');
+  await machine.setUp();
+  await assert.rejects(machine.setUp(older), /password: a secret -> a secret\n/);
+  assert.doesNotMatch(machine.read('zoo.cfg.revision'), /hunter/);
+});
+
+test('a directory with older certificates still applies its settings', async (t) => {
+  const machine = await Machine.create(t);
+  const older = machine.copy('older');
+  const nowMs = Date.now();
+  t.mock.method(Date, 'now', () => nowMs + 2000);
+  await renewCertificates(machine.folder, manifest, 30);
+  await machine.setUp();
+  fs.appendFileSync(join(older, 'zoo.cfg'), 'syncLimit=6\n');
+  assert.deepEqual(await machine.setUp(older), ['syncLimit']);
+});
+
+test('a directory without keys works only on a machine that has them', async (t) => {
+  const machine = await Machine.create(t);
+  const keyless = machine.copy('keyless');
+  for (const name of ['member', 'server', 'tools']) fs.rmSync(join(keyless, `${name}.pem`));
+  await assert.rejects(machine.setUp(keyless), /no member.pem.*init --renew/);
+  await machine.setUp();
+  assert.deepEqual(await machine.setUp(keyless), []);
 });
 
 test('the first log goes to dataLogDir, which cannot change without its logs', async (t) => {

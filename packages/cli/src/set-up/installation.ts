@@ -7,68 +7,154 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { readCurrentEpoch } from '@meerkat/engine';
-import { shellWord } from '@meerkat/protocol';
 import { syncDirectory } from '@meerkat/protocol/node';
 import { NodeDisk } from '@meerkat/server/offline';
 import { certificatesIn } from '../init/certificates.ts';
 import { writePrivateFile } from '../init/init-folder.ts';
 import {
+  readMovedSettings,
   readSettings,
   replaceSettings,
   type Setting,
   valuesOf,
   writeSettings,
 } from '../init/settings-file.ts';
+import {
+  differingKeys,
+  isMembersKey,
+  readRevision,
+  recordedValues,
+  revised,
+  revisionName,
+  type SettingsRecord,
+  writeRevision,
+} from '../init/settings-record.ts';
 import type { MemberDirectory } from './member-directory.ts';
+import { type Consent, changeLines, refusalOfSettings } from './settings-change.ts';
 
 /** The zoo.cfg of the last set-up. It tells changes on the machine from those in the directory. */
-const recordName = 'zoo.cfg.set-up';
+const lastName = 'zoo.cfg.set-up';
 
 export class Installation {
   readonly #home: string;
   readonly #source: MemberDirectory;
   /** The member or ensemble that the files here belong to, if that is another one. */
   readonly #formerOwner: string | null;
+  /** The zoo.cfg elsewhere with which an adopted member runs until its first set-up. */
+  readonly #formerFile: string | null;
+  /** The revision with the settings of the directory. */
+  record: SettingsRecord;
+  readonly dataDirectory: string;
   /** The `dataLogDir`, or else the `dataDir`. */
   readonly logDirectory: string;
 
-  /** @throws Error when the directory must not replace the files in `home` */
-  constructor(home: string, source: MemberDirectory) {
+  /**
+   * @param serviceFile the zoo.cfg with which the service starts
+   * @throws Error when the directory must not replace the files in `home`
+   */
+  constructor(home: string, source: MemberDirectory, serviceFile: string = join(home, 'zoo.cfg')) {
     this.#home = home;
     this.#source = source;
-    this.logDirectory = logDirectoryOf(home, source.settings);
+    this.record = revised(source.base, source.settings);
+    [this.dataDirectory, this.logDirectory] = directoriesOf(home, source.settings);
+    const isElsewhere = serviceFile !== this.#path('zoo.cfg') && existsSync(serviceFile);
+    const [data] = isElsewhere
+      ? directoriesOf(dirname(serviceFile), readMovedSettings(serviceFile))
+      : [];
+    if (data !== undefined && data !== this.dataDirectory && hasDatabase(data)) {
+      this.#refuse(
+        `the service has the data of another server, that of ${serviceFile}. To keep it, see docs/migrating.md#adopt-the-ensemble. ${reuseAdvice}`,
+      );
+    }
+    const isAdopted = data === this.dataDirectory && !source.files.has('members-ca.pem');
+    this.#formerFile = isAdopted ? serviceFile : null;
     this.#formerOwner = this.#findFormerOwner();
-    const refusal =
-      this.#formerOwner === null ? this.#refusalOfUpdate() : this.#refusalOfTakeover();
-    if (refusal !== null) throw new Error(`Cannot set up ${source.path}: ${refusal}`);
+    this.#refuse(this.#formerOwner === null ? this.#refusalOfUpdate() : this.#refusalOfTakeover());
+    this.#refuse(this.#refusalWithoutKeys());
   }
 
-  /** Whether this member has been set up here before. */
+  /**
+   * Compares the settings with the latest revision, and makes the next one of them.
+   *
+   * @param recorded the revision in the ensemble, if that can be read
+   * @throws Error when they would remove a key or take a change back
+   */
+  compare(recorded: SettingsRecord | null, consent: Consent): void {
+    const last = this.#formerOwner === null ? this.#settings(lastName) : [];
+    // Earlier releases have kept no revisions.
+    const own = last.length === 0 ? null : (readRevision(this.#home) ?? revised(null, last));
+    const known = [own, recorded, this.#source.base].filter((each) => each !== null);
+    const [latest = null] = known.sort((a, b) => b.revision - a.revision);
+    this.#refuse(refusalOfSettings(this.#source, this.#installed(), latest, consent));
+    this.record = revised(latest, this.#source.settings);
+  }
+
+  /**
+   * Does the same after a restore, when only the backup has the revision. The machine keeps that,
+   * so that the next set-up is compared with it too.
+   */
+  async compareRestored(recorded: SettingsRecord, consent: Consent): Promise<void> {
+    await writeRevision(this.#home, recorded);
+    this.#refuse(refusalOfSettings(this.#source, [], recorded, consent));
+    this.record = revised(recorded, this.#source.settings);
+    await this.writeRecord();
+  }
+
+  /** Whether this member has run or been set up here before. */
   get isUpdate(): boolean {
-    return this.#formerOwner === null && existsSync(this.#path('zoo.cfg'));
+    return this.#installed().length > 0;
+  }
+
+  /** Whether the tools on this machine have an identity of this ensemble. */
+  get hasOwnTools(): boolean {
+    return this.#formerOwner === null && existsSync(this.#path('client.properties'));
   }
 
   /** Whether the data has taken part in an ensemble, so that a quorum may depend on it. */
   get hasJoined(): boolean {
-    return readCurrentEpoch(new NodeDisk(), this.#path('data/version-2')) > 0;
+    return readCurrentEpoch(new NodeDisk(), join(this.dataDirectory, 'version-2')) > 0;
   }
 
   /** The keys that a running server may not have with the values of the directory. */
   get changedKeys(): string[] {
-    const wanted = this.#mergedSettings();
-    const keys = differingKeys(this.#settings('zoo.cfg'), wanted);
-    if (!existsSync(this.#path(recordName))) return keys;
-    const recorded = differingKeys(this.#settings(recordName), wanted);
+    const wanted = valuesOf(this.#mergedSettings());
+    const keys = differingKeys(valuesOf(this.#installed()), wanted);
+    if (!existsSync(this.#path(lastName))) return keys;
+    const recorded = differingKeys(valuesOf(this.#settings(lastName)), wanted);
     return [...new Set([...keys, ...recorded.filter((key) => !isMembersKey(key))])];
   }
 
-  /** Writes the certificates, which a running server loads. Returns the names of changed files. */
-  async writeFiles(): Promise<string[]> {
-    const changed = [...this.#source.files].filter(
-      ([name, bytes]) => !this.#read(name)?.equals(bytes),
-    );
-    for (const [name, bytes] of changed) await writePrivateFile(this.#path(name), bytes);
-    return changed.map(([name]) => name);
+  /** A line with the old and the new value of each of those. */
+  get changeLines(): string[] {
+    const [installed, wanted] = [valuesOf(this.#installed()), valuesOf(this.#mergedSettings())];
+    return changeLines(differingKeys(installed, wanted), installed, wanted);
+  }
+
+  /** Whether the machine has newer certificates. It then keeps all its files. */
+  get hasNewerFiles(): boolean {
+    if (this.#formerOwner !== null) return false;
+    const [installed, copied] = this.#certificates('members-ca.pem');
+    const [own, next] = this.#memberCertificates();
+    if (own && next && Date.parse(next.validFrom) < Date.parse(own.validFrom)) return true;
+    // A replacement of the authorities appends the new one, and later drops the old one.
+    const isNext = copied.includes(installed.at(-1) ?? '') && installed.includes(copied[0] ?? '');
+    return installed.length > 0 && !isNext;
+  }
+
+  /** The names of the files that `writeFiles` writes. */
+  get changedFiles(): string[] {
+    const { hasNewerFiles } = this;
+    return [...this.#source.files].flatMap(([name, bytes]) => {
+      const own = this.#read(name);
+      return own === null || !(hasNewerFiles || own.equals(bytes)) ? name : [];
+    });
+  }
+
+  /** Writes the certificates, which a running server loads. */
+  async writeFiles(): Promise<void> {
+    for (const name of this.changedFiles) {
+      await writePrivateFile(this.#path(name), this.#source.files.get(name) ?? '');
+    }
   }
 
   /**
@@ -77,7 +163,7 @@ export class Installation {
    */
   async removeFormerOwner(): Promise<void> {
     if (this.#formerOwner === null) return;
-    for (const name of ['zoo.cfg.dynamic.next', recordName, 'zoo.cfg', 'data/myid']) {
+    for (const name of ['zoo.cfg.dynamic.next', revisionName, lastName, 'zoo.cfg', this.#myid]) {
       await rm(this.#path(name), { force: true });
     }
   }
@@ -85,19 +171,23 @@ export class Installation {
   /** Writes what a server reads at its start. None may run, because it rewrites zoo.cfg. */
   async writeSettings(): Promise<void> {
     const { id, settings } = this.#source;
-    if (this.#read('data/myid') === null)
-      await writePrivateFile(this.#path('data/myid'), `${id}\n`);
+    if (this.#read(this.#myid) === null) await writePrivateFile(this.#myid, `${id}\n`);
     // A member that has lost its disk stays empty, so that its ensemble cannot begin a second time.
     if (!this.isUpdate && !this.#hasData()) await this.#writeFirstData();
     await writeSettings(this.#path('zoo.cfg'), this.#mergedSettings());
-    await writeSettings(this.#path(recordName), settings);
+    await this.writeRecord();
+    await writeSettings(this.#path(lastName), settings);
+  }
+
+  writeRecord(): Promise<void> {
+    return writeRevision(this.#home, this.record);
   }
 
   /** Each `version-2` gets its name when it is complete, which fails if that has any file. */
   async #writeFirstData(): Promise<void> {
     const drafts = new Set<string>();
     for (const [name, bytes] of this.#source.firstData) {
-      const parent = name.startsWith('log.') ? this.logDirectory : this.#path('data');
+      const parent = name.startsWith('log.') ? this.logDirectory : this.dataDirectory;
       const draft = join(parent, 'version-2.incomplete');
       if (!drafts.has(draft)) await rm(draft, { recursive: true, force: true });
       drafts.add(draft);
@@ -111,7 +201,7 @@ export class Installation {
 
   /** The settings of the directory, with the members that the server here has last known. */
   #mergedSettings(): readonly Setting[] {
-    const installed = this.isUpdate ? this.#settings('zoo.cfg') : [];
+    const installed = this.#installed();
     const dynamicFile = valuesOf(installed).get('dynamicConfigFile');
     const knowsMembers =
       dynamicFile === undefined
@@ -127,48 +217,70 @@ export class Installation {
     if (installed.length > 0 && !installed.some((one) => copied.includes(one))) {
       return 'another ensemble';
     }
-    const id = this.#read('data/myid')?.toString().trim();
+    const id = this.#read(this.#myid)?.toString().trim();
     const [own, next] = this.#memberCertificates();
     if (id !== undefined && id !== `${this.#source.id}`) return `member ${id}`;
-    return own === undefined || own.subject === next?.subject ? null : own.subject;
+    return own === undefined || own.subject === (next ?? own).subject ? null : own.subject;
   }
 
   #refusalOfTakeover(): string | null {
     if (!this.#hasData()) return null;
-    return `this machine has the data of ${this.#formerOwner}. Use its directory. If that data is needless, run systemctl stop meerkat, and move the content of ${shellWord(this.#home)} away`;
+    const remedy =
+      this.#formerOwner === 'another ensemble'
+        ? ', or the directory is from before a replacement of the authorities. Copy the directory of this machine from the latest folder'
+        : '. Use its directory';
+    return `this machine has the data of ${this.#formerOwner}${remedy}. ${reuseAdvice}`;
   }
 
   #refusalOfUpdate(): string | null {
-    if (this.#isSourceOlder()) {
-      return 'its certificates are older than those of this machine. Copy the directory again from the latest folder of meerkat init';
-    }
     if (!this.isUpdate) return null;
-    const { path, settings } = this.#source;
-    const installed = this.#settings('zoo.cfg');
-    const sinceSetUp = differingKeys(installed, this.#settings(recordName));
-    const edited = differingKeys(installed, settings).filter(
-      (key) => sinceSetUp.includes(key) && valuesOf(installed).has(key) && !isMembersKey(key),
+    const { path, settings, base } = this.#source;
+    const installed = this.#installed();
+    const own = recordedValues(installed);
+    const last = existsSync(this.#path(lastName))
+      ? recordedValues(this.#settings(lastName))
+      : new Map(Object.entries(base?.values ?? {}));
+    const edited = differingKeys(own, recordedValues(settings)).filter(
+      (key) => own.has(key) && own.get(key) !== last.get(key),
     );
     if (edited.length > 0) {
-      return `${this.#path('zoo.cfg')} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the folder of meerkat init, or delete these lines`;
+      return `${this.#formerFile ?? this.#path('zoo.cfg')} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the folder of meerkat init, or delete these lines`;
     }
-    const logs = logDirectoryOf(this.#home, installed);
+    const [data, logs] = directoriesOf(this.#home, installed);
+    if (data !== this.dataDirectory && hasDatabase(data)) {
+      return `it changes dataDir, and the data is in ${data}. Correct its zoo.cfg`;
+    }
     if (logs === this.logDirectory || !hasLogs(logs)) return null;
     return `it changes dataLogDir, and the logs are in ${logs}. Run systemctl stop meerkat, and move log.* and a copy of historyId from version-2 there to version-2 in ${this.logDirectory}`;
   }
 
-  /** A replacement of the authorities appends the new one, and later drops the old one. */
-  #isSourceOlder(): boolean {
-    const [installed, copied] = this.#certificates('members-ca.pem');
-    const [own, next] = this.#memberCertificates();
-    if (own && next && Date.parse(next.validFrom) < Date.parse(own.validFrom)) return true;
-    const isNext = copied.includes(installed.at(-1) ?? '') && installed.includes(copied[0] ?? '');
-    return installed.length > 0 && !isNext;
+  /** A folder that was updated or rebuilt has no keys for some members. */
+  #refusalWithoutKeys(): string | null {
+    const { files } = this.#source;
+    const hasOwn = this.#formerOwner === null && existsSync(this.#path('member.pem'));
+    if (!files.has('members-ca.pem') || files.has('member.pem') || hasOwn) return null;
+    return 'it has no member.pem, and neither has this machine. Run meerkat init --renew on its folder, and copy the directory again';
+  }
+
+  #refuse(reason: string | null): void {
+    if (reason !== null) throw new Error(`Cannot set up ${this.#source.path}: ${reason}`);
+  }
+
+  /** The settings that this member has now. */
+  #installed(): Setting[] {
+    if (this.#formerOwner !== null) return [];
+    return this.#formerFile === null
+      ? this.#settings('zoo.cfg')
+      : readMovedSettings(this.#formerFile);
+  }
+
+  get #myid(): string {
+    return join(this.dataDirectory, 'myid');
   }
 
   #hasData(): boolean {
-    const logs = logDirectoryOf(this.#home, this.#settings('zoo.cfg'));
-    return [this.#path('data'), logs, this.logDirectory].some(hasDatabase);
+    const present = directoriesOf(this.#home, this.#settings('zoo.cfg'));
+    return [...present, this.dataDirectory, this.logDirectory].some(hasDatabase);
   }
 
   /** The certificates in a file of this machine, and in that of the directory. */
@@ -193,12 +305,12 @@ export class Installation {
   }
 
   #path(name: string): string {
-    return join(this.#home, name);
+    return resolve(this.#home, name);
   }
 }
 
 /** Whether a `dataDir` or `dataLogDir` has any file of a server. */
-export function hasDatabase(directory: string): boolean {
+function hasDatabase(directory: string): boolean {
   return databaseFiles(directory).length > 0;
 }
 
@@ -211,16 +323,11 @@ function databaseFiles(directory: string): string[] {
   return existsSync(path) ? readdirSync(path) : [];
 }
 
-function logDirectoryOf(home: string, settings: readonly Setting[]): string {
-  return resolve(home, valuesOf(settings).get('dataLogDir') || 'data');
+function directoriesOf(base: string, settings: readonly Setting[]): [data: string, logs: string] {
+  const values = valuesOf(settings);
+  const data = values.get('dataDir') || 'data';
+  return [resolve(base, data), resolve(base, values.get('dataLogDir') || data)];
 }
 
-/** Whether a server moves this key to its dynamic file. */
-function isMembersKey(key: string): boolean {
-  return /^(server\.|group|weight|dynamicConfigFile|peerType|secureClientPort)/.test(key);
-}
-
-function differingKeys(one: readonly Setting[], other: readonly Setting[]): string[] {
-  const [a, b] = [valuesOf(one), valuesOf(other)];
-  return [...new Set([...a.keys(), ...b.keys()])].filter((key) => a.get(key) !== b.get(key));
-}
+const reuseAdvice =
+  'To use this machine for another member, see docs/production.md#remove-a-member';

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { fileLimits, readBytesSync, readText } from '@meerkat/protocol/node';
 import { readConfigurationFile } from '@meerkat/server/offline';
 import { readSettings, type Setting, valuesOf } from '../init/settings-file.ts';
+import { readRevision, type SettingsRecord } from '../init/settings-record.ts';
 
 /** The content of a member's directory from `meerkat init`. */
 export interface MemberDirectory {
@@ -11,6 +12,8 @@ export interface MemberDirectory {
   /** The address on which it listens for members; null for all. */
   readonly host: string | null;
   readonly settings: readonly Setting[];
+  /** The revision that its settings are based on; null in a folder of an earlier release. */
+  readonly base: SettingsRecord | null;
   /** The files beside zoo.cfg, by name. */
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The files in `data/version-2`, which only the founding voters have. */
@@ -19,7 +22,7 @@ export interface MemberDirectory {
   readonly warnings: readonly string[];
 }
 
-const requiredFiles = ['zoo.cfg', 'data/myid', 'member.pem', 'members-ca.pem', 'client.properties'];
+const requiredFiles = ['zoo.cfg', 'data/myid', 'client.properties'];
 
 /** @throws Error when it is none, when a server has run in it, or when none would start with it */
 export function readMemberDirectory(path: string): MemberDirectory {
@@ -39,8 +42,11 @@ export function readMemberDirectory(path: string): MemberDirectory {
       'a server has run in it, so it may have an outdated vote or list of members. Copy the directory from the folder of meerkat init',
     );
   }
+  // An adopted member keeps its data where it is.
+  const isAdopted =
+    !existsSync(join(path, 'members-ca.pem')) && isAbsolute(values.get('dataDir') ?? '');
   for (const [key, expected] of Object.entries({ dataDir: 'data', pathsRelativeTo: 'file' })) {
-    if (values.get(key) === expected) continue;
+    if (isAdopted || values.get(key) === expected) continue;
     throw refusal(
       `${key} in its zoo.cfg is ${JSON.stringify(values.get(key)) ?? 'missing'}, expected ${expected}. To use another disk, mount it at /var/lib/meerkat/data`,
     );
@@ -49,7 +55,8 @@ export function readMemberDirectory(path: string): MemberDirectory {
   if (/^\d+$/.test(id) && !values.has(`server.${id}`)) {
     throw refusal(`its zoo.cfg lacks server.${id}, so the member was removed. Add a new one`);
   }
-  const { config, notices } = readConfigurationFile(resolve(file));
+  // The machine may not have the `dataDir` yet, with its `myid`.
+  const { config, notices } = readConfigurationFile(resolve(file), {}, {}, resolve(path, 'data'));
   const { serverId, ensemble } = config.replica;
   const own = ensemble?.members.members.get(serverId)?.addresses[0];
   return {
@@ -57,6 +64,7 @@ export function readMemberDirectory(path: string): MemberDirectory {
     id: serverId,
     host: ensemble?.listenOnAllIps ? null : (own?.host ?? null),
     settings,
+    base: readRevision(path),
     files: filesIn(path, (name) => !name.startsWith('zoo.cfg')),
     firstData: filesIn(data, () => true),
     warnings: notices.flatMap(({ level, message }) => (level === 'warn' ? message : [])),

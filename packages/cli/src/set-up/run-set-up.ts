@@ -1,17 +1,13 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { dirname, join, resolve } from 'node:path';
-import { Cluster, type ClusterMember } from '@meerkat/api';
-import { stopText } from '@meerkat/api/text';
+import { join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
-import { poll } from '../base/poll.ts';
 import { printLine, printNote, runOperation } from '../base/run-operation.ts';
-import { Connection } from '../connection/connection.ts';
-import { readSettings, valuesOf } from '../init/settings-file.ts';
-import { AdminClient, AdminError } from '../status/admin-client.ts';
-import { hasDatabase, Installation } from './installation.ts';
-import { type MemberDirectory, readMemberDirectory } from './member-directory.ts';
+import { settingsPath } from '../init/ensemble-record.ts';
+import { valuesOf } from '../init/settings-file.ts';
+import { parseRevision } from '../init/settings-record.ts';
+import { asService } from '../service/as-service.ts';
 import {
   configuredFile,
   configureFile,
@@ -19,14 +15,27 @@ import {
   installUnit,
   isActive,
   systemctl,
-} from './service.ts';
-import { asUser, handOver, prepareDirectory, serviceUser, type User } from './service-user.ts';
+} from '../service/service.ts';
+import {
+  asUser,
+  handOver,
+  prepareDirectory,
+  serviceUser,
+  type User,
+} from '../service/service-user.ts';
+import { Installation } from './installation.ts';
+import { LocalServer } from './local-server.ts';
+import { type MemberDirectory, readMemberDirectory } from './member-directory.ts';
+import type { Consent } from './settings-change.ts';
 
 /** The options of `meerkat set-up`. */
-export interface SetUpOptions {
+export interface SetUpOptions extends Consent {
   readonly start: boolean;
   /** In seconds. */
   readonly wait: number;
+  readonly dryRun?: boolean;
+  readonly force?: boolean;
+  readonly restore?: boolean;
 }
 
 const home = '/var/lib/meerkat';
@@ -39,65 +48,116 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
       throw new Error('Cannot set this machine up: that needs root on Linux. Run it with sudo');
     }
     const directory = readMemberDirectory(path);
-    for (const warning of directory.warnings) printNote(`Warning: ${warning}`);
-    const installation = new Installation(home, directory);
+    const { id, warnings, settings } = directory;
+    for (const warning of warnings) printNote(`Warning: ${warning}`);
+    if (options.restore && !valuesOf(settings).get('backup.store')) {
+      throw new Error(`Cannot restore ${path}: its zoo.cfg has no backup.store. Add that key`);
+    }
+    const installation = new Installation(home, directory, configuredFile());
     await checkMachine(directory);
+    const serverWith = (place: string) =>
+      new LocalServer(id, join(place, 'client.properties'), options.wait * 1000);
+    // The machine's identity works also if the directory has older keys, or none.
+    const asked = serverWith(installation.hasOwnTools ? home : path);
+    installation.compare(await asked.withRecord((record) => record.settings(id)), options);
+    printPlan(id, installation, options);
+    if (options.dryRun) return;
     const user = serviceUser();
     await prepareDirectories(directory, installation, user);
     const unit = installUnit(user);
     if (unit !== null) printLine(`Wrote ${unit}, for the next start.`);
-    await install(directory, installation, user, options);
+    await install(id, installation, { user, server: serverWith(home) }, options);
   });
 }
 
+function printPlan(id: number, installation: Installation, options: SetUpOptions): void {
+  const { isUpdate, changedFiles, changedKeys, changeLines, hasNewerFiles } = installation;
+  const [updated, changed] = options.dryRun
+    ? ['Would update', 'Would change']
+    : ['Updated', 'Changed'];
+  if (hasNewerFiles) printLine('This machine keeps its certificates, which are newer.');
+  if (isUpdate && changedFiles.length > 0)
+    printLine(`${updated} ${changedFiles.join(', ')} in ${home}.`);
+  if (isUpdate && changedKeys.length > 0) {
+    for (const line of [`${changed} settings: ${changedKeys.join(', ')}.`, ...changeLines])
+      printLine(line);
+  }
+  if (!options.dryRun) return;
+  const steps = [
+    !isUpdate && `be set up in ${home}`,
+    options.restore && !installation.hasJoined && 'be restored from its backup.store',
+    isActive() && (needsStop(installation, options) ? 'restart' : 'need no restart'),
+    !isActive() && (options.start ? 'start' : 'stay stopped'),
+  ];
+  printLine(`Member ${id} would ${steps.filter(Boolean).join(', and ')}. Nothing was written.`);
+}
+
+function needsStop(installation: Installation, { restore }: SetUpOptions): boolean {
+  const { isUpdate, changedKeys, hasJoined } = installation;
+  const isCurrent = isUpdate && changedKeys.length === 0 && configuredFile() === zooCfg;
+  return !isCurrent || (restore === true && !hasJoined);
+}
+
 async function install(
-  { id }: MemberDirectory,
+  id: number,
   installation: Installation,
-  user: User,
-  { start, wait }: SetUpOptions,
+  { user, server }: { user: User; server: LocalServer },
+  options: SetUpOptions,
 ): Promise<void> {
-  const { isUpdate, changedKeys } = installation;
   const wasActive = isActive();
-  await asUser(user, () => installation.removeFormerOwner());
-  const files = await asUser(user, () => installation.writeFiles());
-  if (isUpdate && files.length > 0) printLine(`Updated ${files.join(', ')} in ${home}.`);
-  // With --no-start, a reboot before the restore must not start the member with its first data.
-  if (start) systemctl('enable');
-  if (wasActive && isUpdate && changedKeys.length === 0 && configuredFile() === zooCfg) {
+  const mustServe = wasActive && installation.hasJoined;
+  const publish = () =>
+    server.withRecord((record) => record.writeSettings(id, installation.record), true);
+  await asUser(user, () => installation.removeFormerOwner().then(() => installation.writeFiles()));
+  if (wasActive && !needsStop(installation, options)) {
+    if (options.start) systemctl('enable');
+    await asUser(user, () => installation.writeRecord());
+    await publish();
     return printLine(`Member ${id} runs with these settings. It needs no restart.`);
   }
-  const mustServe = wasActive && installation.hasJoined;
-  if (isUpdate && changedKeys.length > 0) printLine(`Changed settings: ${changedKeys.join(', ')}.`);
-  if (mustServe) await untilSafeToStop(id, wait);
+  if (mustServe) await server.untilPermitted(options.force === true);
   // Also a service that systemd is about to restart.
   systemctl('stop');
   await asUser(user, () => installation.writeSettings());
   configureFile(zooCfg);
-  if (!start && !wasActive) {
+  if (options.restore && !mustServe)
+    await asService(zooCfg, () => restore(id, installation, options));
+  // With --no-start, a reboot before a restore by hand must not start the member.
+  if (options.start) systemctl('enable');
+  else if (!wasActive) {
     return printLine(
       `Member ${id} is set up in ${home}. To start it: systemctl enable --now meerkat`,
     );
   }
   systemctl('start');
-  await untilStarted(id, mustServe, wait);
+  const wait = await server.untilStarted(mustServe);
+  if (wait === null) await publish();
   if (mustServe) return printLine(`Member ${id} has restarted, and serves.`);
   printLine(`Member ${id} is set up in ${home}, and runs as the service meerkat.`);
-  printLine('meerkat status shows when it serves. A new ensemble waits for all its voters.');
+  printLine(wait ?? 'It serves.');
 }
 
-/** Refuses a machine without systemd, with another server, or without the member's address. */
+/** The directory may be older than the settings that the lost member had, such as `backup.keep`. */
+async function restore(
+  id: number,
+  installation: Installation,
+  options: SetUpOptions,
+): Promise<void> {
+  const { restoreLatest, storedData } = await import('../restore/restore-latest.ts');
+  const data = installation.hasJoined ? null : await storedData(zooCfg, settingsPath(id));
+  if (data !== null && data.length > 0) {
+    const recorded = parseRevision(Buffer.from(data).toString(), settingsPath(id));
+    await installation.compareRestored(recorded, options);
+  }
+  await restoreLatest(zooCfg, options.wait * 1000);
+}
+
+/** Refuses a machine without systemd, with ZooKeeper, or without the member's address. */
 async function checkMachine({ path, id, host }: MemberDirectory): Promise<void> {
   const refusal = (why: string): Error => new Error(`Cannot set up ${path}: ${why}`);
   findUnit();
   if (isActive('zookeeper')) {
     throw refusal('the service zookeeper runs here, and would be stopped. See docs/migrating.md');
-  }
-  const file = configuredFile();
-  const other = file !== zooCfg && existsSync(file) && valuesOf(readSettings(file)).get('dataDir');
-  if (other && hasDatabase(resolve(dirname(file), other))) {
-    throw refusal(
-      `the service has the data of another server, that of ${file}. If it is needless, run systemctl stop meerkat, and move ${join(other, 'version-2')} away`,
-    );
   }
   if (host === null) return;
   const probe = createServer().listen(0, host);
@@ -114,58 +174,14 @@ async function checkMachine({ path, id, host }: MemberDirectory): Promise<void> 
 
 async function prepareDirectories(
   { settings }: MemberDirectory,
-  { logDirectory }: Installation,
+  { dataDirectory, logDirectory }: Installation,
   user: User,
 ): Promise<void> {
   // A new disk belongs to root. A running server has its files, and deletes some at any time.
-  if (!isActive()) handOver(home, user);
-  await prepareDirectory('dataDir', join(home, 'data'), user);
+  if (!isActive() || !existsSync(home)) handOver(home, user);
+  await prepareDirectory('dataDir', dataDirectory, user);
   await prepareDirectory('dataLogDir', logDirectory, user);
   const store = valuesOf(settings).get('backup.store') ?? '';
   if (store === '' || store.startsWith('s3:')) return;
   await prepareDirectory('backup.store', resolve(home, store), user, true);
-}
-
-async function untilSafeToStop(id: number, wait: number): Promise<void> {
-  const remedy = 'To restart it anyway, run systemctl stop meerkat, and then this command again';
-  let reported = '';
-  const isSafe = await poll(wait * 1000, async () => {
-    const own = await askMember();
-    if (!(own instanceof AdminError) && own.stop.safe) return true;
-    const reason = own instanceof AdminError ? own.message : stopText(own, 'en').sentence;
-    if (reason !== reported) printLine(`Waiting to restart member ${id}. ${reason} ${remedy}.`);
-    reported = reason;
-    return false;
-  });
-  if (isSafe) return;
-  throw new Error(`Cannot restart member ${id} safely, so it keeps its settings. ${remedy}`);
-}
-
-/** @param mustServe otherwise, it is enough that the server answers */
-async function untilStarted(id: number, mustServe: boolean, wait: number): Promise<void> {
-  const failure = (what: string): Error =>
-    new Error(`Member ${id} is set up, but ${what}. Read its log: journalctl -u meerkat -n 20`);
-  const hasStarted = await poll(wait * 1000, async () => {
-    if (!isActive()) throw failure('its server has exited');
-    const own = await askMember();
-    if (own instanceof AdminError) return false;
-    return !mustServe || ['leader', 'follower', 'observer'].includes(own.state);
-  });
-  if (!hasStarted) throw failure(`does not ${mustServe ? 'serve' : 'answer'} after ${wait} s`);
-}
-
-/** The member on this machine, as it sees itself. */
-async function askMember(): Promise<ClusterMember | AdminError> {
-  const connection = new Connection({ clientConfiguration: join(home, 'client.properties') });
-  const client = new AdminClient({ urls: connection.adminUrls(true), tls: connection.tls });
-  try {
-    const { members } = await client.get('/cluster', Cluster, { fresh: true });
-    const message = 'It is not among its members.';
-    return (
-      members.find(({ self }) => self) ?? new AdminError({ code: 'NOTSERVING', message, hint: '' })
-    );
-  } catch (error) {
-    if (error instanceof AdminError) return error;
-    throw error;
-  }
 }

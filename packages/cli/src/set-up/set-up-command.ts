@@ -8,12 +8,14 @@ member. It copies the files to /var/lib/meerkat for the user zookeeper, installs
 unless a package has, and enables and starts the service.
 
 Repeat it to apply new certificates or a changed zoo.cfg. It keeps the member's data and its list
-of members, and refuses the directory of another member or ensemble. Only changed settings cause a
-restart, which waits until the other voters are a quorum. Run it on one machine at a time.
+of members. It refuses the directory of another member or ensemble, and a zoo.cfg that lacks a key or
+would take a later change back. Only changed settings cause a restart. That waits for the permit of
+the ensemble, so you can run the command on all machines at once.
 
 Examples:
   meerkat set-up zk1
-  meerkat set-up zk1 --no-start      before meerkat restore
+  meerkat set-up zk1 --dry-run
+  meerkat set-up zk1 --restore       on each machine, after all have lost their data
 `;
 
 /** `meerkat set-up`: makes this machine a member. */
@@ -21,6 +23,11 @@ export function setUpCommand(): Command {
   return new Command('set-up')
     .description("Install a member's directory as the service of this machine, or update it")
     .argument('<directory>', 'such as zk1')
+    .option('--dry-run', 'show the changes, and write nothing')
+    .option('--remove <key,...>', 'let the zoo.cfg remove these keys', appendKeys)
+    .option('--revert <key,...>', 'let it take later changes of these keys back', appendKeys)
+    .option('--restore', 'give a member without data the latest state in backup.store')
+    .option('--force', "restart in spite of another member's permit, or as the last observer")
     .option('--no-start', 'neither enable the service, nor start it if it is stopped')
     .option('--wait <seconds>', 'time limit of each wait', wholeNumber(0, 86_400), 600)
     .addHelpText('after', help)
@@ -28,4 +35,8 @@ export function setUpCommand(): Command {
       const { runSetUp } = await import('./run-set-up.ts');
       await runSetUp(directory, options);
     });
+}
+
+function appendKeys(text: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, ...text.split(',')];
 }

@@ -55,6 +55,9 @@ Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, or the b
 or its drill has failed or is overdue, 2 no leader or a limit is critical, 3 no answer.
 With --can-stop, which ignores the backup: 0 yes, 1 no, 3 no answer.
 
+A yes of --can-stop is a permit: no other member gets one until this one has restarted and serves.
+Stop the member within a minute. From another machine, only a superuser gets a permit.
+
 Examples:
   meerkat status --url zk1
   until meerkat status --can-stop 2; do sleep 1; done
@@ -67,8 +70,18 @@ function statusCommand(): Command {
       '--can-stop [member]',
       'ask only that, by id or name; default: that of --url, or of this machine',
     )
+    .option('--no-permit', 'with --can-stop: only ask, and keep no other member from stopping')
+    .addOption(
+      new Option(
+        '--force',
+        "with --can-stop: ignore another member's permit, and the last observer",
+      ).conflicts('permit'),
+    )
     .addHelpText('after', statusHelp)
-    .action(async (options: StatusOptions) => {
+    .action(async (options: StatusOptions, command: Command) => {
+      if (options.canStop === undefined && (options.force || !options.permit)) {
+        command.error('error: --force and --no-permit need --can-stop');
+      }
       const { printReport, statusReport } = await import('./reports.ts');
       await printReport(options, (client) => statusReport(client, options));
     });

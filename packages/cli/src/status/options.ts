@@ -43,6 +43,9 @@ export interface AdminOptions extends ConnectionOptions {
 /** The options of `meerkat status`. */
 export interface StatusOptions extends AdminOptions {
   readonly canStop?: string | true;
+  /** False with `--no-permit`. */
+  readonly permit?: boolean;
+  readonly force?: true;
 }
 
 /** The options of `meerkat step-down`. */

@@ -1,6 +1,7 @@
 import {
   AnySession,
   Cluster,
+  type ClusterMember,
   CostList,
   EndedSessionList,
   LeaderChange,
@@ -8,12 +9,13 @@ import {
   RuleList,
   SessionList,
 } from '@meerkat/api';
-import { laxMemberText, ruleText, stopText } from '@meerkat/api/text';
+import { isServing, laxMemberText, ruleText, stopText } from '@meerkat/api/text';
 import { Connection } from '../connection/connection.ts';
 import { printable } from '../terminal/printable.ts';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { type Column, type Display, displayOf, tableLines } from '../terminal/table.ts';
 import { AdminClient, AdminError, type AdminTarget, unusableSettings } from './admin-client.ts';
+import { askToStop } from './ask-to-stop.ts';
 import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
 import {
@@ -81,7 +83,7 @@ export function targetOf(options: AdminOptions & Pick<StatusOptions, 'canStop'>)
       urls: connection.adminUrls(options.canStop === true),
       tls: connection.tls,
       timeoutMs: options.timeout * 1000,
-      auth: process.env.MEERKAT_AUTH || undefined,
+      auth: connection.auth,
     };
   } catch (error) {
     return unusableSettings(error);
@@ -89,13 +91,9 @@ export function targetOf(options: AdminOptions & Pick<StatusOptions, 'canStop'>)
 }
 
 /** `meerkat status`. */
-export async function statusReport(
-  client: AdminClient,
-  { canStop }: StatusOptions,
-): Promise<Report> {
+export async function statusReport(client: AdminClient, options: StatusOptions): Promise<Report> {
+  if (options.canStop !== undefined) return stopReport(await askToStop(client, options), options);
   const cluster = await client.get('/cluster', Cluster, { fresh: true });
-  if (canStop !== undefined)
-    return stopReport(cluster, canStop === true ? cluster.selfId : canStop);
   const findings = [cluster.health, cluster.backup, ...cluster.limits, ...(cluster.memory ?? [])];
   const statuses = findings.map((finding) => ExitStatus[finding?.level ?? 'ok']);
   return {
@@ -105,18 +103,21 @@ export async function statusReport(
   };
 }
 
-function stopReport({ members }: Cluster, wanted: string): Report {
-  const member = members.find(({ id, name }) => id === wanted || name === wanted);
-  if (member === undefined) {
-    const hint = `The members are ${members.map(({ id, name }) => `${id} (${name})`).join(', ')}.`;
-    throw new AdminError({ code: 'BADARGUMENTS', message: `There is no member ${wanted}.`, hint });
+function stopReport(member: ClusterMember, { permit }: StatusOptions): Report {
+  const { safe, hasPermit, obstacle } = member.stop;
+  const sentences = [stopText(member, 'en').sentence];
+  if (obstacle !== undefined) sentences.push('To stop it anyway, pass --force.');
+  if (safe && permit && isServing(member.state)) {
+    sentences.push(
+      hasPermit
+        ? 'It has the permit: stop it within a minute.'
+        : 'It has no permit, so stop no other member meanwhile.',
+    );
   }
-  const { safe } = member.stop;
   return {
     json: member,
     exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
-    lines: (display) =>
-      proseLines(stopText(member, 'en').sentence, display, safe ? 'green' : 'red'),
+    lines: (display) => proseLines(sentences.join(' '), display, safe ? 'green' : 'red'),
   };
 }
 

@@ -43,6 +43,8 @@ export interface ReplicaStorageListener extends TransactionLogListener {
  * history. The log is closed while the history is cut or replaced.
  */
 export class ReplicaStorage {
+  /** A reason that the files cannot show not to trust them. It ends with a leader's snapshot. */
+  veto: StorageError | null = null;
   readonly history: StoredHistory;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
@@ -155,6 +157,7 @@ export class ReplicaStorage {
    */
   recover(): RecoveryReport {
     if (this.#config.ensemble === null) return this.#recover();
+    if (this.veto) return this.#distrust(this.veto);
     try {
       return this.#recover();
     } catch (error) {
@@ -361,7 +364,7 @@ export class ReplicaStorage {
     );
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
-      this.history.doubt = null;
+      this.veto = this.history.doubt = null;
       this.#unbrokenFrom = asZxid(this.#state.lastProcessedZxid);
       this.open();
       done(null);

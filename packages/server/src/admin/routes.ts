@@ -41,7 +41,10 @@ export async function createRoutes(services: Services): Promise<Api> {
   const root = createApp(admin.log);
   consoleRoutes(root);
   const costs = new EnsembleCosts(admin.main, others, open);
-  const cluster = new ClusterRoutes(admin, services.samples, others, costs);
+  const cluster = new ClusterRoutes(admin, services.samples, others, {
+    costs,
+    asServer: (work) => sessions.run(null, work),
+  });
   cluster.addProbe(root);
   metricsRoute(root, admin, services.samples);
   const addApi = async (api: Api): Promise<void> => {

@@ -25,10 +25,11 @@ export interface ServerAnswers {
   readonly memoryBytes: number;
 }
 
-/** A question, or a line for the server's log. */
+/** A question, a line for the server's log, or the result of `hasFirstData`. */
 export type ArchiverMessage =
   | { readonly id: number; readonly question: keyof ServerAnswers }
-  | { readonly level: 'info' | 'warn'; readonly text: string };
+  | { readonly level: 'info' | 'warn'; readonly text: string }
+  | { readonly hasBackup: boolean | string };
 
 /** The answer to the question with the same id. */
 export interface ServerMessage {
@@ -45,6 +46,8 @@ export interface ArchiverJob extends BackupConfig {
   readonly dataLogDir: string;
   readonly hasDigests: boolean;
   readonly ensemble: LineEnsemble;
+  /** Whether the server has to know if the store has a backup, or else why that is unknown. */
+  readonly hasFirstData?: boolean;
 }
 
 /** A store to which a member may write. */

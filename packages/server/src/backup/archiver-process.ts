@@ -20,6 +20,8 @@ export type Answering = {
  * The server never waits for the process. It ends by itself when its channel closes.
  */
 export class ArchiverProcess implements TimerListener {
+  /** See `ArchiverJob.hasFirstData`. */
+  onStoreChecked: (hasBackup: boolean | string) => void = () => {};
   readonly #launcher: readonly string[];
   readonly #answering: Answering;
   readonly #clock: Clock;
@@ -81,6 +83,7 @@ export class ArchiverProcess implements TimerListener {
   async #onMessage(child: ChildProcess, message: ArchiverMessage): Promise<void> {
     if (this.#isClosed) return;
     if ('text' in message) return this.#log[message.level](message.text);
+    if ('hasBackup' in message) return this.onStoreChecked(message.hasBackup);
     const answer = await this.#answering[message.question]();
     // A failure means that the process has ended.
     child.send({ id: message.id, answer } satisfies ServerMessage, () => {});

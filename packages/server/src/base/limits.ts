@@ -201,6 +201,8 @@ export interface ServerLimits {
   readonly earlyPurgeKeptShare: number;
   /** Interval at which `backup.id` and `backup.status` are read, ms. */
   readonly backupCheckMs: number;
+  /** Time for which first data waits for its store, before its member starts without a vote, ms. */
+  readonly storeCheckMs: number;
   /** The first and the last of the doubling pauses before the archiver is started again, ms. */
   readonly archiverPauseMsMin: number;
   readonly archiverPauseMsMax: number;
@@ -376,6 +378,7 @@ export const serverLimits: ServerLimits = {
   earlySnapshotLogBytesMin: 1024 * 1024,
   earlyPurgeKeptShare: 0.75,
   backupCheckMs: 1000,
+  storeCheckMs: 10_000,
   archiverPauseMsMin: 1000,
   archiverPauseMsMax: 60_000,
   archiverOutputLengthMax: 4000,

@@ -49,14 +49,20 @@ const seePage = 'see docs/configuration.md';
  *
  * @param environment variables to search for Java's `-D` flags, which are reported but not applied
  * @param defaults values for the keys that the file does not set, as system properties are in Java
+ * @param dataDir replaces that of the file, for a check of it on another machine
  * @throws ConfigurationError with the file, the line, the key, the value and the rule
  */
 export function readConfigurationFile(
   path: string,
   environment: NodeJS.ProcessEnv = {},
   defaults: Defaults = {},
+  dataDir?: string,
 ): LoadedConfiguration {
-  const file = readPropertiesFile(path);
+  const read = readPropertiesFile(path);
+  const properties = read.properties.map((property) =>
+    property.key === 'dataDir' ? { ...property, value: dataDir ?? property.value } : property,
+  );
+  const file = { ...read, properties };
   const warnings = unexpandedPathWarnings(withDefaults(file.properties, defaults), path);
   try {
     const { config, notices } = configurationOf(file, environment, defaults);

@@ -2,4 +2,5 @@ export * from '../backup/archiver-messages.ts';
 export { spawnOwnExecutable } from '../backup/own-executable.ts';
 export { askWord } from './ask-member.ts';
 export { compareSettings } from './compare-settings.ts';
+export { recordPath } from './ensemble-znodes.ts';
 export { parseMntr, parseSrvr } from './member-report.ts';

@@ -37,6 +37,7 @@ export type StorageErrorKind =
   | 'historiesMixed'
   | 'historyIdDamaged'
   | 'formatUnknown'
+  | 'foundingRefused'
   | 'truncateImpossible';
 
 /** The place of a fault. Fields that do not apply are absent. */

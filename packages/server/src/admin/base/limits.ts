@@ -179,6 +179,10 @@ export const adminLimits = {
   heavyLoad: 0.2,
   /** Time that a change of the rules waits for the other members, ms. */
   rulesWaitMs: 2000,
+  /** Time after which the permit of a member ends that has not stopped, ms. */
+  unusedPermitMs: 60_000,
+  /** Time after which that of a member ends that has not come back, ms. */
+  permitMs: 600_000,
   /** Number of ended sessions that are remembered. */
   endedSessionsMax: 10_000,
   /** Number of deleted paths that are remembered of each. */

@@ -13,5 +13,10 @@ export interface Visitor {
   readonly scheme?: string;
 }
 
+/** Whether an address is one of this machine that no other can reach. */
+export function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}
+
 /** The part of a past znode that a visitor may see. */
 export type Visibility = 'nothing' | 'name' | 'data';

@@ -1,11 +1,19 @@
 import { conf } from '../../four-letter-words/machine-words.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
+import { type Operations, operationsIn } from '../../members/ensemble-znodes.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
-import type { Visitor } from '../base/visitor.ts';
+import { isLoopback, type Visitor } from '../base/visitor.ts';
 import { LeaderChanger, type NewLeader } from './change-leader.ts';
+
+interface OwnReport {
+  readonly facts: MemberFacts;
+  readonly operations: Operations;
+  readonly srvr: string;
+  readonly figures: ReadonlyMap<string, number>;
+}
 
 /** Answers the queries about this member of the cluster. */
 export class ClusterAnswers {
@@ -18,10 +26,11 @@ export class ClusterAnswers {
   }
 
   /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
-  ownReport(): { facts: MemberFacts; srvr: string; figures: ReadonlyMap<string, number> } {
-    const { monitor, words } = this.#context;
+  ownReport(): OwnReport {
+    const { monitor, words, replica } = this.#context;
     return {
       facts: monitor.facts(),
+      operations: operationsIn(replica.state.tree),
       srvr: answerText(srvr, words),
       figures: new Map([...words.featureMetrics(), ...monitor.figures()]),
     };
@@ -40,6 +49,12 @@ export class ClusterAnswers {
     return list !== null && access.mayReadNode(visitor, list.node)
       ? znodes.pathOf(list.node)
       : null;
+  }
+
+  /** Throws unless the visitor is on this machine, or a superuser. */
+  admitToPermit(visitor: Visitor): void {
+    if (isLoopback(visitor.address)) return;
+    requireSuperuser(this.#context, visitor, 'restart-permit', 'get a permit from another machine');
   }
 
   /** Throws unless the visitor is a superuser, and returns its name. */

@@ -39,6 +39,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       stop: adviceByState(state) ?? stopAdvice(survey, id),
       slow: slownessOf(survey, member),
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
+      ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
       ...(figure('meerkat_accepts_loss') === 1 && { acceptsLoss: true }),
     };
   });

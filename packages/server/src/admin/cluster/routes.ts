@@ -1,5 +1,6 @@
 import {
   Cluster,
+  ClusterMember,
   ClusterQuery,
   ClusterSettings,
   type Cost,
@@ -7,14 +8,18 @@ import {
   LeaderChange,
   MemberStorage,
   noOtherFields,
+  PermitBody,
   StepDownBody,
+  type StopAdvice,
 } from '@meerkat/api';
-import { healthText, leaderChangeText, stopText } from '@meerkat/api/text';
+import { healthText, isServing, leaderChangeText, stopText } from '@meerkat/api/text';
+import type { ZooKeeper } from '@meerkat/client';
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { askMember } from '../../members/ask-member.ts';
 import { compareSettings } from '../../members/compare-settings.ts';
 import { memberPlaces } from '../../members/member-places.ts';
+import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -30,8 +35,9 @@ import { clusterLimits } from './cluster-limits.ts';
 import { clusterMemory } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
+import { writePermit } from './restart-permits.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
-import type { Survey } from './survey.ts';
+import type { Survey, SurveyedMember } from './survey.ts';
 import { inTime, Surveyor } from './surveyor.ts';
 
 /** The routes that describe the ensemble. */
@@ -39,11 +45,13 @@ export class ClusterRoutes {
   readonly #admin: Admin;
   readonly #feed: SampleFeed;
   readonly #others: OtherMembers;
-  readonly #costs: HeavyClients;
+  readonly #costs: Parts['costs'];
+  readonly #asServer: Parts['asServer'];
   readonly #surveyor: Surveyor;
   readonly #settings = new SharedRuns(() => this.#compareSettings());
 
-  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers, costs: HeavyClients) {
+  constructor(admin: Admin, feed: SampleFeed, others: OtherMembers, { costs, asServer }: Parts) {
+    this.#asServer = asServer;
     this.#costs = costs;
     this.#others = others;
     this.#admin = admin;
@@ -80,9 +88,32 @@ export class ClusterRoutes {
       snapshots: storageDirectory(dataDir, 'snapshot'),
       logs: storageDirectory(dataLogDir, 'log'),
     }));
+    api.post('/cluster/restart-permit', { schema: schemas.permit }, async ({ visitor, body }) => {
+      await this.#admin.main.ask('admitToPermit', visitor);
+      return this.#permit(body);
+    });
     api.post('/cluster/step-down', { schema: schemas.stepDown }, (request) =>
       this.#stepDown(request, request.body),
     );
+  }
+
+  async #permit({ member: wanted, force }: PermitBody): Promise<ClusterMember> {
+    const survey = await this.#surveyor.fresh();
+    const described = memberNamed(describeMembers(survey), wanted);
+    const member = survey.members.find(({ id }) => `${id}` === described.id) as SurveyedMember;
+    const stop = adviceByState(member.state) ?? stopAdvice(survey, member.id, force);
+    // The stop of a member that does not serve takes nothing from clients.
+    if (!stop.safe || !isServing(member.state)) return { ...described, stop };
+    try {
+      await this.#asServer((zk) => writePermit(zk, member, survey.operations?.permit ?? null));
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      const now = stopAdvice(await this.#surveyor.fresh(), member.id, force);
+      const isAnswered = !now.safe || now.hasPermit === true || force === true;
+      return { ...described, stop: isAnswered ? now : notStored };
+    }
+    this.#surveyor.forget();
+    return { ...described, stop: { ...stop, hasPermit: true } };
   }
 
   async #stepDown(request: FastifyRequest, { to }: StepDownBody): Promise<LeaderChange> {
@@ -145,10 +176,29 @@ export class ClusterRoutes {
   }
 }
 
-/** See `EnsembleCosts`. */
-interface HeavyClients {
-  heavyClients(visitor: Visitor): Promise<Cost[]>;
+interface Parts {
+  /** See `EnsembleCosts`. */
+  readonly costs: { heavyClients(visitor: Visitor): Promise<Cost[]> };
+  /** See `WriteSessions.run`. */
+  readonly asServer: (work: (zk: ZooKeeper) => Promise<void>) => Promise<void>;
 }
+
+/** @throws ApiError */
+function memberNamed(members: readonly ClusterMember[], text: string | undefined): ClusterMember {
+  const member = members.find(({ id, name, host, self }) =>
+    text === undefined ? self : [id, name, host].includes(text),
+  );
+  if (member !== undefined) return member;
+  const hint = `The members are ${members.map(({ id, name }) => `${id} (${name})`).join(', ')}.`;
+  throw new ApiError('BADARGUMENTS', `There is no member ${text ?? 'on this machine'}.`, hint);
+}
+
+const notStored: StopAdvice = {
+  safe: false,
+  reason: 'quorumNeedsIt',
+  obstacle: 'permitNotStored',
+  missing: [],
+};
 
 const schemas = {
   cluster: {
@@ -158,6 +208,13 @@ const schemas = {
   },
   settings: { summary: 'The settings of all members', response: { 200: ClusterSettings } },
   storage: { summary: 'The snapshots and logs of this member', response: { 200: MemberStorage } },
+  permit: {
+    summary: 'Grants a member the permit to stop, if it can. `stop.safe` is the answer',
+    description: 'From another machine, it needs a superuser. One member has it at a time.',
+    querystring: Type.Object({}, noOtherFields),
+    body: PermitBody,
+    response: { 200: ClusterMember },
+  },
   stepDown: {
     summary: 'Has the leader hand over to a follower, and waits until a new leader serves',
     description: 'Needs a superuser. Any member can be asked. NOHANDOVER: nothing has changed.',

@@ -1,14 +1,41 @@
 import type { MemberState, StopAdvice } from '@meerkat/api';
+import { isServing } from '@meerkat/api/text';
 import { parseQuorumConfig, quorumVerifierOf } from '@meerkat/engine';
 import type { HealthState } from '../base/shared-health.ts';
 import { hasReported, reliableVoters } from './reliable-voters.ts';
+import { permitHolder } from './restart-permits.ts';
 import { leaderOf, type Survey } from './survey.ts';
 
 /**
- * Decides whether a member can be stopped: the other voters that are known to serve must be a
- * quorum, during a reconfiguration in both configurations. An oracle does not count.
+ * Decides whether a member can be stopped. Beside the quorum, a member that serves needs another
+ * observer if it is one, and no other member may have the permit.
+ *
+ * @param isForced whether only the quorum counts
  */
-export function stopAdvice(survey: Survey, id: number): StopAdvice {
+export function stopAdvice(survey: Survey, id: number, isForced = false): StopAdvice {
+  const holder = permitHolder(survey);
+  const advice = { ...quorumAdvice(survey, id), ...(holder?.id === id && { hasPermit: true }) };
+  const own = survey.members.find((member) => member.id === id);
+  if (!advice.safe || isForced || own === undefined || !isServing(own.state)) return advice;
+  const refusal = (obstacle: NonNullable<StopAdvice['obstacle']>, members: Survey['members']) => {
+    const missing = members.map(({ name }) => name);
+    return { safe: false, reason: 'quorumNeedsIt', obstacle, missing } as const;
+  };
+  if (holder !== null && holder !== own) return refusal('permit', [holder]);
+  // No client knows a member that is being added.
+  const observers = survey.members.filter(
+    (member) => !member.isVoter && survey.operations?.joining.includes(member.id) !== true,
+  );
+  const others = observers.filter((member) => member !== own);
+  const isLast = observers.includes(own) && !others.some(({ state }) => isServing(state));
+  return isLast ? refusal('lastObserver', others) : advice;
+}
+
+/**
+ * The other voters that are known to serve must be a quorum, during a reconfiguration in both
+ * configurations. An oracle does not count.
+ */
+function quorumAdvice(survey: Survey, id: number): StopAdvice {
   const quorums = survey.facts.configurations.map((text) =>
     quorumVerifierOf(parseQuorumConfig(text)),
   );

@@ -1,4 +1,5 @@
 import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
+import type { Operations } from '../../members/ensemble-znodes.ts';
 import { memberLimits } from '../../members/limits.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { MemberPlace } from '../../members/member-places.ts';
@@ -10,6 +11,8 @@ export interface Survey {
   readonly timeMs: number;
   readonly facts: MemberFacts;
   readonly members: readonly SurveyedMember[];
+  /** From before the members were asked. Absent if this member's main thread has not answered. */
+  readonly operations?: Operations | undefined;
   /** The ids of the voters that have failed `confirmVoters`. */
   readonly unconfirmed?: readonly number[];
 }

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isServing } from '@meerkat/api/text';
 import { memberLimits } from '../../members/limits.ts';
-import type { MemberFacts } from '../../members/member-facts.ts';
 import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
 import { MemberProbe } from '../../members/member-probe.ts';
 import { bareReport, type MemberReport, parseSrvr } from '../../members/member-report.ts';
@@ -45,6 +44,11 @@ export class Surveyor {
     return this.#freshRuns.next();
   }
 
+  /** Lets `recent` show a change that has just been made. */
+  forget(): void {
+    this.#last = null;
+  }
+
   #lastWithin(ageMs: number): Survey | null {
     const last = this.#last;
     return last !== null && performance.now() - last.startMs < ageMs ? last.survey : null;
@@ -57,7 +61,7 @@ export class Surveyor {
 
   async #survey(confirms: boolean): Promise<Survey> {
     const [startMs, timeMs] = [performance.now(), Date.now()];
-    const { facts, report: own } = await this.#askSelf();
+    const { facts, operations, report: own } = await this.#askSelf();
     // Inquiries need this member's main thread.
     const isRunning = !['recovering', 'stopping', 'stalled'].includes(own.state);
     const inquire = (id: number) => this.#others.askText(id, 'report');
@@ -69,7 +73,10 @@ export class Surveyor {
       })),
     );
     const previous = this.#lastWithin(adminLimits.comparedSurveyAgeMs);
-    const survey = crossCheck(withRates({ timeMs, facts, members }, previous), previous);
+    const survey = crossCheck(
+      withRates({ timeMs, facts, operations, members }, previous),
+      previous,
+    );
     this.#last = { survey, startMs };
     return confirms ? await this.#confirm(survey, probe) : survey;
   }
@@ -87,7 +94,7 @@ export class Surveyor {
   }
 
   /** Asks the main thread. It counts as stalled if it does not answer in time. */
-  async #askSelf(): Promise<{ facts: MemberFacts; report: MemberReport }> {
+  async #askSelf(): Promise<Pick<Survey, 'facts' | 'operations'> & { report: MemberReport }> {
     const { main, health } = this.#admin;
     const answer = await inTime(main.ask('ownReport'));
     const { state } = health;
@@ -98,7 +105,8 @@ export class Surveyor {
       return { facts, report: { ...bareReport(isApart ? state : 'stalled'), figures: disk } };
     const report = parseSrvr(answer.srvr);
     const figures = new Map([...report.figures, ...answer.figures, ...disk]);
-    return { facts, report: { ...report, version: this.#admin.settings.version, figures } };
+    const { version } = this.#admin.settings;
+    return { facts, operations: answer.operations, report: { ...report, version, figures } };
   }
 }
 

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import type { AdminOptions } from '../../configuration/settings/admin-config.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
-import type { Visitor } from '../base/visitor.ts';
+import { isLoopback, type Visitor } from '../base/visitor.ts';
 
 /**
  * Decides whether a request reaches the routes. Only exact spellings of paths are exempt from a
@@ -52,7 +52,7 @@ export class RequestRules {
     if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
     const isLocal = addresses.every(isLoopback);
     // `meerkat status` works for every user of the machine, who cannot read the member's keys.
-    const isLocalStatus = isLocal && isRead && path === '/api/v1/cluster';
+    const isLocalStatus = isLocal && path === `/api/v1/cluster${isRead ? '' : '/restart-permit'}`;
     if (openTo === 'certificates' && !isCertified && !isLocalStatus) return onlyCertificates();
     if (path.startsWith(commandPath) && /^(\/\w*)?$/.test(path.slice(commandPath.length))) {
       return null;
@@ -110,10 +110,6 @@ function isFromOtherOrigin({ origin, host, 'sec-fetch-site': site }: IncomingHtt
 
 function canonical(host: string): string {
   return host.toLowerCase().replace(/\.$/, '');
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
 }
 
 function onlyMetrics(): ApiError {

@@ -1,3 +1,4 @@
+import type { Id } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { ApiError } from '../base/api-error.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -16,10 +17,14 @@ export class ConnectionAnswers {
     });
   }
 
-  /** Opens a connection with the visitor's address and certificate, but no other identity. */
-  openConnection(id: number, visitor: Visitor): void {
+  /**
+   * Opens a connection with the visitor's address and certificate, but no other identity.
+   *
+   * @param visitor null for the server itself
+   */
+  openConnection(id: number, visitor: Visitor | null): void {
     const context = this.#context;
-    context.access.requireAdmitted(visitor);
+    if (visitor !== null) context.access.requireAdmitted(visitor);
     if (!context.commits.isLive || !context.view.serving) {
       throw new ApiError(
         'NOTSERVING',
@@ -27,12 +32,8 @@ export class ConnectionAnswers {
         'Send the request to another member, or try again later.',
       );
     }
-    const { address, port, secure, ids } = visitor;
-    const identities = ids.filter(({ scheme }) => scheme === 'x509');
-    // Only a superuser has come so far against a block, and must not wait for its password.
-    const rules = context.replica.state.rules.inForce.of([...ids.slice(0, 1), ...identities]);
-    if (rules?.isBlocked === true)
-      identities.push(...ids.filter(({ scheme }) => scheme === 'super'));
+    const { address = '127.0.0.1', port = 0, secure = false } = visitor ?? {};
+    const identities = visitor === null ? this.#ownIdentities() : this.#identitiesOf(visitor);
     const stream = new ThreadStream(secure, identities, (bytes) => {
       if (bytes === null) this.#streams.delete(id);
       context.notify('connectionBytes', { id, bytes });
@@ -46,6 +47,24 @@ export class ConnectionAnswers {
       );
     }
     this.#streams.set(id, stream);
+  }
+
+  /** A superuser, with a name in each scheme that clients have to sign in with. */
+  #ownIdentities(): Id[] {
+    const { serverId, access } = this.#context.replica.config;
+    const names = access.requiredSchemes.map((scheme) => ({ scheme, id: `server.${serverId}` }));
+    return [...names, { scheme: 'super', id: '' }];
+  }
+
+  #identitiesOf({ ids }: Visitor): Id[] {
+    const certificates = ids.filter(({ scheme }) => scheme === 'x509');
+    // Only a superuser has come so far against a block, and must not wait for its password.
+    const rules = this.#context.replica.state.rules.inForce.of([
+      ...ids.slice(0, 1),
+      ...certificates,
+    ]);
+    const supers = rules?.isBlocked === true ? ids.filter(({ scheme }) => scheme === 'super') : [];
+    return [...certificates, ...supers];
   }
 
   writeConnection(id: number, bytes: Uint8Array): void {

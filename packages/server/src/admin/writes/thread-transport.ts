@@ -8,10 +8,11 @@ import type { MainThread } from '../channel/main-thread.ts';
  */
 export class ThreadTransport implements Transport {
   readonly #main: MainThread;
-  readonly #visitor: Visitor;
+  readonly #visitor: Visitor | null;
   readonly #loss = new AbortController();
 
-  constructor(main: MainThread, visitor: Visitor) {
+  /** @param visitor null for the server itself */
+  constructor(main: MainThread, visitor: Visitor | null) {
     this.#main = main;
     this.#visitor = visitor;
   }

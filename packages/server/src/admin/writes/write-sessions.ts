@@ -24,14 +24,15 @@ export class WriteSessions {
    * Opens a session, runs `work`, and closes the session. The request must have passed
    * `requireWriter`. No write is ever sent twice.
    *
+   * @param request null for a write of the server itself, as a superuser
    * @throws ApiError for the errors of the client
    */
   async run<Result>(
-    request: FastifyRequest,
+    request: FastifyRequest | null,
     work: (zk: ZooKeeper) => Promise<Result>,
   ): Promise<Result> {
-    const credential = this.#identities.credentialOf(request);
-    const transport = new ThreadTransport(this.#admin.main, request.visitor);
+    const credential = request && this.#identities.credentialOf(request);
+    const transport = new ThreadTransport(this.#admin.main, request?.visitor ?? null);
     const options = {
       auth: credential === null ? [] : [credential],
       requestBytesMax: this.#admin.settings.frameBytesMax,

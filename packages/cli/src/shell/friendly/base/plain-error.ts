@@ -30,7 +30,9 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.notEmpty]: (path) => `${path} has children. Delete them too with: deleteall ${path}`,
   [ErrorCode.badVersion]: (path) => `${path} has another version. See it with: get -s ${path}`,
   [ErrorCode.noAuth]: (path, command) =>
-    `The ACL of ${command === 'create' || command === 'delete' ? parentOf(path) : path} does not allow this. Sign in with: addauth digest user:password`,
+    command === 'reconfig'
+      ? 'A reconfiguration needs a superuser. Sign in as one, or get one with: meerkat init --adopt'
+      : `The ACL of ${command === 'create' || command === 'delete' ? parentOf(path) : path} does not allow this. Sign in with: addauth digest user:password`,
   [ErrorCode.noChildrenForEphemerals]: (path) =>
     `${parentOf(path)} is ephemeral, so it cannot have children.`,
   [ErrorCode.invalidAcl]: (path) =>

@@ -38,13 +38,21 @@ export function runTool(program: string, ...args: string[]): string {
 
 /** Returns the user of the service, and creates it as the Debian package does. */
 export function serviceUser(): User {
-  const lacks = (table: string): boolean => spawnSync('getent', [table, name]).status !== 0;
   if (lacks('passwd')) {
     if (lacks('group')) runTool('groupadd', '--system', name);
     const account = ['--home-dir', '/nonexistent', '--shell', '/usr/sbin/nologin'];
     runTool('useradd', '--system', '--gid', name, ...account, name);
   }
   return { uid: Number(runTool('id', '-u', name)), gid: Number(runTool('id', '-g', name)) };
+}
+
+/** Returns the user of the service; null if it does not exist. */
+export function findServiceUser(): User | null {
+  return lacks('passwd') ? null : serviceUser();
+}
+
+function lacks(table: 'passwd' | 'group'): boolean {
+  return spawnSync('getent', [table, name]).status !== 0;
 }
 
 /** Gives a directory with its content to the user. Links in it are not followed. */

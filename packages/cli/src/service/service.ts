@@ -15,6 +15,8 @@ import { hiddenPlaces, runTool, type User } from './service-user.ts';
 
 const unitPath = '/etc/systemd/system/meerkat.service';
 const environmentPath = '/etc/default/meerkat';
+/** The variables for the store of the backup. */
+export const backupEnvironmentPath = '/etc/meerkat/backup.env';
 const heading = '# Written by meerkat set-up. Change it with: systemctl edit meerkat';
 
 /** Runs a verb of systemctl on the service. */
@@ -97,7 +99,7 @@ User=zookeeper
 Group=zookeeper
 Environment=ZOOCFG=/etc/meerkat/zoo.cfg
 EnvironmentFile=-${environmentPath}
-EnvironmentFile=-/etc/meerkat/backup.env
+EnvironmentFile=-${backupEnvironmentPath}
 ExecStart=${command.map(unitWord).join(' ')} server $MEERKAT_OPTS \${ZOOCFG}
 KillSignal=SIGTERM
 TimeoutStopSec=15

@@ -1,0 +1,213 @@
+/** Writes the folder of a running ensemble from the files of one member. */
+import { createHash, randomBytes } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { NoAuthError } from '@meerkat/client';
+import { escapeValue, readConfigurationFile } from '@meerkat/server/offline';
+import {
+  adminUrlKey,
+  authFileKey,
+  pathKeys,
+  readClientFile,
+  serverKey,
+} from '../connection/client-file.ts';
+import { Connection } from '../connection/connection.ts';
+import { changeSettings } from './change-ensemble.ts';
+import { addressesOf, addressLines, clientProperties } from './client-properties.ts';
+import { EnsembleRecord } from './ensemble-record.ts';
+import { InitError, reasonOf } from './init-error.ts';
+import { type InitFolder, writePrivateFile } from './init-folder.ts';
+import { type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
+import { type MemberModel, modelIn, toolWords, writeMemberDirectory } from './member-files.ts';
+import {
+  readMovedSettings,
+  readSettings,
+  type Setting,
+  settingOf,
+  valuesOf,
+} from './settings-file.ts';
+import { revised, writeRevision } from './settings-record.ts';
+import { updateFolder } from './update-folder.ts';
+import { writeInstructions } from './user-files.ts';
+
+/** The changes that the members get with their next `meerkat set-up`. */
+export interface Adoption {
+  /** Whether the ensemble has the authorities of `meerkat init`. */
+  readonly hasAuthorities: boolean;
+  /** The keys that the folder has added or changed. */
+  readonly addedKeys: readonly string[];
+}
+
+/**
+ * @param file the zoo.cfg of a member on this machine
+ * @param clientConfiguration the identity of a superuser; default: the file beside zoo.cfg
+ * @throws InitError
+ */
+export async function adoptEnsemble(
+  folder: InitFolder,
+  file: string,
+  clientConfiguration: string | undefined,
+  print: (line: string) => void,
+): Promise<Adoption> {
+  if (folder.hasManifest) {
+    throw new InitError(
+      `Cannot adopt the ensemble: ${folder.path} has one already. Use --update, or another --folder`,
+    );
+  }
+  const connection = new Connection({ clientConfiguration }, { memberFile: file });
+  const beside = (name: string): string => join(dirname(file), name);
+  const hasAuthorities = ['tools.pem', 'members-ca.pem'].map(beside).every(existsSync);
+  const members = membersIn(file, hasAuthorities, connection.tls !== undefined);
+  const found = modelIn(file, hasAuthorities ? readSettings(file) : readMovedSettings(file));
+  const identity = hasAuthorities ? toolsIdentity(beside) : identityOf(connection);
+  const added = hasAuthorities ? [] : missingSettings(found.settings, identity, connection);
+  const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
+  if (!hasAuthorities) addProperties(identity, connection, members);
+  const model: MemberModel = {
+    settings: found.settings,
+    files: new Map([...found.files, ...(hasAuthorities ? [] : identity)]),
+  };
+  for (const [name, bytes] of identity) await writePrivateFile(folder.user(superuser, name), bytes);
+  const write = async (record: EnsembleRecord | null): Promise<void> => {
+    const stored = (await record?.manifest())?.manifest;
+    const rotation = existsSync(folder.authority()) ? (stored?.rotation ?? null) : null;
+    const manifest: Manifest = { members, users: [], ...stored, rotation };
+    await writeFiles(folder, manifest, model, record);
+    await changeSettings(folder, added);
+    if (record !== null) await updateFolder(folder, record, print);
+  };
+  if (!hasSuperuser) await write(null);
+  else {
+    const { server } = addressesOf(members, superuser);
+    await EnsembleRecord.use(server, folder.connectOptions(), write).catch(async (error) => {
+      await rm(folder.manifestPath, { force: true });
+      throw error instanceof InitError ? error : notRecorded(error, file);
+    });
+  }
+  return { hasAuthorities, addedKeys: added.map(({ key }) => key) };
+}
+
+async function writeFiles(
+  folder: InitFolder,
+  manifest: Manifest,
+  model: MemberModel,
+  record: EnsembleRecord | null,
+): Promise<void> {
+  const { members } = manifest;
+  await folder.protect();
+  for (const member of members) {
+    const recorded = (await record?.settings(member.id)) ?? null;
+    const settings = await writeMemberDirectory(folder, member, members, model, recorded);
+    await writeRevision(folder.member(member.id), recorded ?? revised(null, settings));
+  }
+  if (!members[0]?.adopted) {
+    const stores = { 'keyStore.location': 'client.pem', 'trustStore.location': 'ca.pem' };
+    const properties = clientProperties(addressesOf(members, superuser), stores);
+    await writePrivateFile(folder.user(superuser, 'client.properties'), properties);
+    await writeInstructions(folder, superuser, manifest);
+  }
+  await folder.writeManifest(manifest);
+}
+
+/** The files of a member have the configuration in force. */
+function membersIn(file: string, hasAuthorities: boolean, usesTls: boolean): Member[] {
+  const refusal = (why: string) => new InitError(`Cannot adopt the ensemble of ${file}: ${why}`);
+  const { replica, listener, admin } = readConfigurationFile(resolve(file)).config;
+  if (replica.ensemble === null) throw refusal('it is a standalone server, and needs no folder');
+  const isSecure = hasAuthorities || usesTls;
+  const clientPort = (isSecure ? listener.secure?.port : null) ?? listener.port;
+  if (clientPort === null) {
+    throw refusal('its clients need TLS. Name the file of a superuser with --client-configuration');
+  }
+  const like = {
+    clientPort,
+    adminPort: admin.port ?? 8080,
+    ...(!hasAuthorities && { adopted: isSecure ? ('tls' as const) : ('plain' as const) }),
+  };
+  return [...replica.ensemble.members.members.values()].map((line) => {
+    const member = memberOfLine(line, like);
+    if (member !== null) return member;
+    throw refusal(
+      `server.${line.id} needs an id up to 255, and one address under which the others know it`,
+    );
+  });
+}
+
+/** The key of a member's tools is that of the superuser. */
+function toolsIdentity(beside: (name: string) => string): Map<string, Uint8Array> {
+  return new Map([
+    ['client.pem', readFileSync(beside('tools.pem'))],
+    ['ca.pem', readFileSync(beside('clients-ca.pem'))],
+  ]);
+}
+
+/** Returns the files that the operator signs in with, by their names. */
+function identityOf({ file, auth }: Connection): Map<string, Uint8Array> {
+  const paths = [...(file === undefined ? [] : readClientFile(file))].flatMap(([key, value]) =>
+    pathKeys.test(key) && key !== authFileKey && value !== '' ? value : [],
+  );
+  const files = new Map(paths.map((path) => [basename(path), readFileSync(path) as Uint8Array]));
+  return auth === undefined ? files : files.set(authName, Buffer.from(`${auth}\n`));
+}
+
+function addProperties(
+  identity: Map<string, Uint8Array>,
+  { file }: Connection,
+  members: readonly Member[],
+): void {
+  const lines = [...(file === undefined ? [] : readClientFile(file))]
+    .filter(([key]) => ![serverKey, adminUrlKey, authFileKey].includes(key))
+    .map(([key, value]) => `${key}=${escapeValue(pathKeys.test(key) ? basename(value) : value)}\n`);
+  const auth = identity.has(authName) ? `${authFileKey}=${authName}\n` : '';
+  const text = `${addressLines(addressesOf(members, superuser))}${auth}${lines.join('')}`;
+  identity.set('client.properties', Buffer.from(text));
+}
+
+/** Returns the settings that the commands need. A new superuser gets into `identity`. */
+function missingSettings(
+  settings: readonly Setting[],
+  identity: Map<string, Uint8Array>,
+  { auth }: Connection,
+): Setting[] {
+  const values = new Map([...valuesOf(settings)].map(([key, value]) => [plainKey(key), value]));
+  const wanted = new Map([['reconfigEnabled', 'true']]);
+  if (!values.has('db.autocreate')) wanted.set('db.autocreate', 'false');
+  if (!values.has('4lw.commands.whitelist')) wanted.set('4lw.commands.whitelist', toolWords);
+  if (values.get('admin.enableServer') === 'false') {
+    wanted.set('admin.enableServer', 'true').set('admin.serverAddress', '127.0.0.1');
+  }
+  if (
+    auth === undefined &&
+    ![...values.keys()].some((key) => /superDigest$|superUser$/.test(key))
+  ) {
+    const credential = `super:${randomBytes(24).toString('hex')}`;
+    const algorithm = (
+      values.get('DigestAuthenticationProvider.digestAlg') ?? 'SHA1'
+    ).toLowerCase();
+    wanted.set(
+      superDigestKey,
+      `super:${createHash(algorithm).update(credential).digest('base64')}`,
+    );
+    identity.set(authName, Buffer.from(`digest ${credential}\n`));
+  }
+  const spelt = (key: string) => settings.find((each) => plainKey(each.key) === key)?.key ?? key;
+  return [...wanted].flatMap(([key, value]) =>
+    values.get(key) === value ? [] : settingOf(spelt(key), value),
+  );
+}
+
+function plainKey(key: string): string {
+  return key.replace(/^zookeeper\./, '');
+}
+
+function notRecorded(error: unknown, file: string): InitError {
+  return new InitError(
+    error instanceof NoAuthError
+      ? `Cannot adopt the ensemble: that needs its superuser. Set MEERKAT_AUTH='digest user:password', or pass --client-configuration. If the password is lost, remove the key superDigest from ${file}, and unset MEERKAT_AUTH: the folder then gets a new superuser`
+      : `Cannot adopt the ensemble: ${reasonOf(error)}. Start its members, and run the command again`,
+  );
+}
+
+const superDigestKey = 'DigestAuthenticationProvider.superDigest';
+const authName = 'superuser.auth';

@@ -1,0 +1,140 @@
+/** The znodes in which the running ensemble has its members, its users and their settings. */
+import { createHash } from 'node:crypto';
+import {
+  type ConnectOptions,
+  connect,
+  NoAuthError,
+  NodeExistsError,
+  NoNodeError,
+  type ZooKeeper,
+} from '@meerkat/client';
+import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
+import { recordPath } from '@meerkat/server/members';
+import { memberChangeLimits } from '../base/limits.ts';
+import { parseHosts } from '../connection/dial.ts';
+import { dialPort } from '../connection/dial-port.ts';
+import { certificatesIn } from './certificates.ts';
+import { InitError, reasonOf } from './init-error.ts';
+import { formatManifest, type Manifest, parseManifest } from './manifest.ts';
+import { formatRevision, parseRevision, type SettingsRecord } from './settings-record.ts';
+
+/** The manifest in the ensemble. */
+export interface StoredManifest {
+  readonly manifest: Manifest;
+  /** The result of `trustHash` for the authorities of the members. */
+  readonly trust: unknown;
+  /** That of the znode. */
+  readonly version: number;
+}
+
+/** Reads and writes the record in a session of a superuser. Methods throw ZooKeeperError. */
+export class EnsembleRecord {
+  readonly zk: ZooKeeper;
+
+  /** Opens a session for one action. Fails at once if no member runs. */
+  static async use<T>(
+    server: string,
+    options: ConnectOptions,
+    action: (record: EnsembleRecord) => Promise<T>,
+  ): Promise<T> {
+    const { recordTimeoutMs: timeoutMs } = memberChangeLimits;
+    await Promise.any(
+      parseHosts(server).map(async (address) => {
+        const failure = await dialPort(address, timeoutMs);
+        if (failure !== null) throw new Error(`no member answers at ${server} (${failure})`);
+      }),
+    );
+    const zk = await connect(server, { ...options, connectTimeoutMs: timeoutMs });
+    try {
+      await zk.sync('/zookeeper');
+      return await action(new EnsembleRecord(zk));
+    } finally {
+      await zk.close();
+    }
+  }
+
+  private constructor(zk: ZooKeeper) {
+    this.zk = zk;
+  }
+
+  /** The committed configuration. */
+  async config(): Promise<QuorumConfig> {
+    return parseQuorumConfig(Buffer.from((await this.zk.getConfig()).data ?? []).toString());
+  }
+
+  /** Null until a folder has written one. */
+  async manifest(): Promise<StoredManifest | null> {
+    const { text, version } = await this.#read(recordPath);
+    if (text === '') return null;
+    try {
+      const { trust } = JSON.parse(text) as { trust: unknown };
+      return { manifest: parseManifest(text), trust, version };
+    } catch (error) {
+      if (error instanceof InitError) throw error;
+      throw new InitError(
+        `Cannot read the znode ${recordPath}: it is damaged. Set it to '' as the superuser, and run the command again with the latest folder`,
+      );
+    }
+  }
+
+  /** Fails unless the znode is still as in `before`. */
+  async writeManifest(
+    manifest: Manifest,
+    trust: string,
+    before: StoredManifest | null,
+  ): Promise<void> {
+    const version = before?.version ?? (await this.#create(recordPath));
+    await this.zk.setData(recordPath, formatManifest({ ...manifest, trust }), { version });
+  }
+
+  /** Null until `meerkat set-up` has reached the ensemble on that member. */
+  async settings(id: number): Promise<SettingsRecord | null> {
+    const { text } = await this.#read(settingsPath(id));
+    return text === '' ? null : parseRevision(text, `the znode ${settingsPath(id)}`);
+  }
+
+  /** Only the machine of the member writes it. */
+  async writeSettings(id: number, record: SettingsRecord): Promise<void> {
+    const text = formatRevision(record);
+    if ((await this.#read(settingsPath(id))).text === text) return;
+    for (const path of [recordPath, settingsPath(id)]) await this.#create(path);
+    await this.zk.setData(settingsPath(id), text);
+  }
+
+  async #read(path: string): Promise<{ text: string; version: number }> {
+    try {
+      const { data, stat } = await this.zk.getData(path);
+      return { text: Buffer.from(data ?? []).toString(), version: stat.version };
+    } catch (error) {
+      if (error instanceof NoNodeError) return { text: '', version: 0 };
+      throw error;
+    }
+  }
+
+  /** Creates an empty znode that only superusers can use. Returns the version of an empty one. */
+  async #create(path: string): Promise<number> {
+    const acl = [{ scheme: 'world', id: 'anyone', perms: 0 }];
+    await this.zk.create(path, null, { acl }).catch((error: unknown) => {
+      if (!(error instanceof NodeExistsError)) throw error;
+    });
+    const { text, version } = await this.#read(path);
+    return text === '' ? version : 0;
+  }
+}
+
+/** Says why the record cannot be used. */
+export function unrecordedText(error: unknown): string {
+  return error instanceof NoAuthError
+    ? 'the ensemble does not know the superuser yet. Run meerkat set-up on all members'
+    : reasonOf(error).replace(/\.$/, '');
+}
+
+/** The znode with the `SettingsRecord` of a member. */
+export function settingsPath(id: number): string {
+  return `${recordPath}/${id}`;
+}
+
+/** Names the certificates in the text of a trust store. */
+export function trustHash(pem: string): string {
+  return createHash('sha256').update(certificatesIn(pem).join().replace(/\s/g, '')).digest('hex');
+}

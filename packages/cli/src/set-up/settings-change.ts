@@ -1,0 +1,55 @@
+import { type Setting, valuesOf } from '../init/settings-file.ts';
+import {
+  isMembersKey,
+  outdatedKeys,
+  type SettingsRecord,
+  valueText,
+} from '../init/settings-record.ts';
+import type { MemberDirectory } from './member-directory.ts';
+
+/** The keys that the operator has named on purpose. */
+export interface Consent {
+  /** The directory may lack these. */
+  readonly remove?: readonly string[];
+  /** It may have an earlier value of these. */
+  readonly revert?: readonly string[];
+}
+
+/**
+ * Returns why the settings of a directory must not be installed; null if they may.
+ *
+ * @param installed the settings that the machine has
+ */
+export function refusalOfSettings(
+  { settings, base }: MemberDirectory,
+  installed: readonly Setting[],
+  record: SettingsRecord | null,
+  { remove = [], revert = [] }: Consent,
+): string | null {
+  const wanted = valuesOf(settings);
+  const present = new Map([...Object.entries(record?.values ?? {}), ...valuesOf(installed)]);
+  const outdated = (record === null ? [] : outdatedKeys(record, settings, base)).filter(
+    (key) => !revert.includes(key) && (wanted.has(key) || !remove.includes(key)),
+  );
+  const removed = [...valuesOf(installed).keys()].filter(
+    (key) => !wanted.has(key) && !isMembersKey(key) && ![...remove, ...revert].includes(key),
+  );
+  const keys = outdated.length > 0 ? outdated : removed;
+  const changes = changeLines(keys, present, wanted).join('\n');
+  if (outdated.length > 0) {
+    return `its zoo.cfg would take later changes back. Nothing was written.\n${changes}\nRun meerkat init --update on its folder, and copy the directory again, or put the present values into it. To go back on purpose, pass --revert ${keys.join()}`;
+  }
+  if (removed.length === 0) return null;
+  return `its zoo.cfg lacks keys that this member has. Nothing was written.\n${changes}\nCorrect it. To remove them on purpose, pass --remove ${keys.join()}`;
+}
+
+/** Returns a line with the old and the new value of each key. */
+export function changeLines(
+  keys: readonly string[],
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): string[] {
+  return keys.map(
+    (key) => `  ${key}: ${valueText(key, before.get(key))} -> ${valueText(key, after.get(key))}`,
+  );
+}

@@ -1,0 +1,29 @@
+import { Cluster, ClusterMember } from '@meerkat/api';
+import { type AdminClient, AdminError } from './admin-client.ts';
+import type { StatusOptions } from './options.ts';
+
+/**
+ * Asks whether a member can stop, and gets the permit with a yes. An earlier release has no
+ * permits, and a visitor may not be allowed one: they get only the answer.
+ *
+ * @throws AdminError
+ */
+export async function askToStop(
+  client: AdminClient,
+  { canStop, permit, force }: Pick<StatusOptions, 'canStop' | 'permit' | 'force'>,
+): Promise<ClusterMember> {
+  const wanted = typeof canStop === 'string' ? canStop : undefined;
+  try {
+    const body = { member: wanted, force };
+    if (permit !== false) return await client.post('/cluster/restart-permit', ClusterMember, body);
+  } catch (error) {
+    const codes = force ? ['NOTFOUND'] : ['NOTFOUND', 'NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN'];
+    if (!(error instanceof AdminError && codes.includes(error.code))) throw error;
+  }
+  const { members, selfId } = await client.get('/cluster', Cluster, { fresh: true });
+  const member = members.find(({ id, name }) => [id, name].includes(wanted ?? selfId));
+  if (member !== undefined) return member;
+  const message = `There is no member ${wanted ?? selfId}.`;
+  const hint = `The members are ${members.map(({ id, name }) => `${id} (${name})`).join(', ')}.`;
+  throw new AdminError({ code: 'BADARGUMENTS', message, hint });
+}

@@ -1,0 +1,57 @@
+/** The znodes in which an ensemble keeps what its operators do. `docs/formats.md` has them. */
+import { noNode, parseFields, type Tree } from '@meerkat/engine';
+import { decodeUtf8, utf8 } from '@meerkat/protocol';
+
+/** Has the members and users, as in `ensemble.json`. Its children have the members' settings. */
+export const recordPath = '/zookeeper/ensemble';
+
+/** Has the last permit for a restart. */
+export const permitPath = '/zookeeper/restart-permit';
+
+/** The permission of one member to stop. */
+export interface Permit {
+  /** Null if the znode has no valid permit. */
+  readonly member: number | null;
+  /** The `meerkat_start_time_ms` of that member then; null if it has none. */
+  readonly startTimeMs: number | null;
+  /** By the clock of the leader. */
+  readonly grantedMs: number;
+  /** That of the znode. */
+  readonly version: number;
+}
+
+/** The operations that are in progress. */
+export interface Operations {
+  /** Null if none was ever granted. It may have ended. */
+  readonly permit: Permit | null;
+  /** The ids of the members that `meerkat member` has not finished adding. */
+  readonly joining: readonly number[];
+}
+
+/** Reads the operations from the tree of this member. */
+export function operationsIn({ znodes }: Tree): Operations {
+  const read = (path: string) => {
+    const bytes = utf8(path);
+    const node = znodes.find(bytes, 0, bytes.length);
+    const data = node === noNode ? null : znodes.copyData(node);
+    return { node, fields: (data && parseFields(decodeUtf8(data, 0, data.length))) ?? {} };
+  };
+  const numberOf = (value: unknown): number | null => (typeof value === 'number' ? value : null);
+  const { node, fields } = read(permitPath);
+  const { members } = read(recordPath).fields;
+  return {
+    permit:
+      node === noNode
+        ? null
+        : {
+            member: numberOf(fields.member),
+            startTimeMs: numberOf(fields.startTimeMs),
+            grantedMs: znodes.mtime(node),
+            version: znodes.version(node),
+          },
+    joining: (Array.isArray(members) ? members : []).flatMap(
+      (member: { id?: unknown; stage?: unknown } | null) =>
+        (member?.stage === 'joining' ? numberOf(member.id) : null) ?? [],
+    ),
+  };
+}

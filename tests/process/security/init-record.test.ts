@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { NoAuthError } from '@meerkat/client';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { InitEnsemble } from '../../support/security/init-ensemble.ts';
+
+/* Copies of the folder of `meerkat init`, and the record in their ensemble. */
+
+const ensemble = new InitEnsemble();
+const cwd = dirname(ensemble.folder);
+
+before(() => ensemble.start());
+after(() => ensemble.close());
+
+async function init(...args: string[]): Promise<string> {
+  return (await runMeerkatOk(['init', ...args], { cwd })).stdout;
+}
+
+function copy(name: string): string {
+  cpSync(ensemble.folder, join(cwd, name), { recursive: true });
+  return name;
+}
+
+function usersOf(folder: string): string[] {
+  const text = readFileSync(join(cwd, folder, 'ensemble.json'), 'utf8');
+  return (JSON.parse(text) as { users: string[] }).users;
+}
+
+test('an older copy neither loses a new user nor renews a removed one', async () => {
+  const older = copy('older');
+  await init('--add-user', 'billing=/billing', 'cluster');
+  await init('--remove-user', 'orders', 'cluster');
+  const key = join(cwd, older, 'clients/orders/client.pem');
+  const removed = readFileSync(key);
+  assert.match(await init('--renew', older), /^Updated older\..* Users: billing\./m);
+  assert.deepEqual(readFileSync(key), removed);
+  assert.match(
+    readFileSync(join(cwd, older, 'clients/billing/connect.txt'), 'utf8'),
+    /only \/billing/,
+  );
+  await init('--add-user', 'stock', older);
+  await init('--update', 'cluster');
+  assert.deepEqual(usersOf('cluster'), ['billing', 'stock']);
+});
+
+test('the record is private, and has no key', async () => {
+  await init('--add-user', 'reader', 'cluster');
+  const [reader, admin] = [await ensemble.connect('reader', 1), await ensemble.connect('admin', 1)];
+  await admin.sync('/');
+  await assert.rejects(reader.getData('/zookeeper/ensemble'), NoAuthError);
+  const text = Buffer.from((await admin.getData('/zookeeper/ensemble')).data ?? []).toString();
+  assert.match(text, /"reader"/);
+  assert.doesNotMatch(text, /PRIVATE KEY/);
+});
+
+test('a lost folder is rebuilt on a member, and an existing one is never overwritten', async () => {
+  await init('--update', 'cluster');
+  const adopt = ['--adopt', join(ensemble.machine(2), 'zoo.cfg'), '--folder', 'rebuilt'];
+  assert.match(await init(...adopt), /no keys of members/);
+  assert.match((await runMeerkat(['init', ...adopt], { cwd })).stderr, /has one already/);
+  assert.deepEqual(usersOf('rebuilt'), usersOf('cluster'));
+  for (const name of ['zk1/zoo.cfg', 'zk3/client.properties']) {
+    const [one, other] = ['cluster', 'rebuilt'].map((folder) =>
+      readFileSync(join(cwd, folder, name), 'utf8')
+        .split('\n')
+        .sort(),
+    );
+    assert.deepEqual(other, one);
+  }
+  assert.equal(existsSync(join(cwd, 'rebuilt/zk1/member.pem')), false);
+});
+
+test('a copy from before a new authority is refused', async () => {
+  const older = copy('before-rotation');
+  rmSync(join(cwd, copy('rotating'), 'authority'), { recursive: true });
+  const step = await runMeerkat(['init', '--new-authority', '--wait', '0', 'rotating'], { cwd });
+  assert.match(step.stderr, /has not loaded/);
+  const { stderr } = await runMeerkat(['init', '--renew', older], { cwd });
+  assert.match(stderr, /another copy of it has replaced the authorities/);
+});
