@@ -14,7 +14,7 @@ export interface AclEntry {
 /** A znode's access control list. */
 export type Acl = readonly AclEntry[];
 
-/** All permissions for every client; the default of `create` (`ZooDefs.Ids.OPEN_ACL_UNSAFE`). */
+/** All permissions for every client; the initial `defaultAcl` (`ZooDefs.Ids.OPEN_ACL_UNSAFE`). */
 export const openAcl: Acl = [{ perms: Perms.all, scheme: 'world', id: 'anyone' }];
 
 /** Read permission for every client (`ZooDefs.Ids.READ_ACL_UNSAFE`). */
@@ -30,12 +30,18 @@ export const creatorAllAcl: Acl = [{ perms: Perms.all, scheme: 'auth', id: '' }]
  * 0 to 31
  */
 export function validateAcl(acl: Acl, action: string, path: string): void {
+  const problem = aclProblem(acl);
+  if (problem !== null)
+    throw new InvalidAclError({ path, message: `Cannot ${action} ${path}: acl ${problem}` });
+}
+
+/** Returns `is <value>, expected <rule>`, or null for a valid ACL. */
+export function aclProblem(acl: Acl): string | null {
   const expected = findBrokenRule(acl);
-  if (expected === null) return;
+  if (expected === null) return null;
   // The hash of a digest id allows guessing the password offline.
   const shown = JSON.stringify(acl)?.replace(/:[A-Za-z\d+/]{22,}=*/g, ':***');
-  const message = `Cannot ${action} ${path}: acl is ${shown}, expected ${expected}`;
-  throw new InvalidAclError({ path, message });
+  return `is ${shown}, expected ${expected}`;
 }
 
 /**

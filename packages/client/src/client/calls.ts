@@ -1,3 +1,4 @@
+import type { Acl } from '../base/acl.ts';
 import { badArgument, validateTimeout } from '../base/arguments.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { Clock } from '../base/ports.ts';
@@ -19,6 +20,7 @@ import type { Session } from '../session/session.ts';
 /** Settings of the client that apply to all calls. */
 export interface CallSettings {
   readonly chroot: string;
+  readonly defaultAcl: Acl;
   readonly clock: Clock;
   /** Default time limit of calls, ms; undefined for none. */
   readonly requestTimeoutMs: number | undefined;
@@ -32,17 +34,11 @@ export interface CallSettings {
  */
 export class Calls {
   readonly #session: Session;
-  readonly #chroot: string;
-  readonly #clock: Clock;
-  readonly #requestTimeoutMs: number | undefined;
-  readonly #callerStacks: boolean;
+  readonly #settings: CallSettings;
 
-  constructor(session: Session, { chroot, clock, requestTimeoutMs, callerStacks }: CallSettings) {
+  constructor(session: Session, settings: CallSettings) {
     this.#session = session;
-    this.#chroot = chroot;
-    this.#clock = clock;
-    this.#requestTimeoutMs = requestTimeoutMs;
-    this.#callerStacks = callerStacks;
+    this.#settings = settings;
   }
 
   /** Reads one znode, and sets the watch of the options. */
@@ -70,7 +66,8 @@ export class Calls {
     } catch (error) {
       return Promise.reject(error);
     }
-    const target = { path, serverPath: toServerPath(this.#chroot, path), chroot: this.#chroot };
+    const { chroot } = this.#settings;
+    const target = { path, serverPath: toServerPath(chroot, path), chroot };
     return this.submit(operation, target, body, watcher, options);
   }
 
@@ -99,8 +96,8 @@ export class Calls {
   }
 
   #send<Body, Result>(request: Request<Body, Result>, options: RequestOptions | undefined): void {
-    if (this.#callerStacks) request.callerStack = captureStack();
-    if (options !== undefined || this.#requestTimeoutMs !== undefined)
+    if (this.#settings.callerStacks) request.callerStack = captureStack();
+    if (options !== undefined || this.#settings.requestTimeoutMs !== undefined)
       this.setLimits(request, options);
     this.#session.submit(request);
   }
@@ -129,8 +126,8 @@ export class Calls {
     options?.signal?.throwIfAborted();
     validateTimeout(options?.timeoutMs);
     const signal = options?.signal;
-    const timeoutMs = options?.timeoutMs ?? this.#requestTimeoutMs;
-    request.setLimits(signal, timeoutMs, this.#clock);
+    const timeoutMs = options?.timeoutMs ?? this.#settings.requestTimeoutMs;
+    request.setLimits(signal, timeoutMs, this.#settings.clock);
   }
 
   /** Runs `call` after checking the options. It may make any number of requests. */
@@ -140,7 +137,7 @@ export class Calls {
   ): Promise<Result> {
     options?.signal?.throwIfAborted();
     validateTimeout(options?.timeoutMs);
-    if (!this.#callerStacks) return call();
+    if (!this.#settings.callerStacks) return call();
     const stack = captureStack();
     const result = call();
     result.catch((error) => replaceStack(error, stack, options?.signal));
@@ -157,8 +154,9 @@ export class Calls {
       return Promise.reject(
         badArgument(operation.action, 'the list of operations', operations, 'an array'),
       );
+    const { chroot, defaultAcl } = this.#settings;
     // A copy, since the caller may change the array between the validation and the encoding.
-    const body = { operations: [...operations], chroot: this.#chroot };
+    const body = { operations: [...operations], chroot, defaultAcl };
     return this.submit(operation, noTarget, body, null, options);
   }
 }

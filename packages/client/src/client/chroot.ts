@@ -1,4 +1,5 @@
 import { childPath } from '@meerkat/protocol';
+import type { Acl } from '../base/acl.ts';
 import { createBody, createOperation } from '../operations/create.ts';
 import { exists } from '../operations/data.ts';
 import { type Connection, untilAnswered } from '../requests/retry.ts';
@@ -6,14 +7,14 @@ import { createParents, type ParentAccess } from '../znodes/create-parents.ts';
 import type { Calls } from './calls.ts';
 
 /**
- * Creates the chroot of a client and its parents as persistent znodes with `openAcl`, unless they
- * exist.
+ * Creates the chroot of a client and its parents as persistent znodes, unless they exist.
  *
  * @param calls of the same session, but without a chroot
  */
 export async function createChroot(
   calls: Calls,
   chroot: string,
+  acl: Acl,
   connection: Connection,
 ): Promise<void> {
   const zk: ParentAccess = {
@@ -21,7 +22,7 @@ export async function createChroot(
     ...connection,
     exists: (path) => calls.read(exists, path, undefined),
     create(path, value, options) {
-      const body = createBody(value, options);
+      const body = createBody(value, options, acl);
       return calls.call(createOperation(body.mode, false), path, body, options) as Promise<string>;
     },
   };

@@ -1,6 +1,7 @@
 import { utf8Bytes } from '@meerkat/protocol';
+import { type Acl, aclProblem } from '../base/acl.ts';
 import { badArgument, isWholeNumber, wholeNumberFrom } from '../base/arguments.ts';
-import type { BadArgumentsError } from '../base/errors.ts';
+import { BadArgumentsError } from '../base/errors.ts';
 import { type ClientLimits, defaultLimits } from '../base/limits.ts';
 import type { ListenerErrorHandler } from '../base/listeners.ts';
 import type { Credential } from '../requests/credentials.ts';
@@ -16,10 +17,15 @@ export interface ClientOptions extends Partial<ClientLimits> {
   readonly sessionTimeoutMs?: number;
   /**
    * Whether a missing chroot of the connect string is created, with its parents, as persistent
-   * znodes with `openAcl`. `connect` and `connected` wait for it; earlier calls fail with
+   * znodes with `defaultAcl`. `connect` and `connected` wait for it; earlier calls fail with
    * `NoNodeError`. Default false.
    */
   readonly createChroot?: boolean;
+  /**
+   * The ACL of the znodes that calls and recipes without an own `acl` create, including missing
+   * parents. Default `openAcl`: all permissions for every client.
+   */
+  readonly defaultAcl?: Acl;
   /**
    * An existing session to resume, from `ZooKeeper.session` of another client. Default: a new
    * session.
@@ -85,6 +91,9 @@ export function settingsOf(connectString: string, options: ClientOptions): Sessi
   const { servers, srvName, chroot } = parseConnectString(connectString);
   const numbers = { ...defaultLimits, ...defaultTimes, ...validNumbers(options) };
   const { sessionTimeoutMs, retryDelayMs, reconnectJitterMs, srvRefreshMs, ...limits } = numbers;
+  const problem = options.defaultAcl === undefined ? null : aclProblem(options.defaultAcl);
+  if (problem !== null)
+    throw new BadArgumentsError({ message: `Cannot connect: defaultAcl ${problem}` });
   for (const credential of options.auth ?? [])
     validateCredential(credential, limits.requestBytesMax ?? defaultLimits.requestBytesMax);
   return {

@@ -1,4 +1,4 @@
-import type { Acl } from '../base/acl.ts';
+import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoWatcherError } from '../base/errors.ts';
 import type { SessionId, Zxid } from '../base/ids.ts';
@@ -65,6 +65,8 @@ export class ZooKeeper implements AsyncDisposable {
    * under virtual time.
    */
   readonly ports: ClientPorts;
+  /** The ACL of new znodes whose call or recipe has no `acl` (option `defaultAcl`). */
+  readonly defaultAcl: Acl;
   readonly #session: Session;
   readonly #chroot: string;
   readonly #calls: Calls;
@@ -86,9 +88,10 @@ export class ZooKeeper implements AsyncDisposable {
     this.#requestBytesMax = settings.limits.requestBytesMax;
     this.#session = new Session(settings, ports);
     const { chroot } = settings;
-    const { requestTimeoutMs, callerStacks = false } = options;
+    const { requestTimeoutMs, callerStacks = false, defaultAcl = openAcl } = options;
+    this.defaultAcl = defaultAcl;
     const { clock } = ports;
-    const callSettings = { chroot, clock, requestTimeoutMs, callerStacks };
+    const callSettings = { chroot, defaultAcl, clock, requestTimeoutMs, callerStacks };
     this.#calls = new Calls(this.#session, callSettings);
     const needsChroot = settings.createChroot && chroot !== '';
     const callsWithoutChroot = new Calls(this.#session, { ...callSettings, chroot: '' });
@@ -97,7 +100,7 @@ export class ZooKeeper implements AsyncDisposable {
       states: (limits) => this.states(limits),
     };
     this.#chrootCreation = needsChroot
-      ? createChroot(callsWithoutChroot, chroot, connection)
+      ? createChroot(callsWithoutChroot, chroot, defaultAcl, connection)
       : null;
     // `connected` reports the error.
     this.#chrootCreation?.catch(() => {});
@@ -549,7 +552,7 @@ export class ZooKeeper implements AsyncDisposable {
         ),
       );
     }
-    const body = createBody(value, options);
+    const body = createBody(value, options, this.defaultAcl);
     return this.#calls.call(
       createOperation(body.mode, withStat),
       path,
@@ -568,7 +571,7 @@ export class ZooKeeper implements AsyncDisposable {
     create: () => Promise<T>,
   ): Promise<T> {
     return this.#calls.withValidOptions(options, () => {
-      const { mode } = createBody(value, options);
+      const { mode } = createBody(value, options, this.defaultAcl);
       if (isSequential(mode)) validateSequentialPath(path, 'create');
       else validatePath(path, 'create');
       const { parents = 'container' } = options;

@@ -1,5 +1,5 @@
 import { CreateFlag, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
-import { type Acl, openAcl, validateAcl } from '../base/acl.ts';
+import { type Acl, validateAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { toClientPath } from '../base/paths.ts';
 import { readStat, type Stat } from '../base/stat.ts';
@@ -33,11 +33,12 @@ export interface Created {
 export function createBody(
   data: Data | undefined,
   options: { mode?: CreateMode; acl?: Acl; ttlMs?: number } | undefined,
+  defaultAcl: Acl,
 ): CreateBody {
   return {
     data: data === undefined ? noBytes : data,
     mode: options?.mode ?? 'persistent',
-    acl: options?.acl ?? openAcl,
+    acl: options?.acl ?? defaultAcl,
     ttlMs: options?.ttlMs ?? null,
   };
 }

@@ -87,18 +87,19 @@ export type MultiReadResult =
   | { readonly op: 'getChildren'; readonly children: string[] }
   | { readonly op: 'error'; readonly error: ZooKeeperError };
 
-/** The body of a multi request: the operations, and the chroot to add to their paths. */
+/** The body of a multi request: the operations, and the settings of the client for them. */
 export interface MultiBody<Op> {
   readonly operations: readonly Op[];
   readonly chroot: string;
+  readonly defaultAcl: Acl;
 }
 
 export const multi: Operation<MultiBody<MultiOperation>, MultiResult[]> = {
   opcode: OpCode.multi,
   action: 'run a transaction',
-  validate: (body) => body.operations.forEach(validateWrite),
-  encode(writer, _serverPath, { operations, chroot }) {
-    for (const operation of operations) encodeWrite(writer, operation, chroot);
+  validate: (body) => body.operations.forEach((each) => validateWrite(each, body.defaultAcl)),
+  encode(writer, _serverPath, { operations, chroot, defaultAcl }) {
+    for (const operation of operations) encodeWrite(writer, operation, chroot, defaultAcl);
     writeHeader(writer, -1, true);
   },
   decode(reader, { body }) {
@@ -126,11 +127,11 @@ export const multiRead: Operation<MultiBody<MultiReadOperation>, MultiReadResult
 
 const readOpcodes = { getData: OpCode.getData, getChildren: OpCode.getChildren } as const;
 
-function validateWrite(operation: MultiOperation): void {
+function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {
   const { path } = operation;
   switch (operation.op) {
     case 'create': {
-      const body = createBody(operation.data, operation);
+      const body = createBody(operation.data, operation, defaultAcl);
       if (isSequential(body.mode)) validateSequentialPath(path, 'create');
       else validatePath(path, 'create');
       validateCreate(body, path);
@@ -171,11 +172,16 @@ function unknownOperation(
   return badArgument(action, 'op', operation.op, expected);
 }
 
-function encodeWrite(writer: JuteWriter, operation: MultiOperation, chroot: string): void {
+function encodeWrite(
+  writer: JuteWriter,
+  operation: MultiOperation,
+  chroot: string,
+  defaultAcl: Acl,
+): void {
   const serverPath = toServerPath(chroot, operation.path);
   switch (operation.op) {
     case 'create': {
-      const body = createBody(operation.data, operation);
+      const body = createBody(operation.data, operation, defaultAcl);
       const { opcode } = createOperation(body.mode, operation.withStat ?? false);
       writeHeader(writer, opcode, false, operation.raiseTo);
       encodeCreate(writer, serverPath, body);

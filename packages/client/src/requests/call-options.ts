@@ -27,7 +27,7 @@ export interface WatchOptions extends ReadOptions {
 export interface CreateOptions extends RequestOptions {
   /** Default `persistent`. */
   readonly mode?: CreateMode;
-  /** Default `openAcl`: all permissions for every client. */
+  /** Default: the client's `defaultAcl`, and without one all permissions for every client. */
   readonly acl?: Acl;
   /**
    * Required for the modes with a TTL: the server deletes the znode after this time without changes

@@ -1,5 +1,5 @@
 import { parentOf } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../base/acl.ts';
+import type { Acl } from '../base/acl.ts';
 import { NoAuthError, NodeExistsError, NoNodeError, UnimplementedError } from '../base/errors.ts';
 import { explainNoNode } from '../base/paths.ts';
 import type { Data } from '../operations/values.ts';
@@ -10,7 +10,7 @@ import { type Connection, untilAnswered } from '../requests/retry.ts';
 export interface CreateParentsOptions {
   /** Default `container`: the server deletes them some time after their last child. */
   readonly mode?: 'container' | 'persistent';
-  /** Default `openAcl`. */
+  /** Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
   readonly signal?: AbortSignal;
 }
@@ -36,9 +36,9 @@ export async function createParents(
   path: string,
   options: CreateParentsOptions = {},
 ): Promise<void> {
-  const { mode = 'container', acl = openAcl, signal } = options;
+  const { mode = 'container', acl, signal } = options;
   const parent = parentOf(path);
-  const create = { mode, acl, ...(signal === undefined ? {} : { signal }) };
+  const create = { mode, ...(acl && { acl }), ...(signal && { signal }) };
   if (parent === '/') {
     if (zk.chroot === '/') return;
     if (await doesExist(zk, '/', signal)) return;

@@ -1,4 +1,4 @@
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
@@ -12,7 +12,7 @@ import { createIfMissing } from '../primitives/znodes.ts';
 
 /** Options of `Barrier`. */
 export interface BarrierOptions {
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -41,7 +41,7 @@ export class Barrier {
     validatePath(path, 'create a barrier at');
     this.path = path;
     this.#zk = zk;
-    this.#acl = options.acl ?? openAcl;
+    this.#acl = options.acl ?? zk.defaultAcl;
   }
 
   /** Sets the barrier unless it is set. It remains when the session ends. */

@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
@@ -20,7 +20,7 @@ export interface DoubleBarrierOptions {
    * processes.
    */
   readonly membersMin: number;
-  /** The ACL of the znodes. Default `openAcl`. */
+  /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -77,7 +77,7 @@ export class DoubleBarrier {
       options,
       `Not enough processes entered barrier ${this.path}`,
       async (signal) => {
-        const { acl = openAcl } = this.#options;
+        const { acl = this.#zk.defaultAcl } = this.#options;
         const options = { mode: 'ephemeral', prefix: this.#name, acl, signal } as const;
         const own = await createProtected(this.#zk, `${this.path}/`, '', options);
         try {

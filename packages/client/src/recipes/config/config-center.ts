@@ -25,7 +25,7 @@ export interface ConfigOptions<K extends ConfigKeys> extends WaitOptions {
   readonly fallbackAfterMs?: number;
   /** The number of versions to keep per key. Default 20. */
   readonly historyMax?: number;
-  /** The ACL of new znodes. Default `openAcl`. */
+  /** The ACL of new znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 

@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import {
   BadVersionError,
   NodeExistsError,
@@ -163,7 +163,7 @@ function operationsFor(
   { path, stored }: ConfigWrite,
   { version, data, names }: PresentKey,
   id: string,
-  { historyMax, comment, acl = openAcl }: ConfigWriteOptions,
+  { historyMax, comment, acl }: ConfigWriteOptions,
 ): MultiOperation[] {
   const json = JSON.stringify(stored);
   const record = JSON.stringify({
@@ -172,7 +172,7 @@ function operationsFor(
     ...(comment === undefined ? {} : { comment }),
   });
   const create = (at: string, text: string): MultiOperation => {
-    return { op: 'create', path: at, data: text, acl };
+    return { op: 'create', path: at, data: text, ...(acl && { acl }) };
   };
   const recordOf = (of: number): string => childPath(path, nameOfVersion(of));
   if (version === -1) return [create(path, json), create(recordOf(0), record)];

@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
@@ -23,7 +23,7 @@ export interface BindOptions extends WaitOptions {
    * `session` (default): until it is unbound or the session ends. `always`: until it is unbound.
    */
   readonly lasts?: 'session' | 'always';
-  /** The ACL of the znodes. Default `openAcl`. */
+  /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -79,7 +79,7 @@ export class NameTree {
    */
   bind(name: string, value: Data, options: BindOptions = {}): Promise<NameBinding> {
     const path = this.#bindingPath(name);
-    const { lasts = 'session', acl = openAcl } = options;
+    const { lasts = 'session', acl = this.#zk.defaultAcl } = options;
     const mode = lasts === 'session' ? 'ephemeral' : 'persistent';
     return withTimeout(this.#zk, options, `Name ${name} was not bound`, async (signal) => {
       const id = uuid(this.#zk);

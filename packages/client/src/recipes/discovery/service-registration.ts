@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { PersistentNode } from '../membership/persistent-node.ts';
@@ -38,7 +38,7 @@ export interface HealthOptions {
 export interface RegistrationOptions extends WaitOptions {
   /** Default: no health check. */
   readonly health?: HealthOptions;
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
   /** The clock for the registration time, ms since 1970. Default `Date.now`. */
   readonly nowMs?: () => number;
@@ -85,7 +85,7 @@ export class ServiceRegistration implements AsyncDisposable {
     description: ServiceDescription,
     options: RegistrationOptions,
   ) {
-    const { nowMs = Date.now, acl = openAcl, health } = options;
+    const { nowMs = Date.now, acl = zk.defaultAcl, health } = options;
     validateTimeout(health?.intervalMs);
     validateTimeout(health?.timeoutMs);
     this.#zk = zk;

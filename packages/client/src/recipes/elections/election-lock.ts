@@ -10,7 +10,9 @@ import type { WaitOptions } from '../primitives/waiting.ts';
 export interface ElectionOptions {
   /** Identifies this candidate to others, for example by its host name. Default: ''. */
   readonly id?: string;
-  /** The ACL of the candidates' znodes and of missing parents. Default `openAcl`. */
+  /**
+   * The ACL of the candidates' znodes and of missing parents. Default: the client's `defaultAcl`.
+   */
   readonly acl?: Acl;
   /** Default `disconnected`: `lost` aborts as soon as the connection is lost. */
   readonly lostWhen?: LostWhen;

@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import {
   BadVersionError,
@@ -189,7 +189,7 @@ interface Reservation {
 async function readReservation(
   zk: ZooKeeper,
   path: string,
-  acl: Acl = openAcl,
+  acl: Acl = zk.defaultAcl,
   signal: AbortSignal,
 ): Promise<Reservation> {
   for (;;) {

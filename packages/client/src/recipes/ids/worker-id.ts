@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import type { Stat } from '../../base/stat.ts';
@@ -24,7 +24,7 @@ export interface WorkerIdOptions extends WaitOptions {
   readonly workersMax?: number;
   /** Default `expired`. */
   readonly lostWhen?: LostWhen;
-  /** The ACL of the znodes. Default `openAcl`. */
+  /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -68,7 +68,7 @@ export class WorkerId implements Lease {
    * @throws WaitTimeoutError; BadArgumentsError; ZooKeeperError; or the signal's reason
    */
   static claim(zk: ZooKeeper, path: string, options: WorkerIdOptions = {}): Promise<WorkerId> {
-    const { workersMax = 1024, lostWhen = 'expired', acl = openAcl } = options;
+    const { workersMax = 1024, lostWhen = 'expired', acl = zk.defaultAcl } = options;
     if (!Number.isInteger(workersMax) || workersMax < 1) {
       throw badArgument(
         `claim a worker id in ${path}`,

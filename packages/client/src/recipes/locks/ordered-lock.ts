@@ -18,7 +18,7 @@ import {
 export interface LockOptions {
   /** The data of this client's lock nodes, for example its host name. Default: none. */
   readonly data?: Data;
-  /** The ACL of the lock nodes and of missing parents. Default `openAcl`. */
+  /** The ACL of the lock nodes and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
   /** Default `disconnected`: `lost` aborts as soon as the connection is lost. */
   readonly lostWhen?: LostWhen;

@@ -10,7 +10,7 @@ import { PersistentNode } from './persistent-node.ts';
 export interface GroupOptions extends WaitOptions {
   /** The data of this member, for example its address. Default: none. */
   readonly data?: Data;
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 

@@ -1,4 +1,4 @@
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { BadVersionError, NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { Stat } from '../../base/stat.ts';
@@ -18,7 +18,7 @@ import { createParents, deleteOwn } from '../primitives/znodes.ts';
 export interface PersistentNodeOptions extends WaitOptions {
   /** Default `ephemeral`. */
   readonly mode?: 'ephemeral' | 'persistent' | 'container';
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -60,7 +60,7 @@ export class PersistentNode implements AsyncDisposable {
     this.#zk = zk;
     this.#data = toBytes(data);
     this.#mode = options.mode ?? 'ephemeral';
-    this.#acl = options.acl ?? openAcl;
+    this.#acl = options.acl ?? zk.defaultAcl;
   }
 
   /**

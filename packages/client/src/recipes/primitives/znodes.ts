@@ -14,7 +14,7 @@ export { deleteGuaranteed, protectionPrefix, uuid } from '../../znodes/protected
 export interface ProtectedCreateOptions {
   /** Default `ephemeralSequential`. */
   readonly mode?: 'persistentSequential' | 'ephemeralSequential' | 'persistent' | 'ephemeral';
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
   /** Aborts the call. A znode that was or is being created is deleted in the background. */
   readonly signal?: AbortSignal;

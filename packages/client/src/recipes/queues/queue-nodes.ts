@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { TimerHandle } from '../../base/ports.ts';
@@ -64,7 +64,7 @@ export class QueueNodes {
    *   added
    */
   async put(name: string, data: Uint8Array | null): Promise<void> {
-    const { path, acl = openAcl } = this.layout;
+    const { path, acl = this.#zk.defaultAcl } = this.layout;
     const prefix = childPath(path, name);
     const failed = `No item was added to queue ${path}`;
     const options = { mode: 'persistentSequential', acl, parents: 'container' } as const;
@@ -165,7 +165,7 @@ export class QueueNodes {
       } catch (error) {
         if (!(error instanceof NoNodeError)) throw error;
       }
-      const { acl = openAcl } = this.layout;
+      const { acl = this.#zk.defaultAcl } = this.layout;
       await createParents(this.#zk, childPath(path, 'item'), { acl, signal });
     }
   }
@@ -253,7 +253,7 @@ export class QueueNodes {
    * it by another consumer of the same session.
    */
   async #createLock(lockPath: string, lockId: string, signal: AbortSignal): Promise<bigint | null> {
-    const { acl = openAcl } = this.layout;
+    const { acl = this.#zk.defaultAcl } = this.layout;
     for (;;) {
       try {
         const { stat } = await this.#zk.createWithStat(lockPath, lockId, {

@@ -6,7 +6,7 @@ import { QueueNodes } from './queue-nodes.ts';
 
 /** Options of `SimpleQueue`. */
 export interface SimpleQueueOptions {
-  /** The ACL of the items and of missing parents. Default `openAcl`. */
+  /** The ACL of the items and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 

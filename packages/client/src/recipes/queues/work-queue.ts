@@ -15,7 +15,7 @@ export interface WorkQueueOptions {
    * it is taken.
    */
   readonly lockPath?: string;
-  /** The ACL of the items and of missing parents. Default `openAcl`. */
+  /** The ACL of the items and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 

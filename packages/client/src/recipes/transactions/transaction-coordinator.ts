@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { BadArgumentsError, NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
@@ -34,7 +34,7 @@ export interface TransactionRequest {
 
 /** Options of `TransactionCoordinator`. */
 export interface CoordinatorOptions {
-  /** The ACL of the znodes. Default `openAcl`. */
+  /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -66,7 +66,7 @@ export class TransactionCoordinator {
     validatePath(path, 'store transactions in');
     this.path = path;
     this.#zk = zk;
-    this.#acl = options.acl ?? openAcl;
+    this.#acl = options.acl ?? zk.defaultAcl;
   }
 
   /**

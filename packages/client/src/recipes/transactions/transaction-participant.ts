@@ -1,4 +1,4 @@
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { DataInconsistencyError } from '../../base/errors.ts';
 import { pathProblem } from '../../base/paths.ts';
@@ -51,7 +51,7 @@ export interface ParticipantOptions extends WaitOptions {
   readonly retryAfterMs?: number;
   /** The number of concurrent transactions; further ones wait. Default 100. */
   readonly atOnceMax?: number;
-  /** The ACL of the znodes. Default `openAcl`. */
+  /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -305,6 +305,6 @@ export class TransactionParticipant implements AsyncDisposable {
   }
 
   get #acl(): Acl {
-    return this.#options.acl ?? openAcl;
+    return this.#options.acl ?? this.#zk.defaultAcl;
   }
 }

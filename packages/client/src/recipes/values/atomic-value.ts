@@ -1,4 +1,4 @@
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import {
   BadVersionError,
   NodeExistsError,
@@ -18,7 +18,7 @@ import { createParents } from '../primitives/znodes.ts';
 
 /** Options of atomic values. */
 export interface AtomicOptions {
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -53,7 +53,7 @@ export class AtomicValue {
     validatePath(path, 'store a value in');
     this.path = path;
     this.#zk = zk;
-    this.#acl = options.acl ?? openAcl;
+    this.#acl = options.acl ?? zk.defaultAcl;
   }
 
   /** The current value; null if the znode is missing or its data is null. */

@@ -1,4 +1,4 @@
-import { type Acl, openAcl } from '../../base/acl.ts';
+import type { Acl } from '../../base/acl.ts';
 import { BadVersionError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
@@ -8,7 +8,7 @@ import { createIfMissing } from '../primitives/znodes.ts';
 
 /** Options of `SharedValue.start` and `SharedCount.start`. */
 export interface SharedOptions extends WaitOptions {
-  /** The ACL of the znode and of missing parents. Default `openAcl`. */
+  /** The ACL of the znode and of missing parents. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
 }
 
@@ -58,7 +58,7 @@ export class SharedValue implements AsyncDisposable {
   ): Promise<SharedValue> {
     return withTimeout(zk, options, `Shared value ${path} was not read`, async (signal) => {
       const data = toBytes(seed) ?? new Uint8Array(0);
-      await createIfMissing(zk, path, { acl: options.acl ?? openAcl, data, signal });
+      await createIfMissing(zk, path, { acl: options.acl ?? zk.defaultAcl, data, signal });
       return new SharedValue(zk, await NodeCache.start(zk, path, { signal }), seed);
     });
   }
