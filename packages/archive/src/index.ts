@@ -19,6 +19,7 @@ export * from './base/znode.ts';
 export * from './history/begins-empty.ts';
 export * from './history/blame.ts';
 export * from './history/change-filter.ts';
+export * from './history/count-deletions.ts';
 export * from './history/data-before.ts';
 export * from './history/extend-source.ts';
 export * from './history/fold-deletions.ts';

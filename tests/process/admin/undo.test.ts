@@ -97,6 +97,32 @@ describe('history and undo through the admin server', () => {
     assert.equal(await textOf(zk, '/config'), '{"max":4000}');
   });
 
+  /** The options of an operator with an admin server, and of one with the files. */
+  const routes = () => [
+    `--url ${admin.url}`,
+    `--server ${admin.server.connectString} --source ${join(admin.server.directory, 'zoo.cfg')}`,
+  ];
+
+  test('the history of one znode counts each recursive delete of it', async () => {
+    for (const count of [3, 0, 45]) {
+      await createTree(zk, '/archive', count);
+      await zk.deleteTree('/archive');
+    }
+    for (const route of routes()) {
+      const history = (more: string) => meerkat.output(`history /archive ${more} ${route}`);
+      assert.deepEqual((await history('-n 9')).match(/(created|deleted) .*?(?= {2}by)/g), [
+        'deleted /archive and 45 below it',
+        'created /archive',
+        'deleted /archive',
+        'created /archive',
+        'deleted /archive and 3 below it',
+        'created /archive',
+      ]);
+      for (const more of ['--json', '--no-fold'])
+        assert.doesNotMatch(await history(more), /below|descendants|\.\.0x/);
+    }
+  });
+
   test('history prints the same as from the files, also across pages', async () => {
     await createTree(zk, '/paged', 1200);
     await zk.setData('/paged/1', 'y');

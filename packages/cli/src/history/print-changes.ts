@@ -1,5 +1,6 @@
 import {
   type ChangeFilter,
+  countDeletions,
   earlierLineHint,
   foldDeletions,
   type Gap,
@@ -35,7 +36,8 @@ export async function printHistory(path: string, options: ChangesOptions): Promi
   const past = await openPast(options);
   const query = { ...(await historyQuery(past.source, path, options)), newestFirst: true };
   const all = revisions(past.search, query, options.only?.includes('set') === false ? [] : ['set']);
-  const results = isFolded(options) ? foldDeletions(all) : all;
+  const fold = options.recursive ? foldDeletions : countDeletions;
+  const results = isFolded(options) ? fold(all, past.search, query) : all;
   await printHistoryLines(described(past, results, options), past.source, options);
 }
 
@@ -66,8 +68,8 @@ export interface ChangesOptions extends PastOptions, ChangeFilter, ConnectionOpt
 type Changes = AsyncIterable<DescribedChange | ExplainedGap>;
 type Origin = Pick<Source, 'name' | 'earlierName'>;
 
-function isFolded({ recursive, fold, json }: ChangesOptions): boolean {
-  return recursive === true && fold === true && !json;
+function isFolded({ fold, json }: ChangesOptions): boolean {
+  return fold === true && !json;
 }
 
 async function* described(
@@ -93,7 +95,7 @@ async function printHistoryLines(
 ): Promise<void> {
   const note = new DeletionNote();
   await print(changes, origin, options, (change) => {
-    if ('first' in change) note.add(change);
+    if (options.recursive && 'first' in change) note.add(change);
     return [historyLine(change, options.full)];
   });
   if (note.text !== undefined) printNote(note.text);

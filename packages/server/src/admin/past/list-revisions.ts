@@ -2,6 +2,7 @@ import type { Revision as Listed } from '@meerkat/api';
 import { encodeData } from '@meerkat/api/transfer';
 import {
   type ChangeFilter,
+  countDeletions,
   type Fold,
   foldDeletions,
   type Gap,
@@ -47,7 +48,8 @@ export async function listRevisions(
   const throughZxid = Math.min(wanted.throughZxid, reach.throughZxid);
   const query = { ...wanted, afterZxid, throughZxid, newestFirst: true };
   const compared = request.only?.includes('set') === false ? [] : (['set'] as const);
-  const all = revisions(await files.search(), query, compared, adminLimits.oldDataBytesMax);
+  const search = await files.search();
+  const all = revisions(search, query, compared, adminLimits.oldDataBytesMax);
   const list: RevisionList = { revisions: [], nextZxid: null, missing: null };
   const page = { list, bytes: 0 };
   const read = untilFull(
@@ -55,7 +57,8 @@ export async function listRevisions(
     page,
   );
   let oldestZxid = Infinity;
-  for await (const result of request.fold ? foldDeletions(read) : read) {
+  const fold = request.recursive ? foldDeletions : countDeletions;
+  for await (const result of request.fold ? fold(read, search, query) : read) {
     if (isGap(result)) {
       const missing = { beforeZxid: result.beforeZxid, isHidden: false };
       return {
