@@ -29,6 +29,7 @@ export * from './history/index/path-selection.ts';
 export * from './history/latest-change.ts';
 export * from './history/log-search.ts';
 export * from './history/path-transactions.ts';
+export * from './history/repeated-undo.ts';
 export * from './history/revisions.ts';
 export * from './history/split-deletion.ts';
 export * from './restore/drill.ts';

@@ -123,6 +123,58 @@ describe('history and undo through the admin server', () => {
     }
   });
 
+  test('a repeated undo of a path does not bring the mistake back', async () => {
+    for (const [at, route] of routes().entries()) {
+      const path = `/repeated-${at}`;
+      await zk.create(path, 'right');
+      await zk.setData(path, 'wrong');
+      await meerkat.output(`undo ${path} ${route} --apply`);
+      const other = operator(admin.url, 'digest super:s3');
+      const refusal = await other.refusal(`undo ${path} ${route} --apply`);
+      assert.match(refusal, /latest change of \S+, 0x\w+, has already taken back 0x/);
+      assert.equal(await textOf(zk, path), 'right');
+      const command = /(undo 0x.*)`/.exec(refusal)?.[1] ?? '';
+      for (const word of route.split(' ')) assert.ok(command.includes(word), command);
+      await other.output(`${command} --apply`);
+      assert.equal(await textOf(zk, path), 'wrong');
+    }
+  });
+
+  test('a repeated undo keeps a repaired ACL, and repaired JSON keys', async () => {
+    await zk.create('/acl', 'x');
+    await zk.setAcl('/acl', aclFor('ann:secret'));
+    await accepted(undo({ path: '/acl', apply: true }));
+    await refused(undo({ path: '/acl', apply: true }), 409, 'CANNOTUNDO');
+    assert.equal((await zk.getAcl('/acl')).acl[0]?.scheme, 'world');
+
+    await zk.create('/keys', '{"max":40,"level":1}');
+    const from = `0x${(await zk.setData('/keys', '{"max":4000,"level":1}')).mzxid.toString(16)}`;
+    await zk.setData('/keys', '{"max":4000,"level":2}');
+    const { written } = await accepted<UndoReport>(undo({ from, apply: true }));
+    await refused(undo({ path: '/keys', apply: true }), 409, 'CANNOTUNDO');
+    assert.equal(await textOf(zk, '/keys'), '{"max":40,"level":2}');
+    const preview = await accepted<UndoReport>(undo({ path: '/keys', from: written[0] }));
+    assert.equal(preview.repeats, from);
+  });
+
+  test('a path is refused only if its latest change reverses the previous one', async () => {
+    const cases: [string[], number][] = [
+      [['on', 'off', 'on'], 409],
+      [['on', 'off', 'off', 'on'], 409],
+      [['a', 'b', 'c', 'a'], 200],
+      [['a', 'b', 'a', 'c'], 200],
+      [['a', 'b', 'a', 'a'], 200],
+      [['{"a":1}', '{"a":2}', '{"a":1,"b":1}'], 200],
+      [['{"a":1}', '{"a":2}', '{"a":3}', '{"a":1}'], 200],
+      [['{"a":1}', '{"a":2}', '{ "a":2 }'], 200],
+    ];
+    for (const [[first, ...values], status] of cases) {
+      const path = await zk.create('/flip-', first, { mode: 'persistentSequential' });
+      for (const value of values) await zk.setData(path, value);
+      assert.equal((await undo({ path })).status, status, [first, ...values].join(' '));
+    }
+  });
+
   test('history prints the same as from the files, also across pages', async () => {
     await createTree(zk, '/paged', 1200);
     await zk.setData('/paged/1', 'y');
@@ -252,5 +304,26 @@ test('a deletion that is older than the files is answered with the store', async
   for (const subject of ['/old', '0x3']) {
     const refusal = await meerkat.refusal(`undo ${subject}`);
     assert.ok(refusal.includes(`run the command with --store ${store}.`), refusal);
+  }
+});
+
+test('a repeated undo is refused if only a snapshot has the right value', async (t) => {
+  const { server, url } = await startAdminServer({ ...superuserKey, snapCount: 10 });
+  t.after(() => server.stop());
+  const zk = await connect(server.connectString, { auth: [{ scheme: 'digest', auth: 'ann:a' }] });
+  t.after(() => zk.close());
+  await zk.create('/old', 'right');
+  const folder = join(server.dataDirectory, 'version-2');
+  await until('three snapshots', async () => {
+    await zk.setData('/', '');
+    return readdirSync(folder).filter((name) => name.startsWith('snapshot.')).length > 3;
+  });
+  rmSync(join(folder, 'log.1'));
+  const root = new ApiUser(url).as('super:s3');
+  const undo = () => root.send('POST', '/undo', { json: { path: '/old', apply: true } });
+  for (const err of [() => zk.setData('/old', 'wrong'), () => zk.setAcl('/old', aclFor('ann:a'))]) {
+    await err();
+    await accepted(undo());
+    assert.match((await refused(undo(), 409, 'CANNOTUNDO')).message, /has already taken back/);
   }
 });

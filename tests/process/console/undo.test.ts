@@ -63,4 +63,12 @@ peerTest('the console undoes changes', ['chromium'], async (suite) => {
     const { data } = await zk.getData('/config');
     assert.equal(Buffer.from(data ?? []).toString(), '{"max":40,"level":2}');
   });
+
+  await suite.test('the undo of an undo warns that the wrong value returns', async () => {
+    await visit(page, 'changes?path=/config');
+    await row(page, 'digest:super').getByRole('button').click();
+    await button(page, 'Undo').click();
+    await see(dialog, /This change has already taken back 0x/);
+    await button(dialog, 'Cancel').click();
+  });
 });

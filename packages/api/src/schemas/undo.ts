@@ -59,6 +59,10 @@ export const UndoReport = Type.Object({
     Type.Object({ path: Path, from: HexId, time: Type.Number() }),
     'A deletion that has begun before the selection, and returns only in part',
   ),
+  repeats: Type.Optional({
+    ...HexId,
+    description: 'In a preview: the change that the selected one has taken back, and that returns',
+  }),
   written: Type.Array(HexId, { description: 'The transactions of the undo' }),
   writer: { ...HexId, description: 'Their session' },
 });

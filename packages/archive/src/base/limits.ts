@@ -34,6 +34,8 @@ export const archiveLimits = {
   liveRequestsMax: 64,
   /** Number of znodes that the transactions of one undo have changed. */
   undonePathsMax: 1_000_000,
+  /** Number of earlier values of a znode in which an undo looks for the one that has returned. */
+  takenBackValuesMax: 100,
   /** Number of temporary children with which a plan advances counters if it cannot `raise`. */
   counterStepsMax: 100_000,
   /** Number of transactions with which a plan advances one ACL version. */

@@ -7,8 +7,10 @@ import {
   planSubtree,
   planUndo,
   pointBefore,
+  repeatedUndo,
   resolvePoint,
   splitByUndo,
+  takenBackBy,
   zxidRangeText,
 } from '@meerkat/archive';
 import { printLine } from '../base/run-operation.ts';
@@ -54,8 +56,12 @@ export function undo(subject: UndoSubject, options: UndoOptions): Promise<number
       typeof subject === 'string'
         ? await latestChange(source, await LogSearch.open(source), subject)
         : { ...options, firstZxid: subject[0], lastZxid: subject[1] };
-    if (typeof subject === 'string' && !options.json)
-      printLine(`undo:  ${zxidRangeText(request.firstZxid, request.lastZxid)} in ${subject}`);
+    if (typeof subject === 'string') {
+      const earlier = await takenBackBy(source, request);
+      if (earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
+      if (!options.json)
+        printLine(`undo:  ${zxidRangeText(request.firstZxid, request.lastZxid)} in ${subject}`);
+    }
     const plan = await planUndo(source, tree, request);
     const split = await splitByUndo(source, request, plan);
     return { plan, splitDeletion: split && splitOf(split) };

@@ -8,12 +8,14 @@ import {
   withStoreOption,
   zxidArgument,
 } from '../base/arguments.ts';
+import { commandLine } from '../base/command-line.ts';
 import { runOperation } from '../base/run-operation.ts';
 import {
   adminUrlOption,
   dropUntypedAddresses,
   signInHelp,
 } from '../connection/connection-options.ts';
+import { storeCommand } from '../source/store-commands.ts';
 import { writingOptions } from '../subtree/subtree-commands.ts';
 import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
 
@@ -49,7 +51,7 @@ export function undoCommand(): Command {
         command.error('error: --path and --session limit zxids, and cannot be used with a path');
       // A store lags behind, so the latest change of a path in it may not be the latest one.
       const isAsked = asksMember(command, typeof subject === 'string');
-      return runOperation(options, async (): Promise<number> => {
+      const run = async (): Promise<number> => {
         if (isAsked && !options.resume && !options.rollBack) {
           await (await import('./ask-undo.ts')).askUndo(subject, options);
           return 0;
@@ -57,10 +59,28 @@ export function undoCommand(): Command {
         const { Connection } = await import('../connection/connection.ts');
         const server = new Connection(options).server ?? 'localhost:2181';
         return (await import('../subtree/run-subtree.ts')).undo(subject, { ...options, server });
-      });
+      };
+      return runOperation(options, () =>
+        run().catch((error: unknown) => {
+          if (error instanceof Error && typeof subject === 'string')
+            error.message = withAddresses(error.message, subject, options, isAsked);
+          throw error;
+        }),
+      );
     });
   for (const option of writingOptions()) command.addOption(option);
   return command;
+}
+
+/** Completes the undo that a refusal advises. Its author does not know the addresses. */
+function withAddresses(text: string, path: string, options: UndoOptions, isAsked: boolean): string {
+  const { source, server, url, clientConfiguration } = options;
+  const values = { path, server, url, 'client-configuration': clientConfiguration };
+  return text.replace(/(?<=`)meerkat undo (0x\w+) --path .*(?=`)/, (_, zxid: string) =>
+    isAsked
+      ? commandLine(['undo', zxid], values)
+      : storeCommand(['undo', zxid], { ...values, source }),
+  );
 }
 
 function undoSubject(text: string): UndoSubject {

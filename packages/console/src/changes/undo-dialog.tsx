@@ -53,7 +53,7 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
     <WriteDialog
       title={t('Undo the change of {path}', { path })}
       submitText={t('Undo')}
-      isDangerous={change.type === 'create'}
+      isDangerous={change.type === 'create' || report?.repeats !== undefined}
       canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
       onSubmit={async () => report && undo(report)}
       onClose={onClose}
@@ -76,7 +76,8 @@ function Conflicts({ conflicts }: UndoReport) {
 
 const verbs = { create: 'create', set: 'set', delete: 'delete', setAcl: 'set ACL' } as const;
 
-function Plan({ plan: { edits, notes, lowVersions, parts }, splitDeletion }: UndoReport) {
+function Plan({ plan, splitDeletion, repeats }: UndoReport) {
+  const { edits, notes, lowVersions, parts } = plan;
   if (parts === 0) return <Notice tone="ok">{t('This change is already undone.')}</Notice>;
   const countOf = (...types: string[]) => edits.filter(({ type }) => types.includes(type)).length;
   const [created, changed, deleted] = [
@@ -108,6 +109,13 @@ function Plan({ plan: { edits, notes, lowVersions, parts }, splitDeletion }: Und
           language.value,
         )}
       </Notice>
+      {repeats && (
+        <Notice tone="warning">
+          {t('This change has already taken back {zxid}. Undoing it writes that value again.', {
+            zxid: repeats,
+          })}
+        </Notice>
+      )}
       {splitDeletion && (
         <Notice tone="warning">
           {t('This is only a part of a deletion in {path}.', splitDeletion)}

@@ -20,6 +20,8 @@ export const pastTexts = {
   'To undo, sign in as a superuser.': '如需撤销，请以超级用户身份登录。',
   'This change cannot be undone.': '无法撤销此变更。',
   'This change is already undone.': '此变更已被撤销。',
+  'This change has already taken back {zxid}. Undoing it writes that value again.':
+    '此变更已经撤销了 {zxid}。撤销它将再次写入当时的值。',
   'Later changes are in the way. Undo them first.': '之后的变更与此冲突，请先撤销它们。',
   'This brings back {count} {count|znode|znodes}.': '将恢复 {count} 个节点。',
   'This restores the earlier data or ACL of {count} {count|znode|znodes}.':

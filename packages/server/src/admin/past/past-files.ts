@@ -11,7 +11,7 @@ export class PastFiles {
   readonly source: Source;
   /** The first zxid after the last unverified election that the current query has crossed. */
   unverifiedZxid: number | null = null;
-  readonly #indexes: IndexFolder;
+  readonly indexes: IndexFolder;
 
   constructor({ dataDir, dataLogDir }: PastFolders) {
     const disk = new NodeDisk();
@@ -23,11 +23,11 @@ export class PastFiles {
         this.unverifiedZxid = firstZxid;
       },
     };
-    this.#indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
+    this.indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
   }
 
   search(): Promise<LogSearch> {
-    return LogSearch.open(this.source, this.#indexes);
+    return LogSearch.open(this.source, this.indexes);
   }
 
   /** Whether the logs have transactions from before a reach. */

@@ -11,9 +11,11 @@ import {
   NoChangeError,
   planUndo,
   RefusedPartError,
+  repeatedUndo,
   reportOf,
   SubtreeTooLargeError,
   splitByUndo,
+  takenBackBy,
   type UndoRequest,
   writeParts,
 } from '@meerkat/archive';
@@ -48,6 +50,11 @@ export function runUndo(files: PastFiles, tree: LiveTree, job: UndoJob): Promise
 
 async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<UndoResult> {
   const request = await select(files, job);
+  const { subject, reach } = job;
+  const isPath = typeof subject === 'string';
+  const bounds = { afterZxid: reach.afterZxid, indexes: files.indexes };
+  const earlier = isPath || !job.apply ? await takenBackBy(files.source, request, bounds) : null;
+  if (isPath && earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
   const unchecked = await planUndo(files.source, skippingOrphans(tree), request, adminLimits.undo);
   if (files.unverifiedZxid !== null && !job.unverifiedIsFine)
     throw unverified(files.unverifiedZxid);
@@ -77,9 +84,10 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
     digest,
     conflicts,
     splitDeletion:
-      split === null || split.first.zxid <= job.reach.afterZxid
+      split === null || split.first.zxid <= reach.afterZxid
         ? null
         : { path: foldRoot(split), from: formatZxid(split.first.zxid), time: split.first.timeMs },
+    ...(earlier !== null && { repeats: formatZxid(earlier) }),
     written: written.map(formatZxid),
   };
 }
