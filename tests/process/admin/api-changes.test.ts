@@ -41,6 +41,24 @@ describe('events and changes', () => {
     }
   }
 
+  test('changes are filtered by type and by user, across pages', async () => {
+    const auth = [{ scheme: 'digest', auth: 'deploy:secret' }];
+    await using deploy = await connect(admin.server.connectString, { auth });
+    await deploy.create('/filtered/a/b', '', { parents: 'persistent' });
+    await deploy.deleteTree('/filtered/a');
+    for (let count = 0; count < 5; count++) await zk.setData('/filtered', '');
+    await zk.delete('/filtered');
+    const listed = async (query: string) =>
+      (await changes(`path=/filtered&limit=1&${query}`)).map(({ type, path }) => `${type} ${path}`);
+    assert.deepEqual(await listed('only=delete&fold'), ['delete /filtered/a', 'delete /filtered']);
+    assert.deepEqual(await listed('only=delete,set&user=depl'), [
+      'delete /filtered/a/b',
+      'delete /filtered/a',
+    ]);
+    assert.deepEqual(await listed('user=eve'), []);
+    await refused(api.send('GET', '/changes?only=remove'), 400, 'BADARGUMENTS');
+  });
+
   test('a stream has one event for each transaction that changes its subtree', async () => {
     const stream = await EventReader.open(api, 'path=/s');
     assert.equal(stream.response.headers['x-accel-buffering'], 'no');

@@ -38,6 +38,12 @@ export const Bound = Type.String({
     'Inclusive: a zxid (0x…), milliseconds since 1970, a time with its zone, or a time ago (-15m)',
 });
 
+/** A filter by the type of a change. */
+export const ChangeTypes = Type.String({
+  pattern: '^(create|set|setAcl|delete)(,(create|set|setAcl|delete))*$',
+  description: 'Types of changes, with commas between',
+});
+
 /** The parameters of `GET /changes`. */
 export const ChangesQuery = Type.Object({
   path: Type.Optional(Path),
@@ -47,6 +53,8 @@ export const ChangesQuery = Type.Object({
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
   address: Type.Optional(Type.String({ description: 'The IP address of a client' })),
+  user: Type.Optional(Type.String({ description: 'A part of an identity of a client' })),
+  only: Type.Optional(ChangeTypes),
   limit: Type.Optional(
     Type.Integer({ minimum: 1, maximum: apiLimits.changesPageMax, description: 'Default: 100' }),
   ),

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { Bound, Folded, ZnodeChange } from './changes.ts';
+import { Bound, ChangeTypes, Folded, ZnodeChange } from './changes.ts';
 import { flag, HexId, nullable, Path, TimeMs } from './common.ts';
 import { AclEntry, ZnodeData } from './znodes.ts';
 
@@ -12,12 +12,7 @@ export const RevisionsQuery = Type.Object({
   from: Type.Optional(Bound),
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
-  only: Type.Optional(
-    Type.String({
-      pattern: '^(create|set|setAcl|delete)(,(create|set|setAcl|delete))*$',
-      description: 'Types of changes, with commas between',
-    }),
-  ),
+  only: Type.Optional(ChangeTypes),
   limit: Type.Optional(
     Type.Integer({
       minimum: 1,

@@ -18,7 +18,8 @@ import { PathLink, SessionLink, Time } from '../widgets/values.tsx';
 import { ChangeDifference } from './change-difference.tsx';
 import { UndoButton, UndoDialog } from './undo-dialog.tsx';
 
-const operations = {
+/** The name and the look of each type of change. */
+export const operations = {
   create: { text: 'create', tone: 'ok', icon: 'add' },
   set: { text: 'set', tone: 'info', icon: 'edit' },
   delete: { text: 'delete', tone: 'critical', icon: 'remove' },

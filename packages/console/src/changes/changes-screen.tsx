@@ -6,11 +6,11 @@ import { t } from '../language/translate.ts';
 import { Button, Switch } from '../widgets/buttons.tsx';
 import { Filter } from '../widgets/fields.tsx';
 import { ScreenHeading } from '../widgets/layout.tsx';
-import { ChangeList } from './change-list.tsx';
+import { ChangeList, operations } from './change-list.tsx';
 
-/** The changes in the transaction log, by subtree, time and client. */
+/** The changes in the transaction log, by subtree, operation, client and time. */
 export function ChangesScreen() {
-  const { path: typed, client, from, to, live, open } = route.value.parameters;
+  const { path: typed, only, user, client, from, to, live, open } = route.value.parameters;
   const path = typed && normalisePath(typed);
   // An open change would move away while the user reads it.
   const version = useChangeCount(live && !open ? (path ?? '/') : undefined);
@@ -21,22 +21,39 @@ export function ChangesScreen() {
         title={t('Changes')}
         note={t('The writes of all clients from the transaction log, newest first.')}
         actions={
-          <Switch
-            label={live && open ? t('Live (paused)') : t('Live')}
-            isOn={Boolean(live)}
-            onChange={(isOn) => setParameters({ live: isOn, page: undefined, open: undefined })}
-          />
+          <>
+            <LastMinute />
+            <Switch
+              label={live && open ? t('Live (paused)') : t('Live')}
+              isOn={Boolean(live)}
+              onChange={(isOn) => setParameters({ live: isOn, page: undefined, open: undefined })}
+            />
+          </>
         }
       />
       <div class="stack">
         <div class="controls">
           <Filter label={t('Subtree')} parameter="path" />
+          <select
+            aria-label={t('Operation')}
+            value={only ?? ''}
+            onChange={(event) =>
+              setParameters({ only: event.currentTarget.value, page: undefined, open: undefined })
+            }
+          >
+            <option value="">{t('All operations')}</option>
+            {Object.entries(operations).map(([type, { text }]) => (
+              <option key={type} value={type}>
+                {t(text)}
+              </option>
+            ))}
+          </select>
+          <Filter label={t('User')} parameter="user" />
           <Filter label={t('Session id or address')} parameter="client" />
           <Bound label={t('From')} parameter="from" />
           <Bound label={t('To')} parameter="to" />
-          <LastMinute />
         </div>
-        <ChangeList filter={{ path, from, to, ...byClient }} version={version} />
+        <ChangeList filter={{ path, only, user, from, to, ...byClient }} version={version} />
       </div>
     </>
   );

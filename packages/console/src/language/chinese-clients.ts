@@ -101,6 +101,7 @@ export const clientsTexts = {
   From: '从',
   To: '到',
   Operation: '操作',
+  'All operations': '全部操作',
   create: '创建',
   set: '修改',
   delete: '删除',

@@ -53,7 +53,8 @@ export class ChangeSearch {
       onEnd: (next) => Object.assign(page, { next }),
     });
     for await (const entry of isSet(query.fold) ? foldDeletions(found) : found) {
-      if (isGap(entry)) continue;
+      // Changes of other types end a fold, so they are left out only here.
+      if (isGap(entry) || !hasType(entry, query)) continue;
       const { zxid } = entry.transaction;
       if ((page.changes.length >= limit || lengthLeft <= 0) && zxid < foldedZxid) {
         return { ...page, next: cursorAt(zxid, entry.index + 1) };
@@ -82,12 +83,14 @@ export class ChangeSearch {
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
       const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
-      const listed = entries.map(({ transaction }) => transaction);
+      const needsAll = (query.address ?? query.user) !== undefined;
+      const listed = entries
+        .filter((entry) => needsAll || hasType(entry, query))
+        .map(({ transaction }) => transaction);
       const authors = await this.#authors.find(listed, silentMembers);
       for (const entry of entries) {
         const author = authors.get(entry.transaction);
-        if (query.address === undefined || author?.address === query.address)
-          yield { ...entry, author, before: undefined };
+        if (hasAuthor(author, query)) yield { ...entry, author, before: undefined };
       }
     }
   }
@@ -144,6 +147,15 @@ interface Found extends Entry {
 }
 
 const defaultLimit = 100;
+
+function hasType({ change }: Entry, { only }: ChangesQuery): boolean {
+  return only?.split(',').includes(change.type) ?? true;
+}
+
+function hasAuthor(author: Author | undefined, { address, user }: ChangesQuery): boolean {
+  if (address !== undefined && author?.address !== address) return false;
+  return user === undefined || (author?.users.some((each) => each.includes(user)) ?? false);
+}
 
 function changeOf({ transaction, index, change }: Entry, author: Author | undefined): Change {
   const { zxid, timeMs, session } = transaction;
