@@ -33,9 +33,19 @@ export const ZnodeBody = Type.Object(
 );
 export type ZnodeBody = Static<typeof ZnodeBody>;
 
-/** The answer to `PUT /znodes/{path}`. The path of a sequential znode has its number. */
+/** The answer to a `PUT`. The path of a sequential znode has its number. */
 export const Written = Type.Object({ path: Path, stat: ZnodeStat });
 export type Written = Static<typeof Written>;
+
+/** The body of `PUT /acls/{path}`. */
+export const AclBody = Type.Object(
+  {
+    acl: Type.Array(AclEntry, { minItems: 1, description: 'A digest id user:x keeps its hash' }),
+    lockOut: Type.Optional(Type.Boolean({ description: 'Accepts that you lose READ or ADMIN' })),
+  },
+  noOtherFields,
+);
+export type AclBody = Static<typeof AclBody>;
 
 /** The parameters of `DELETE /znodes/{path}`. */
 export const DeleteQuery = Type.Object(

@@ -1,4 +1,5 @@
 import {
+  AclBody,
   apiLimits,
   Conditions,
   Deleted,
@@ -30,6 +31,7 @@ import type { TreeReader } from '../znodes/tree-reader.ts';
 import { validPath } from '../znodes/znode-errors.ts';
 import { deleteSubtree, listSubtree } from './delete-subtree.ts';
 import { importedZnodes, writeImported } from './import-subtree.ts';
+import { replaceAcl } from './replace-acl.ts';
 import {
   createOptionsOf,
   dataOf,
@@ -39,7 +41,7 @@ import {
 } from './write-arguments.ts';
 import type { WriteSessions } from './write-sessions.ts';
 
-/** Adds `PUT` and `DELETE /znodes/{path}`, `/multi` and `/import`. */
+/** Adds `PUT` and `DELETE /znodes/{path}`, `PUT /acls/{path}`, `/multi` and `/import`. */
 export function writeRoutes(
   api: Api,
   admin: Admin,
@@ -55,6 +57,7 @@ export function writeRoutes(
     jsonBytesMax: 2 * requestBytesMax + adminLimits.bodyBytesMax,
   };
   putRoute(api, parts);
+  aclRoute(api, admin, parts);
   deleteRoute(api, parts);
   multiRoute(api, parts);
   void api.register(async (scope: Api) => importRoute(scope, parts));
@@ -121,6 +124,26 @@ function contentOf(body: unknown): { data: Uint8Array | null; fields: Partial<Zn
   if (body === undefined) throw badContentType();
   const fields = body as Partial<ZnodeBody>;
   return { data: dataOf(fields), fields };
+}
+
+function aclRoute(api: Api, { main }: Admin, { sessions, onRequest }: WriteParts): void {
+  const schema = {
+    summary: 'Replaces the ACL of a znode',
+    description: 'If-Match has the version of the ACL: aversion in the stat.',
+    params: ZnodeParams,
+    querystring: noQuery,
+    headers: Type.Pick(Conditions, ['if-match']),
+    body: AclBody,
+    response: { 200: Written },
+  };
+  api.put('/acls/*', { schema, onRequest }, async (request) => {
+    const path = validPath(`/${request.params['*']}`);
+    const edit = { ...request.body, version: expectedVersion(request.headers['if-match']) };
+    const stat = await sessions.run(request, (zk) =>
+      replaceAcl(zk, path, edit, (acl) => main.ask('grantedBy', request.visitor, acl)),
+    );
+    return { path, stat: statOf(stat) };
+  });
 }
 
 function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }: WriteParts): void {

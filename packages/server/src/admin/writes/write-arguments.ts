@@ -52,7 +52,7 @@ export function createOptionsOf({ mode: name = 'persistent', acl }: Partial<Znod
 /** Refuses an ACL for an existing znode, whose sender would believe it to be in force. */
 export function refuseCreateOptions({ mode, acl }: Partial<ZnodeBody>): void {
   if (mode === undefined && acl === undefined) return;
-  const hint = 'To change an ACL, use setAcl in meerkat shell.';
+  const hint = 'To change an ACL, use PUT /api/v1/acls/{path}.';
   throw new ApiError('BADARGUMENTS', '"acl" and "mode" apply only to new znodes.', hint);
 }
 

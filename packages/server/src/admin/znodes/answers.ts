@@ -1,5 +1,6 @@
 import type { AclEntry, Quota, ServerLabel, Znode } from '@meerkat/api';
 import type { Unread } from '@meerkat/api/transfer';
+import type { Acl as ClientAcl } from '@meerkat/client';
 import { maskedEntry, type NodeId, nodeKindNames, type Tree } from '@meerkat/engine';
 import {
   type Acl,
@@ -51,6 +52,19 @@ export class ZnodeAnswers {
     if (typeof node === 'string') return node;
     const acl = this.#context.access.aclOf(node).map(maskedEntry).map(entryOf);
     return { acl, stat: statOf(this.#tree, node) };
+  }
+
+  /** Returns the bits of READ and ADMIN that the visitor would have after setting an ACL. */
+  grantedBy({ ids }: Visitor, entries: ClientAcl): number {
+    const { permissions, schemes } = this.#context.replica.state;
+    const acl = entries.map(({ perms, scheme, id }): Acl => {
+      if (scheme === 'auth') return { perms, id: { scheme: 'world', id: 'anyone' } };
+      // A scheme compares only valid ids.
+      const isValid = schemes.get(scheme)?.isValid(id) ?? true;
+      return { perms, id: { scheme: isValid ? scheme : '', id } };
+    });
+    const bit = (perm: number) => (permissions.isPermitted(acl, perm, ids) ? perm : 0);
+    return bit(Perms.read) | bit(Perms.admin);
   }
 
   *stats(visitor: Visitor, paths: readonly string[]): Sliced<(EncodedStat | Unread)[]> {
