@@ -25,10 +25,13 @@ export function useChangesLeftMs(): number {
 }
 
 /** The properties of a button that changes something: in read-only mode it says why it is off. */
-export function useWriteButton(): { disabled: boolean; label: string | undefined } {
+export function useWriteButton(isPermitted = true): {
+  disabled: boolean;
+  label: string | undefined;
+} {
   const { visitor } = useContext(Visit);
-  if (useChangesLeftMs() > 0) return { disabled: false, label: undefined };
-  return { disabled: true, label: readOnlyReason(visitor) };
+  if (useChangesLeftMs() === 0) return { disabled: true, label: readOnlyReason(visitor) };
+  return { disabled: !isPermitted, label: isPermitted ? undefined : t('You have no permission.') };
 }
 
 /** Says why the console is read only, and how to change that. */

@@ -59,7 +59,12 @@ export function apiUrl(url: string): string {
 /** The URL of a znode; with the parameter `at`, of its past state. */
 export function znodeUrl(path: string, parameters: Parameters = {}): string {
   const base = parameters.at ? '/past/znodes' : '/znodes';
-  return withQuery(`${base}${path.split('/').map(encodeURIComponent).join('/')}`, parameters);
+  return withQuery(`${base}${encodePath(path)}`, parameters);
+}
+
+/** The path of a znode as a part of a URL. */
+export function encodePath(path: string): string {
+  return path.split('/').map(encodeURIComponent).join('/');
 }
 
 /** A request has failed. Only failures that the server has reported have a code. */

@@ -62,6 +62,13 @@ export const treeTexts = {
   '{name} gets no permission.': '{name}：未授予权限。',
   '{name} can do everything.': '{name}：拥有全部权限。',
   '{name} can {rights}.': '{name}：可以{rights}。',
+  'Edit the ACL': '编辑 ACL',
+  'ACL of {path}': '{path} 的 ACL',
+  'One scheme:id:cdrwa in each line, as in world:anyone:r. The hash x keeps the stored one.':
+    '每行一个 scheme:id:cdrwa，例如 world:anyone:r。哈希值为 x 时保留已存储的哈希。',
+  'You would lose the right to read or to set the ACL.': '你将失去读取或修改 ACL 的权限。',
+  'Lock me out': '放弃我的权限',
+  'The ACL has changed meanwhile. Cancel, and edit it again.': 'ACL 已被修改。请取消后重新编辑。',
 
   Edit: '编辑',
   Save: '保存',

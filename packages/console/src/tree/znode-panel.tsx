@@ -18,6 +18,7 @@ import { Loaded } from '../widgets/loaded.tsx';
 import { Badge } from '../widgets/status.tsx';
 import { SessionLink } from '../widgets/values.tsx';
 import { AclSummary, AclTable } from './acl.tsx';
+import { EditAcl } from './acl-dialog.tsx';
 import { Actions } from './actions/actions.tsx';
 import { download } from './actions/download.ts';
 import { draft } from './actions/draft.ts';
@@ -61,6 +62,7 @@ export function ZnodePanel({ znode }: { znode: Znode }) {
         <ChangeList filter={{ path, exact: true }} version={`${stat.mzxid} ${stat.aversion}`} />
       )}
       {(tab === 'data' || tab === 'acl') && acl.data && <AclSummary acl={acl.data.acl} />}
+      {tab === 'acl' && acl.data && <EditAcl key={path} znode={znode} shown={acl.data} />}
       {(tab === 'data' || tab === 'stat') && znode.quota && <QuotaView quota={znode.quota} />}
     </div>
   );

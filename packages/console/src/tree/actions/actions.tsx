@@ -24,13 +24,14 @@ export function Actions({ znode }: { znode: Znode }) {
   const [exported, setExported] = useState<ExportCounts>();
   const action = useAction();
   const write = useWriteButton();
-  const unless = (isRefused: boolean, label: string) =>
-    isRefused && !write.disabled ? { disabled: true, label } : write;
-  const needing = (letter: string) =>
-    unless(!znode.permissions.includes(letter), t('You have no permission.'));
-  const removing = unless(path === '/' || isReserved(path), t('This znode belongs to the server.'));
+  const editing = useWriteButton(znode.permissions.includes('w'));
+  const creating = useWriteButton(znode.permissions.includes('c'));
+  const isKept = !write.disabled && (path === '/' || isReserved(path));
+  const removing = isKept
+    ? { disabled: true, label: t('This znode belongs to the server.') }
+    : write;
   const edit = () => {
-    if (needing('w').disabled) return;
+    if (editing.disabled) return;
     setParameters({ tab: undefined });
     beginDraft(znode);
   };
@@ -44,10 +45,10 @@ export function Actions({ znode }: { znode: Znode }) {
   return (
     <>
       <div class="controls">
-        <Button {...needing('w')} icon="edit" onClick={edit}>
+        <Button {...editing} icon="edit" onClick={edit}>
           {t('Edit')}
         </Button>
-        <Button {...needing('c')} icon="add" onClick={() => setDialog('create')}>
+        <Button {...creating} icon="add" onClick={() => setDialog('create')}>
           {t('New child')}
         </Button>
         <Button {...write} icon="copy" onClick={() => setDialog('copy')}>
