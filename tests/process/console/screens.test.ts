@@ -66,5 +66,13 @@ peerTest(
       await page.getByRole('searchbox', { name: 'User' }).fill('bob');
       await page.getByRole('table').waitFor({ state: 'detached' });
     });
+
+    await suite.test('a chart opens in a dialog', async () => {
+      await visit(page, 'overview');
+      await button(page, 'Requests/s').click();
+      assert.ok(((await dialog.locator('canvas').boundingBox())?.width ?? 0) > 900);
+      await page.keyboard.press('Escape');
+      await dialog.waitFor({ state: 'detached' });
+    });
   },
 );

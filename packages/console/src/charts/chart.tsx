@@ -16,8 +16,8 @@ interface ChartProps {
   history: History;
 }
 
-/** A plot with its newest values, or those under the pointer. */
-export function Chart({ chart, history }: ChartProps) {
+/** A plot with its newest values, or those under the pointer. A large one has axes. */
+export function Chart({ chart, history, isLarge = false }: ChartProps & { isLarge?: boolean }) {
   const element = useRef<HTMLDivElement>(null);
   const [plot, setPlot] = useState<Plot>();
   const [pointed, setPointed] = useState<number>();
@@ -27,7 +27,7 @@ export function Chart({ chart, history }: ChartProps) {
   const peak = highest(lines.flat());
   useEffect(() => {
     if (element.current === null) return undefined;
-    const created = createPlot(element.current, chart, setPointed);
+    const created = createPlot(element.current, chart, isLarge, setPointed);
     setPlot(created);
     return () => created.close();
   }, [colours]);
@@ -45,7 +45,7 @@ export function Chart({ chart, history }: ChartProps) {
       <small class="peak">
         {peak === null ? t('No measurements') : t('peak {value}', { value: chart.format(peak) })}
       </small>
-      <div ref={element} class="plot" aria-hidden="true" />
+      <div ref={element} class={isLarge ? 'plot large' : 'plot'} aria-hidden="true" />
       <small class="time-axis">
         <Time ms={timesMs[0]} as="age" />
         {pointed === undefined ? t('now') : <Time ms={timesMs[pointed]} />}

@@ -5,6 +5,8 @@ import { withQuery } from '../base/route.ts';
 import { useQuery } from '../data/use-query.ts';
 import { t } from '../language/translate.ts';
 import { Choice, Switch } from '../widgets/buttons.tsx';
+import { Dialog } from '../widgets/dialog.tsx';
+import { Icon } from '../widgets/icon.tsx';
 import { Section } from '../widgets/layout.tsx';
 import { Loaded } from '../widgets/loaded.tsx';
 import { Chart, ChartTable } from './chart.tsx';
@@ -18,13 +20,14 @@ interface ChartsProps {
 
 /** Charts of the ensemble or of this member, over 15 minutes or 24 hours, or as tables. */
 export function Charts({ charts, name }: ChartsProps) {
-  const { range, table } = route.value.parameters;
+  const { range, table, chart: opened } = route.value.parameters;
   const isDay = range === 'day';
   const series = charts.flatMap((chart) => Object.keys(chart.series)).join();
   const query = useQuery<History>(
     withQuery('/history', { series, ensemble: name === undefined, seconds: isDay ? 86_400 : 900 }),
     isDay ? limits.slowRefreshMs : limits.listRefreshMs,
   );
+  const large = charts.find(({ title }) => title === opened);
   const View = table ? ChartTable : Chart;
   const actions = (
     <>
@@ -55,13 +58,32 @@ export function Charts({ charts, name }: ChartsProps) {
           <div class="card charts">
             {charts.map((chart) => (
               <div key={chart.title} class="chart">
-                <h3>{t(chart.title)}</h3>
+                <h3>
+                  <button
+                    type="button"
+                    class="inline"
+                    title={t('Enlarge')}
+                    onClick={() => setParameters({ chart: chart.title })}
+                  >
+                    {t(chart.title)}
+                    <Icon name="search" />
+                  </button>
+                </h3>
                 <View chart={chart} history={history} />
               </div>
             ))}
           </div>
         )}
       </Loaded>
+      {large && query.data && (
+        <Dialog
+          key={opened}
+          title={t(large.title)}
+          onClose={() => setParameters({ chart: undefined })}
+        >
+          <Chart chart={large} history={query.data} isLarge />
+        </Dialog>
+      )}
     </Section>
   );
 }

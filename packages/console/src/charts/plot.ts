@@ -1,4 +1,5 @@
 import uPlot from 'uplot';
+import { formatClock } from '../language/format.ts';
 import type { ChartDefinition } from './definitions.ts';
 
 /** Lines on a canvas. The scale begins at zero, and missing values are gaps. */
@@ -14,6 +15,7 @@ export interface Plot {
 export function createPlot(
   element: HTMLElement,
   chart: ChartDefinition,
+  hasAxes: boolean,
   onPoint: (index: number | undefined) => void,
 ): Plot {
   const style = getComputedStyle(element);
@@ -21,14 +23,27 @@ export function createPlot(
   const series = Object.keys(chart.series).map((_, index) =>
     line(style.getPropertyValue(`--series-${index + 1}`).trim()),
   );
+  const axis = (format: (value: number) => string, space: number): uPlot.Axis => ({
+    show: hasAxes,
+    space,
+    font: `12px ${style.fontFamily}`,
+    stroke: style.getPropertyValue('--muted'),
+    grid: { stroke: style.getPropertyValue('--border'), width: 1 },
+    ticks: { show: false },
+    values: (_plot, ticks) => ticks.map(format),
+  });
   const options: uPlot.Options = {
     ...size(),
-    padding: [3, 1, 1, 1],
+    padding: hasAxes ? [10, 26, 0, 0] : [3, 1, 1, 1],
+    ms: 1,
     pxAlign: false,
     legend: { show: false },
-    axes: [{ show: false }, { show: false }],
+    axes: [
+      { ...axis(formatClock, 80), size: 28 },
+      { ...axis(chart.format, 50), size: 64 },
+    ],
     scales: {
-      x: { time: false },
+      x: { time: hasAxes },
       y: { range: (_plot, _min, max) => [0, Math.max(max ?? 0, chart.scaleMin ?? 1) * 1.05] },
     },
     cursor: { y: false, drag: { x: false }, sync: { key: 'history' }, points: { size: 6 } },

@@ -99,6 +99,7 @@ export const frameTexts = {
   Subtree: '子树',
   Time: '时间',
   User: '用户',
+  Enlarge: '放大',
   Value: '值',
   Zxid: 'Zxid',
 };
