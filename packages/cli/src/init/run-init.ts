@@ -114,7 +114,11 @@ async function withRecord(
   try {
     await EnsembleRecord.use(addresses, folder.connectOptions(), action);
   } catch (error) {
-    if (error instanceof InitError || (error instanceof Error && 'path' in error)) throw error;
+    if (
+      error instanceof InitError ||
+      (error instanceof Error && 'syscall' in error && 'path' in error)
+    )
+      throw error;
     const reason = unrecordedText(error);
     if (update) throw new InitError(`Cannot update ${folder.path}: ${reason}`);
     print(`${folder.path} is not compared with the ensemble: ${reason}.`);
