@@ -11,7 +11,13 @@ import { StoreError } from '../store/store-errors.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import { AuthorCollector } from './author-collector.ts';
 import { HistoryGuard } from './history-guard.ts';
-import { type ArchivedMember, ForkError, type MemberProgress, shortLogsError } from './member.ts';
+import {
+  type ArchivedMember,
+  emptyStartRemedy,
+  ForkError,
+  type MemberProgress,
+  shortLogsError,
+} from './member.ts';
 import { type LogEnd, MemberLog } from './member-log.ts';
 import { storeSnapshot } from './member-snapshot.ts';
 import type { LinePosition, Spool } from './spool.ts';
@@ -306,8 +312,7 @@ async function moveToNewestChain(target: Target): Promise<void> {
 
 function behindError(stored: LogPosition, { zxid }: MemberProgress): ArchiveError {
   return new ArchiveError(
-    `The member is at ${formatZxid(zxid)}, behind the backup at ${formatZxid(stored.zxid)}. ` +
-      'If the ensemble has started over, restore it, or keep it with `meerkat backup init <zoo.cfg> --new-line`.',
+    `The member is at ${formatZxid(zxid)}, behind the backup at ${formatZxid(stored.zxid)}. ${emptyStartRemedy}`,
   );
 }
 

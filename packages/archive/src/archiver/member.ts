@@ -35,27 +35,30 @@ export interface MemberHistory {
   readonly formerId: string | null;
 }
 
+/** A new line would make the empty tree the latest state of the store. */
+export const emptyStartRemedy: string =
+  'If the ensemble has started with an empty tree, restore it: see docs/recovery.md#the-ensemble-has-started-empty. ' +
+  'If it is meant to be a new ensemble, give it another store.';
+
+const newLineRemedy =
+  "Only if the member's state is the right one for this store, continue with " +
+  '`meerkat backup init <zoo.cfg> --new-line`, or, if it has not joined the store, with ' +
+  '`meerkat backup join <zoo.cfg> --store <store> --new-line`.';
+
 /** The history of a member contradicts the stored one. */
 export class ForkError extends ArchiveError {
   /** @param finding whole sentences, which the remedy follows */
-  constructor(finding: string) {
-    super(
-      `${finding} If the member's state is the right one for this store, continue with ` +
-        '`meerkat backup init <zoo.cfg> --new-line`, or, if it has not joined the store, with ' +
-        '`meerkat backup join <zoo.cfg> --store <store> --new-line`.',
-    );
+  constructor(finding: string, remedy: string = newLineRemedy) {
+    super(`${finding} ${remedy}`);
   }
 }
 
 /** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
 export function forkAt(zxid: Zxid, hasStartedEmpty = false): ForkError {
-  const cause = hasStartedEmpty
-    ? 'The ensemble has started with an empty tree. To get the old one back, see docs/recovery.md#the-ensemble-has-started-empty.'
-    : 'The member has lost writes (forceSync=no), or has other files.';
-  return new ForkError(
-    `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in ` +
-      `this member's history. ${cause}`,
-  );
+  const finding = `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in this member's history.`;
+  return hasStartedEmpty
+    ? new ForkError(finding, emptyStartRemedy)
+    : new ForkError(`${finding} The member has lost writes (forceSync=no), or has other files.`);
 }
 
 /** Returns the files of a member. Without their times, a snapshot may be of any age. */

@@ -16,6 +16,7 @@ import type { Repository } from '../store/repository.ts';
 import { returnDamage } from '../store/store-errors.ts';
 import {
   type ArchivedMember,
+  emptyStartRemedy,
   ForkError,
   type MemberHistory,
   memberSource,
@@ -75,8 +76,8 @@ export function compareIds(
   if (id === null) return false;
   throw new ForkError(
     `This member has another history than ${line.address}: its id is ${id}, not ${lineId}. ` +
-      'It belongs to another ensemble, has missed a restore, or has started with an empty tree ' +
-      '(docs/recovery.md#the-ensemble-has-started-empty).',
+      'It belongs to another ensemble, has missed a restore, or has started empty.',
+    emptyStartRemedy,
   );
 }
 
@@ -175,7 +176,8 @@ async function compareZnodes(
     throw new ForkError(
       `This member has another history than ${line.address}: only one of them has created ` +
         `${path} with the transaction ${formatZxid(czxid)} at ${new Date(ctime).toJSON()}. ` +
-        'It belongs to another ensemble, or has started with an empty tree (docs/recovery.md#the-ensemble-has-started-empty).',
+        'It belongs to another ensemble, or has started empty.',
+      emptyStartRemedy,
     );
   }
   return true;
