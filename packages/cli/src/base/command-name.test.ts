@@ -68,3 +68,14 @@ test('hints repeat the address that npx was given, unless it has a secret', () =
   const secret = cached('secret', 'git+https://token@example.org/meerkat.git');
   assert.equal(nameOf(secret, 'home'), secret);
 });
+
+test('the log of a service names a global installation, whatever its PATH and its script', () => {
+  const folder = 'opt/lib/node_modules/meerkat';
+  const link = create('opt/bin/meerkat', create(`${folder}/packages/cli/bin/meerkat.js`));
+  const built = create(`${folder}/.build/package/node_modules/@meerkat/cli/bin/meerkat.js`);
+  const service = { folder: top, searchPath: '', isService: true };
+  for (const started of [link, built]) assert.equal(findCommandName(started, service), 'meerkat');
+  assert.equal(nameOf(built, 'home', 'opt/bin'), 'meerkat');
+  const unpacked = create('unpacked/meerkat');
+  assert.equal(findCommandName(unpacked, service), unpacked);
+});

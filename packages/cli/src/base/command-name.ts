@@ -9,15 +9,22 @@ export interface Terminal {
   readonly folder: string;
   /** The variable PATH. */
   readonly searchPath: string;
+  /** Whether the folder and PATH are those of a service, and not of the reader of its log. */
+  readonly isService?: boolean;
 }
 
 /**
  * Finds the shortest words that start a program. They are `npx meerkat` only where npx finds this
  * very program, because elsewhere npx downloads a package of that name.
  *
- * @param program the executable or the script, or a link to it
+ * @param started the executable or the script, or a link to it
  */
-export function findCommandName(program: string, { folder, searchPath }: Terminal): string {
+export function findCommandName(
+  started: string,
+  { folder, searchPath, isService }: Terminal,
+): string {
+  // The links of npm lead to the launcher, which imports the build.
+  const program = started.replace(/[.]build\/\w+\/node_modules\/@meerkat\//, 'packages/');
   const isProgram = (path: string | undefined): path is string =>
     path !== undefined && existsSync(program) && realpathSync(path) === realpathSync(program);
   if (isProgram(nearestLink(folder))) return 'npx meerkat';
@@ -27,6 +34,9 @@ export function findCommandName(program: string, { folder, searchPath }: Termina
     .filter((entry) => !/node_modules[\\/][.]bin$/.test(entry))
     .map((entry) => resolve(folder, entry, 'meerkat'));
   if (isProgram(onPath.find((path) => existsSync(path)))) return 'meerkat';
+  const globalLink = program.replace(/\/lib\/node_modules\/.*/, '/bin/meerkat');
+  const isGlobal = globalLink.endsWith('/bin/meerkat') && existsSync(globalLink);
+  if (isService && isGlobal && isProgram(globalLink)) return 'meerkat';
   const link = nearestLink(dirname(program));
   if (!isProgram(link)) return `${/[.]m?js$/.test(program) ? 'node ' : ''}${shellWord(program)}`;
   const source = npxSource(resolve(link, '../../..'));

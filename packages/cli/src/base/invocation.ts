@@ -20,8 +20,10 @@ export const commandName: string = currentCommandName();
 
 function currentCommandName(): string {
   const searchPath = process.env.PATH ?? '';
+  const isServer = /^(server|backup supervised)\b/.test(process.argv.slice(2).join(' '));
+  const isService = isServer && process.env.TERM === undefined;
   try {
-    return findCommandName(startedFile(), { folder: process.cwd(), searchPath });
+    return findCommandName(startedFile(), { folder: process.cwd(), searchPath, isService });
   } catch {
     // The working directory was removed.
     return 'meerkat';
