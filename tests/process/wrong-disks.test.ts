@@ -104,7 +104,10 @@ test('an empty majority leaves the last copy alone, and a foreign disk wins no s
   await three.untilUp();
   for (const member of [one, two]) member.start();
   assert.deepEqual(await childrenOn(two), ['new']);
-  const command = await untilAdvice(three, /To give up its data and join/);
+  const command = await untilAdvice(
+    three,
+    /If its data is the right one.*Only if its data is not needed/,
+  );
   assert.equal(await three.mode(), 'none');
 
   assert.equal((await runMeerkat(command)).code, 0);

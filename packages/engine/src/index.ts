@@ -14,7 +14,7 @@ export * from './base/access-config.ts';
 export { adler32, crc32 } from './base/checksums.ts';
 export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
-export type { LeaderWait, VoterContact } from './base/leader-wait.ts';
+export { foundingText, type LeaderWait, type VoterContact } from './base/leader-wait.ts';
 export * from './base/limits.ts';
 export type { MemoryGuard } from './base/memory-guard.ts';
 export * from './base/ports.ts';

@@ -43,7 +43,7 @@ import { processLimits } from './memory/process-limits.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
-import { unlistedText } from './messages/wait-text.ts';
+import { isTurnedAway, unlistedText } from './messages/wait-text.ts';
 import { NodeClock } from './ports/node-clock.ts';
 import { NodeDisk } from './ports/node-disk.ts';
 import { NodePeerNetwork } from './ports/node-peer-network.ts';
@@ -154,6 +154,7 @@ export class Server implements RunningServer {
     this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, { inquirer, clock, log });
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
+    this.#peers.backoff.isTurnedAway = () => this.#isTurnedAway();
     this.#peers.onInquiry = (stream) => desk.accept(stream);
     this.#peers.onProxyHeader = (protocol, address) => logProxyHeader(log, protocol, address);
     this.#admin = AdminServer.create({
@@ -285,6 +286,13 @@ export class Server implements RunningServer {
       .set(lossQuestion, () => this.#losses?.answer() ?? noAnswer)
       .set(roomQuestion, () => this.#memoryWatch.answer())
       .set(rulesQuestion, () => String(this.replica.state.rules.zxid));
+  }
+
+  /** With `reconfigEnabled`, nobody dials a member that is being added, so it keeps asking. */
+  #isTurnedAway(): boolean {
+    const { member, config } = this.replica;
+    const wait = member?.leaderWait;
+    return !!wait?.hasJoined && (wait.wasListed || !config.reconfigEnabled) && isTurnedAway(wait);
   }
 
   #createLossAcceptor(inquirer: Inquirer): LossAcceptor | null {

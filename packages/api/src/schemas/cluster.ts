@@ -23,6 +23,15 @@ export const ClusterHealth = Type.Object({
           description: 'The voters that it needs, why, and the remedy, in English',
         }),
         seemsUnlisted: Type.Boolean({ description: 'Whether the others seem not to list it' }),
+        founding: Type.Optional(
+          Type.Object(
+            {
+              awaited: Type.Array(Type.String(), { description: 'The names of the absent voters' }),
+              obstacles: Type.String({ description: 'In English; empty if they only do not run' }),
+            },
+            { description: 'Present while a new ensemble waits for all its voters' },
+          ),
+        ),
       },
       { description: 'Present while the answering member waits for a leader, or to be added' },
     ),
@@ -66,6 +75,17 @@ export const ClusterBackup = Type.Object(
     failing: Type.Array(Type.String(), {
       description: 'The names of the members whose archiver does not run, or has a problem',
     }),
+    problems: Type.Optional(
+      Type.Array(Type.Object({ member: Type.String(), text: Type.String() }), {
+        description: 'The reasons that those archivers give, in English',
+      }),
+    ),
+    drillProblem: Type.Optional(Type.String({ description: 'Why the last drill has failed' })),
+    onDataDisk: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'The names of the members whose data is on the file system of the store',
+      }),
+    ),
     explanation: Type.String({ description: 'The state in English' }),
   },
   { description: 'Absent if no member that answers has a continuous backup' },

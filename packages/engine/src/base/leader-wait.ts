@@ -1,6 +1,9 @@
 import type { QuorumMember } from '../quorum/member.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 
+/** The start of `filesText` while the first data waits for the other voters. */
+export const foundingText = 'this new ensemble waits for';
+
 /** The wait of a member without a leader. */
 export interface LeaderWait {
   readonly waitedMs: number;
@@ -12,6 +15,8 @@ export interface LeaderWait {
   readonly leaderId: number | null;
   /** Whether its files have ever been in an epoch. */
   readonly hasJoined: boolean;
+  /** See `Membership.wasListed`. */
+  readonly wasListed: boolean;
   /** Why the files of voters keep it from serving; null when they do not. */
   readonly filesText: string | null;
   /** The other voters. */

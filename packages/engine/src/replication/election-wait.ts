@@ -68,7 +68,8 @@ export class ElectionWait {
     const { phase, leaderId, waitText: filesText } = this.#member;
     const waitedMs = nowMs - wait.sinceMs;
     const hasJoined = epochs.currentEpoch > 0;
-    return { waitedMs, self, view, phase, leaderId, hasJoined, filesText, voters };
+    const { wasListed } = this.#context.membership;
+    return { waitedMs, self, view, phase, leaderId, hasJoined, wasListed, filesText, voters };
   }
 
   /** Reports the wait if that is due, and logs a new reason. */

@@ -43,13 +43,14 @@ export class JoinAttempts {
     return reconnectMs + random.below(ensemble.observerElectionDelayMs + 1);
   }
 
-  /** The pause after repeated failures, at most a tick. */
+  /** The pause after repeated failures, at most a tick; ten for a member that was removed. */
   #failurePauseMs(): number {
-    const { config, joinTimeout } = this.#context;
+    const { config, joinTimeout, membership } = this.#context;
     const { failedRoles } = joinTimeout;
     if (failedRoles <= failuresFree) return 0;
     const doublings = Math.min(failedRoles - failuresFree, 10);
-    return Math.min(failurePauseMsMin * 2 ** doublings, config.tickTimeMs);
+    const ticks = membership.wasListed && !membership.self ? 10 : 1;
+    return Math.min(failurePauseMsMin * 2 ** doublings, ticks * config.tickTimeMs);
   }
 }
 

@@ -102,6 +102,9 @@ export interface ServerLimits {
   readonly lookupTimeoutMs: number;
   /** Interval at which the names of all members are looked up, also without a use, ms. */
   readonly lookupIntervalMs: number;
+  /** The first and the longest pause between two dials of a member that is turned away, ms. */
+  readonly refusedPauseMsMin: number;
+  readonly refusedPauseMsMax: number;
   /** Maximum number of host names whose addresses are cached. */
   readonly hostNamesMax: number;
   /** SASL failures from one address within `saslDelayMs` after which its answers are delayed. */
@@ -328,6 +331,8 @@ export const serverLimits: ServerLimits = {
   certificateCheckMs: 10_000,
   lookupTimeoutMs: 100,
   lookupIntervalMs: 30_000,
+  refusedPauseMsMin: 100,
+  refusedPauseMsMax: 30_000,
   hostNamesMax: 1000,
   saslFailuresMax: 3,
   saslDelayMs: 1000,

@@ -1,6 +1,6 @@
-import { isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { isWildcardHost, parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
+import { hostOf, labelOf, memberName } from '../base/member-names.ts';
 import type { MemberFacts } from './member-facts.ts';
 
 /** A host and a port. */
@@ -52,7 +52,7 @@ function placeOf(
   };
   return {
     id,
-    name: otherHosts.map(labelOf).includes(labelOf(host)) ? `server.${id}` : labelOf(host),
+    name: memberName(id, all),
     host,
     isVoter: member.type === 'participant',
     client: endpointOf('client'),
@@ -68,13 +68,4 @@ function usualPorts(host: string, facts: MemberFacts) {
     secureClient: at(facts.secureClientPort),
     admin: at(facts.adminPort),
   };
-}
-
-/** In containers, a member's own line often has the host 0.0.0.0. */
-function hostOf({ addresses: [address] }: QuorumMember): string {
-  return address === undefined || isWildcardHost(address.host) ? hostname() : address.host;
-}
-
-function labelOf(host: string): string {
-  return isIP(host) === 0 ? host.replace(/\..*/, '') : host;
 }

@@ -1,4 +1,10 @@
-import type { EnsembleEvents, HoldReport, MemberRole, RoleDetail } from '@meerkat/engine';
+import {
+  type EnsembleEvents,
+  foundingText,
+  type HoldReport,
+  type MemberRole,
+  type RoleDetail,
+} from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
@@ -34,7 +40,8 @@ export function logEnsemble(log: Log, myId: number, listener: EnsembleListener):
       log[level](`server ${myId} has had no leader for ${seconds} s. ${leaderWaitText(wait)}`);
     },
     onEnsembleNotice(kind, peer, text) {
-      const level = routineLevels.get(kind);
+      // `onWaiting` names the voters.
+      const level = text.startsWith(foundingText) ? 'debug' : routineLevels.get(kind);
       if (level !== undefined) log[level](text);
       else if (singleLevels.has(kind)) log[singleLevels.get(kind) ?? 'warn'](text, { kind, peer });
       else log.warnRateLimited(keyOf(kind, peer), withAdvice(kind, text), { kind, peer });

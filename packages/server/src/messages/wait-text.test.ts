@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import {
+  foundingText,
   type LeaderWait,
   PeerState,
   parseMember,
@@ -24,6 +25,7 @@ function waitOf(contact: Partial<VoterContact>, more: Partial<LeaderWait> = {}):
     phase: 'election',
     leaderId: null,
     hasJoined: true,
+    wasListed: false,
     filesText: null,
     voters: [1, 2].map((sid) => ({ sid, failure: null, vote: null, ...contact })),
     ...more,
@@ -32,6 +34,13 @@ function waitOf(contact: Partial<VoterContact>, more: Partial<LeaderWait> = {}):
 
 function voteOf(state: PeerState, ...ids: number[]): Partial<VoterContact> {
   return { vote: { state, leader: 2, configText: linesOf(...ids), ageMs: 2000 } };
+}
+
+/** The status of a member that serves, and has started with a fourth line. */
+function statusAt(myId: number, wasListed = false) {
+  const ensemble = { myId, members: parseQuorumConfig(linesOf(1, 2, 3, 4)) };
+  const context = { ensemble, membership: { wasListed } };
+  return statusOf({ view: waitOf({}).view, leaderWait: null, context });
 }
 
 test('each cause of a wait has its own words and remedy', () => {
@@ -59,7 +68,7 @@ test('a new member advises its reconfig, and not to start the others', () => {
   for (const wait of [
     waitOf({ failure: 'closed' }, { hasJoined: false }),
     waitOf({ failure: 'noReturn' }, { hasJoined: false }),
-    waitOf(voteOf(PeerState.following, 1, 2)),
+    waitOf(voteOf(PeerState.following, 1, 2), { hasJoined: false }),
   ]) {
     assert.match(leaderWaitText(wait), /reconfig -add '3=zk3:2888:3888:participant;<clientPort>'/);
     assert.doesNotMatch(leaderWaitText(wait), /Start /);
@@ -68,9 +77,6 @@ test('a new member advises its reconfig, and not to start the others', () => {
 });
 
 test('a new member that follows before its reconfig says that it is not listed', () => {
-  const members = parseQuorumConfig(linesOf(1, 2, 3, 4));
-  const statusAt = (myId: number) =>
-    statusOf({ view: waitOf({}).view, leaderWait: null, context: { ensemble: { myId, members } } });
   assert.equal(statusAt(3), null);
   assert.equal(statusAt(4)?.seemsUnlisted, true);
   assert.match(statusAt(4)?.text ?? '', /not in the configuration.*reconfig -add '4=zk4:/);
@@ -87,4 +93,42 @@ test('a member logs its first election, and each report of its wait', () => {
   assert.equal(lines.length, 3);
   assert.match(lines[0] ?? '', /server 3 is looking for a leader/);
   assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Server 3 needs 2 of/);
+});
+
+const founding = { hasJoined: false, filesText: `${foundingText} servers 1, 2` };
+
+test('a new ensemble says only for whom it waits', () => {
+  const text = 'This new ensemble waits for zk1 and zk2. Run meerkat set-up there, or start them.';
+  const wait = waitOf({ failure: 'ECONNREFUSED' }, founding);
+  assert.equal(leaderWaitText(wait), text);
+  const lines: string[] = [];
+  const write = (line: string): number => lines.push(line);
+  const log = createLog({ format: 'json', level: 'info', write, monotonicMs: () => 0 });
+  const events = logEnsemble(log, 3, { onRole() {}, onEnsembleFailed() {}, onMembersChanged() {} });
+  events.onEnsembleNotice('waiting', null, founding.filesText);
+  assert.deepEqual(lines, []);
+});
+
+test('a new ensemble names a real obstacle, and does not take it for a missing reconfig', () => {
+  for (const [failure, obstacle] of [
+    ['ENOTFOUND', /start them\. Of the others, .* does not resolve\. Correct the host/],
+    ['closed', /start them\. Of the others, .* closes it\. Look for a refusal/],
+  ] as const) {
+    const text = leaderWaitText(waitOf({ failure }, founding));
+    assert.match(text, obstacle);
+    assert.doesNotMatch(text, /reconfig|needs|Files/);
+  }
+});
+
+test('a former member advises to stop it, and not to add it', () => {
+  const removed = { self: parseMember(4, 'zk4:2888:3888'), wasListed: true };
+  for (const text of [
+    statusAt(4, true)?.text ?? '',
+    leaderWaitText(waitOf(voteOf(PeerState.following, 1, 2, 3), removed)),
+    leaderWaitText(waitOf(voteOf(PeerState.following, 1, 2))),
+    leaderWaitText(waitOf({ failure: 'closed' })),
+  ]) {
+    assert.match(text, /removed or replaced[.,] stop it/i);
+    assert.doesNotMatch(text, /reconfig/);
+  }
 });

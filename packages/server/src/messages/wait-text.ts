@@ -1,8 +1,10 @@
 /** Says which voters a member without a leader waits for, why, and what to do. */
+import type { ClusterHealth } from '@meerkat/api';
 import {
   bracketed,
   type EnsembleConfig,
   formatMember,
+  foundingText,
   type LeaderWait,
   PeerState,
   parseQuorumConfig,
@@ -12,6 +14,7 @@ import {
   type VoterContact,
 } from '@meerkat/engine';
 import { shellWord } from '@meerkat/protocol';
+import { memberName } from '../base/member-names.ts';
 
 /** The state of a voter, as far as it is known. */
 type Finding =
@@ -28,31 +31,62 @@ type Finding =
   | 'follows'
   | 'leads';
 
+type Wait = NonNullable<ClusterHealth['wait']>;
+
 /** Returns the wait of a member for its status; null if it is listed and serves. */
 export function waitOf(
   member: (ListedMember & { readonly leaderWait: LeaderWait | null }) | null,
-): { text: string; seemsUnlisted: boolean } | null {
+): Wait | null {
   const wait = member?.leaderWait;
-  if (wait) return { text: leaderWaitText(wait), seemsUnlisted: seemsUnlisted(wait) };
+  if (wait) {
+    const founding = foundingOf(wait);
+    const isUnlisted = founding === null && seemsUnlisted(wait);
+    return { text: leaderWaitText(wait), seemsUnlisted: isUnlisted, ...(founding && { founding }) };
+  }
   const text = unlistedText(member);
   return text === null ? null : { text, seemsUnlisted: true };
 }
 
 /** Returns whole sentences: the voters that are needed, what is known of each, and the remedies. */
 export function leaderWaitText(wait: LeaderWait): string {
-  const states = wait.voters.map((voter) => voterText(voter, findingOf(voter, wait), wait.view));
-  const known = states.length === 0 ? '' : ` Of the others, ${states.join('; ')}.`;
-  return [needText(wait) + known, ...remediesOf(wait)].join(' ');
+  const { self, view, voters, wasListed } = wait;
+  if (wasListed && view.member(self.id) === null) return removedText(self);
+  const founding = foundingOf(wait);
+  if (founding === null)
+    return [needText(wait), ...statesOf(voters, wait), ...remediesOf(wait)].join(' ');
+  const { awaited, obstacles } = founding;
+  const names = awaited.join(', ').replace(/, (?!.*, )/, ' and ');
+  const start = `Run meerkat set-up there, or start ${awaited.length > 1 ? 'them' : 'it'}.`;
+  return `This new ensemble waits for ${names}. ${start} ${obstacles}`.trimEnd();
+}
+
+/** Returns null unless a new ensemble waits. A voter that does not run yet is no obstacle. */
+function foundingOf(wait: LeaderWait): NonNullable<Wait['founding']> | null {
+  const { view, voters, filesText } = wait;
+  const having = (isMeant: (found: Finding) => boolean) =>
+    voters.filter((voter) => isMeant(findingOf(voter, wait)));
+  const absent = having((found) => found !== 'looking');
+  if (!filesText?.startsWith(foundingText) || absent.length === 0) return null;
+  const blocked = having((found) => !['looking', 'refused', 'dialling'].includes(found));
+  const all = [...view.current.config.members.values()];
+  return {
+    awaited: absent.map(({ sid }) => memberName(sid, all)),
+    obstacles: [...statesOf(blocked, wait), ...contactRemedies(blocked, wait)].join(' '),
+  };
+}
+
+/** Whether voters accept the connections of this member, but none answers. They tell no reason. */
+export function isTurnedAway(wait: LeaderWait): boolean {
+  const findings = wait.voters.map((voter) => findingOf(voter, wait));
+  const isClosed = findings.includes('closes') || findings.includes('noReturn');
+  return isClosed && wait.voters.every(({ vote }) => vote === null);
 }
 
 /** Whether the running voters do not seem to have this member in their configuration. */
 export function seemsUnlisted(wait: LeaderWait): boolean {
   if (wait.view.member(wait.self.id) === null) return true;
-  const findings = wait.voters.map((voter) => findingOf(voter, wait));
-  if (findings.includes('unlisted')) return true;
-  // A member tells no reason to a server that it does not admit.
-  const isTurnedAway = findings.includes('closes') || findings.includes('noReturn');
-  return isTurnedAway && !wait.hasJoined && wait.voters.every(({ vote }) => vote === null);
+  if (wait.voters.some((voter) => findingOf(voter, wait) === 'unlisted')) return true;
+  return !wait.hasJoined && isTurnedAway(wait);
 }
 
 /**
@@ -64,13 +98,21 @@ export function unlistedText(member: ListedMember | null): string | null {
   const { myId, members } = member.context.ensemble;
   const self = members.members.get(myId);
   if (self === undefined || member.view.member(myId) !== null) return null;
+  if (member.context.membership.wasListed) return removedText(self);
   return `Server ${myId} is not in the configuration: it has no vote, and cannot see the state of the others. ${additionText(self)} If it was removed, stop it.`;
 }
 
 /** The parts of the engine's `Member` that say whether it is listed. */
 interface ListedMember {
   readonly view: QuorumView;
-  readonly context: { readonly ensemble: Pick<EnsembleConfig, 'myId' | 'members'> };
+  readonly context: {
+    readonly ensemble: Pick<EnsembleConfig, 'myId' | 'members'>;
+    readonly membership: Pick<LeaderWait, 'wasListed'>;
+  };
+}
+
+function removedText({ id }: QuorumMember): string {
+  return `Server ${id} was a member of this ensemble, and is no longer listed: it was removed or replaced. Stop it, and disable its service.`;
 }
 
 function additionText(self: QuorumMember): string {
@@ -113,6 +155,11 @@ function lists(configText: string | null, id: number): boolean {
   }
 }
 
+function statesOf(voters: readonly VoterContact[], wait: LeaderWait): string[] {
+  const states = voters.map((voter) => voterText(voter, findingOf(voter, wait), wait.view));
+  return states.length === 0 ? [] : [`Of the others, ${states.join('; ')}.`];
+}
+
 function voterText({ sid, failure, vote }: VoterContact, found: Finding, view: QuorumView): string {
   const what = {
     refused: 'refuses the connection',
@@ -133,24 +180,32 @@ function voterText({ sid, failure, vote }: VoterContact, found: Finding, view: Q
 }
 
 function remediesOf(wait: LeaderWait): string[] {
-  const { view, self, voters, leaderId, phase, filesText } = wait;
+  const { view, self, voters, leaderId, phase, filesText, hasJoined } = wait;
+  const ifRemoved = `Server ${self.id} has served in this ensemble: if it was removed or replaced, stop it.`;
   if (seemsUnlisted(wait)) {
-    return [additionText(self), 'If the others list it, their logs say why they refuse it.'];
+    return hasJoined && view.member(self.id) !== null
+      ? [ifRemoved, 'Otherwise make the server.N lines the same on all members.']
+      : [additionText(self), 'If the others list it, their logs say why they refuse it.'];
   }
-  const files = filesText === null ? [] : [`Files are in the way: ${filesText}.`];
+  const hasFiles = filesText?.startsWith(foundingText) === false;
+  const files = hasFiles ? [`Files are in the way: ${filesText}.`] : [];
   if (leaderId !== null && phase !== 'discovery') return files;
-  const findings = voters.map((voter) => findingOf(voter, wait));
-  const leader = leaderId ?? voters[findings.indexOf('leads')]?.sid;
-  const found = Object.entries(remedies).flatMap(([finding, remedy]) => {
-    const ids = voters.filter((_, index) => findings[index] === finding).map(({ sid }) => sid);
-    return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`);
-  });
+  const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
+  const found = contactRemedies(voters, wait);
+  if (isTurnedAway(wait)) found.push(ifRemoved);
   if (leader !== undefined) {
     const address = addressText(view, leader, 'quorumPort');
     found.push(`Check the leader's quorum port, ${address}, and its log.`);
   }
   found.push(...files);
   return found.length > 0 ? found : ['Check the quorum ports, and the logs of the others.'];
+}
+
+function contactRemedies(voters: readonly VoterContact[], wait: LeaderWait): string[] {
+  return Object.entries(remedies).flatMap(([finding, remedy]) => {
+    const ids = voters.filter((voter) => findingOf(voter, wait) === finding).map(({ sid }) => sid);
+    return ids.length === 0 ? [] : remedy(`server ${ids.join(' and server ')}`);
+  });
 }
 
 function addressText(view: QuorumView, id: number, port: 'electionPort' | 'quorumPort'): string {

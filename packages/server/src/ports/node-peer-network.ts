@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Server, Socket } from 'node:net';
 import type {
   DialTarget,
   ExpectedServer,
@@ -16,6 +16,7 @@ import { hasProxyHeader } from '../base/proxy-header.ts';
 import { SendQueue } from '../runtime/send-queue.ts';
 import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
+import { DialBackoff } from './dial-backoff.ts';
 import { hostNames } from './host-names.ts';
 import type { AuthenticatedPeer, PeerSecurity } from './peer-security.ts';
 
@@ -25,6 +26,7 @@ export class NodePeerNetwork implements PeerNetwork {
   onInquiry: (stream: PeerStreamId) => PeerStreamEvents | null = () => null;
   /** Called before an accepted stream is closed because it starts with the PROXY protocol. */
   onProxyHeader: (protocol: PeerProtocol, address: string) => void = () => {};
+  readonly backoff: DialBackoff = new DialBackoff();
   readonly #streams = new Map<PeerStreamId, PeerStream>();
   readonly #listeners = new Map<PeerListenerId, Server>();
   readonly #keepAlive: boolean;
@@ -97,6 +99,12 @@ export class NodePeerNetwork implements PeerNetwork {
 
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId {
     const { host, port, hello } = target;
+    if (this.backoff.isPaused(target, performance.now())) {
+      // The stream ends as the last one has.
+      const refused = this.#add(new Socket().destroy());
+      refused.events = events;
+      return refused.id;
+    }
     const { lookup } = hostNames;
     const socket = connect({ host, port, lookup, noDelay: true, keepAlive: this.#keepAlive });
     const stream = this.#add(socket);
@@ -105,6 +113,7 @@ export class NodePeerNetwork implements PeerNetwork {
     socket.once('close', () => clearTimeout(timer));
     const open = (peer: AuthenticatedPeer | null): void => {
       clearTimeout(timer);
+      if (peer !== null) this.backoff.onHandshake(target, performance.now());
       stream.isLink = true;
       this.#open(stream, peer, () => events.onPeerOpened(stream.id));
     };
@@ -123,6 +132,7 @@ export class NodePeerNetwork implements PeerNetwork {
     stream.isLink = refusal === null;
     // A member that connects may be new or have moved, and may not be dialled before it leads.
     if (stream.isLink) hostNames.refresh(expected.hosts);
+    if (stream.isLink) this.backoff.onDialled(performance.now());
     return refusal;
   }
 

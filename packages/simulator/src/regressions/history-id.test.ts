@@ -155,7 +155,10 @@ test('a voter that comes back empty does not count until it is synchronised', ()
   const cluster = staleAndEmpty();
   start(cluster, 1, 2);
   assert.deepEqual(served(cluster, '/'), []);
-  assert.match(waitText(cluster, 1), /server 2 has lost.*waits for server 3.*accept-loss.* here/);
+  assert.match(
+    waitText(cluster, 1),
+    /server 2 has lost.*waits for server 3.*Start each.*Only if.*accept-loss.* here/,
+  );
   assert.match(waitText(cluster, 2), /is empty.*waits for server 3.*accept-loss.* on server 1/);
   assert.equal(cluster.notices.filter((line) => line.includes('waiting')).length, 2);
   start(cluster, 3);

@@ -392,3 +392,25 @@ test('a change that waits behind reads begins while the change before it is comm
   assert.deepEqual([first.role, second.role], ['observing', 'observing']);
   ensemble.finish();
 });
+
+test('a removed member that its leader refuses dials it less and less often', () => {
+  const ensemble = new ScriptedCluster({ ...withSpare, tickTimeMs: 2000 }).start();
+  const [removed] = ensemble.followers;
+  ensemble.crash([removed]);
+  change(ensemble, leaving(removed));
+  removed.start();
+  // Only the quorum port refuses it, so it keeps finding the leader.
+  let dials = 0;
+  const peers = removed.replica?.member?.context.peers ?? assert.fail();
+  const dial = peers.dial.bind(peers);
+  peers.dial = (target, ...rest) => {
+    if (target.hello !== undefined) return dial(target, ...rest);
+    dials++;
+    return dial({ ...target, port: 1 }, ...rest);
+  };
+  ensemble.advance(60_000);
+  assert.equal(removed.replica?.member?.leaderWait?.wasListed, true);
+  dials = 0;
+  ensemble.advance(180_000);
+  assert.ok(dials > 0 && dials <= 50, `${dials} dials`);
+});

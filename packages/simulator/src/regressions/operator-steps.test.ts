@@ -86,7 +86,7 @@ for (const hasId of [true, false]) {
     const cluster = initialised(firstData(hasId));
     start(cluster, 2, 3);
     assert.deepEqual(served(cluster, '/'), []);
-    assert.match(waitText(cluster, 2), /only when all voters run.*waits for server 1/);
+    assert.equal(waitText(cluster, 2), 'this new ensemble waits for server 1');
     start(cluster, 1);
     assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
     assert.equal(cluster.leader.epoch, 1);

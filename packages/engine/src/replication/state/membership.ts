@@ -37,6 +37,11 @@ export interface MembershipFiles {
 }
 
 export class Membership {
+  /**
+   * Whether a committed configuration has listed this member since its start. The files of a member
+   * that is to be added have no version.
+   */
+  wasListed = false;
   readonly #ensemble: EnsembleConfig;
   readonly #disk: Disk;
   readonly #files: MembershipFiles;
@@ -140,6 +145,7 @@ export class Membership {
 
   /** @param proposed counts only if it is newer */
   #newView(config: QuorumConfig, proposed: QuorumConfig | null): QuorumView {
+    this.wasListed ||= config.version > 0 && config.members.has(this.#ensemble.myId);
     assert(
       !this.#former || this.#former.version < config.version,
       'versions only rise',

@@ -1,5 +1,5 @@
 import { assert } from '@meerkat/protocol';
-import { lossCommand } from '../../storage/index.ts';
+import { discardAdvice, lossCommand } from '../../storage/index.ts';
 
 /**
  * Detects that this member's own disk holds the history of another ensemble, if it has no id.
@@ -53,14 +53,13 @@ export function foreignDiskText(ownEpoch: number, epoch: number, isRestored: boo
     return (
       `this member was restored into epoch ${ownEpoch}, but other members run the earlier epoch ${epoch}. ` +
       'It does not vote, and serves no clients. To complete the restore, stop all members and run ' +
-      'meerkat restore --as on the others. To join them instead, run ' +
+      'meerkat restore --as on the others. Only if the restore was a mistake, run ' +
       lossCommand('discard', null)
     );
   }
   return (
     `the disk of this member is in epoch ${ownEpoch}, but a quorum runs the earlier epoch ${epoch}. ` +
     'The disk contains the history of another ensemble, or most members have lost their disks. This ' +
-    'member keeps its files, does not vote, and serves no clients. To make it give up its data and ' +
-    `join, run ${lossCommand('discard', null)}`
+    `member keeps its files, does not vote, and serves no clients. ${discardAdvice(null)}`
   );
 }

@@ -16,7 +16,7 @@
 import { assert, formatLine, formatZxid, utf8 } from '@meerkat/protocol';
 import type { Disk, DiskChanger } from '../../base/ports.ts';
 import type { Candidate } from '../../election/index.ts';
-import { lossCommand, readSideFile } from '../../storage/index.ts';
+import { discardAdvice, readSideFile } from '../../storage/index.ts';
 import { isProvedForeign } from './standings.ts';
 
 /** The epoch that this member takes part in, as leader or follower. */
@@ -188,7 +188,6 @@ export function foreignVoterText({ leader, peerEpoch }: Candidate, epoch: number
   return (
     `the disk of server ${leader} contains the history of another ensemble: it is in epoch ` +
     `${peerEpoch}, but a quorum runs epoch ${epoch}. The disk may have been replaced or restored ` +
-    'from a backup. The server cannot join, and its vote does not count. To make it give up its ' +
-    `data and join, run ${lossCommand('discard', null)} there`
+    `from a backup. The server cannot join, and its vote does not count. ${discardAdvice(null)} there`
   );
 }

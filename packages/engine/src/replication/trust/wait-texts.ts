@@ -1,10 +1,11 @@
 /** Explains why the files of voters keep a member from serving, and what an operator can do. */
+import { foundingText } from '../../base/leader-wait.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import { isAcceptable } from '../../database/history-proof.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { type HistoryIdentity, lossCommand } from '../../storage/index.ts';
+import { discardAdvice, type HistoryIdentity, lossCommand } from '../../storage/index.ts';
 import type { Standing, Standings } from './standings.ts';
 
 /** The member that waits. */
@@ -36,8 +37,7 @@ export function foreignIdText({ sid, claim }: Standing, own: HistoryIdentity): s
   return (
     `the disk of server ${sid} contains the history of another ensemble: it has ` +
     `${historyName(claim)}, and this ensemble has ${historyName(own)}. ` +
-    'The server cannot join, and its vote does not count. To make it give up its data and join, run ' +
-    `${lossCommand('discard', null)} with its zoo.cfg`
+    `The server cannot join, and its vote does not count. ${discardAdvice(null)} there`
   );
 }
 
@@ -45,14 +45,18 @@ function ownText(standings: Standings, member: Waiter): string | null {
   const { own, voters } = standings;
   const { storage, view, config } = member;
   const { doubt } = storage;
+  const rows = [...voters.values()];
   if (own.isIntact || own.mayLead || own.files === 'unlisted') return null;
   // A member that is late for a founding joins its leader.
   const hasLeader = ({ leader, isPresent }: Standing): boolean => isPresent && leader !== null;
-  if (own.files === 'unproven' && [...voters.values()].some(hasLeader)) return null;
+  if (own.files === 'unproven' && rows.some(hasLeader)) return null;
+  const absent = absentOf(standings);
+  const isNew = rows.some(({ files }) => files === 'unproven') && rows.every(mayFound);
+  if (isNew && !doubt && absent.length > 0) return `${foundingText} ${serversText(absent)}`;
   const cause = doubt?.fault ?? causeOf(own, config);
   const wait = `this member has no vote until a leader has synchronised it. ${cause}`;
   if (!view.isVoter(own.sid) || standings.doAllCount) return wait;
-  const withData = [...voters.values()].filter(hasData).map(({ sid }) => sid);
+  const withData = rows.filter(hasData).map(({ sid }) => sid);
   if (withData.length === 0 && storage.veto) return storage.veto.message;
   const isUsable = doubt === null ? canBeChosen(own) : isAcceptable(doubt);
   const where = withData.length > 0 ? `server ${withData.join(' or ')}` : 'a voter with data';
@@ -60,7 +64,7 @@ function ownText(standings: Standings, member: Waiter): string | null {
     withData.length === 0 && isUsable
       ? `${lossCommand('accept', config)} here, unless another voter has newer data`
       : `${lossCommand('accept', null)} on ${where}`;
-  return `${wait}. ${absentText(standings, view)} ${command}`;
+  return `${wait}. ${absentText(absent)} ${command}`;
 }
 
 function foreignText(standings: Standings, { epochs, config }: Waiter): string | null {
@@ -71,14 +75,13 @@ function foreignText(standings: Standings, { epochs, config }: Waiter): string |
   if (epochs.isRestored) {
     return (
       `this member was restored into epoch ${epochs.currentEpoch}, but ${others}. To complete the ` +
-      'restore, stop all members and run meerkat restore --as on the others. To join them ' +
-      `instead, run ${lossCommand('discard', config)}`
+      'restore, stop all members and run meerkat restore --as on the others. Only if the ' +
+      `restore was a mistake, run ${lossCommand('discard', config)}`
     );
   }
   const remedy = standings.isOutvoted
-    ? 'If its data is the right one, see docs/recovery.md#end-a-wait. To give up its data and ' +
-      `join the others, run ${lossCommand('discard', config)}`
-    : `To make a member give up its data, run ${lossCommand('discard', null)} with its zoo.cfg`;
+    ? `If its data is the right one, see docs/recovery.md#end-a-wait. ${discardAdvice(config)}`
+    : `Start the others. ${discardAdvice(null)} there`;
   return (
     `this member has ${historyName(standings.evidence.own)}, but ${others}. It keeps its ` +
     `files, and waits for a quorum with its own history. ${remedy}`
@@ -93,7 +96,7 @@ function lostText(standings: Standings, { view, config }: Waiter): string | null
   });
   if (faults.length === 0) return null;
   const command = `${lossCommand('accept', config)} here`;
-  return `${faults.join('; ')}, and cannot vote. ${absentText(standings, view)} ${command}`;
+  return `${faults.join('; ')}, and cannot vote. ${absentText(absentOf(standings))} ${command}`;
 }
 
 /** Names a quorum of another list that takes no part in the election. */
@@ -137,13 +140,21 @@ const voterFaults = {
   unproven: ['is not known to have joined', 'are not known to have joined'],
 } as const;
 
-function absentText({ voters }: Standings, view: QuorumView): string {
-  const absent = view.voters.filter((sid) => voters.get(sid)?.isPresent === false);
+function absentOf({ voters, view }: Standings): number[] {
+  return view.voters.filter((sid) => voters.get(sid)?.isPresent === false);
+}
+
+function absentText(absent: readonly number[]): string {
   const awaited =
     absent.length > 0
       ? `The election waits for ${serversText(absent)}, which may have later writes`
       : 'The election waits for a quorum of voters with data';
-  return `${awaited}. To continue and risk the loss of acknowledged writes, run`;
+  return `${awaited}. Start each with its data. Only if that fails, risk the loss of acknowledged writes: run`;
+}
+
+/** Whether a voter has been in no epoch, or has never been heard. */
+function mayFound({ claim, isPresent }: Standing): boolean {
+  return claim === null ? !isPresent : claim.epoch === 0;
 }
 
 /** Whether a voter is present with its data of this history. */

@@ -23,6 +23,11 @@ export function lossCommand(decision: LossDecision, config: ReplicaConfig | null
   return `\`meerkat accept-loss ${argument}${decision === 'discard' ? ' --discard' : ''}\``;
 }
 
+/** Returns the remedies for a disk with another history, the mild one first. */
+export function discardAdvice(config: ReplicaConfig | null): string {
+  return `Check the disk. Only if its data is not needed, run ${lossCommand('discard', config)}`;
+}
+
 /** Returns the file of a decision. */
 export function lossMarkerPath(dataDir: string, decision: LossDecision): string {
   return `${dataDir}/${decision === 'accept' ? 'accept-loss' : 'discard-data'}`;
