@@ -3,7 +3,7 @@ import { type Clock, parseFields, type Replica, type TimerListener } from '@meer
 import { errorText } from '@meerkat/protocol';
 import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
 import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
-import { backupFigures } from './backup/backup-figures.ts';
+import { backupFigures, backupNotes } from './backup/backup-figures.ts';
 import { FirstData } from './backup/first-data.ts';
 import { serverLimits } from './base/limits.ts';
 import { mntr } from './four-letter-words/monitor-word.ts';
@@ -82,6 +82,11 @@ export class MemberBackup implements TimerListener {
     const { words, clock } = this.#parts;
     const uptimeMs = clock.monotonicMs() - this.#watchedSinceMs;
     return backupFigures(this.#files, words.config.backup, { nowMs: clock.wallMs(), uptimeMs });
+  }
+
+  /** See `WordContext.notes`. */
+  notes(): Iterable<[string, number | string]> {
+    return backupNotes(this.#files.status);
   }
 
   /** The answer to `backupQuestion`. The `backup.id` of a copy permits nothing. */

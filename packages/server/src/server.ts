@@ -382,6 +382,7 @@ export class Server implements RunningServer {
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
       syncOverdueMs: () => this.#syncs.overdueMs,
+      notes: () => [...this.#view.syncProgress(), ...this.#backup.notes()],
       figures: () => this.#admin?.monitor.figures() ?? [],
       securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
       connections: () => this.#network.connections,

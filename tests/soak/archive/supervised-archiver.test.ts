@@ -67,7 +67,10 @@ test('while S3 hangs, writes are answered, the server restarts, and the health t
 
   const status = await runMeerkat(['status', '--url', url]);
   assert.equal(status.code, 1);
-  assert.match(status.stdout, /The backup is too old: it lacks the last \d.*meerkat doctor/s);
+  assert.match(
+    status.stdout,
+    /The backup is too old: it lacks the last \d.*(store\s+hangs|: Cannot)/s,
+  );
   assert.equal((await request(`${url}/health/ready`)).status, 200);
   assert.match((await request(`${url}/metrics`)).text, /^meerkat_backup_current 0$/m);
 

@@ -95,6 +95,20 @@ export const ClusterMember = Type.Object({
   isJoining: Type.Optional(
     Type.Boolean({ description: 'True if `meerkat member` has not finished adding it' }),
   ),
+  sync: Type.Optional(
+    Type.Object(
+      {
+        znodes: Type.Optional(Type.Number({ description: 'Of a snapshot: received so far' })),
+        share: Type.Optional(Type.Number({ description: "Of the leader's znodes, 0 to 1" })),
+        zxid: Type.Optional(HexId),
+        transactionsLeft: Type.Optional(Type.Number()),
+      },
+      { description: 'Present while it receives a snapshot (znodes) or transactions (zxid)' },
+    ),
+  ),
+  certificateExpiresMs: Type.Optional(
+    Type.Number({ description: 'The time at which the first of its certificates expires' }),
+  ),
   acceptsLoss: Type.Optional(
     Type.Boolean({ description: 'True if it has acceptLossAutomatically. The level ignores that' }),
   ),

@@ -5,28 +5,68 @@ import { elapsedText, paragraph } from './wording.ts';
 
 type Backup = Omit<ClusterBackup, 'explanation'>;
 
-/** Says how old the backup is, how its last drill has ended, and where to find a remedy. */
+/** Says how old the backup is, how its last drill has ended, and what keeps it from working. */
 export function backupText(backup: Backup, language: Language): string {
-  const names = namesText(backup.failing, language);
-  const failing = {
-    en: `No archiver works on ${names}.`,
-    zh: `${names} 上的归档程序未正常工作。`,
+  const { failing, problems = [], drillProblem = null, onDataDisk = [] } = backup;
+  const [down, near] = [failing, onDataDisk].map((names) => namesText(names, language));
+  const reasons = [...new Set(problems.map(({ text }) => text))].map((text) => {
+    const names = problems.filter((each) => each.text === text).map(({ member }) => member);
+    return `${namesText(names, language)}: ${text}`;
+  });
+  const where = unexplainedAt(backup);
+  const sentences = {
+    en: [
+      `No archiver works on ${down}.`,
+      `For the reason, read the log of ${where}, and check whether the store hangs.`,
+      `The store is on the same file system as the data of ${near}, so both can be lost together: mount another one there, or change the store.`,
+    ],
+    zh: [
+      `${down} 上的归档程序未正常工作。`,
+      `原因请查看 ${where} 的日志，并检查存储是否挂起。`,
+      `备份存储与 ${near} 的数据位于同一文件系统，可能一同丢失：请在该处挂载其他文件系统，或更换存储。`,
+    ],
   }[language];
-  const where = backup.failing[0] ?? backup.reportedBy;
-  const remedy = {
-    en: `For the reason, run meerkat doctor with the zoo.cfg on ${where}.`,
-    zh: `请在 ${where} 上对 zoo.cfg 运行 meerkat doctor 以查看原因。`,
-  }[language];
-  const hasFailing = backup.failing.length > 0;
+  const [noArchiver = null, readLog = null, sameDisk = null] = sentences;
   return paragraph(
     [
       ageText(backup, language),
       drillText(backup, language),
-      hasFailing ? failing : null,
-      hasFailing || backup.level !== 'ok' ? remedy : null,
+      drillProblem && asSentence(drillProblem),
+      failing.length > 0 ? noArchiver : null,
+      ...reasons.map(asSentence),
+      where === undefined ? null : readLog,
+      onDataDisk.length > 0 ? sameDisk : null,
     ],
     language,
   );
+}
+
+/** Names the gravest problem of a backup with a warning, for a headline. */
+export function backupAlarm(
+  { state, drill, failing, onDataDisk }: Backup,
+  language: Language,
+): string {
+  const say = (en: string, zh: string) => ({ en, zh })[language];
+  if (state === 'tooOld') return say('The backup is too old.', '备份已过旧。');
+  if (drill === 'failed') return say("The backup's drill has failed.", '备份的恢复演练失败。');
+  if (drill === 'overdue') return say("The backup's drill is overdue.", '备份的恢复演练已逾期。');
+  return onDataDisk?.length || failing.length === 0
+    ? say("The backup is on a member's own disk.", '备份位于成员自己的磁盘上。')
+    : say('Most members cannot back up.', '多数成员无法备份。');
+}
+
+/** Returns a member with a problem for which its archiver gives no reason. */
+function unexplainedAt(backup: Backup): string | undefined {
+  const { failing, problems = [], state, drill, drillProblem, reportedBy } = backup;
+  if (failing.length > 0)
+    return failing.find((name) => !problems.some(({ member }) => member === name));
+  const isUnexplained =
+    state === 'tooOld' || drill === 'overdue' || (drill === 'failed' && !drillProblem);
+  return isUnexplained ? reportedBy : undefined;
+}
+
+function asSentence(text: string): string {
+  return text.replace(/\.?$/, '.');
 }
 
 function ageText({ state, ageMs }: Backup, language: Language): string {

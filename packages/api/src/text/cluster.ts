@@ -6,10 +6,12 @@ import type {
   HeldConnections,
   HoldEndReason,
   LeaderChange,
+  Level,
   MemberMemory,
 } from '../schemas/cluster.ts';
+import { backupAlarm } from './backup.ts';
 import type { Language } from './language.ts';
-import { isServing, memberHint, namesText, overdueText, slowText } from './members.ts';
+import { isServing, memberHint, namesText, overdueText, slowText, syncText } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
@@ -26,6 +28,19 @@ export function healthText(
     language,
   );
   return { headline, detail: paragraph(details, language) };
+}
+
+/** The health for the console, whose headline also warns of the backup. */
+export function summaryText(
+  cluster: Ensemble & Pick<Cluster, 'backup'>,
+  language: Language,
+): { level: Level; headline: string; detail: string } {
+  const { health, backup } = cluster;
+  const { headline, detail } = healthText(cluster, language);
+  if (health.level === 'critical' || backup?.level !== 'warning')
+    return { level: health.level, headline, detail };
+  const both = paragraph([headline, backupAlarm(backup, language)], language);
+  return { level: 'warning', headline: both, detail };
 }
 
 /** Adds the members that wait for their disks. Only a missing leader is more urgent. */
@@ -48,7 +63,9 @@ function withDisks(
 
 function healthSentences(cluster: Ensemble, language: Language): string[] {
   const { health, members } = cluster;
-  const hints = members.flatMap((member) => memberHint(member, language) ?? []);
+  const hints = members.flatMap(
+    (member) => syncText(member, language) ?? memberHint(member, language) ?? [],
+  );
   if (health.wait?.seemsUnlisted === true) {
     // It cannot ask the others, so it does not know whether they have a leader.
     const headline = {
@@ -56,6 +73,14 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
       zh: '本服务器似乎未加入集群。',
     };
     return [headline[language], health.wait.text];
+  }
+  if (health.wait?.founding !== undefined) {
+    const { awaited, obstacles } = health.wait.founding;
+    const [names, them] = [namesText(awaited, language), awaited.length > 1 ? 'them' : 'it'];
+    return {
+      en: [`This new ensemble waits for ${names}.`, `Run meerkat set-up there, or start ${them}.`],
+      zh: [`新集群正在等待 ${names}。`, '请在相应机器上运行 meerkat set-up，或启动服务。'],
+    }[language].concat(obstacles || []);
   }
   switch (health.state) {
     case 'standalone':
@@ -143,7 +168,8 @@ function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
       `${voters} 个投票成员中有 ${votersAnswering} 个响应${votersNeeded === null ? '' : `，需要 ${votersNeeded} 个`}。`,
     ],
   }[language];
-  return [...sentences, cluster.health.wait?.text ?? noLeaderRemedy(cluster, language)];
+  const syncs = cluster.members.flatMap((member) => syncText(member, language) ?? []);
+  return [...sentences, ...syncs, cluster.health.wait?.text ?? noLeaderRemedy(cluster, language)];
 }
 
 function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {

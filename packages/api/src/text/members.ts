@@ -95,6 +95,27 @@ export function overdueText(
   }[language];
 }
 
+/** Says how far a member's synchronisation has come; null if there is none. */
+export function syncText(
+  { name, sync }: Pick<ClusterMember, 'name' | 'sync'>,
+  language: Language,
+): string | null {
+  if (sync === undefined) return null;
+  const { znodes, share, zxid, transactionsLeft } = sync;
+  if (znodes === undefined) {
+    const left = transactionsLeft && countText(transactionsLeft);
+    return {
+      en: `${name} receives transactions: it is at ${zxid}${left ? `, with ${left} to go` : ''}.`,
+      zh: `${name} 正在接收事务：已到 ${zxid}${left ? `，还剩 ${left} 个` : ''}。`,
+    }[language];
+  }
+  const percent = Math.floor(100 * (share ?? 0));
+  return {
+    en: `${name} receives a snapshot: ${countText(znodes)} znodes so far${share ? ` (${percent} %)` : ''}.`,
+    zh: `${name} 正在接收快照：已收到 ${countText(znodes)} 个 znode${share ? `（${percent}%）` : ''}。`,
+  }[language];
+}
+
 /** Warns of the members with `acceptLossAutomatically`; null if there is none. */
 export function acceptsLossText(
   members: readonly Pick<ClusterMember, 'name' | 'acceptsLoss'>[],

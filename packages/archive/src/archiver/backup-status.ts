@@ -16,6 +16,8 @@ export interface BackupStatus extends ArchiverStatus {
   readonly drill?: DrillResult | null;
   /** The end of that drill, or else the time of the newest full backup; null without one. */
   readonly undrilledSinceMs?: number | null;
+  /** Whether the store is a folder on the file system of the member's snapshots or logs. */
+  readonly isOnDataDisk?: boolean;
 }
 
 /** The fields of `BackupStatus`. */
@@ -24,6 +26,7 @@ export const backupStatusShape: Shape<BackupStatus> = {
   intervalMs: field.optional(field.natural),
   drill: field.optional(field.orNull((value) => hasShape(value, drillResultShape))),
   undrilledSinceMs: field.optional(field.orNull(field.natural)),
+  isOnDataDisk: field.optional(field.flag),
 };
 
 /** Returns the age at which a backup is too old. A takeover by another archiver takes 3 rounds. */

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import {
   type ArchivedMember,
@@ -21,7 +21,7 @@ import {
   requireJoined,
   writeStatus,
 } from '@meerkat/archive/member-files';
-import { FolderStore, temporaryFile } from '@meerkat/archive/node';
+import { FolderStore, isBucket, temporaryFile } from '@meerkat/archive/node';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server';
 import { archiverLimits } from '../base/limits.ts';
 
@@ -75,6 +75,7 @@ export class LocalArchiver {
     const status = await this.#archiver.runRound();
     const isDue = this.#rounds++ % archiverLimits.roundsPerDrillCheck === 0 || !this.#drills.drill;
     if (isDue && status.problem === null) await this.#readDrills();
+    const isOnDataDisk = status.problem === null && (await this.#isOnDataDisk());
     const { completeMs, ...rest } = status;
     // A restart does not make a backup younger or older.
     saveStatus(dataDir, {
@@ -82,8 +83,19 @@ export class LocalArchiver {
       ...(completeMs !== null && { completeMs }),
       ...this.#drills,
       intervalMs,
+      isOnDataDisk,
     });
     return status;
+  }
+
+  /** Only this process may touch the store, which can hang. */
+  async #isOnDataDisk(): Promise<boolean> {
+    const { store, member } = this.settings;
+    if (isBucket(store.address)) return false;
+    const paths = [store.address, member.folders.snapshots, member.folders.logs];
+    const stats = await Promise.all(paths.map((path) => stat(path).catch(() => null)));
+    const [device, ...others] = stats.map((each) => each?.dev);
+    return device !== undefined && others.includes(device);
   }
 
   async #open(): Promise<Repository> {
@@ -129,7 +141,7 @@ export async function lockArchiver(dataDir: string): Promise<void> {
 
 /** Saves the reason why no round can run. */
 export function saveProblem(dataDir: string, problem: string): void {
-  saveStatus(dataDir, { state: 'waiting', problem, updatedMs: Date.now() });
+  saveStatus(dataDir, { state: 'waiting', problem, updatedMs: Date.now(), isOnDataDisk: false });
 }
 
 /** Changes fields of the status. A full disk is no reason to stop the backup. */

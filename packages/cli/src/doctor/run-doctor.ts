@@ -118,7 +118,7 @@ function allChecks(
     backup: async () =>
       config
         ? checkBackup(
-            await asService(config.file, () => probeBackup(config.replica.dataDir, config.backup)),
+            await asService(config.file, () => probeBackup(config)),
             Date.now(),
             configPath,
           )

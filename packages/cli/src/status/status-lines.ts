@@ -42,12 +42,13 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const memory = cluster.memory?.filter(({ level }) => level !== 'ok') ?? [];
   const { backup, heavyClients = [] } = cluster;
   const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
+  const backupLine = backup?.explanation ?? unreportedBackup(cluster);
   const loss = acceptsLossText(cluster.members, 'en');
   return joinBlocks(
     [
       ...proseLines(title, display, tones[cluster.health.level]),
       ...proseLines(detail, display),
-      ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
+      ...(backupLine === null ? [] : proseLines(backupLine, display, backupTone)),
       ...limits,
       ...memory.flatMap((each) => proseLines(memoryText(each, 'en'), display, tones[each.level])),
       ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
@@ -55,6 +56,15 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
     ],
     tableLines(memberColumns('en').map(memberColumn), cluster.members, display),
   );
+}
+
+/** Says whom to ask if the answering member is from before 0.4.0, and another one is not. */
+function unreportedBackup({ members }: Cluster): string | null {
+  const isOld = ({ version }: ClusterMember) => /^0\.[0-3]\./.test(version ?? '');
+  const old = members.find((member) => member.self && isOld(member));
+  const newer = members.find((member) => member.product === 'Meerkat' && !isOld(member));
+  if (old === undefined || newer === undefined) return null;
+  return `${old.name} runs ${old.version}, which does not report a backup. Ask ${newer.name} with --url ${newer.adminUrl ?? '<its admin server>'}.`;
 }
 
 function memberColumn(title: string, index: number): Column<ClusterMember> {

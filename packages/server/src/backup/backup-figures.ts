@@ -29,3 +29,15 @@ export function* backupFigures(
   yield ['meerkat_backup_drill_failed', Number(drill !== null && drill.problem !== null)];
   yield ['meerkat_backup_drill_overdue', Number(isOverdue)];
 }
+
+/** Yields the findings of the archiver that are no metrics. */
+export function* backupNotes(status: BackupFiles['status']): Generator<[string, number | string]> {
+  // Every visitor sees the status, also one who may not know the znode at which histories differ.
+  const problem = status?.problem?.replace(
+    /(?<=has created ).*(?= with the transaction)/s,
+    'a znode',
+  );
+  if (problem) yield ['meerkat_backup_problem', problem];
+  if (status?.drill?.problem) yield ['meerkat_backup_drill_problem', status.drill.problem];
+  if (status?.isOnDataDisk) yield ['meerkat_backup_on_data_disk', 1];
+}

@@ -21,6 +21,16 @@ export const overdueSync: Word = ({ view, syncOverdueMs }) => {
 export const lossSetting: Word = ({ view, config }) =>
   config.acceptsLoss === true && !view.serving ? 'zk_meerkat_accepts_loss\t1\n' : '';
 
+/** The lines of `notes`. Texts are in Base64, because readers search the whole report for words. */
+export const notes: Word = (context) =>
+  (context.notes?.() ?? [])
+    .map(([name, value]) =>
+      typeof value === 'number'
+        ? `zk_${name}\t${value}\n`
+        : `text_${name}\t${Buffer.from(value).toString('base64')}\n`,
+    )
+    .join('');
+
 /**
  * The names and values of `mntr`. Percentiles include all requests, where Java samples 4096.
  *

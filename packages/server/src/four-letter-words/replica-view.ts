@@ -52,6 +52,15 @@ export class ReplicaView implements ServerView {
     return this.isUp ? (this.#replica.member?.waitText ?? null) : null;
   }
 
+  /** The progress of a learner that synchronises. Its log is closed while a snapshot arrives. */
+  syncProgress(): [string, number][] {
+    const { member, state, log, config } = this.#replica;
+    if (member?.phase !== 'synchronization' || member.leaderId === config.serverId) return [];
+    return log === null
+      ? [['meerkat_sync_znodes', state.tree.znodes.count]]
+      : [['meerkat_sync_zxid', Math.max(0, state.lastProcessedZxid)]];
+  }
+
   get state(): ServerState {
     return this.member?.state ?? 'standalone';
   }

@@ -21,6 +21,8 @@ export interface WordContext {
   readonly figures?: () => Iterable<readonly [string, number]>;
   /** `SyncWatch.overdueMs`. */
   readonly syncOverdueMs?: () => number;
+  /** Numbers and texts that only other members get, also while this one does not serve. */
+  readonly notes?: () => readonly (readonly [string, number | string])[];
   /** Lines for `conf`. */
   readonly securitySettings: () => readonly string[];
   readonly connections: () => ReadonlyMap<number, ShownConnection>;

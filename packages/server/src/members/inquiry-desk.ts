@@ -1,7 +1,7 @@
 import type { PeerNetwork, PeerStreamId } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { conf } from '../four-letter-words/machine-words.ts';
-import { lossSetting, mntr, overdueSync } from '../four-letter-words/monitor-word.ts';
+import { lossSetting, mntr, notes, overdueSync } from '../four-letter-words/monitor-word.ts';
 import { srvr } from '../four-letter-words/status-words.ts';
 import { answerText, type WordContext } from '../four-letter-words/word-context.ts';
 import { Inquiry, noAnswer } from './inquiry.ts';
@@ -66,6 +66,6 @@ export class InquiryDesk {
 
 /** The whitelist of four-letter words does not apply: it is for clients. */
 const wordsByQuestion = new Map([
-  ['report', [srvr, mntr, overdueSync, lossSetting]],
+  ['report', [srvr, mntr, overdueSync, lossSetting, notes]],
   ['conf', [conf]],
 ]);

@@ -9,6 +9,7 @@ import {
   type MemberReport,
   parseCommands,
   parseMntr,
+  parseReport,
   parseSrvr,
 } from './member-report.ts';
 
@@ -90,12 +91,6 @@ interface ProbeSettings {
 }
 
 type Inquire = (id: number) => Promise<InquiryResult>;
-
-/** Reads the answers to `srvr` and `mntr` in one text. */
-function parseReport(text: string): MemberReport {
-  const report = parseSrvr(text);
-  return { ...report, figures: new Map([...parseMntr(text), ...report.figures]) };
-}
 
 /** Whether an address may lead to this server, which listens at `host` and `port`. */
 function isOwn(reached: Endpoint, host: string | null, port: number | null): boolean {

@@ -8,6 +8,8 @@ export interface MemberReport {
   readonly zxid: number | null;
   /** Its numbers by their names in `mntr`, without `zk_`. */
   readonly figures: ReadonlyMap<string, number>;
+  /** The texts of `WordContext.notes`. */
+  readonly texts?: ReadonlyMap<string, string>;
 }
 
 /** The report of a member that has told nothing but its state. */
@@ -33,6 +35,16 @@ export function parseMntr(text: string): Map<string, number> {
   return figuresOf(
     [...text.matchAll(/^zk_(\w+)\t(.+)$/gm)].map(([, name = '', value]) => [name, value]),
   );
+}
+
+/** Reads the answers to `srvr`, `mntr` and `notes` in one text. */
+export function parseReport(text: string): MemberReport {
+  const report = parseSrvr(text);
+  const texts = [...text.matchAll(/^text_(\w+)\t(.+)$/gm)].map(
+    ([, name = '', value = '']) => [name, Buffer.from(value, 'base64').toString()] as const,
+  );
+  const figures = new Map([...parseMntr(text), ...report.figures]);
+  return { ...report, figures, texts: new Map(texts) };
 }
 
 /** Reads the HTTP responses to the commands `server_stats` and `monitor`. */

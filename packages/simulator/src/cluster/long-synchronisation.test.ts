@@ -326,3 +326,19 @@ test('a learner without a claim cannot report progress', () => {
   peer.send(packet(PacketType.progress, 0));
   assertDisconnected(cluster, peer, /type 103 instead of an ACK of NEWLEADER/);
 });
+
+test('while a snapshot arrives, the log is closed and the tree counts the received znodes', () => {
+  const cluster = withoutFirst();
+  const member = cluster.member(1);
+  member.start();
+  const counts = new Set<number>();
+  cluster.until(() => {
+    const { replica } = member;
+    const isReceiving = replica?.member?.phase === 'synchronization' && replica.log === null;
+    if (isReceiving) counts.add(replica.state.tree.znodes.count);
+    return member.role === 'following';
+  });
+  assert.ok(counts.size > 5, [...counts].join());
+  const share = Math.max(...counts) / (cluster.leader.replica?.state.tree.znodes.count ?? 0);
+  assert.ok(share > 0.9 && share <= 1, String(share));
+});

@@ -14,11 +14,13 @@ import { thresholds } from './thresholds.ts';
  */
 export function checkBackup(backup: BackupState | null, nowMs: number, member?: string): Finding[] {
   const complete = (text: string) => completeCommands(text, { member });
-  return findingsOf(backup, nowMs).map(({ level, measured, remedy }) => ({
-    level,
-    measured: complete(measured),
-    remedy: remedy && complete(remedy),
-  }));
+  return [...findingsOf(backup, nowMs), ...sharedDisk(backup)].map(
+    ({ level, measured, remedy }) => ({
+      level,
+      measured: complete(measured),
+      remedy: remedy && complete(remedy),
+    }),
+  );
 }
 
 function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
@@ -87,6 +89,14 @@ function* gapsOf(ranges: readonly StoredRange[]): Generator<Finding> {
       'Set backup.store on every member, or keep an archiver running beside each.',
     );
   }
+}
+
+function* sharedDisk(backup: BackupState | null): Generator<Finding> {
+  if (!backup?.status?.isOnDataDisk) return;
+  const measured = "the store is on the same file system as this member's data";
+  yield backup.isOneMachine
+    ? ok(`${measured}, which is enough only for a trial`)
+    : warning(measured, `Mount a shared file system at ${backup.store}, or change the store.`);
 }
 
 function* lostEnd({ status, lostAfterZxid }: BackupState): Generator<Finding> {

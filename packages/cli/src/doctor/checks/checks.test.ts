@@ -224,3 +224,16 @@ test('an open root, all words and plain ports beyond loopback are reported', () 
   const open = configOf({ 'admin.enableServer': 'true', '4lw.commands.whitelist': 'srvr, *' });
   expect(checkSecurity(open, openAclUnsafe), /clientPort/, /admin server/, /four-letter/, /create/);
 });
+
+test("a store on the disk of the member's data is a warning, except on one machine", () => {
+  const status = { isOnDataDisk: true } as BackupStatus;
+  const backup = { store: '/store', keyFile: null, status, ranges: null };
+  const findings = [false, true].map((isOneMachine) =>
+    checkBackup({ ...backup, isOneMachine }, 0).at(-1),
+  );
+  assert.deepEqual(
+    findings.map((finding) => finding?.level),
+    ['warning', 'ok'],
+  );
+  for (const finding of findings) assert.match(finding?.measured ?? '', /same file system/);
+});

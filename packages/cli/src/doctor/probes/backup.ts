@@ -6,6 +6,7 @@ import {
   requireJoined,
 } from '@meerkat/archive/member-files';
 import type { LoadedConfiguration } from '@meerkat/server';
+import { hostOf, isOneMachine } from '@meerkat/server/members';
 import { openLine } from '../../source/open-repository.ts';
 
 /** The backup of a member. */
@@ -13,6 +14,8 @@ export interface BackupState extends Pick<BackupIdentity, 'store' | 'keyFile'> {
   readonly status: BackupStatus | null;
   /** Whether zoo.cfg has `backup.store`. */
   readonly isSupervised?: boolean;
+  /** Whether all members are on this machine, as in a trial. */
+  readonly isOneMachine?: boolean;
   /** The value of `backup.drillInterval`; null for `never`. */
   readonly drillIntervalMs?: number | null;
   /**
@@ -30,15 +33,24 @@ export interface StoredRange extends Pick<Range, 'fromZxid' | 'throughZxid'> {
 }
 
 /** Returns null when the member has no store. */
-export async function probeBackup(
-  dataDir: string,
-  config: LoadedConfiguration['config']['backup'],
-): Promise<BackupState | null> {
+export async function probeBackup({
+  replica: { dataDir, ensemble },
+  backup: config,
+}: LoadedConfiguration['config']): Promise<BackupState | null> {
   const { identity, isOwn, status } = await readBackupFiles(dataDir);
   const { store, keyFile } = identity ?? config;
   if (store === null) return null;
   const isSupervised = config.store !== null;
-  const state = { store, keyFile, status, isSupervised, drillIntervalMs: config.drillIntervalMs };
+  const hosts = [...(ensemble?.members.members.values() ?? [])].map(hostOf);
+  const { drillIntervalMs } = config;
+  const state = {
+    store,
+    keyFile,
+    status,
+    isSupervised,
+    drillIntervalMs,
+    isOneMachine: isOneMachine(hosts),
+  };
   if (isSupervised && !isOwn) return { ...state, ranges: null };
   // The store only grows after the status.
   return { ...state, ...(await readStore(dataDir, status).catch((ranges: Error) => ({ ranges }))) };

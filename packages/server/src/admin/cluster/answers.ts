@@ -1,4 +1,5 @@
 import { conf } from '../../four-letter-words/machine-words.ts';
+import { notes } from '../../four-letter-words/monitor-word.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
 import { type Operations, operationsIn } from '../../members/ensemble-znodes.ts';
@@ -25,13 +26,16 @@ export class ClusterAnswers {
     this.#changer = new LeaderChanger(context);
   }
 
-  /** The current facts, the answer to `srvr`, and the figures that `mntr` has for members. */
+  /**
+   * The current facts, the answers to `srvr` and `notes`, and the figures that `mntr` has for
+   * members.
+   */
   ownReport(): OwnReport {
     const { monitor, words, replica } = this.#context;
     return {
       facts: monitor.facts(),
       operations: operationsIn(replica.state.tree),
-      srvr: answerText(srvr, words),
+      srvr: answerText(srvr, words) + answerText(notes, words),
       figures: new Map([...words.featureMetrics(), ...monitor.figures()]),
     };
   }

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupText } from '@meerkat/api/text';
+import { backupAlarm, backupText } from '@meerkat/api/text';
 import type { BackupStatus } from '@meerkat/archive';
 import type { BackupIdentity } from '@meerkat/archive/member-files';
-import { backupFigures } from '../../backup/backup-figures.ts';
+import { backupFigures, backupNotes } from '../../backup/backup-figures.ts';
 import { defaultBackupConfig } from '../../configuration/settings/backup-config.ts';
+import { notes } from '../../four-letter-words/monitor-word.ts';
+import { answerText, type WordContext } from '../../four-letter-words/word-context.ts';
+import { parseReport } from '../../members/member-report.ts';
 import { clusterBackup } from './cluster-backup.ts';
 
 const hourMs = 3_600_000;
@@ -15,17 +18,24 @@ interface Facts {
   readonly identity?: Partial<BackupIdentity>;
   readonly store?: string;
   readonly uptimeMs?: number;
+  readonly host?: string;
 }
 
 function backupOf(...members: Facts[]) {
   return clusterBackup(
-    members.map(({ status, identity, store = null, uptimeMs = hourMs }, index) => {
+    members.map(({ status, identity, store = null, uptimeMs = hourMs, host }, index) => {
       const files = {
         identity: (identity ?? null) as BackupIdentity | null,
         status: (status ?? null) as BackupStatus | null,
       };
       const figures = backupFigures(files, { ...defaultBackupConfig, store }, { nowMs, uptimeMs });
-      return { name: `zk${index + 1}`, figures: new Map(figures) };
+      const context = { notes: () => [...figures, ...backupNotes(files.status)] };
+      const name = `zk${index + 1}`;
+      return {
+        name,
+        host: host ?? name,
+        ...parseReport(answerText(notes, context as unknown as WordContext)),
+      };
     }),
   );
 }
@@ -66,7 +76,7 @@ test('one archiver keeps the backup current, and the others are named', () => {
   assert.equal(
     backup?.explanation,
     'The backup is 4 s old. Its last drill passed 5 h ago. No archiver works on zk1. ' +
-      'For the reason, run meerkat doctor with the zoo.cfg on zk1.',
+      'For the reason, read the log of zk1, and check whether the store hangs.',
   );
   assert.match(backupText(backup ?? assert.fail(), 'zh'), /4 秒前.*5 小时前.*zk1/);
 });
@@ -98,5 +108,38 @@ test('a drill that has failed, or is a whole interval late, is a warning', () =>
   for (const [status, expected] of cases) {
     const backup = backupOf(archived(0, status));
     assert.equal(`${backup?.level} ${backup?.drill}`, expected);
+  }
+});
+
+test("the status has the archivers' own reasons, and warns if most of them fail", () => {
+  const blind = archived(hourMs, { problem: 'The folder is missing', updatedMs: nowMs });
+  assert.equal(backupOf(blind, archived(0), archived(0))?.level, 'ok');
+  const backup = backupOf(blind, archived(0), blind) ?? assert.fail();
+  assert.equal(backup.level, 'warning');
+  assert.match(backup.explanation, /on zk1 and zk3\. zk1 and zk3: The folder is missing\.$/);
+  assert.equal(backupAlarm(backup, 'en'), 'Most members cannot back up.');
+  const failed = backupOf(archived(0, drilled(0, 'An object is damaged.')));
+  assert.match(failed?.explanation ?? '', /drill failed 0 s ago\. An object is damaged\.$/);
+});
+
+test('a reason does not show the path of a znode', () => {
+  const problem = 'Only one of them has created /secret with the transaction 0x2.';
+  const backup = backupOf(archived(0, { problem }));
+  assert.match(backup?.explanation ?? '', /has created a znode with the transaction 0x2/);
+});
+
+test("a store on the disk of a member's data is a warning, unless all are on one machine", () => {
+  const near = archived(0, { isOnDataDisk: true });
+  for (const [hosts, level] of [
+    [['zk1', 'zk2'], 'warning'],
+    [['zk1'], 'ok'],
+    [['zk1', 'zk1'], 'ok'],
+    [['127.0.0.1', '127.0.0.2', 'localhost'], 'ok'],
+  ] as const) {
+    const backup = backupOf(
+      ...hosts.map((host, at) => ({ ...(at === 0 ? near : archived(0)), host })),
+    );
+    assert.equal(backup?.level, level);
+    assert.match(backup.explanation, /same file system as the data of zk1,/);
   }
 });

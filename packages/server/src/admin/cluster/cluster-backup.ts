@@ -1,12 +1,13 @@
 import type { ClusterBackup } from '@meerkat/api';
 import { backupText } from '@meerkat/api/text';
+import { isOneMachine } from '../../base/member-names.ts';
 import type { SurveyedMember } from './survey.ts';
 
-type Member = Pick<SurveyedMember, 'name' | 'figures'>;
+type Member = Pick<SurveyedMember, 'name' | 'host' | 'figures' | 'texts'>;
 
 /**
  * Sums up the `backupFigures` of all members; null if none has a backup. One archiver that works is
- * enough, and it has the latest news of the drills.
+ * enough, and it has the latest news of the drills. If most fail, they may not see its store.
  */
 export function clusterBackup(members: readonly Member[]): ClusterBackup | null {
   const backed = members.filter((member) => figureOf(member, 'current') !== null);
@@ -17,15 +18,29 @@ export function clusterBackup(members: readonly Member[]): ClusterBackup | null 
   const started = backed.filter((member) => !has(member, 'starting'));
   const state = current.length > 0 ? 'current' : started.length > 0 ? 'tooOld' : 'starting';
   const drill = drillOf(best);
-  const isWell = state !== 'tooOld' && drill !== 'failed' && drill !== 'overdue';
+  const failing = started.filter((member) => !has(member, 'archiver_up'));
+  const onDataDisk = backed.filter((member) => has(member, 'on_data_disk'));
+  const drillProblem = drill === 'failed' && best.texts?.get('meerkat_backup_drill_problem');
+  const faults = [
+    state === 'tooOld',
+    drill === 'failed' || drill === 'overdue',
+    2 * failing.length > backed.length,
+    onDataDisk.length > 0 && !isOneMachine(members.map(({ host }) => host)),
+  ];
   const backup = {
-    level: isWell ? 'ok' : 'warning',
+    level: faults.includes(true) ? 'warning' : 'ok',
     state,
     ageMs: ageMsOf(youngest(candidates, 'age_seconds') ?? best, 'age_seconds'),
     drill,
     drillAgeMs: ageMsOf(best, 'drill_age_seconds'),
     reportedBy: best.name,
-    failing: started.filter((member) => !has(member, 'archiver_up')).map(({ name }) => name),
+    failing: failing.map(({ name }) => name),
+    problems: failing.flatMap(({ name, texts }) => {
+      const text = texts?.get('meerkat_backup_problem');
+      return text === undefined ? [] : { member: name, text };
+    }),
+    ...(drillProblem && { drillProblem }),
+    onDataDisk: onDataDisk.map(({ name }) => name),
   } satisfies Omit<ClusterBackup, 'explanation'>;
   return { ...backup, explanation: backupText(backup, 'en') };
 }

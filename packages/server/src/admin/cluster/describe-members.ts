@@ -1,5 +1,6 @@
 import type { ClusterMember } from '@meerkat/api';
 import { bracketed } from '@meerkat/engine';
+import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
 import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from './survey.ts';
@@ -13,6 +14,8 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const address = member.client ?? member.secureClient;
     const lag = measuredBy(leader, id, 'acks_pending') ?? lagOf(member, leader);
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
+    const sync = syncOf(member, leader);
+    const validSeconds = figure('meerkat_certificate_expires_seconds');
     return {
       id: String(id),
       name,
@@ -38,11 +41,24 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       busyRatio: figure('meerkat_busy_ratio'),
       stop: adviceByState(state) ?? stopAdvice(survey, id),
       slow: slownessOf(survey, member),
+      ...(sync && { sync }),
+      ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
       ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
       ...(figure('meerkat_accepts_loss') === 1 && { acceptsLoss: true }),
     };
   });
+}
+
+function syncOf({ figures }: SurveyedMember, leader: SurveyedMember | null): ClusterMember['sync'] {
+  const [znodes, zxid] = [figures.get('meerkat_sync_znodes'), figures.get('meerkat_sync_zxid')];
+  const [total, newest] = [leader?.figures.get('znode_count'), leader?.zxid];
+  // The leader's tree can shrink meanwhile.
+  if (znodes !== undefined)
+    return total ? { znodes, share: Math.min(1, znodes / total) } : { znodes };
+  if (zxid === undefined) return undefined;
+  const isCountable = newest && newest >= zxid && epochOf(asZxid(newest)) === epochOf(asZxid(zxid));
+  return { zxid: formatZxid(zxid), ...(isCountable && { transactionsLeft: newest - zxid }) };
 }
 
 function adminUrlOf({ host, figures }: SurveyedMember): string | null {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '@meerkat/api';
-import { healthText } from '@meerkat/api/text';
+import { healthText, summaryText } from '@meerkat/api/text';
 import { overdueSync } from '../../four-letter-words/monitor-word.ts';
 import { answerText, type WordContext } from '../../four-letter-words/word-context.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
@@ -207,4 +207,40 @@ test('a member that has left its role still reports its overdue sync', () => {
     healthOf(surveyOf(['leader', 'follower', ['looking', figures]])),
     'warning: zk3 has waited for its disk for 12 s.',
   );
+});
+
+function clusterOf(survey: Survey) {
+  const members = describeMembers(survey);
+  return { members, health: clusterHealth(members, survey.facts), nowMs: 0 };
+}
+
+test('the health of a new ensemble names only the voters that it waits for', () => {
+  const founding = { awaited: ['zk2', 'zk3'], obstacles: '' };
+  const wait = { text: '', seemsUnlisted: false, founding };
+  const cluster = clusterOf(surveyOf(['looking', 'unknown', 'unknown'], { wait }));
+  assert.deepEqual(healthText(cluster, 'en'), {
+    headline: 'This new ensemble waits for zk2 and zk3.',
+    detail: 'Run meerkat set-up there, or start them.',
+  });
+  assert.equal(healthText(cluster, 'zh').headline, '新集群正在等待 zk2 和 zk3。');
+});
+
+test('the health shows how far a synchronisation has come', () => {
+  const detailOf = (leader: Said, figures: Record<string, number>) =>
+    healthText(clusterOf(surveyOf([leader, 'looking', ['looking', figures]])), 'en').detail;
+  const leader: Said = ['leader', { znode_count: 8000 }];
+  const snapshot = { meerkat_sync_znodes: 2000 };
+  assert.match(detailOf(leader, snapshot), /zk3 receives a snapshot: 2,000 znodes so far \(25 %\)/);
+  assert.match(detailOf('looking', snapshot), /zk3 receives a snapshot: 2,000 znodes so far\./);
+  assert.match(detailOf(leader, { meerkat_sync_zxid: 0x2_0000_0002 }), /0x200000002, with 7 to go/);
+  assert.match(detailOf(leader, { meerkat_sync_zxid: 0x1_0000_0002 }), /it is at 0x100000002\./);
+});
+
+test("the console's headline is not green while the backup has a problem, and names it", () => {
+  const cluster = clusterOf(surveyOf(['leader', 'follower', 'follower']));
+  const facts = { ageMs: 0, drillAgeMs: 0, reportedBy: 'zk1', failing: [], explanation: '' };
+  const backup = { ...facts, level: 'warning', state: 'tooOld', drill: 'none' } as const;
+  const { level, headline } = summaryText({ ...cluster, backup: { ...backup, failing: [] } }, 'en');
+  assert.deepEqual([level, headline], ['warning', 'All 3 members serve. The backup is too old.']);
+  assert.equal(summaryText(cluster, 'en').level, 'ok');
 });

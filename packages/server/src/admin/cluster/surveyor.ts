@@ -3,7 +3,7 @@ import { isServing } from '@meerkat/api/text';
 import { memberLimits } from '../../members/limits.ts';
 import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
 import { MemberProbe } from '../../members/member-probe.ts';
-import { bareReport, type MemberReport, parseSrvr } from '../../members/member-report.ts';
+import { bareReport, type MemberReport, parseReport } from '../../members/member-report.ts';
 import { adminLimits } from '../base/limits.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Admin } from '../channel/admin.ts';
@@ -103,7 +103,7 @@ export class Surveyor {
     const isApart = state === 'recovering' || state === 'stopping';
     if (isApart || answer === null)
       return { facts, report: { ...bareReport(isApart ? state : 'stalled'), figures: disk } };
-    const report = parseSrvr(answer.srvr);
+    const report = parseReport(answer.srvr);
     const figures = new Map([...report.figures, ...answer.figures, ...disk]);
     const { version } = this.#admin.settings;
     return { facts, operations: answer.operations, report: { ...report, version, figures } };
