@@ -1,5 +1,5 @@
 import type { Cluster } from '@meerkat/api';
-import { healthText } from '@meerkat/api/text';
+import { summaryText } from '@meerkat/api/text';
 import { useContext, useEffect } from 'preact/hooks';
 import { useNow } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -77,8 +77,8 @@ export function TopBar({ cluster }: { cluster: Query<Cluster> }) {
       <div class="tab-line">
         <Tabs label={t('Screens')} tabs={[...tabs, learn]} />
         {cluster.data && isLive && route.value.screen !== 'overview' && (
-          <Status tone={cluster.data.health.level}>
-            {healthText(cluster.data, language.value).headline}
+          <Status tone={summaryText(cluster.data, language.value).level}>
+            {summaryText(cluster.data, language.value).headline}
           </Status>
         )}
       </div>

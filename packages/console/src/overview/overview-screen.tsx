@@ -2,9 +2,9 @@ import type { Cluster } from '@meerkat/api';
 import {
   acceptsLossText,
   busyClientText,
-  healthText,
   limitText,
   memoryText,
+  summaryText,
 } from '@meerkat/api/text';
 import { linkTo } from '../base/route.ts';
 import { Charts } from '../charts/charts.tsx';
@@ -15,6 +15,7 @@ import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { Backup } from './backup.tsx';
+import { Certificates } from './certificates.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
 import { Limits } from './limits.tsx';
@@ -23,8 +24,10 @@ import { StepDown } from './step-down.tsx';
 
 /** The health of the ensemble in one sentence, and then the evidence for it. */
 export function OverviewScreen({ cluster }: { cluster: Cluster }) {
-  const { headline, detail } = healthText(cluster, language.value);
-  const { level } = cluster.health;
+  const { level, headline, detail } = summaryText(cluster, language.value);
+  // Where there are observers, they keep the clients away from the voters.
+  const observers = cluster.members.flatMap(({ voter, address }) => (!voter && address) || []);
+  const connectString = observers.join(',') || cluster.connectString;
   const loss = acceptsLossText(cluster.members, language.value);
   return (
     <div class="screen">
@@ -38,8 +41,8 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
             <p>{detail}</p>
             <RecentElection cluster={cluster} />
             <div class="connect-string">
-              <code>{cluster.connectString}</code>
-              <CopyButton text={cluster.connectString} label={t('Copy the connect string')} />
+              <code>{connectString}</code>
+              <CopyButton text={connectString} label={t('Copy the connect string')} />
             </div>
           </div>
           <EnsembleDiagram members={cluster.members} />
@@ -52,6 +55,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       </div>
       {loss !== null && <Notice tone="warning">{loss}</Notice>}
       <Backup cluster={cluster} />
+      <Certificates cluster={cluster} />
       {cluster.limits
         .filter((limit) => limit.level !== 'ok')
         .map((limit) => (

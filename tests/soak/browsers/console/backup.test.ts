@@ -22,5 +22,6 @@ peerTest('the overview has the age of the backup and its last drill', ['chromium
   const snapshot = objectsOf(store).find((name) => /snapshot\..*gz$/.test(name));
   writeFileSync(join(store, snapshot ?? ''), 'damaged');
   assert.equal((await runMeerkat(['drill', '--store', store])).code, 1);
-  await see(page.locator('.notice.warning'), /Its last drill failed .* meerkat doctor/);
+  await see(page.locator('.notice.warning'), /Its last drill failed .* ago\. .*snapshot/);
+  await see(page.locator('.ensemble.warning h1'), /The backup's drill has failed/);
 });

@@ -1,0 +1,30 @@
+import type { Cluster } from '@meerkat/api';
+import { peerTest } from '../../../harness/peers.ts';
+import { watchedServer } from '../../../support/archive/supervised-backup.ts';
+import { openPage, see } from '../../../support/browser.ts';
+
+peerTest(
+  'the overview offers the observers, and warns of certificates',
+  ['chromium'],
+  async (t) => {
+    const { url } = await watchedServer(t, {});
+    const page = await openPage(t, `${url}/ui/`);
+    let days = 300.5;
+    await page.route('**/api/v1/cluster', async (route) => {
+      const cluster = (await (await route.fetch()).json()) as Cluster;
+      const observers = cluster.members.map((member) => ({
+        ...member,
+        ...{ id: '4', name: 'zk4', address: 'zk4:2181', voter: false, self: false },
+        certificateExpiresMs: cluster.nowMs + days * 86_400_000,
+      }));
+      await route.fulfill({ json: { ...cluster, members: [...cluster.members, ...observers] } });
+    });
+    await see(page.locator('.connect-string'), /^zk4:2181$/);
+    await see(page.locator('.notice.ok'), /The first certificate expires on .*, in 300 d\./);
+    days = 5.5;
+    await see(page.locator('.notice.warning'), /in 5 d\. Renew those of zk4/);
+    days = -1;
+    await see(page.locator('.notice.critical'), /A certificate of zk4 expired/);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+  },
+);
