@@ -16,7 +16,11 @@ function statusOf(...versions: string[]): string {
     product: 'Meerkat',
     version,
     stop: { safe: true, reason: 'quorumRemains', missing: [] },
-    ...{ slow: null, lagTransactions: null, latencyMs: null, connections: 0, outstanding: 0 },
+    slow: null,
+    lagTransactions: null,
+    latencyMs: null,
+    connections: 0,
+    outstanding: 0,
   }));
   const health = { state: 'healthy', level: 'ok', spare: 1 };
   const cluster = { name: null, health, members, limits: [] } as unknown as Cluster;

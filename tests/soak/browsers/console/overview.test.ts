@@ -14,7 +14,11 @@ peerTest(
       const cluster = (await (await route.fetch()).json()) as Cluster;
       const observers = cluster.members.map((member) => ({
         ...member,
-        ...{ id: '4', name: 'zk4', address: 'zk4:2181', voter: false, self: false },
+        id: '4',
+        name: 'zk4',
+        address: 'zk4:2181',
+        voter: false,
+        self: false,
         certificateExpiresMs: cluster.nowMs + days * 86_400_000,
       }));
       await route.fulfill({ json: { ...cluster, members: [...cluster.members, ...observers] } });
