@@ -154,9 +154,7 @@ export class Server implements RunningServer {
     this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, { inquirer, clock, log });
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
-    this.#peers.backoff.isTurnedAway = () => this.#isTurnedAway();
-    this.#peers.onInquiry = (stream) => desk.accept(stream);
-    this.#peers.onProxyHeader = (protocol, address) => logProxyHeader(log, protocol, address);
+    this.#connectPeers(desk);
     this.#admin = AdminServer.create({
       config,
       log,
@@ -280,6 +278,14 @@ export class Server implements RunningServer {
     return new MemberBackup({ words, replica, inquirer, leaderId, restart, clock, log });
   }
 
+  #connectPeers(desk: InquiryDesk): void {
+    const peers = this.#peers;
+    peers.backoff.isTurnedAway = () => this.#isTurnedAway();
+    peers.backoff.credentials = () => loadedCertificates(this.#security.tlsEndpoints).join();
+    peers.onInquiry = (stream) => desk.accept(stream);
+    peers.onProxyHeader = (protocol, address) => logProxyHeader(this.#log, protocol, address);
+  }
+
   #answerAt({ answers }: InquiryDesk): void {
     answers
       .set(backupQuestion, () => this.#backup.joinedStore())
@@ -288,7 +294,7 @@ export class Server implements RunningServer {
       .set(rulesQuestion, () => String(this.replica.state.rules.zxid));
   }
 
-  /** With `reconfigEnabled`, nobody dials a member that is being added, so it keeps asking. */
+  /** With `reconfigEnabled`, no member dials a member that is being added, so it keeps asking. */
   #isTurnedAway(): boolean {
     const { member, config } = this.replica;
     const wait = member?.leaderWait;

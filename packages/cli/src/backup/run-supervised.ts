@@ -32,9 +32,12 @@ export async function runSupervised(): Promise<void> {
   const job = await server.ask('job');
   const keyFile = job.keyFile ?? process.env.MEERKAT_KEY_FILE;
   const withKey = { ...job, keyFile: keyFile ? resolve(keyFile) : null };
-  if (job.hasFirstData === true) await watchStore(withKey, server);
   const backup = new SupervisedBackup(withKey, server);
-  await Promise.all([backup.keepArchiving(), backup.keepDrilling()]).catch((error: unknown) => {
+  await Promise.all([
+    backup.keepArchiving(),
+    backup.keepDrilling(),
+    job.hasFirstData && watchStore(withKey, server),
+  ]).catch((error: unknown) => {
     // The channel and the other loop would keep the process alive.
     process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`, () => {
       process.kill(process.pid, 'SIGKILL');

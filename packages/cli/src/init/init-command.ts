@@ -34,11 +34,12 @@ Examples:
   meerkat init --renew --new-authority cluster
 `;
 
+const layout = ['members', 'observers', 'user', 'name'];
+const creation = [...layout, 'backup'];
+const notRenewal = [...creation, 'addUser', 'removeUser', 'addMember', 'removeMember'];
+
 /** `meerkat init`: creates a secure ensemble and maintains its certificates. */
 export function initCommand(): Command {
-  const layout = ['members', 'observers', 'user', 'name'];
-  const creation = [...layout, 'backup'];
-  const notRenewal = [...creation, 'addUser', 'removeUser', 'addMember', 'removeMember'];
   return new Command('init')
     .description(
       'Create the files of a secure ensemble, change users and members, renew certificates',

@@ -114,7 +114,13 @@ export function memberOfLine(
   const clientPort =
     ((adopted === 'plain' ? null : secureClient) ?? client)?.port ?? like.clientPort;
   const member = {
-    ...{ id, host, clientPort, quorumPort, electionPort, adminPort, otherNames: ['127.0.0.1'] },
+    id,
+    host,
+    clientPort,
+    quorumPort,
+    electionPort,
+    adminPort,
+    otherNames: ['127.0.0.1'],
     ...(type === 'observer' && { isObserver: true }),
     ...(adopted && { adopted }),
   };

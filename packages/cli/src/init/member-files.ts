@@ -74,7 +74,7 @@ export function modelIn(
   const own = /^(server\.|group|weight|dynamicConfigFile|peerType|leaderPriority|$)/;
   const files = settings.flatMap(({ key, value }) => {
     const [name, path] = [normalize(value), join(dirname(file), value)];
-    if (name !== basename(name) || /keyStore\.location$/.test(key) || own.test(key)) return [];
+    if (name !== basename(name) || key.endsWith('keyStore.location') || own.test(key)) return [];
     const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
     return isFile ? [[name, readBytesSync(path, fileLimits.storeBytesMax)] as const] : [];
   });

@@ -27,7 +27,7 @@ function statusOf(...versions: string[]): string {
   return overviewLines(cluster, { style: plainStyle, columns: 200 }).join('\n');
 }
 
-test('the status says whom to ask if the answering release knows no backups', () => {
+test('the status names the member to ask if the answering release knows no backups', () => {
   assert.match(
     statusOf('0.3.0', '0.3.0', '0.5.0'),
     /zk1 runs 0.3.0, which does not report a backup. Ask zk3 with --url https:..zk3:8080/,

@@ -58,7 +58,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   );
 }
 
-/** Says whom to ask if the answering member is from before 0.4.0, and another one is not. */
+/** Names the member to ask if the answering member is from before 0.4.0, and another one is not. */
 function unreportedBackup({ members }: Cluster): string | null {
   const isOld = ({ version }: ClusterMember) => /^0\.[0-3]\./.test(version ?? '');
   const old = members.find((member) => member.self && isOld(member));

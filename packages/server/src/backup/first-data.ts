@@ -1,19 +1,14 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type Clock,
-  historyIdFile,
-  listLogs,
-  type Member,
-  StorageError,
-  versionDirectory,
-} from '@meerkat/engine';
+import { type Clock, type Member, StorageError, versionDirectory } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 
 /**
  * Keeps the first data of `meerkat init` from founding an ensemble while its store has a backup, or
  * cannot be read. The member then has no vote, as with an empty disk, and can still join a leader.
  * Only the archiver reads the store, because that can hang.
+ *
+ * An empty member with `db.autocreate=false` has no vote anyway, and gets the same advice.
  */
 export class FirstData {
   /** Resolves when the member may load its files. */
@@ -21,6 +16,7 @@ export class FirstData {
   readonly #member: Member;
   readonly #store: string;
   readonly #restart: () => void;
+  readonly #isEmpty: boolean;
   #onChecked: (() => void) | null = null;
 
   /** Returns null for any other files. @param restart lets a new server take its place */
@@ -31,40 +27,45 @@ export class FirstData {
     restart: () => void,
   ): FirstData | null {
     if (member === null) return null;
-    const { disk, config } = member.context;
-    const logs = join(config.dataLogDir, versionDirectory);
-    const marks = [`${versionDirectory}/currentEpoch`, `${versionDirectory}/${historyIdFile}`];
-    const isUsed = [...marks, 'backup.id'].some((name) => existsSync(join(config.dataDir, name)));
-    if (isUsed || !existsSync(logs) || listLogs(disk, logs).length === 0) return null;
-    return new FirstData(member, store, clock, restart);
+    const { dataDir, dataLogDir, snapshot } = member.context.config;
+    const files = [dataDir, dataLogDir].flatMap(databaseFiles);
+    const isMeant = files.length > 0 ? files.includes('log.1') : !snapshot.dbAutocreate;
+    const isUsed =
+      files.some((name) => name !== 'log.1' && name !== 'snapshot.0') ||
+      ['backup.id', 'initialize'].some((name) => existsSync(join(dataDir, name)));
+    if (!isMeant || isUsed) return null;
+    const firstData = new FirstData(member, store, restart, files.length === 0);
+    const onTimer = () => firstData.#onChecked && firstData.onAnswer('It has not answered yet.');
+    clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
+    return firstData;
   }
 
-  private constructor(member: Member, store: string, clock: Clock, restart: () => void) {
+  private constructor(member: Member, store: string, restart: () => void, isEmpty: boolean) {
     this.#member = member;
     this.#store = store;
     this.#restart = restart;
+    this.#isEmpty = isEmpty;
     this.checked = new Promise((resolve) => {
       this.#onChecked = resolve;
     });
-    const onTimer = () => this.#onChecked && this.onAnswer('It has not answered yet.');
-    clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
   }
 
   /** @param hasBackup or the reason why the archiver cannot tell */
   onAnswer(hasBackup: boolean | string): void {
     const { storage } = this.#member.context;
-    const veto = hasBackup === false ? null : this.#vetoOf(hasBackup);
+    const veto = this.#vetoOf(hasBackup);
     if (this.#onChecked !== null) {
       storage.veto = veto;
       this.#onChecked();
       this.#onChecked = null;
     } else if (storage.veto !== null) {
       if (veto === null) return this.#restart();
-      storage.veto = storage.history.doubt = veto;
+      storage.veto = veto;
     }
   }
 
-  #vetoOf(hasBackup: true | string): StorageError {
+  #vetoOf(hasBackup: boolean | string): StorageError | null {
+    if (hasBackup === false || (hasBackup !== true && this.#isEmpty)) return null;
     const [what, remedy] =
       hasBackup === true
         ? [
@@ -75,4 +76,12 @@ export class FirstData {
     const fault = `this member founds no ensemble, because ${what}`;
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
+}
+
+/** The names in `version-2`, without the epochs of 0 that a member writes at its first start. */
+function databaseFiles(directory: string): string[] {
+  const path = join(directory, versionDirectory);
+  return (existsSync(path) ? readdirSync(path) : []).filter(
+    (name) => !name.endsWith('Epoch') || readFileSync(join(path, name), 'latin1').trim() !== '0',
+  );
 }

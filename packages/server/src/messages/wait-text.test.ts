@@ -97,7 +97,7 @@ test('a member logs its first election, and each report of its wait', () => {
 
 const founding = { hasJoined: false, filesText: `${foundingText} servers 1, 2` };
 
-test('a new ensemble says only for whom it waits', () => {
+test('a new ensemble names only the voters that it waits for', () => {
   const text = 'This new ensemble waits for zk1 and zk2. Run meerkat set-up there, or start them.';
   const wait = waitOf({ failure: 'ECONNREFUSED' }, founding);
   assert.equal(leaderWaitText(wait), text);

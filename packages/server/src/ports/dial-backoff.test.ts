@@ -27,6 +27,14 @@ test('a member that is turned away dials less and less often, until a member dia
   assert.equal(backoff.isPaused(leader, 210_000), false);
 });
 
+test('new certificates end the pause', () => {
+  const backoff = new DialBackoff();
+  backoff.isTurnedAway = () => true;
+  dialsOf(backoff);
+  backoff.credentials = () => 'renewed';
+  assert.equal(backoff.isPaused(leader, 180_000), false);
+});
+
 test('the dials of any other member have no pause', () => {
   assert.equal(dialsOf(new DialBackoff()), 360);
 });

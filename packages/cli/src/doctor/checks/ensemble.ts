@@ -1,4 +1,5 @@
 import { counted } from '@meerkat/api/text';
+import { foundingText } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import type { Survey, SurveyedMember } from '../probes/survey.ts';
 import { critical, type Finding, namesOf, ok, skipped, warning } from './finding.ts';
@@ -63,7 +64,9 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
   if (member.waitText) {
     return critical(
       `${name} has no leader: ${member.waitText}`,
-      'See docs/recovery.md#end-a-wait.',
+      member.waitText.startsWith(foundingText)
+        ? 'Set the other voters up.'
+        : 'See docs/recovery.md#end-a-wait.',
     );
   }
   if (zxid === null || state === 'read-only') {

@@ -17,7 +17,7 @@ export function permitHolder({ members, operations, timeMs }: Survey): SurveyedM
   const isUp = isServing(holder.state);
   if (isUp && startTimeOf(holder) !== permit.startTimeMs) return null;
   const limitMs = isUp ? adminLimits.unusedPermitMs : adminLimits.permitMs;
-  // A time far in the future, after a clock was set back, must not hold for ever.
+  // A time far in the future, after a clock was set back, must not hold forever.
   return Math.abs(timeMs - permit.grantedMs) < limitMs ? holder : null;
 }
 
