@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { NoAuthError } from '@meerkat/client';
@@ -27,6 +27,18 @@ function usersOf(folder: string): string[] {
   const text = readFileSync(join(cwd, folder, 'ensemble.json'), 'utf8');
   return (JSON.parse(text) as { users: string[] }).users;
 }
+
+test('a folder from before the record does not bring a removed member back', async () => {
+  const stale = copy('stale');
+  const path = join(cwd, stale, 'ensemble.json');
+  const manifest = JSON.parse(readFileSync(path, 'utf8')) as { members: object[] };
+  manifest.members.push({ ...manifest.members[0], id: 4, host: 'zk4.example' });
+  writeFileSync(path, JSON.stringify(manifest));
+  assert.match(await init('--update', stale), /^Updated stale. Members: [\d., ]+ Users/);
+  await init('--update', 'cluster');
+  for (const folder of [stale, 'cluster'])
+    assert.doesNotMatch(readFileSync(join(cwd, folder, 'zk1/zoo.cfg'), 'utf8'), /zk4/);
+});
 
 test('an older copy neither loses a new user nor renews a removed one', async () => {
   const older = copy('older');

@@ -297,9 +297,19 @@ export class Journey {
     const ids = [...voters, ...observers];
     // The last seconds are never in a backup, so the application waits for them.
     await this.#untilBackedUp();
-    for (const id of ids) {
-      await this.machines.run(id, 'systemctl disable --now meerkat; rm -r /var/lib/meerkat');
-    }
+    const [first = 0, ...others] = voters;
+    const lose = (id: number) =>
+      this.machines.run(id, 'systemctl disable --now meerkat; rm -r /var/lib/meerkat');
+    for (const id of [...observers, ...others]) await lose(id);
+    // The last member with data may have writes that the backup lacks.
+    const [restored = 0] = others;
+    this.#copy(restored, restored);
+    const refused = `! meerkat set-up zk${restored} --restore --wait 3 2>&1`;
+    assert.match(
+      await this.machines.run(restored, refused),
+      /may have writes that the backup lacks/,
+    );
+    for (const id of [first, restored]) await lose(id);
     // An operator who forgets the restore gets no empty ensemble.
     for (const output of await Promise.all(voters.map((id) => this.#setUpMachine(id)))) {
       assert.match(output, /founds no ensemble.*set-up <directory> --restore/s);

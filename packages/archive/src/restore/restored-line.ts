@@ -73,8 +73,14 @@ export class RestoredLine {
   /** Records that a member has the snapshot, and returns all members that have it. */
   async addReady(serverId: number): Promise<number[]> {
     const { objects, prefix } = this.#line;
+    await objects.putDocument(`${prefix}restore/ready/${serverId}.json`, { serverId });
+    return this.ready();
+  }
+
+  /** Returns the members that have the snapshot. */
+  async ready(): Promise<number[]> {
+    const { objects, prefix } = this.#line;
     const folder = `${prefix}restore/ready/`;
-    await objects.putDocument(`${folder}${serverId}.json`, { serverId });
     const ids: number[] = [];
     for await (const key of objects.store.list(folder)) {
       ids.push(Number.parseInt(key.slice(folder.length), 10));

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { NoAuthError } from '@meerkat/client';
+import { formatQuorumConfig } from '@meerkat/engine';
 import { escapeValue, readConfigurationFile } from '@meerkat/server/offline';
 import {
   adminUrlKey,
@@ -21,6 +22,7 @@ import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
 import { type MemberModel, modelIn, toolWords, writeMemberDirectory } from './member-files.ts';
 import {
+  parseSettings,
   readMovedSettings,
   readSettings,
   type Setting,
@@ -65,7 +67,7 @@ export async function adoptEnsemble(
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
   if (!hasAuthorities) addProperties(identity, connection, members);
   const model: MemberModel = {
-    settings: found.settings,
+    settings: [...found.settings, ...groupsIn(file)],
     files: new Map([...found.files, ...(hasAuthorities ? [] : identity)]),
   };
   for (const [name, bytes] of identity) await writePrivateFile(folder.user(superuser, name), bytes);
@@ -99,7 +101,7 @@ async function writeFiles(
   for (const member of members) {
     const recorded = (await record?.settings(member.id)) ?? null;
     const settings = await writeMemberDirectory(folder, member, members, model, recorded);
-    await writeRevision(folder.member(member.id), recorded ?? revised(null, settings));
+    if (recorded === null) await writeRevision(folder.member(member.id), revised(null, settings));
   }
   if (!members[0]?.adopted) {
     const stores = { 'keyStore.location': 'client.pem', 'trustStore.location': 'ca.pem' };
@@ -132,6 +134,13 @@ function membersIn(file: string, hasAuthorities: boolean, usesTls: boolean): Mem
       `server.${line.id} needs an id up to 255, and one address under which the others know it`,
     );
   });
+}
+
+/** The lines of a hierarchical quorum. */
+function groupsIn(file: string): Setting[] {
+  const { ensemble } = readConfigurationFile(resolve(file)).config.replica;
+  const lines = parseSettings(ensemble === null ? '' : formatQuorumConfig(ensemble.members));
+  return lines.filter(({ key }) => /^(group|weight)\./.test(key));
 }
 
 /** The key of a member's tools is that of the superuser. */

@@ -23,6 +23,7 @@ import {
   type Users,
 } from './manifest.ts';
 import {
+  clientPartLike,
   memberStores,
   modelOf,
   updateMemberLines,
@@ -183,10 +184,16 @@ export function newMembers(
 ): Member[] {
   let id = Math.max(...[...members, ...former].map((member) => member.id)) + 1;
   while (existsSync(folder.member(id))) id++;
-  const [{ adopted, clientPort, quorumPort, electionPort, adminPort = 8080 }] = members as [Member];
+  const [first] = members as [Member];
+  const { adopted, clientPort, quorumPort, electionPort, adminPort = 8080 } = first;
   if (adopted === undefined) return parseMembers(text, others, id, subject);
   const ports = { clientPort, quorumPort, electionPort, adminPort };
-  return parseMembers(text, others, id, subject, ports).map((member) => ({ ...member, adopted }));
+  const model = readSettings(folder.member(first.id, 'zoo.cfg'));
+  return parseMembers(text, others, id, subject, ports).map((member) => ({
+    ...member,
+    adopted,
+    clientPart: clientPartLike(first, model, member),
+  }));
 }
 
 /**

@@ -1,5 +1,10 @@
 import { isIP, isIPv6 } from 'node:net';
-import { hostAsJavaPrintsIt, isWildcardHost, type QuorumMember } from '@meerkat/engine';
+import {
+  formatMember,
+  hostAsJavaPrintsIt,
+  isWildcardHost,
+  type QuorumMember,
+} from '@meerkat/engine';
 import { checkPath, isInSubtree, sideFormat, unknownFormatText, utf8 } from '@meerkat/protocol';
 import { InitError } from './init-error.ts';
 
@@ -38,6 +43,8 @@ export interface Member {
   readonly stage?: 'joining' | 'joined' | undefined;
   /** The kind of `clientPort`, if the ensemble lacks the authorities of `meerkat init`. */
   readonly adopted?: 'plain' | 'tls' | undefined;
+  /** The end of an adopted member's line, from the first `;` on. It may be empty. */
+  readonly clientPart?: string | undefined;
 }
 
 /** A step whose files have been written. */
@@ -104,9 +111,10 @@ export function parseMembers(
  * @param like has the ports that the line lacks
  */
 export function memberOfLine(
-  { id, type, addresses, client, secureClient }: QuorumMember,
+  line: QuorumMember,
   like: Pick<Member, 'clientPort' | 'adminPort' | 'adopted'>,
 ): Member | null {
+  const { id, type, addresses, client, secureClient } = line;
   const [address, ...others] = addresses;
   if (address === undefined || others.length > 0 || isWildcardHost(address.host)) return null;
   const { host, quorumPort, electionPort } = address;
@@ -122,7 +130,7 @@ export function memberOfLine(
     adminPort,
     otherNames: ['127.0.0.1'],
     ...(type === 'observer' && { isObserver: true }),
-    ...(adopted && { adopted }),
+    ...(adopted && { adopted, clientPart: formatMember(line).replace(/^[^;]*/, '') }),
   };
   return isMember(member) ? member : null;
 }
@@ -147,7 +155,7 @@ export function adminPortOf(own: Member, members: readonly Member[]): number {
 
 /** Whether a member is only for this machine. Its admin server then listens on 127.0.0.1. */
 export function isLoopback(host: string): boolean {
-  return /^(localhost|127\.[\d.]+|::1)$/.test(host);
+  return /^(localhost|127\.[\d.]+|::1|(0:){7}1)$/.test(host);
 }
 
 /** Whether two hosts are equal except for their spelling. Names are not resolved. */
@@ -281,12 +289,14 @@ export function connectStringOf(members: readonly Member[]): string {
 function isMember(value: unknown): boolean {
   const { id, host, clientPort, quorumPort, electionPort, adminPort, otherNames } = fieldsOf(value);
   const ports = [clientPort, quorumPort, electionPort, adminPort ?? 8080];
-  const { isObserver = false, stage = 'joined', adopted } = fieldsOf(value);
+  const { isObserver = false, stage = 'joined', adopted, clientPart = '' } = fieldsOf(value);
   return (
     typeof isObserver === 'boolean' &&
     (stage === 'joining' || stage === 'joined') &&
     (adopted === undefined || adopted === 'plain' || adopted === 'tls') &&
     (adopted === undefined ? isBetween(id, 1, 254) : isBetween(id, 0, 255)) &&
+    typeof clientPart === 'string' &&
+    /^(;[\w.:[\]-]*){0,2}$/.test(clientPart) &&
     isHost(host) &&
     ports.every((port) => isBetween(port, 1, 65_535)) &&
     Array.isArray(otherNames) &&

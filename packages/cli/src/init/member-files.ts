@@ -26,7 +26,12 @@ import {
   withSetting,
   writeSettings,
 } from './settings-file.ts';
-import { type SettingsRecord, withRecorded } from './settings-record.ts';
+import {
+  recordedValues,
+  type SettingsRecord,
+  withRecorded,
+  writeRevision,
+} from './settings-record.ts';
 
 /** The files for one kind of port. */
 export interface MemberStores {
@@ -102,6 +107,11 @@ export async function writeMemberDirectory(
         .reduce(withSetting, parseSettings(memberConfiguration(member, members)));
   const settings = recorded === null ? usual : withRecorded(usual, recorded);
   await writeSettings(path('zoo.cfg'), settings);
+  if (recorded !== null) {
+    // A secret of the model is no change by the operator, so `meerkat set-up` refuses a wrong one.
+    const values = Object.fromEntries(recordedValues(settings));
+    await writeRevision(folder.member(member.id), { ...recorded, values });
+  }
   await writePrivateFile(path('data/myid'), `${member.id}\n`);
   for (const [name, bytes] of model.files) await writePrivateFile(path(name), bytes);
   await writeToolProperties(folder, member, members);
@@ -171,8 +181,27 @@ export async function writeToolProperties(
 export function memberLine(member: Member): string {
   const { host, quorumPort, electionPort, clientPort, isObserver } = member;
   const client = isLoopback(host) ? formatAddress(host, clientPort) : clientPort;
-  const separator = member.adopted === 'plain' ? ';' : ';;';
-  return `${formatAddress(host, quorumPort)}:${electionPort}${isObserver ? ':observer' : ''}${separator}${client}`;
+  return `${formatAddress(host, quorumPort)}:${electionPort}${isObserver ? ':observer' : ''}${member.clientPart ?? `;;${client}`}`;
+}
+
+/**
+ * Returns the `clientPart` of a new member of an adopted ensemble. It listens on its own host where
+ * the model does. A reconfiguration needs the ports in the line, also if the model has only keys.
+ */
+export function clientPartLike(model: Member, settings: readonly Setting[], own: Member): string {
+  const values = valuesOf(settings);
+  const inKeys = ['clientPort', 'secureClientPort'].map((key) => {
+    const [host, port] = [values.get(`${key}Address`) || '0.0.0.0', values.get(key)];
+    return port ? `;${formatAddress(host, Number(port))}` : ';';
+  });
+  return (model.clientPart || inKeys.join('').replace(/;$/, '')).replace(
+    /\[?([^;\]]+)\]?:(\d+)/g,
+    (_, host: string, port: string) =>
+      formatAddress(
+        isWildcardHost(host) || isLoopback(host) ? host : own.host,
+        Number(port) === model.clientPort ? own.clientPort : Number(port),
+      ),
+  );
 }
 
 /** Replaces the `server.N` lines in the zoo.cfg of a directory, unless a server has moved them. */

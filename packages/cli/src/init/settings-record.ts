@@ -104,7 +104,7 @@ export function valueText(key: string, value: string | undefined): string {
 
 /** Whether a server moves this key to its dynamic file. */
 export function isMembersKey(key: string): boolean {
-  return /^(server\.|group|weight|dynamicConfigFile|peerType|(secureC|c)lientPort)/.test(key);
+  return /^(server\.|group|weight|dynamicConfigFile|peerType)/.test(key);
 }
 
 export function isSecret(key: string): boolean {

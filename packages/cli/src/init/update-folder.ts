@@ -48,16 +48,19 @@ export async function updateFolder(
   const users =
     stored === null && !own.members[0]?.adopted ? await admittedUsers(record.zk, own) : {};
   const latest = isBehind ? stored.manifest : { ...own, ...users };
-  const manifest = { ...latest, members: withRunning(latest, await record.config()) };
-  const missing = manifest.members.filter(({ id }) => !existsSync(folder.member(id, 'zoo.cfg')));
-  for (const { id } of manifest.members.filter((member) => !missing.includes(member))) {
-    const settings = await record.settings(id);
-    if (settings !== null) await updateSettings(folder, id, settings, print);
-  }
-  for (const member of missing) {
+  const config = await record.config();
+  // Without a record, only the configuration shows that another folder has removed a member.
+  const members = withRunning(latest, config).filter(
+    ({ id, stage }) => stored !== null || stage === 'joining' || config.members.has(id),
+  );
+  const removed = latest.members.filter(({ id }) => !members.some((each) => each.id === id));
+  const former = [...(latest.former ?? []), ...removed.map(({ id, host }) => ({ id, host }))];
+  const manifest = { ...latest, members, ...(former.length > 0 && { former }) };
+  for (const member of manifest.members) {
     const settings = await record.settings(member.id);
-    await writeMemberDirectory(folder, member, manifest.members, modelOf(folder, own), settings);
-    if (settings !== null) await writeRevision(folder.member(member.id), settings);
+    if (!existsSync(folder.member(member.id, 'zoo.cfg')))
+      await writeMemberDirectory(folder, member, manifest.members, modelOf(folder, own), settings);
+    if (settings !== null) await updateSettings(folder, member.id, settings, print);
   }
   for (const name of manifest.users) {
     if (!existsSync(folder.user(name))) await writeUserDirectory(folder, name, manifest);

@@ -84,6 +84,7 @@ export class MemberChange {
         `${await this.#nameOf(id)} was already removed. Nothing has changed.`,
       );
     }
+    requireMajorities(state.config);
     await this.#reconfigure(async (config) => {
       if (!config.members.has(id)) return null;
       if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
@@ -115,6 +116,7 @@ export class MemberChange {
 
   async #join(state: State, host: string, isObserver: boolean, leaving?: number): Promise<void> {
     const { folder, ensemble, print } = this.#context;
+    requireMajorities(state.config);
     const known = findMember(state.members, host);
     const member = known?.stage === 'joining' ? known : await this.#newMember(state, host, known);
     const { id } = member;
@@ -321,5 +323,13 @@ function findMember(members: readonly Member[], text: string): Member | undefine
   return members.findLast(
     (member) =>
       isSameHost(member.host, host) && (!hasPorts(text) || member.quorumPort === quorumPort),
+  );
+}
+
+/** A hierarchical quorum can only be replaced as a whole. */
+function requireMajorities({ groups }: QuorumConfig): void {
+  if (groups === null) return;
+  throw new Error(
+    'Cannot change the members: the ensemble has groups and weights. Run `reconfig -members` with the whole list in `meerkat shell`',
   );
 }

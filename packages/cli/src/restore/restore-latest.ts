@@ -11,13 +11,14 @@ import {
 } from '../source/open-repository.ts';
 import { localMember } from './local-member.ts';
 import { runRestore } from './run-restore.ts';
-import { findRunningMember } from './running-members.ts';
+import { findRunningMember, findRunningVoters } from './running-members.ts';
 
 /**
  * Gives a stopped member without data the latest state in its `backup.store`. All members can do so
  * in any order, or at once: the first one begins the restore, and the others take its snapshot.
+ * It waits while a voter runs without that snapshot, since that one may have later writes.
  *
- * @param waitMs the time for another member to begin
+ * @param waitMs the time for the other members
  * @throws ArchiveError
  */
 export async function restoreLatest(file: string, waitMs: number): Promise<void> {
@@ -35,17 +36,28 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
   if (ensemble !== null && !isVoter(ensemble.members, serverId)) {
     return printLine('An observer needs no restore: it copies the tree from the leader.');
   }
-  let first = serverId;
+  let [first, unrestored] = [serverId, ''];
   const repository = await openRepository(store, keyFile);
   const isDone = await poll(waitMs, async () => {
+    // Before the store, since a member is ready there before it starts.
+    const voters = await findRunningVoters(config);
     const line = await repository.currentLine();
     if (line === null) throw noFullBackupError(store, keyFile);
     const isUnused = (await (await storeSource(line)).logs()).length === 0;
     const restore = isUnused ? await RestoredLine.of(line) : null;
     // After the store, since a restore that is in use then shows a leader.
     const running = await findRunningMember(config);
-    if (running !== null) printLine(`Nothing is restored, because ${running}.`);
-    else if (restore !== null) {
+    if (running !== null) {
+      printLine(`Nothing is restored, because ${running}.`);
+      return true;
+    }
+    const ready = (await restore?.ready()) ?? [];
+    const names = voters.flatMap((id) => (ready.includes(id) ? [] : `member ${id}`)).join(' and ');
+    if (names !== '' && unrestored === '')
+      printLine(`Waiting for ${names} to stop. Run this command there too.`);
+    unrestored = names;
+    if (unrestored !== '') return false;
+    if (restore !== null) {
       await runRestore(file, { ...options, as: restore.name }).catch(async (error: unknown) => {
         if ((await findRunningMember(config)) === null) throw error;
       });
@@ -57,15 +69,21 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
     return true;
   });
   if (isDone) return;
+  if (unrestored !== '') {
+    throw new ArchiveError(
+      `Cannot restore: ${unrestored} may have writes that the backup lacks, and did not stop. If a member has data, run set-up here without --restore, and follow meerkat status there. To give those writes up, stop it first.`,
+    );
+  }
   throw new ArchiveError(
     `Cannot restore: member ${first} has begun, and not finished. Run this command there again. If that machine is gone, first run here: \`meerkat restore ${file} --at latest --apply\``,
   );
 }
 
-/** Returns the latest data of a znode in the `backup.store` of a zoo.cfg; null if it has none. */
-export async function storedData(file: string, path: string): Promise<Uint8Array | null> {
+/** Returns the latest data of znodes below /zookeeper in the `backup.store`; '' if absent. */
+export async function storedTexts(file: string, paths: readonly string[]): Promise<string[]> {
   const { store, keyFile } = readConfigurationFile(file, process.env).config.backup;
   const source = await storeSource((await openLine(store ?? '', keyFile)).line);
   const { zxid } = await resolvePoint(source, { kind: 'latest' });
-  return (await subtreeAt(source, path, zxid, { depth: 0 })).get(path)?.data ?? null;
+  const znodes = await subtreeAt(source, '/zookeeper', zxid, { depth: 2 });
+  return paths.map((path) => Buffer.from(znodes.get(path)?.data ?? []).toString());
 }

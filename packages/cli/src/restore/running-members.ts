@@ -1,4 +1,4 @@
-import { bracketed, isWildcardHost } from '@meerkat/engine';
+import { bracketed, isWildcardHost, votersOf } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { cliLimits } from '../base/limits.ts';
 import { dialPort } from '../connection/dial-port.ts';
@@ -16,6 +16,22 @@ export async function findRunningMember(config: ServerConfig): Promise<string | 
       addresses.map(({ host, quorumPort }) => probe(`server ${id} is leading`, host, quorumPort)),
   );
   return firstOf([findOwnServer(config), ...leaders]);
+}
+
+/**
+ * Returns the other voters that run, also without a leader: they listen on their election ports.
+ */
+export async function findRunningVoters({ replica }: ServerConfig): Promise<number[]> {
+  const { ensemble, serverId } = replica;
+  if (ensemble === null) return [];
+  const others = votersOf(ensemble.members).filter((id) => id !== serverId);
+  const found = await Promise.all(
+    others.map((id) => {
+      const addresses = ensemble.members.members.get(id)?.addresses ?? [];
+      return firstOf(addresses.map(({ host, electionPort }) => probe('', host, electionPort)));
+    }),
+  );
+  return others.filter((_, at) => found[at] !== null);
 }
 
 /** Looks for the server of this configuration. Returns null if it does not run. */

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { parseQuorumConfig } from '@meerkat/engine';
 import { readConfigurationFile } from '@meerkat/server/offline';
 import {
   beginRotationStep,
@@ -12,7 +13,8 @@ import {
 } from '../init/change-ensemble.ts';
 import { createEnsemble } from '../init/create-ensemble.ts';
 import { InitFolder } from '../init/init-folder.ts';
-import { parseMembers } from '../init/manifest.ts';
+import { type Member, parseMembers } from '../init/manifest.ts';
+import { modelIn, writeMemberDirectory } from '../init/member-files.ts';
 import { readRevision, type SettingsRecord } from '../init/settings-record.ts';
 import { unitText } from '../service/service.ts';
 import { Installation } from './installation.ts';
@@ -195,6 +197,65 @@ test('a key is removed only when it is named, also with the files of 0.4.0', asy
   await assert.rejects(machine.setUp(undefined, { remove: ['syncLimit'] }), /lacks keys/);
   await machine.setUp(undefined, { remove: ['audit.enable'] });
   assert.doesNotMatch(machine.read('zoo.cfg'), /audit.enable/);
+});
+
+test('a client port changes with zoo.cfg, unless the line of the member has it', async (t) => {
+  const machine = await Machine.create(t);
+  const file = machine.folder.member(1, 'zoo.cfg');
+  await machine.setUp();
+  machine.serve();
+  fs.appendFileSync(file, 'clientPort=2181\nclientPortAddress=127.0.0.1\n');
+  assert.deepEqual(await machine.setUp(), ['clientPort', 'clientPortAddress']);
+  assert.match(machine.read('zoo.cfg'), /^clientPortAddress=127.0.0.1$/m);
+  fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll('2281', '2282'));
+  const next = new Installation(machine.path(), readMemberDirectory(machine.folder.member(1)));
+  assert.deepEqual([next.changedKeys, next.ignoredKeys], [[], ['secureClientPort']]);
+});
+
+test('a restore needs the voters, groups and weights of the backup', async (t) => {
+  const machine = await Machine.create(t);
+  const installation = new Installation(
+    machine.path(),
+    readMemberDirectory(machine.folder.member(1)),
+  );
+  const compare = (...more: string[]) => {
+    const lines = ['server.1=zk1:2888:3888', 'server.2=zk2:2888:3888', ...more];
+    installation.compareRestoredMembers(parseQuorumConfig(lines.join('\n')));
+  };
+  const third = 'server.3=zk3:2888:3888';
+  compare(third, 'server.4=zk4:2888:3888:observer');
+  assert.throws(compare, /other voters than the backup.*\nserver.1=.*\nserver.2=.*$/);
+  assert.throws(() => compare(third, 'group.1=1:2:3'), /\ngroup.1=1:2:3\n/);
+});
+
+test('an adopted directory has its own id, also beside the data of another member', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  const file = machine.folder.member(2, 'zoo.cfg');
+  fs.rmSync(machine.folder.member(2, 'members-ca.pem'));
+  fs.writeFileSync(
+    file,
+    fs.readFileSync(file, 'utf8').replace('=data', `=${machine.path('data')}`),
+  );
+  const { id, warnings } = readMemberDirectory(machine.folder.member(2));
+  assert.deepEqual([id, warnings], [2, []]);
+});
+
+test('a rebuilt directory does not install the secret of another member', async (t) => {
+  const machine = await Machine.create(t);
+  const { folder } = machine;
+  fs.appendFileSync(folder.member(1, 'zoo.cfg'), 'ssl.keyStore.password=first\n');
+  fs.appendFileSync(folder.member(2, 'zoo.cfg'), 'ssl.keyStore.password=second\n');
+  await machine.setUp();
+  const [model, recorded] = [modelIn(folder.member(2, 'zoo.cfg')), readRevision(machine.path())];
+  await writeMemberDirectory(
+    folder,
+    manifest.members[0] as Member,
+    manifest.members,
+    model,
+    recorded,
+  );
+  await assert.rejects(machine.setUp(), /take later changes back.*\n.*password: a secret/);
 });
 
 test('a secret is neither recorded nor printed, and is not taken back', async (t) => {

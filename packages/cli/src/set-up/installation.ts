@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { readCurrentEpoch } from '@meerkat/engine';
+import { parseMember, type QuorumConfig, readCurrentEpoch } from '@meerkat/engine';
 import { syncDirectory } from '@meerkat/protocol/node';
 import { NodeDisk } from '@meerkat/server/offline';
 import { certificatesIn } from '../init/certificates.ts';
@@ -30,7 +30,12 @@ import {
   writeRevision,
 } from '../init/settings-record.ts';
 import type { MemberDirectory } from './member-directory.ts';
-import { type Consent, changeLines, refusalOfSettings } from './settings-change.ts';
+import {
+  type Consent,
+  changeLines,
+  refusalOfMembers,
+  refusalOfSettings,
+} from './settings-change.ts';
 
 /** The zoo.cfg of the last set-up. It tells changes on the machine from those in the directory. */
 const lastName = 'zoo.cfg.set-up';
@@ -95,9 +100,16 @@ export class Installation {
    */
   async compareRestored(recorded: SettingsRecord, consent: Consent): Promise<void> {
     await writeRevision(this.#home, recorded);
-    this.#refuse(refusalOfSettings(this.#source, [], recorded, consent));
+    this.#refuse(refusalOfSettings(this.#source, null, recorded, consent));
     this.record = revised(recorded, this.#source.settings);
     await this.writeRecord();
+  }
+
+  /** @throws Error when the backup has other voters than this member */
+  compareRestoredMembers(stored: QuorumConfig): void {
+    const dynamicFile = valuesOf(this.#installed()).get('dynamicConfigFile');
+    const file = dynamicFile ? this.#path(dynamicFile) : join(this.#source.path, 'zoo.cfg');
+    this.#refuse(refusalOfMembers(file, stored));
   }
 
   /** Whether this member has run or been set up here before. */
@@ -121,13 +133,24 @@ export class Installation {
     const keys = differingKeys(valuesOf(this.#installed()), wanted);
     if (!existsSync(this.#path(lastName))) return keys;
     const recorded = differingKeys(valuesOf(this.#settings(lastName)), wanted);
-    return [...new Set([...keys, ...recorded.filter((key) => !isMembersKey(key))])];
+    const isOfServer = this.#keysOfServer() ?? isMembersKey;
+    return [...new Set([...keys, ...recorded.filter((key) => !isOfServer(key))])];
   }
 
   /** A line with the old and the new value of each of those. */
   get changeLines(): string[] {
     const [installed, wanted] = [valuesOf(this.#installed()), valuesOf(this.#mergedSettings())];
     return changeLines(differingKeys(installed, wanted), installed, wanted);
+  }
+
+  /** The changed keys of a client port that the member takes from its line instead. */
+  get ignoredKeys(): string[] {
+    const isOfServer = this.#keysOfServer();
+    if (isOfServer === null || !existsSync(this.#path(lastName))) return [];
+    const [last, wanted] = [this.#settings(lastName), this.#source.settings];
+    return differingKeys(valuesOf(last), valuesOf(wanted)).filter(
+      (key) => isOfServer(key) && !isMembersKey(key),
+    );
   }
 
   /** Whether the machine has newer certificates. It then keeps all its files. */
@@ -201,15 +224,24 @@ export class Installation {
 
   /** The settings of the directory, with the members that the server here has last known. */
   #mergedSettings(): readonly Setting[] {
+    const isOfServer = this.#keysOfServer();
+    if (isOfServer === null) return this.#source.settings;
+    const members = this.#installed().filter(({ key }) => isOfServer(key));
+    return replaceSettings(this.#source.settings, isOfServer, members);
+  }
+
+  /** Matches the members, and the client ports in the own line; null while the server has none. */
+  #keysOfServer(): ((key: string) => boolean) | null {
+    const { id } = this.#source;
     const installed = this.#installed();
     const dynamicFile = valuesOf(installed).get('dynamicConfigFile');
-    const knowsMembers =
-      dynamicFile === undefined
-        ? this.isUpdate && this.hasJoined
-        : existsSync(resolve(this.#home, dynamicFile));
-    if (!knowsMembers) return this.#source.settings;
-    const members = installed.filter(({ key }) => isMembersKey(key));
-    return replaceSettings(this.#source.settings, isMembersKey, members);
+    const lines =
+      dynamicFile === undefined ? (this.hasJoined ? installed : []) : this.#settings(dynamicFile);
+    if (lines.length === 0) return null;
+    const line = valuesOf(lines).get(`server.${id}`);
+    const own = line === undefined ? null : parseMember(id, line);
+    const kinds = (['client', 'secureClient'] as const).filter((kind) => own?.[kind] !== null);
+    return (key) => isMembersKey(key) || kinds.some((kind) => key.startsWith(`${kind}Port`));
   }
 
   #findFormerOwner(): string | null {

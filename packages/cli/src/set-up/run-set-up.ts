@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
+import { parseQuorumConfig } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { printLine, printNote, runOperation } from '../base/run-operation.ts';
 import { settingsPath } from '../init/ensemble-record.ts';
@@ -75,6 +76,11 @@ function printPlan(id: number, installation: Installation, options: SetUpOptions
   const [updated, changed] = options.dryRun
     ? ['Would update', 'Would change']
     : ['Updated', 'Changed'];
+  for (const key of installation.ignoredKeys) {
+    printNote(
+      `Warning: the change of ${key} has no effect, because the ensemble has this port in server.${id}. Change that line with reconfig in meerkat shell.`,
+    );
+  }
   if (hasNewerFiles) printLine('This machine keeps its certificates, which are newer.');
   if (isUpdate && changedFiles.length > 0)
     printLine(`${updated} ${changedFiles.join(', ')} in ${home}.`);
@@ -113,6 +119,7 @@ async function install(
     if (options.start) systemctl('enable');
     await asUser(user, () => installation.writeRecord());
     await publish();
+    if (options.restore) printLine('Nothing is restored, because this member has data.');
     return printLine(`Member ${id} runs with these settings. It needs no restart.`);
   }
   if (mustServe) await server.untilPermitted(options.force === true);
@@ -137,17 +144,18 @@ async function install(
   printLine(wait ?? 'It serves.');
 }
 
-/** The directory may be older than the settings that the lost member had, such as `backup.keep`. */
+/** The directory may be older than the backup, and lack a member or a key such as `backup.keep`. */
 async function restore(
   id: number,
   installation: Installation,
   options: SetUpOptions,
 ): Promise<void> {
-  const { restoreLatest, storedData } = await import('../restore/restore-latest.ts');
-  const data = installation.hasJoined ? null : await storedData(zooCfg, settingsPath(id));
-  if (data !== null && data.length > 0) {
-    const recorded = parseRevision(Buffer.from(data).toString(), settingsPath(id));
-    await installation.compareRestored(recorded, options);
+  const { restoreLatest, storedTexts } = await import('../restore/restore-latest.ts');
+  if (!installation.hasJoined) {
+    const [members, settings] = await storedTexts(zooCfg, ['/zookeeper/config', settingsPath(id)]);
+    if (members) installation.compareRestoredMembers(parseQuorumConfig(members));
+    if (settings)
+      await installation.compareRestored(parseRevision(settings, settingsPath(id)), options);
   }
   await restoreLatest(zooCfg, options.wait * 1000);
 }

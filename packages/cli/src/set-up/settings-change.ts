@@ -1,4 +1,5 @@
-import { type Setting, valuesOf } from '../init/settings-file.ts';
+import { formatQuorumConfig, type QuorumConfig, quorumConfigOf, votersOf } from '@meerkat/engine';
+import { readSettings, type Setting, valuesOf } from '../init/settings-file.ts';
 import {
   isMembersKey,
   outdatedKeys,
@@ -18,29 +19,54 @@ export interface Consent {
 /**
  * Returns why the settings of a directory must not be installed; null if they may.
  *
- * @param installed the settings that the machine has
+ * @param installed the settings that the machine has; null before a restore
  */
 export function refusalOfSettings(
   { settings, base }: MemberDirectory,
-  installed: readonly Setting[],
+  installed: readonly Setting[] | null,
   record: SettingsRecord | null,
   { remove = [], revert = [] }: Consent,
 ): string | null {
   const wanted = valuesOf(settings);
-  const present = new Map([...Object.entries(record?.values ?? {}), ...valuesOf(installed)]);
+  const own = valuesOf(installed ?? []);
+  const present = new Map([...Object.entries(record?.values ?? {}), ...own]);
   const outdated = (record === null ? [] : outdatedKeys(record, settings, base)).filter(
     (key) => !revert.includes(key) && (wanted.has(key) || !remove.includes(key)),
   );
-  const removed = [...valuesOf(installed).keys()].filter(
+  const removed = [...own.keys()].filter(
     (key) => !wanted.has(key) && !isMembersKey(key) && ![...remove, ...revert].includes(key),
   );
   const keys = outdated.length > 0 ? outdated : removed;
   const changes = changeLines(keys, present, wanted).join('\n');
   if (outdated.length > 0) {
-    return `its zoo.cfg would take later changes back. Nothing was written.\n${changes}\nRun meerkat init --update on its folder, and copy the directory again, or put the present values into it. To go back on purpose, pass --revert ${keys.join()}`;
+    const [undone, remedy] =
+      installed === null
+        ? ['restored', 'Put the values of the backup into it']
+        : [
+            'written',
+            'Run meerkat init --update on its folder, and copy the directory again, or put the present values into it',
+          ];
+    return `its zoo.cfg would take later changes back. Nothing was ${undone}.\n${changes}\n${remedy}. To go back on purpose, pass --revert ${keys.join()}`;
   }
   if (removed.length === 0) return null;
   return `its zoo.cfg lacks keys that this member has. Nothing was written.\n${changes}\nCorrect it. To remove them on purpose, pass --remove ${keys.join()}`;
+}
+
+/** Returns why a restore must not begin with the voters in a file; null if it may. */
+export function refusalOfMembers(file: string, stored: QuorumConfig): string | null {
+  const own = quorumConfigOf(
+    new Map(
+      [...valuesOf(readSettings(file))].filter(([key]) => /^(server|group|weight)\./.test(key)),
+    ),
+  );
+  const linesOf = (config: QuorumConfig) => formatQuorumConfig(config).split('\n').slice(0, -1);
+  // Addresses are checked by the restore itself.
+  const votesOf = (config: QuorumConfig): string =>
+    [...votersOf(config), ...linesOf(config).filter((line) => !line.startsWith('server.'))]
+      .sort()
+      .join();
+  if (votesOf(own) === votesOf(stored)) return null;
+  return `${file} has other voters than the backup. Nothing was restored. Put these lines into it, in place of its members:\n${linesOf(stored).join('\n')}`;
 }
 
 /** Returns a line with the old and the new value of each key. */

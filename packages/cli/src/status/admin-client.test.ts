@@ -4,6 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { LockList } from '@meerkat/api';
+import { Type } from 'typebox';
 import { AdminClient } from './admin-client.ts';
 
 async function urlOf(t: TestContext, listener: RequestListener): Promise<string> {
@@ -48,4 +49,10 @@ test('the next member is asked if one is absent, but not after a refusal', async
   const deleteAt = (urls: string[]) => new AdminClient({ urls }).delete('/sessions/0x1');
   await assert.rejects(deleteAt(absent), /ECONNRESET.*NOTSERVING/);
   await assert.rejects(deleteAt([await failing(403, 'NOAUTH'), serving]), { code: 'NOAUTH' });
+});
+
+test('a POST goes on to HTTP if the port has no TLS, since it cannot have arrived', async (t) => {
+  const url = await urlOf(t, (_, response) => response.end('{"a":1}'));
+  const client = new AdminClient({ urls: [url.replace('http', 'https'), url] });
+  assert.deepEqual(await client.post('/cluster/restart-permit', Type.Unknown(), {}), { a: 1 });
 });

@@ -127,10 +127,11 @@ export class AdminClient {
     const connection =
       dial === null ? { agent: false } : { createConnection: () => dial(server), defaultPort: 443 };
     const options = { ...connection, method, headers, signal };
-    let isSent = false;
+    let [isSent, isOpen] = [false, !isSecure];
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request(url, options, resolve)
+          .on('socket', (socket) => socket.once('secureConnect', () => (isOpen = true)))
           .on('error', reject)
           .end(json, () => (isSent = true));
       });
@@ -140,7 +141,7 @@ export class AdminClient {
       const isCertificate = message.startsWith('the server is refused');
       const cause = isCertificate ? `${message} (${code})` : (code ?? message);
       const reason = timeout.aborted ? `no answer in ${timeoutMs / 1000} s` : cause;
-      if (isSent && method === 'POST') throw unknownOutcome(url.origin, reason);
+      if (isOpen && isSent && method === 'POST') throw unknownOutcome(url.origin, reason);
       throw new AdminError({
         code: 'CONNECTIONLOSS',
         message: `Cannot reach the admin server at ${url.origin}: ${reason}.`,

@@ -25,6 +25,7 @@ import { ConfigurationError, formatPlace, ValueError } from './settings/configur
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
 import { resolveRequiredSchemes } from './settings/sasl-settings.ts';
 import type { ConfigurationNotice, ServerConfig } from './settings/server-config.ts';
+import { escapeValue } from './static-configuration.ts';
 import { unexpandedPathWarnings } from './unexpanded-paths.ts';
 import { checkUnknownSecurityKeys } from './unknown-security-keys.ts';
 import { javaTrim } from './values/java-trim.ts';
@@ -62,7 +63,9 @@ export function readConfigurationFile(
   const properties = read.properties.map((property) =>
     property.key === 'dataDir' ? { ...property, value: dataDir ?? property.value } : property,
   );
-  const file = { ...read, properties };
+  // Otherwise the value in the file would pass for the garbled name of the new one.
+  const replacement = dataDir === undefined ? '' : `\n\ndataDir=${escapeValue(dataDir)}`;
+  const file = { path, properties, javaText: read.javaText + replacement };
   const warnings = unexpandedPathWarnings(withDefaults(file.properties, defaults), path);
   try {
     const { config, notices } = configurationOf(file, environment, defaults);
