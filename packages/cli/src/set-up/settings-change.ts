@@ -62,7 +62,10 @@ export function refusalOfMembers(file: string, stored: QuorumConfig): string | n
   const linesOf = (config: QuorumConfig) => formatQuorumConfig(config).split('\n').slice(0, -1);
   // Addresses are checked by the restore itself.
   const votesOf = (config: QuorumConfig): string =>
-    [...votersOf(config), ...linesOf(config).filter((line) => !line.startsWith('server.'))]
+    [
+      ...votersOf(config).map(String),
+      ...linesOf(config).filter((line) => !line.startsWith('server.')),
+    ]
       .sort()
       .join();
   if (votesOf(own) === votesOf(stored)) return null;
