@@ -382,7 +382,7 @@ export class Server implements RunningServer {
         ...(this.#security.clientSasl?.metrics ?? []),
         ...(this.#audit?.metrics() ?? []),
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
-        ['meerkat_start_time_ms', this.#startTimeMs],
+        ['meerkat_start_time_seconds', this.#startTimeMs / 1000],
         ...this.#backup.figures(),
         ...this.#memory.figures(),
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],

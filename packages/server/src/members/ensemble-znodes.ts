@@ -12,7 +12,7 @@ export const permitPath = '/zookeeper/restart-permit';
 export interface Permit {
   /** Null if the znode has no valid permit. */
   readonly member: number | null;
-  /** The `meerkat_start_time_ms` of that member then; null if it has none. */
+  /** The last start of that member then; null if it reports none. */
   readonly startTimeMs: number | null;
   /** By the clock of the leader. */
   readonly grantedMs: number;

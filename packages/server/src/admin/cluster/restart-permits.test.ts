@@ -6,7 +6,9 @@ import type { Survey } from './survey.ts';
 
 /** Whether a permit holds that member 2 got when it had started at 7. */
 function holds(state: MemberState, startTimeMs: number | null, ageMs: number): boolean {
-  const figures = new Map(startTimeMs === null ? [] : [['meerkat_start_time_ms', startTimeMs]]);
+  const figures = new Map(
+    startTimeMs === null ? [] : [['meerkat_start_time_seconds', startTimeMs / 1000]],
+  );
   const permit = { member: 2, startTimeMs: 7, grantedMs: 1e12, version: 0 };
   const survey = {
     timeMs: 1e12 + ageMs,

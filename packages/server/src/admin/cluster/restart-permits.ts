@@ -38,5 +38,6 @@ export async function writePermit(
 }
 
 function startTimeOf({ figures }: SurveyedMember): number | null {
-  return figures.get('meerkat_start_time_ms') ?? null;
+  const seconds = figures.get('meerkat_start_time_seconds');
+  return seconds === undefined ? null : Math.round(seconds * 1000);
 }

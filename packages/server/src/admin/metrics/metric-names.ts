@@ -62,7 +62,7 @@ const descriptions: Readonly<Record<string, string>> = {
   meerkat_memory_limit_bytes: 'Memory of the container or service, or else of the machine.',
   meerkat_memory_refused_writes_total: 'Writes that were refused because a member had no room.',
   meerkat_memory_used_bytes: 'Estimated memory for the process, its data, sessions and watches.',
-  meerkat_start_time_ms: 'Start of the server since 1970. A change ends its restart permit.',
+  meerkat_start_time_seconds: 'Start of the server since 1970. A change ends its restart permit.',
   meerkat_plain_peer_links: 'Connections to other members without TLS.',
   meerkat_quorum_sasl_reload_failed: '1 if changed credentials for members could not be loaded.',
   meerkat_sample_age_seconds: 'Age of these metrics. Grows while the main thread is blocked.',
