@@ -78,6 +78,13 @@ const own = [
   'zk_meerkat_io_thread_connections',
   'zk_meerkat_io_thread_moves',
   'zk_meerkat_sync_overdue_seconds',
+  'zk_meerkat_start_time_seconds',
+  'zk_meerkat_memory_used_bytes',
+  'zk_meerkat_memory_limit_bytes',
+  'zk_meerkat_memory_refused_writes',
+  'zk_meerkat_heap_used_bytes',
+  'zk_meerkat_heap_limit_bytes',
+  'zk_meerkat_acls',
 ];
 /** Summaries that a standalone Meerkat also has. */
 const summaries = new Set(
