@@ -31,6 +31,8 @@ export interface ServerLimits {
   readonly tlsLongTurnMs: number;
   /** Length of that break, ms. */
   readonly tlsBreakMs: number;
+  /** A handshake looks for bytes again after this share of its wait so far. */
+  readonly tlsPoll: { readonly share: number; readonly intervalMsMax: number };
   /** Bytes of a failed TLS handshake that cause no debt: a hello and an ordinary chain. */
   readonly tlsFreeBytes: number;
   /** The debt of an address for each further KB, ms: over ten times the work for a forged chain. */
@@ -299,6 +301,7 @@ export const serverLimits: ServerLimits = {
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
   tlsBreakMs: 10,
+  tlsPoll: { share: 0.25, intervalMsMax: 100 },
   tlsFreeBytes: 4096,
   tlsDebtPerKilobyteMs: 200,
   tlsToleratedDebtMs: 3000,

@@ -1,66 +1,80 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import type { Socket } from 'node:net';
-import { PassThrough } from 'node:stream';
-import test from 'node:test';
-import { localStream, socketPair, type Transport } from '../../threads/testing/transports.ts';
+import { EventEmitter, once } from 'node:events';
+import test, { type TestContext } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  acceptTls,
+  localStream,
+  socketPair,
+  type Transport,
+} from '../../threads/testing/transports.ts';
 import { HandshakeGate } from './handshake-gate.ts';
 
-/** A gate for 8 bytes, of which 2 were read before. A full stop ends the handshake. */
-async function setUp(input: string) {
-  const socket = new PassThrough();
+/** A gate in front of a real client. The test decides about each step. */
+async function setUp(t: TestContext, bytesMax: number) {
+  const [client, accepted] = await socketPair(t, 'TLS');
+  const secured = acceptTls(accepted);
+  t.after(() => secured.destroy());
+  const guard = new EventEmitter();
+  const gate = new HandshakeGate(accepted, secured, Buffer.alloc(0), {
+    bytesMax,
+    onWaiting: () => guard.emit('waiting'),
+    onTooLong: () => guard.emit('too long'),
+  });
   const seen: string[] = [];
-  const gate = new HandshakeGate(socket as unknown as Socket, Buffer.from('12'), 8, {
-    onWaiting: () => {},
-    onTooLong: () => seen.push('too long'),
-  });
-  gate.on('data', (bytes: Buffer) => {
-    seen.push(String(bytes));
-    if (bytes.includes('.')) gate.open();
-  });
-  await once(gate, 'resume');
-  socket.write(input);
-  return { socket, gate, seen };
+  guard.on('too long', () => seen.push('too long'));
+  secured.on('secure', () => seen.push('secure')).on('data', (bytes) => seen.push(`${bytes}`));
+  await once(guard, 'waiting');
+  return { client, secured, gate, guard, seen };
 }
 
-test('the bytes of a handshake pass only during feed, and only up to the limit', async () => {
-  const { socket, gate, seen } = await setUp('345678.');
-  assert.deepEqual([seen.length, socket.isPaused()], [0, true]);
+/** Feeds the hello, and waits until the rest of the handshake and a request are held. */
+async function untilLastStep({ client, gate, guard }: Awaited<ReturnType<typeof setUp>>) {
+  client.once('secureConnect', () => client.write('request'));
   gate.feed();
-  assert.deepEqual(seen, ['12345678', 'too long']);
+  await once(guard, 'waiting');
+}
+
+test('the bytes of a handshake pass only during feed', async (t) => {
+  const setting = await setUp(t, 4096);
+  await untilLastStep(setting);
+  await delay(20);
+  assert.deepEqual(setting.seen, []);
+  setting.gate.feed();
+  assert.equal(setting.seen[0], 'secure');
 });
 
-test('requests in the same read as the end of the handshake do not count', async () => {
-  const { socket, gate, seen } = await setUp('34567.request');
+test('a handshake gets no byte beyond its limit', async (t) => {
+  const { gate, seen } = await setUp(t, 8);
   gate.feed();
-  assert.deepEqual([seen, socket.isPaused()], [['1234567.', 'request'], false]);
+  assert.deepEqual([gate.fedBytes, seen], [8, ['too long']]);
 });
 
-test('an open gate keeps a copy of the bytes that arrive during a pause, and their order', async () => {
-  const { gate, seen } = await setUp('.');
+test('later bytes do not count, keep their order, and do not pass the gate', async (t) => {
+  const setting = await setUp(t, 4096);
+  const { client, secured, gate, guard, seen } = setting;
+  await untilLastStep(setting);
+  guard.on('waiting', () => seen.push('gate'));
   gate.feed();
-  const shared = Buffer.from('a');
-  gate.pause().onBytes(shared, 1);
-  gate.resume().onBytes(shared.fill('b'), 1);
-  gate.onBytes(shared.fill('c'), 1);
-  assert.equal(seen.join(''), '12.abc');
+  const long = 'long'.repeat(1 << 16);
+  client.end(long);
+  await once(secured, 'end');
+  assert.equal(seen.join(''), `securerequest${long}`);
 });
 
-test('an open gate keeps the order of writes when the kernel takes only a part', async (t) => {
-  const [peer, accepted] = await socketPair(t, 'plain');
-  const gate = new HandshakeGate(accepted, Buffer.alloc(0), 8, { onWaiting() {}, onTooLong() {} });
-  gate.open();
-  const parts = [Buffer.from('first'), Buffer.alloc(32 << 20, 'no page'), Buffer.from('last')];
-  const done: number[] = [];
-  gate.cork();
-  for (const [index, part] of parts.entries()) gate.write(part, () => done.push(index));
-  gate.end();
-  assert.deepEqual(done, [0]);
-  assert.ok(Buffer.concat(await peer.toArray()).equals(Buffer.concat(parts)));
-  assert.deepEqual(done, [0, 1, 2]);
+test('the gate notices a peer that ends or resets its connection', async (t) => {
+  for (const end of ['end', 'resetAndDestroy'] as const) {
+    const [client, accepted] = await socketPair(t, 'plain');
+    const secured = acceptTls(accepted).on('error', () => {});
+    const guard = { bytesMax: 8, onWaiting: assert.fail, onTooLong: assert.fail };
+    const gate = new HandshakeGate(accepted, secured.resume(), Buffer.alloc(0), guard);
+    client[end]();
+    await new Promise((resolve) => secured.once('close', resolve));
+    assert.equal(gate.fedBytes, 0);
+  }
 });
 
-test('decrypted bytes do not overwrite the read that an open gate has passed on', async (t) => {
+test('decrypted bytes do not overwrite the buffer of plain reads', async (t) => {
   const bufferOf = async (transport: Transport): Promise<Uint8Array> => {
     const [peer, accepted] = await socketPair(t, transport);
     peer.write('bytes');

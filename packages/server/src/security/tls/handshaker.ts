@@ -54,11 +54,12 @@ export class Handshaker implements TimerListener {
   accept(socket: Socket, received: Uint8Array, peer: AcceptedPeer): TLSSocket {
     const { address, isSuspect = false, schedule = (step) => step() } = peer;
     const { handshakeBytesMax, clientAuth } = this.settings;
-    const gate = new HandshakeGate(socket, received, handshakeBytesMax, {
+    const secured = this.context.accept(socket);
+    const gate = new HandshakeGate(socket, secured, received, {
+      bytesMax: handshakeBytesMax,
       onWaiting: () => schedule(() => this.#throttle.schedule(handshake)),
       onTooLong: () => secured.destroy(this.#tooLongError()),
     });
-    const secured = this.context.accept(gate);
     const handshake: WatchedHandshake & ThrottledHandshake = {
       address,
       isSuspect,
@@ -76,7 +77,6 @@ export class Handshaker implements TimerListener {
     secured.on('error', onFailed).on('close', onFailed);
     return secured.once('secure', () => {
       secured.off('error', onFailed).off('close', onFailed);
-      gate.open();
       this.#penalties.onCompleted(handshake);
     });
   }

@@ -41,23 +41,26 @@ export async function socketPair(t: TestContext, transport: Transport): Promise<
   return [client.setNoDelay().on('error', () => {}), accepted];
 }
 
+/** Starts the server's side of a handshake with the client of `socketPair`. */
+export function acceptTls(socket: Socket): TLSSocket {
+  const options = { isServer: true, pskCallback: () => psk, ciphers: 'TLS_AES_128_GCM_SHA256' };
+  return new TLSSocket(socket, options);
+}
+
 /** Makes a stream in this thread. */
 export function localStream(accepted: Socket, transport: Transport): ClientStream {
   const socket = adoptSocket(accepted);
   if (transport === 'plain') return new SocketStream(socket);
-  const gate: HandshakeGate = new HandshakeGate(socket, Buffer.alloc(0), 4096, {
+  const secured = acceptTls(socket);
+  const gate: HandshakeGate = new HandshakeGate(socket, secured, Buffer.alloc(0), {
+    bytesMax: 4096,
     onWaiting: () => gate.feed(),
-    onTooLong: () => gate.destroy(),
+    onTooLong: () => secured.destroy(),
   });
-  const options = { isServer: true, pskCallback: () => psk, ciphers: 'TLS_AES_128_GCM_SHA256' };
-  const secured = new TLSSocket(gate, options);
   const stream = new TlsStream(secured);
   const listen = (receiver: StreamReceiver): void => {
     stream.start(receiver);
-    secured.once('secure', () => {
-      gate.open();
-      stream.admit(receiver, tlsIdentities);
-    });
+    secured.once('secure', () => stream.admit(receiver, tlsIdentities));
   };
   return new NegotiatingStream({ stream, listen });
 }
