@@ -309,7 +309,8 @@ export class Journey {
       await this.machines.run(restored, refused),
       /may have writes that the backup lacks/,
     );
-    for (const id of [first, restored]) await lose(id);
+    await this.machines.run(restored, 'rm -r /var/lib/meerkat');
+    await lose(first);
     // An operator who forgets the restore gets no empty ensemble.
     for (const output of await Promise.all(voters.map((id) => this.#setUpMachine(id)))) {
       assert.match(output, /founds no ensemble.*set-up <directory> --restore/s);
