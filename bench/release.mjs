@@ -9,12 +9,14 @@ import { parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { buildRelease, releases } from '../tests/dist/support/releases.js';
 import { createZnodes } from './large-tree.mjs';
+import { createFolder, startMembers, untilServing } from './secure/systems.mjs';
 import { startEnsemble, startServer, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, whole } from './table.mjs';
 import { turnsOf } from './turns.mjs';
 
+/** @typedef {Awaited<ReturnType<typeof untilServing>>} Dial */
 /** @typedef {[own: number, other: number]} Pair */
-/** @typedef {{ ports: number[], kill(): Promise<void> }} Servers */
+/** @typedef {{ ports: number[], dial?: Dial, kill(): Promise<unknown> }} Servers */
 
 const [rounds = '12', checkout] = process.argv.slice(2);
 if (!/^[1-9]\d*$/.test(rounds)) {
@@ -89,7 +91,9 @@ async function measureRound(started, { name, mix, depth }, round) {
   const turns = turnsOf(both, round - warmUpTurns, round + measuredTurns);
   for (const { subject: build, round: turn } of turns) {
     const hosts = (started[build]?.ports ?? []).map((port) => ({ host: '127.0.0.1', port }));
-    const result = await runLoad({ ...turnOptions, hosts, mix: parseMix(mix), depth });
+    const { dial } = started[build] ?? {};
+    const options = { ...turnOptions, hosts, mix: parseMix(mix), depth };
+    const result = await runLoad(options, dial ? { dial } : {});
     if (result.errorCount + result.connectionsLost > 0) {
       const cause = result.lastLoss || JSON.stringify(result.errors);
       throw new Error(`Cannot measure ${name} of ${builds[build]}: requests failed: ${cause}`);
@@ -154,5 +158,16 @@ await compareThroughput('standalone', async (dataDirectory, executable) => {
 await compareThroughput('three members', async (directory, executable) => {
   const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, executable);
   return { ports: ensemble.members.map(({ port }) => port), kill: () => ensemble.kill() };
+});
+await compareThroughput('secure ensemble', async (directory, executable = meerkatPath) => {
+  const folder = await createFolder(directory, executable);
+  const { members, ports } = startMembers(folder, executable);
+  const kill = () => Promise.all(members.map((member) => member.close()));
+  try {
+    return { ports, dial: await untilServing(members, { folder, ports }), kill };
+  } catch (error) {
+    await kill();
+    throw error;
+  }
 });
 printTable(`Median of ${rounds} rounds`, ['work', 'this', 'other', 'speed', 'range', ''], rows);

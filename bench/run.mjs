@@ -71,7 +71,8 @@ Options:
   --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off,
                        leader-link, follower-link, follower-uplink, leader-disk, follower-disk,
                        slow-disks, leader-cpu, follower-cpu (all)
-  --systems <a,b>      of failures and secure: meerkat, java, etcd; of failures also release (all)
+  --systems <a,b>      of failures and secure: meerkat, java, etcd; of failures also release,
+                       and of secure also plain, floor (all)
   --logs <directory>   keeps the logs of the members and clients in failures and busy
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off

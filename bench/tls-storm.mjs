@@ -1,13 +1,13 @@
 // Kills the leader of an ensemble with many TLS clients, and measures how their return delays
 // clients without TLS. The base is the same period after the same failure without TLS clients.
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '../tests/dist/harness/ports.js';
+import { compile } from './programs.mjs';
 import { RawSession } from './raw-session.mjs';
 import { cpuMs, withDirectory, withEnsemble } from './servers.mjs';
 import { readUntil } from './steady-reads.mjs';
@@ -36,7 +36,7 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
       const leader = await ensemble.leader();
       const ports = securePorts.filter((_, index) => index !== leader.id - 1);
       const args = [join(user, 'client.pem'), tlsClients, ...ports].map(String);
-      const herd = spawn(compileHerd(user), args, {
+      const herd = spawn(compile('tls_herd', user), args, {
         stdio: ['pipe', 'pipe', 'inherit'],
       });
       const lines = createInterface(herd.stdout);
@@ -54,18 +54,6 @@ export async function tlsStorm({ data, rounds, tlsClients, warmUpSeconds }) {
     calms.push(await withTlsEnsemble(data, (ensemble) => failOver(ensemble, warmUpSeconds, wait)));
   }
   report(calms, storms, tlsClients);
-}
-
-/**
- * Needs gcc and the headers of OpenSSL (libssl-dev).
- * @param {string} directory
- * @returns {string} the path of the program
- */
-function compileHerd(directory) {
-  const source = fileURLToPath(new URL('./programs/tls_herd.c', import.meta.url));
-  const program = join(directory, 'tls_herd');
-  execFileSync('gcc', ['-O2', '-o', program, source, '-lcrypto']);
-  return program;
 }
 
 /**

@@ -1,18 +1,13 @@
 // Measures the limits of the machine, and one client's write beside them.
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { fileURLToPath } from 'node:url';
 import { measure } from '../load.mjs';
+import { bodyBytes, withCannedServer } from '../programs.mjs';
 import { withDirectory, withEmptyServer } from '../servers.mjs';
 import { alternateRounds } from '../side-by-side.mjs';
 import { median } from '../table.mjs';
 
-const source = fileURLToPath(new URL('../programs/canned_server.c', import.meta.url));
-/** A value of 100 bytes with its length and Stat, and about the record of its setData. */
-const bodyBytes = 172;
 const syncs = 2000;
 
 /**
@@ -20,19 +15,13 @@ const syncs = 2000;
  * @param {import('../run.mjs').BenchSettings} settings
  */
 export function measureFloor(settings) {
-  return withDirectory(settings.data, async (directory) => {
-    const program = join(directory, 'canned_server');
-    execFileSync('gcc', ['-O2', '-o', program, source]);
-    const canned = spawn(program, [`${bodyBytes}`], { stdio: ['ignore', 'pipe', 'inherit'] });
-    try {
-      const cannedAddress = `127.0.0.1:${Number(await once(canned.stdout, 'data'))}`;
-      return await withEmptyServer(directory, {}, (server) =>
-        compare(settings, directory, cannedAddress, server.connectString),
-      );
-    } finally {
-      canned.kill();
-    }
-  });
+  return withDirectory(settings.data, (directory) =>
+    withCannedServer(directory, '-', (port) =>
+      withEmptyServer(directory, {}, (server) =>
+        compare(settings, directory, `127.0.0.1:${port}`, server.connectString),
+      ),
+    ),
+  );
 }
 
 /**

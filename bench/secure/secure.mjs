@@ -2,6 +2,7 @@
 // docs/performance.md and the READMEs. Linux only.
 import { buildEtcd } from '../etcd.mjs';
 import { timesOf } from '../process-times.mjs';
+import { compile } from '../programs.mjs';
 import { writeBlocks } from '../report/page.mjs';
 import { describeMachine } from '../report/report.mjs';
 import { withDirectory } from '../servers.mjs';
@@ -16,21 +17,28 @@ import { createFolder, systems } from './systems.mjs';
 /** @typedef {Record<'get' | 'set', Partial<Record<Name, Speed>>>} Speeds */
 
 /** @type {Name[]} */
-const allNames = ['java', 'etcd', 'meerkat'];
+const compared = ['java', 'etcd', 'meerkat'];
+/** @type {Name[]} */
+const allNames = [...compared, 'plain', 'floor'];
 
-/** The defaults. The samples of a round then span 10 s, and so one upload of the backup. */
-export const secureTimes = { seconds: 11, warmUpSeconds: 20 };
+/** The defaults. A round then spans one upload of the backup. */
+export const secureTimes = { seconds: 10, warmUpSeconds: 20 };
 
 /** @param {BenchSettings} settings */
 export async function secure(settings) {
   const names = allNames.filter((name) => settings.systems?.includes(name) ?? true);
   const etcd = names.includes('etcd') ? `, etcd ${await buildEtcd()}` : '';
-  const speeds = await withDirectory(settings.data, async (directory) =>
-    withSystems(names, await createFolder(directory), async (running) => ({
+  const speeds = await withDirectory(settings.data, async (directory) => {
+    compile('load', directory);
+    return withSystems(names, await createFolder(directory), async (running) => ({
       get: await compare(running, 'get', settings),
-      set: await compare(running, 'set', settings),
-    })),
-  );
+      set: await compare(
+        running.filter(([name]) => name !== 'floor'),
+        'set',
+        settings,
+      ),
+    }));
+  });
   const machine = describeMachine() + etcd;
   const text = `Measured on ${new Date().toISOString().slice(0, 10)} with ${settings.connections} connections, on
 ${machine}:
@@ -39,7 +47,9 @@ ${machine}:
 npm run bench -- ${process.argv.slice(2).join(' ')}
 \`\`\`
 
-${tableWithRatios(speeds)}`;
+${tableWithRatios(speeds)}
+
+${tableOfCosts(speeds)}`;
   console.log(`\n${text}\n`);
   if (names.length < allNames.length || settings.warmUpSeconds === 0) return;
   writeBlocks('docs/performance.md', { secure: text });
@@ -76,7 +86,8 @@ async function compare(running, mix, settings) {
       samples.push({ timeMs: performance.now(), usedMs });
     });
     const [first, last] = [samples[0], samples.slice(1).at(-1)];
-    if (!first || !last) throw new Error('Cannot measure: --seconds or --warm-up is below 3');
+    if (!first || !last)
+      throw new Error('Cannot measure: the load has not reported its start and end');
     const us = (1e6 * (last.usedMs - first.usedMs)) / (last.timeMs - first.timeMs) / perSecond;
     console.error(`${mix}, ${name}: ${whole(perSecond)} per second, ${whole(us)} µs`);
     return { perSecond, us };
@@ -107,6 +118,21 @@ function tableWithRatios(speeds) {
   ]);
   const head = ['', 'ZooKeeper', 'etcd', 'Meerkat', 'Meerkat / ZooKeeper', 'Meerkat / etcd'];
   return formatTable(head, rows);
+}
+
+/** @param {Speeds} speeds */
+function tableOfCosts({ get, set }) {
+  /** @type {[string, Speeds['get'], Name][]} */
+  const others = [
+    ['a read without TLS, audit and backup', get, 'plain'],
+    ['a write without them', set, 'plain'],
+    ['a fixed reply from C with OpenSSL', get, 'floor'],
+  ];
+  const rows = others.map(([label, speeds, name]) => {
+    const [own = Number.NaN, other = Number.NaN] = [speeds.meerkat?.us, speeds[name]?.us];
+    return [label, fixed(other, 1), fixed(own / other, 2)];
+  });
+  return formatTable(['Processor time of', 'µs', 'Secure Meerkat / that'], rows);
 }
 
 /**
@@ -144,6 +170,6 @@ function writeHeadlines(speeds, machine, { connections }) {
  */
 function figuresOf({ get, set }) {
   return /** @type {const} */ (['perSecond', 'us']).flatMap((key) =>
-    [get, set].map((speeds) => allNames.map((name) => speeds[name]?.[key] ?? Number.NaN)),
+    [get, set].map((speeds) => compared.map((name) => speeds[name]?.[key] ?? Number.NaN)),
   );
 }

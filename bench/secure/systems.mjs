@@ -1,8 +1,9 @@
 // Three members of each system on loopback, with the certificates of one `meerkat init`.
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { dialOf, parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
 import { javaServerArguments } from '../../tests/dist/harness/peers.js';
@@ -10,6 +11,8 @@ import { freePort } from '../../tests/dist/harness/ports.js';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
 import { measureEtcd, withEtcd } from '../etcd.mjs';
+import { withCannedServer } from '../programs.mjs';
+import { startEnsemble } from '../servers.mjs';
 
 /**
  * @typedef {object} Load
@@ -20,12 +23,18 @@ import { measureEtcd, withEtcd } from '../etcd.mjs';
 
 /**
  * @typedef {object} System
- * @property {RunningProgram[]} members
+ * @property {readonly { pid: number | undefined }[]} members
  * @property {(load: Load, onMeasuring: () => void) => Promise<number>} measure returns the requests
- * per second, and calls back at least twice within the measured time
+ * per second, and calls back at the start and the end of the measured time
  */
 
 /** @typedef {<T>(folder: string, use: (system: System) => Promise<T>) => Promise<T>} WithSystem */
+/**
+ * @typedef {object} Target
+ * @property {string} folder
+ * @property {number[]} ports
+ * @property {number} writeMarginMs the time that the work of a write can lag behind it
+ */
 /** @typedef {Record<'client' | 'quorum' | 'election' | 'admin', number>} Ports */
 
 const user = 'application';
@@ -39,28 +48,43 @@ const sharedLines = /^(dataDir|tickTime|\w+Limit|ssl|enforce\.|X509|autopurge\.)
  * Runs `meerkat init`, and returns its folder.
  * @param {string} directory
  */
-export async function createFolder(directory) {
+export async function createFolder(directory, executable = meerkatPath) {
   const folder = join(directory, 'cluster');
   const members = (await choosePorts()).map(
     ({ client, quorum, election, admin }) => `127.0.0.1:${client}:${quorum}:${election}:${admin}`,
   );
   const store = join(directory, 'backups');
-  mkdirSync(store);
+  mkdirSync(store, { recursive: true });
   const options = ['--members', members.join(), '--user', user, '--backup', store];
-  execFileSync(process.execPath, [meerkatPath, 'init', ...options, folder]);
+  execFileSync(process.execPath, [executable, 'init', ...options, folder]);
   // Before Meerkat writes to it. The database has the ACL of the root.
   cpSync(folder, `${folder}-java`, { recursive: true });
   return folder;
 }
 
-/** @type {Record<'meerkat' | 'java' | 'etcd', WithSystem>} */
+/** @type {Record<'meerkat' | 'plain' | 'floor' | 'java' | 'etcd', WithSystem>} */
 export const systems = {
   meerkat(folder, use) {
-    const ports = ids.map((id) =>
-      Number(/^secureClientPort=(\d+)/m.exec(readFileSync(configOf(folder, id), 'utf8'))?.[1]),
-    );
-    const members = ids.map((id) => new RunningProgram(['server', configOf(folder, id)], folder));
+    const { members, ports } = startMembers(folder, meerkatPath);
     return withMembers(members, { folder, ports, writeMarginMs: backupIntervalMs }, use);
+  },
+
+  async plain(folder, use) {
+    const ensemble = await startEnsemble('meerkat', join(folder, '../plain'));
+    try {
+      const ports = ensemble.members.map(({ port }) => port);
+      await runLoad(probeOf(ports));
+      const measure = measurer({ folder, ports, writeMarginMs: 1000 }, '-');
+      return await use({ members: ensemble.members, measure });
+    } finally {
+      await ensemble.kill();
+    }
+  },
+
+  floor(folder, use) {
+    return withCannedServer(join(folder, '..'), join(folder, 'zk1/server.pem'), (port, pid) =>
+      use({ members: [{ pid }], measure: measurer({ folder, ports: [port], writeMarginMs: 0 }) }),
+    );
   },
 
   async java(folder, use) {
@@ -114,41 +138,77 @@ export const systems = {
  * Waits until members of ZooKeeper or Meerkat serve, and stops them afterwards.
  * @template T
  * @param {RunningProgram[]} members
- * @param {{ folder: string, ports: number[], writeMarginMs: number }} options with the time
- * that the work of a write can lag behind it
+ * @param {Target} target
  * @param {(system: System) => Promise<T>} use
  */
-async function withMembers(members, { folder, ports, writeMarginMs }, use) {
+async function withMembers(members, target, use) {
   try {
-    const dial = await dialOf(join(folder, 'clients', user, 'client.properties'));
-    const hosts = ports.map((port) => ({ host: '127.0.0.1', port }));
-    const znodes = { root: '/bench', keys: 1000, payloadBytes: 100, keep: true };
-    const shared = { ...znodes, hosts, depth: 1, multiOperations: 1, sessionTimeoutMs: 30_000 };
-    const probe = { ...shared, mix: parseMix('get'), connections: 3, warmUpMs: 0, durationMs: 1 };
-    await until('all members serve', () => runLoad(probe, { dial }).catch(() => false), {
-      detail: () => members.map(({ output }) => output.slice(-4000)).join('\n'),
-    });
-    return await use({
-      members,
-      async measure({ mix, connections, seconds }, onMeasuring) {
-        const times = {
-          warmUpMs: mix === 'set' ? writeMarginMs : 1000,
-          durationMs: 1000 * seconds,
-        };
-        const result = await runLoad(
-          { ...shared, ...times, mix: parseMix(mix), connections },
-          { dial, onProgress: ({ phase }) => phase === 'measuring' && onMeasuring() },
-        );
-        const failed = result.errorCount + result.requestsLost;
-        if (failed > 0) throw new Error(`Cannot measure: ${failed} requests failed`);
-        // That work must not fall into the round of another system.
-        if (mix === 'set') await delay(writeMarginMs);
-        return result.operationsPerSecond;
-      },
-    });
+    await untilServing(members, target);
+    return await use({ members, measure: measurer(target) });
   } finally {
     await Promise.all(members.map((member) => member.close()));
   }
+}
+
+/**
+ * Starts the members of a folder.
+ * @param {string} folder
+ * @param {string} executable
+ */
+export function startMembers(folder, executable) {
+  const files = ids.map((id) => configOf(folder, id));
+  const portIn = (/** @type {string} */ file) =>
+    Number(/^secureClientPort=(\d+)/m.exec(readFileSync(file, 'utf8'))?.[1]);
+  const command = /** @type {const} */ ([process.execPath, executable]);
+  return {
+    ports: files.map(portIn),
+    members: files.map((file) => new RunningProgram(['server', file], folder, command)),
+  };
+}
+
+/**
+ * Returns the dialler of the user.
+ * @param {RunningProgram[]} members
+ * @param {Pick<Target, 'folder' | 'ports'>} target
+ */
+export async function untilServing(members, { folder, ports }) {
+  const dial = await dialOf(join(folder, 'clients', user, 'client.properties'));
+  await until('all members serve', () => runLoad(probeOf(ports), { dial }).catch(() => false), {
+    detail: () => members.map(({ output }) => output.slice(-4000)).join('\n'),
+  });
+  return dial;
+}
+
+/**
+ * Returns a load that only creates the znodes.
+ * @param {number[]} ports
+ */
+function probeOf(ports) {
+  const hosts = ports.map((port) => ({ host: '127.0.0.1', port }));
+  const znodes = { root: '/bench', keys: 1000, payloadBytes: 100, keep: true };
+  const shared = { ...znodes, hosts, depth: 1, multiOperations: 1, sessionTimeoutMs: 30_000 };
+  return { ...shared, mix: parseMix('get'), connections: 3, warmUpMs: 0, durationMs: 1 };
+}
+
+/**
+ * @param {Target} target
+ * @param {string} identity a PEM file; `-` for no TLS
+ * @returns {System['measure']}
+ */
+function measurer(
+  { folder, ports, writeMarginMs },
+  identity = join(folder, 'clients', user, 'client.pem'),
+) {
+  return async ({ mix, connections, seconds }, onMeasuring) => {
+    const times = [Math.max(1000, mix === 'set' ? writeMarginMs : 0), 1000 * seconds];
+    const args = [identity, mix, connections, ...times, ...ports].map(String);
+    const running = promisify(execFile)(join(folder, '../load'), args);
+    running.child.stdout?.on('data', onMeasuring);
+    const { stdout } = await running;
+    // That work must not fall into the round of another system.
+    if (mix === 'set') await delay(writeMarginMs);
+    return Number(stdout);
+  };
 }
 
 /**
