@@ -161,6 +161,13 @@ test('a priority queue delivers the smallest priority first, also negative ones'
   assert.equal(await outcome(queue.put(0.5, 'x')), 'BadArgumentsError');
 });
 
+test('a delay holds with a clock that has fractions of a millisecond', async () => {
+  const [, zk] = await serverAndClient();
+  const queue = new DelayQueue(zk, '/q', { nowMs: () => 1000.5 });
+  await queue.put({ delayMs: 500 }, 'later');
+  assert.equal(await queue.tryTake(), null);
+});
+
 test('a delay queue delivers nothing before it is due', async () => {
   const [server, zk] = await serverAndClient();
   const nowMs = (): number => 1_700_000_000_000 + server.clock.nowMs();

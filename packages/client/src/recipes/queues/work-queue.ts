@@ -240,7 +240,8 @@ export class DelayQueue extends WorkSource {
     if (!Number.isSafeInteger(delayMs) || delayMs < 0) {
       throw badArgument(`add items to ${this.path}`, 'delayMs', delayMs, 'an integer from 0 on');
     }
-    await this.putItems(`|${toHex(this.#nowMs() + delayMs)}|`, items);
+    // A name has whole milliseconds, and a clock may have fractions.
+    await this.putItems(`|${toHex(Math.ceil(this.#nowMs() + delayMs))}|`, items);
   }
 }
 
