@@ -74,16 +74,16 @@ const seeds = [
   seed('GET /api/v1/history?seconds=60&ensemble'),
   seed('GET /api/v1/export?path=/zookeeper', ['Authorization: digest ann:secret']),
   seed('PUT /api/v1/znodes/', [json, 'If-Match: *'], '{"data":"YQ==","encoding":"base64"}'),
-  seed(
-    'PUT /api/v1/acls/a',
-    [json, 'If-Match: 0'],
-    '{"acl":[{"scheme":"digest","id":"ann:x","permissions":"ra"}]}',
-  ),
   seed('POST /api/v1/undo', [json], '{"path":"/","apply":false,"raise":true}'),
   seed(
     'POST /api/v1/multi',
     [json],
     '[{"op":"create","path":"/a","data":"b"},{"op":"delete","path":"/a","version":0}]',
+  ),
+  seed(
+    'PUT /api/v1/acls/',
+    [json, 'If-Match: 0'],
+    '{"acl":[{"scheme":"world","id":"anyone","permissions":"cdrwa"},{"scheme":"digest","id":"ann:aGFzaA==","permissions":"ra"}]}',
   ),
 ];
 

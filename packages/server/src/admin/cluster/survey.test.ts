@@ -54,18 +54,13 @@ function confirmed(survey: Survey, later: Survey): Promise<Survey> {
 
 test('only voters that serve with a leader allow another one to stop', () => {
   assert.deepEqual(stoppable(surveyOf(['leader', 'follower', 'follower'])), [1, 2, 3]);
-  for (const state of [
-    'looking',
-    'read-only',
-    'unreachable',
-    'unknown',
-    'recovering',
-    'observer',
-  ] as const) {
+  for (const state of ['looking', 'read-only', 'unreachable', 'unknown', 'recovering'] as const) {
     assert.deepEqual(stoppable(surveyOf(['leader', 'follower', state])), [3], state);
   }
+  assert.deepEqual(stoppable(surveyOf(['leader', 'follower', 'observer', 'observer'])), [3, 4]);
   assert.deepEqual(stoppable(surveyOf(['unreachable', 'follower', 'follower'])), []);
-  assert.deepEqual(stoppable(surveyOf(['looking', 'looking', 'recovering', 'observer'])), [3, 4]);
+  const leaderless = surveyOf(['looking', 'looking', 'recovering', 'observer', 'observer']);
+  assert.deepEqual(stoppable(leaderless), [3, 4, 5]);
 });
 
 test('the leader of an earlier epoch does not count', () => {
