@@ -9,8 +9,8 @@ import { openFiles } from '../../support/stored-data.ts';
 
 /* Each side file is refused with the same words if a later release has written it. */
 
-const asText = (text: string): string => `format 3\n${text}`;
-const asJson = (text: string): string => text.replace('{', '{"format":3,');
+const asText = (text: string): string => `format 9\n${text}`;
+const asJson = (text: string): string => text.replace('{', '{"format":9,');
 
 const cases = [
   ['member', 'data/version-2/foreignVoters', asText, 'server zoo.cfg'],
@@ -32,7 +32,7 @@ for (const [example, file, mark, line] of cases) {
     const args = [meerkatPath, ...line.split(' ')];
     const { code, stdout, stderr } = await runProgram(process.execPath, args, { cwd });
     const output = (stdout + stderr).replace(/\s+/g, ' ');
-    assert.match(output, /has format 3, but this release reads format [12]/);
+    assert.match(output, /has format 9, but this release reads format [1-3]/);
     assert.doesNotMatch(stderr, /^ +at /m);
     assert.ok(code, output);
     assert.equal(readFileSync(path, 'utf8'), text);
