@@ -114,7 +114,7 @@ test('a member is added in two runs, votes, and is removed', async (t) => {
   t.after(() => server.close());
   assert.match((await member('add', host)).stdout, /Member 4 \(127.0.0.1\) is a voter/);
   assert.match(await meerkat(ensemble.machine(4), 'shell', 'config'), /^server.4=.*participant/m);
-  assert.match((await member('remove', '4')).stdout, /Member 4 is removed/);
+  assert.match((await member('remove', '4')).stdout, /Member 4 \(127.0.0.1\) is removed/);
   assert.doesNotMatch(
     await meerkat(ensemble.machine(1), 'shell', 'config', '-c'),
     RegExp(`${ports[0]}`),
