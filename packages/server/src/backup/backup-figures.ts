@@ -32,7 +32,7 @@ export function* backupFigures(
 
 /** Yields the findings of the archiver that are no metrics. */
 export function* backupNotes(status: BackupFiles['status']): Generator<[string, number | string]> {
-  // Every visitor sees the status, also one who may not know the znode at which histories differ.
+  // Removes the znode's path from the problem, because the status needs no permission to read.
   const problem = status?.problem?.replace(
     /(?<=has created ).*(?= with the transaction)/s,
     'a znode',
