@@ -21,5 +21,6 @@ export function membersDifference(
   lines: readonly string[],
 ): string | null {
   const there = parseQuorumConfig(lines.join('\n'));
-  return configDifference(ensemble?.members ?? parseQuorumConfig(''), there);
+  // These lines say nothing of groups.
+  return configDifference({ ...(ensemble?.members ?? parseQuorumConfig('')), groups: null }, there);
 }

@@ -11,14 +11,15 @@ import {
   parseQuorumConfig,
   type QuorumConfig,
 } from '../quorum/quorum-config.ts';
+import { type QuorumVerifier, quorumVerifierOf } from '../quorum/quorum-verifier.ts';
 import type { ElectionNotice } from './election-notice.ts';
 
 export class AnnouncedConfigs {
   readonly #onNotice: (notice: ElectionNotice) => void;
   #own: QuorumConfig;
   #ownText: string;
-  /** The voters whose last vote had this member's version, but another list. */
-  readonly #differing = new Set<number>();
+  /** The voters whose last vote had this member's version, but another list, with that list. */
+  readonly #differing = new Map<number, QuorumVerifier>();
 
   constructor(own: QuorumConfig, onNotice: (notice: ElectionNotice) => void) {
     this.#onNotice = onNotice;
@@ -41,6 +42,12 @@ export class AnnouncedConfigs {
   /** Whether a voter has announced another list than this member's. */
   differsAt(sid: number): boolean {
     return this.#differing.has(sid);
+  }
+
+  /** Returns the weight of a candidate in the other list that a voter has announced; else 0. */
+  weightAt(sid: number, candidate: number): number {
+    const list = this.#differing.get(sid);
+    return list !== undefined && isVoter(list.config, candidate) ? list.weightOf(candidate) : 0;
   }
 
   /**
@@ -70,7 +77,7 @@ export class AnnouncedConfigs {
   #compare(sid: number, theirs: QuorumConfig): void {
     const difference = configDifference(this.#own, theirs);
     if (difference === null) return;
-    if (isVoter(this.#own, sid)) this.#differing.add(sid);
+    if (isVoter(this.#own, sid)) this.#differing.set(sid, quorumVerifierOf(theirs, null));
     const text = `the configuration of server ${sid} differs: ${difference}. Use the same server.N lines on all servers`;
     this.#onNotice({ kind: 'other configuration', sid, text });
   }

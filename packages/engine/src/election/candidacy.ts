@@ -78,34 +78,44 @@ export function voteOfReserve(
 }
 
 /**
- * Returns the weight of the candidate that voter `supporter` votes for. A voter without weight is
- * no candidate. But a proposed configuration may give it one, and then needs its vote. A member
- * that has missed that proposal learns of it when a voter with a weight votes for such a candidate.
+ * Returns the weight of a candidate. A voter without weight is no candidate. But a proposed
+ * configuration or another member's list may give it one, and then needs its vote. A member that
+ * knows neither learns of it when a voter with a weight votes for such a candidate.
+ *
+ * @param support the weight of that voter, and that of the candidate in the voter's own list
  */
 export function weightOfCandidate(
   { leader }: Candidate,
-  supporter: number,
+  support: number,
   { current, lastSeen }: QuorumView,
 ): number {
   const isProposed = lastSeen !== null && isVoter(lastSeen.config, leader);
-  const proposedWeight = isProposed ? lastSeen.weightOf(leader) : 0;
-  return current.weightOf(leader) + proposedWeight + current.weightOf(supporter);
+  return current.weightOf(leader) + (isProposed ? lastSeen.weightOf(leader) : 0) + support;
 }
 
 /**
- * Whether a member prefers candidate `a`, which `supporter` votes for, to `b`. One without weight
- * in the current configuration gives way to every candidate with the same history.
+ * Whether member `myId` prefers the candidate of a vote to its own. One without weight in the
+ * current configuration gives way to every candidate with the same history.
+ *
+ * All voters must rank two candidates alike. Lists without a version can differ in their weights,
+ * so there a candidate with support has a weight.
+ *
+ * @param support see `weightOfCandidate`
  */
 export function isPreferred(
-  a: Candidate,
-  b: Candidate,
+  vote: Candidate,
+  support: number,
+  own: Candidate,
+  myId: number,
   view: QuorumView,
-  supporter: number,
 ): boolean {
-  const hasWeight = view.current.weightOf(a.leader) > 0;
-  const isTie = a.peerEpoch === b.peerEpoch && a.zxid === b.zxid;
-  if (isTie && hasWeight !== view.current.weightOf(b.leader) > 0) return hasWeight;
-  return isBetter(a, b, weightOfCandidate(a, supporter, view));
+  const { current } = view;
+  const hasWeight = ({ leader }: Candidate, itsSupport: number): boolean =>
+    current.weightOf(leader) > 0 || (current.config.version === 0 && itsSupport > 0);
+  const isWeighty = hasWeight(vote, support);
+  const isTie = vote.peerEpoch === own.peerEpoch && vote.zxid === own.zxid;
+  if (isTie && isWeighty !== hasWeight(own, current.weightOf(myId))) return isWeighty;
+  return isBetter(vote, own, weightOfCandidate(vote, support, view));
 }
 
 /** Whether a vote is for member `myId`, with more history than it has in round `electionEpoch`. */

@@ -30,7 +30,7 @@ import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs
 import { encodeNotification, type Notification, voteOf } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
 import { supportersOf } from './settled-votes.ts';
-import { type Candidate, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
+import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
 export class FastLeaderElection implements TimerListener {
@@ -122,7 +122,7 @@ export class FastLeaderElection implements TimerListener {
     this.#recentAnswers.clear();
     this.#intervalMs = this.#timing.notificationIntervalMinMs;
     this.#currentVote ??= this.#initialVote();
-    this.#proposal = this.#initialCandidate();
+    this.#proposal = initialCandidate(this.#myId, this.#view, standing);
     this.#waitForVotes();
     this.#sendProposal();
     this.#countVotes();
@@ -317,7 +317,7 @@ export class FastLeaderElection implements TimerListener {
     const lacksDatabase = votingZxid(this.#candidateState) === -1 || zxid === -1;
     if (lacksDatabase || electionEpoch < this.#electionEpoch) return this.#keepWaiting();
     if (electionEpoch > this.#electionEpoch) {
-      const initial = this.#initialCandidate();
+      const initial = initialCandidate(this.#myId, this.#view, this.#candidateState);
       const isTheirsBetter = this.#isBetter(notification, initial, sid);
       // A round that no other member knows is no reason to abandon one that is nearly decided.
       this.#votes.delete(sid);
@@ -332,9 +332,9 @@ export class FastLeaderElection implements TimerListener {
     } else if (isReserveCandidate(this.#proposal)) {
       const proposal = this.#asReserve(this.#proposal, notification, sid);
       if (proposal !== this.#proposal) this.#propose(proposal);
-    } else if (this.#isBetter(this.#proposal, notification) || !this.#votes.has(sid)) {
+    } else if (isBetter(this.#proposal, notification, 1) || !this.#votes.has(sid)) {
       // The sender does not know this member's vote in this round. In Java it waits until the vote
-      // is sent again.
+      // is sent again. Weights do not count here, or two members could answer each other forever.
       this.#sendProposalTo(sid);
     }
     assert(electionEpoch === this.#electionEpoch, 'a proposal counts in its own round');
@@ -522,12 +522,16 @@ export class FastLeaderElection implements TimerListener {
   }
 
   #asReserve(own: Candidate, candidate: Candidate, supporter: number): Candidate {
-    const weight = weightOfCandidate(candidate, supporter, this.#view);
+    const weight = weightOfCandidate(candidate, this.#supportOf(candidate, supporter), this.#view);
     return voteOfReserve(this.#myId, this.#candidateState, own, candidate, weight);
   }
 
-  #isBetter(a: Candidate, b: Candidate, supporter = a.leader): boolean {
-    return isPreferred(a, b, this.#view, supporter);
+  #isBetter(vote: Candidate, own: Candidate, supporter: number): boolean {
+    return isPreferred(vote, this.#supportOf(vote, supporter), own, this.#myId, this.#view);
+  }
+
+  #supportOf({ leader }: Candidate, sid: number): number {
+    return this.#view.current.weightOf(sid) + this.#announcedConfigs.weightAt(sid, leader);
   }
 
   #isQuorum(tracker: QuorumTracker): boolean {
@@ -560,10 +564,6 @@ export class FastLeaderElection implements TimerListener {
     return (
       this.#proposal.zxid !== -1 && this.#asReserve(this.#proposal, vote, vote.leader) === vote
     );
-  }
-
-  #initialCandidate(): Candidate {
-    return initialCandidate(this.#myId, this.#view, this.#candidateState);
   }
 
   #initialVote(): Vote {

@@ -17,7 +17,16 @@ export function configDifference(here: QuorumConfig, there: QuorumConfig): strin
     if (isSameForPeers(ours, theirs)) continue;
     return `server.${id} is ${peerPart(ours)} here and ${peerPart(theirs)} there`;
   }
+  for (const id of ids) {
+    const [ours, theirs] = [groupPart(here, id), groupPart(there, id)];
+    if (ours !== theirs) return `server.${id} is in ${ours} here and in ${theirs} there`;
+  }
   return null;
+}
+
+function groupPart({ groups, weights }: QuorumConfig, id: number): string {
+  const group = groups?.get(id);
+  return group === undefined ? 'no group' : `group ${group} with weight ${weights.get(id) ?? 1}`;
 }
 
 function isSameForPeers(a: QuorumMember, b: QuorumMember): boolean {

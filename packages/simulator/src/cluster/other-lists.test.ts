@@ -18,8 +18,8 @@ class Change {
   #steps = '';
 
   /** Starts the members of the old list. */
-  constructor(old: readonly number[], leader: number) {
-    const ensemble = () => ({ electionHoldMs: 2000 });
+  constructor(old: readonly number[], leader: number, initLimitTicks = 10) {
+    const ensemble = () => ({ electionHoldMs: 2000, initLimitTicks });
     const options = { voters: 7, tickTimeMs: 200, resetMs: 1, config: autocreate, ensemble };
     // The checkers count quorums by a list that does not change by restarts.
     this.cluster = new ScriptedCluster({ ...options, checkers: false });
@@ -37,9 +37,9 @@ class Change {
   }
 
   /** Starts a member with a list, and stops it first if it runs. */
-  restart(id: number, list: readonly number[]): void {
+  restart(id: number, list: readonly number[], weights = ''): void {
     if (this.cluster.member(id).isUp) this.stop(id);
-    this.#start(id, list);
+    this.#start(id, list, weights);
     this.settle();
   }
 
@@ -74,9 +74,9 @@ class Change {
     }
   }
 
-  #start(id: number, list: readonly number[]): void {
+  #start(id: number, list: readonly number[], weights = ''): void {
     const member = this.cluster.member(id);
-    const members = parseQuorumConfig(votersText(list));
+    const members = parseQuorumConfig(`${votersText(list)}\n${weights}`);
     const { config } = member;
     member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
     this.#steps += ` start ${id};`;
@@ -277,4 +277,28 @@ test('lines that keep no quorum of the old ones wait, and say how to go on', () 
   decide(change.cluster, 1, 'accept');
   change.settle();
   change.assertServed([1]);
+});
+
+test('voters agree on a candidate that has a weight in only one of their lists', () => {
+  const change = new Change(five, 4);
+  const weights = 'group.1=1:2:3:4:5\nweight.1=2\nweight.2=2\nweight.5=0';
+  for (const id of [1, 2]) change.restart(id, five, weights);
+  change.stop(3);
+  change.stop(4);
+  change.assertServed([1, 2, 5]);
+});
+
+test('a candidate that is a quorum only of its own list gives up when no voter joins it', () => {
+  const change = new Change(three, 2, 300);
+  change.restart(3, three, 'group.1=1:2:3\nweight.3=5');
+  change.cluster.fabric.obstacles = {
+    onDial: (_, to, port) => (port === quorumPort && to === 'host3' ? 'ECONNREFUSED' : 'open'),
+    onListen: () => null,
+    passes: () => true,
+  };
+  change.stop(2);
+  assert.equal(change.cluster.member(3).replica?.member?.context.joinTimeout.hasFailedToLead, true);
+  change.cluster.fabric.obstacles = null;
+  change.settle();
+  change.assertServed([1, 3]);
 });

@@ -205,6 +205,9 @@ export class LivenessSimulation extends EnsembleWorld {
     const master = members.find(({ id }) => id === masterId) ?? leader;
     if (master === undefined) return true;
     if (master !== leader && !this.#isWell(master)) return false;
+    // A leader that is a quorum alone goes on while its followers wait on forgotten streams.
+    const isAlone = leader !== member && leader?.replica?.member?.view.isQuorum([leader.id]);
+    if (isAlone && this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)) return false;
     return fabric.reaches(member.host, master.host) && fabric.reaches(master.host, member.host);
   }
 

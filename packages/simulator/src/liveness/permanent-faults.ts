@@ -87,6 +87,11 @@ export class PermanentFaults implements Obstacles {
     this.#forgottenMs.set(`${host}:${port}`, this.#world.nowMs());
   }
 
+  /** Whether the streams of all hosts to a port were forgotten at that time or later. */
+  isForgottenSince(port: number, sinceMs: number): boolean {
+    return (this.#forgottenMs.get(`:${port}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
+  }
+
   onDial(from: string, to: string, port: number): ReturnType<Obstacles['onDial']> {
     if (!isMember(from)) return 'open';
     if (this.#unresolved.has(from) || this.#unresolved.has(to)) return 'EAI_AGAIN';
