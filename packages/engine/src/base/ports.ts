@@ -117,7 +117,7 @@ export interface PeerNetwork {
   close(stream: PeerStreamId): void;
   /** Closes a stream at once and drops unsent data. `onPeerClosed` follows as a later event. */
   destroy(stream: PeerStreamId): void;
-  /** Pauses or resumes reading from a stream. */
+  /** Pauses or resumes reading from a stream. The other TLS records of a read still arrive. */
   setReading(stream: PeerStreamId, reading: boolean): void;
   /**
    * Takes back an accepted stream on which another member asks questions. The engine gets no

@@ -232,10 +232,9 @@ export class NodePeerNetwork implements PeerNetwork {
       this.#onEvent();
       stream.events?.onPeerBytes(stream.id, bytes, 0, end);
     };
-    // TLS delivers bytes after a pause, and a handshake may have read ahead: both need Node's
-    // queue.
-    const needsQueue = peer?.isTls === true || stream.socket.readableLength > 0;
-    const socket = needsQueue ? stream.socket : shareReadBuffer(stream.socket);
+    // Bytes that a handshake has read ahead are in Node's queue, and have to come first.
+    const hasReadAhead = stream.socket.readableLength > 0;
+    const socket = hasReadAhead ? stream.socket : shareReadBuffer(stream.socket);
     startReading(socket, { onBytes: deliver, onDrain() {}, onClose() {} });
     // The handshake has written the hello, and the first vote waits until that is sent.
     if (stream.socket.writableLength > 0) this.send(stream.id, new Uint8Array(0), 0, 0);
