@@ -4,7 +4,9 @@ import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import { parseQuorumConfig } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
+import { hasSlowOpenSsl } from '@meerkat/server';
 import { printLine, printNote, runOperation } from '../base/run-operation.ts';
+import { slowTlsText } from '../doctor/checks/configuration.ts';
 import { settingsPath } from '../init/ensemble-record.ts';
 import { valuesOf } from '../init/settings-file.ts';
 import { parseRevision } from '../init/settings-record.ts';
@@ -51,6 +53,7 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
     const directory = readMemberDirectory(path);
     const { id, warnings, settings } = directory;
     for (const warning of warnings) printNote(`Warning: ${warning}`);
+    if (hasSlowOpenSsl()) printNote(`Note: ${slowTlsText('this machine')}.`);
     if (options.restore && !valuesOf(settings).get('backup.store')) {
       throw new Error(`Cannot restore ${path}: its zoo.cfg has no backup.store. Add that key`);
     }

@@ -56,6 +56,17 @@ export function checkAcceptsLoss({ members, ownId }: Survey, isInFile: boolean):
   ];
 }
 
+/** Names the members that a newer Node.js would speed up. Nothing is at risk, so that is ok. */
+export function checkNode({ members }: Survey): Finding[] {
+  const slow = members.filter(({ hasSlowTls }) => hasSlowTls);
+  return slow.length === 0 ? [] : [ok(slowTlsText(namesOf(slow)))];
+}
+
+/** Says what a newer Node.js would gain. `docs/performance.md` has the measurement. */
+export function slowTlsText(owner: string): string {
+  return `the Node.js of ${owner} has OpenSSL 3.0. With Node.js 24 or later, or the single executable, a TLS handshake takes half the time`;
+}
+
 function* wrongIds({ members, own, ownId }: Survey): Generator<Finding> {
   const remedy = 'Write the N of its own server.N line into its file myid, and restart it.';
   for (const { id, name, claimedId, address, ports } of members) {

@@ -22,6 +22,8 @@ export interface MemberAnswers {
   readonly waitText: string | null;
   /** Whether it has told that it runs with `acceptLossAutomatically`. */
   readonly acceptsLoss: boolean;
+  /** Whether it has told that it uses TLS with a slow OpenSSL. */
+  readonly hasSlowTls: boolean;
   readonly version: string | null;
   readonly zxid: number | null;
   /** Its `myid`. */
@@ -49,6 +51,7 @@ export const notAsked: MemberAnswers = {
   failure: null,
   waitText: null,
   acceptsLoss: false,
+  hasSlowTls: false,
   version: null,
   zxid: null,
   claimedId: null,
@@ -94,6 +97,7 @@ export async function askMember(
     failure: null,
     waitText: /^Waiting: (.*)$/m.exec(summary)?.[1] ?? null,
     acceptsLoss: figures.get('meerkat_accepts_loss') === 1,
+    hasSlowTls: figures.get('meerkat_tls_slow_openssl') === 1,
     version,
     zxid,
     claimedId: id === undefined ? null : Number(id),
