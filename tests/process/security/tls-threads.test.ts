@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
+import type { TestContext } from 'node:test';
 import { TLSSocket } from 'node:tls';
+import { serverLimits } from '#packages/server/dist/base/limits.js';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { ask, pki, putFile, TlsServer, watchWorkers } from '../../support/security/tls-server.ts';
@@ -48,6 +50,49 @@ for (const ioThreads of [0, 2]) {
     },
   );
 }
+
+/** Starts a server with `ioThreads=auto`, which takes the machine for a small or a large one. */
+async function startAuto(t: TestContext, ioTlsCoresMin: number) {
+  const before = { ...serverLimits };
+  Object.assign(serverLimits, { ioTlsCoresMin });
+  t.after(() => Object.assign(serverLimits, before));
+  const server = await TlsServer.start(t, { ioThreads: 'auto' });
+  return { server, inThreads: () => server.metric('meerkat_io_thread_connections') };
+}
+
+peerTest('with spare cores, each TLS connection goes to an I/O thread', ['openssl'], async (t) => {
+  const { server, inThreads } = await startAuto(t, 1);
+  await server.session();
+  assert.equal(await inThreads(), 1);
+});
+
+peerTest('without a spare core, a thread gets TLS only after a failure', ['openssl'], async (t) => {
+  const { server, inThreads } = await startAuto(t, Number.POSITIVE_INFINITY);
+  // A health check costs no handshake.
+  assert.equal(await ask(server.dialPlain(server.tlsPort), 'ruok'), '');
+  for (let count = 0; count <= serverLimits.tlsQuiet.unfinishedMax; count++) await server.session();
+  assert.equal(await inThreads(), 0);
+  await server.refuses({}, /certificate/);
+  await server.session();
+  assert.equal(await inThreads(), 1);
+});
+
+peerTest('without a spare core, a thread gets a storm of handshakes', ['openssl'], async (t) => {
+  const { server, inThreads } = await startAuto(t, Number.POSITIVE_INFINITY);
+  const silent = Array.from({ length: serverLimits.tlsQuiet.unfinishedMax + 5 }, () =>
+    server.dialPlain(server.tlsPort),
+  );
+  t.after(() => silent.map((socket) => socket.destroy()));
+  await until('the thread has the surplus', async () => (await inThreads()) === 5);
+  await server.session();
+  assert.equal(await inThreads(), 6);
+});
+
+peerTest('a server says whether its Node.js is slow with TLS', ['openssl'], async (t) => {
+  const server = await TlsServer.start(t);
+  const isSlow = /^3\.0\./.test(process.versions.openssl);
+  assert.equal(await server.metric('meerkat_tls_slow_openssl'), Number(isSlow));
+});
 
 peerTest('a session outlives the I/O thread of its connection', ['openssl'], async (t) => {
   const workers = watchWorkers(t);

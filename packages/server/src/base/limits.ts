@@ -56,6 +56,13 @@ export interface ServerLimits {
   readonly ioHandshakeBatchMs: number;
   /** Number of handshakes that start in such a turn. Each has two long steps. */
   readonly ioHandshakeStartsMax: number;
+  /** Number of cores from which `ioThreads=auto` gives each TLS connection to an I/O thread. */
+  readonly ioTlsCoresMin: number;
+  /**
+   * With fewer cores, the main thread keeps a new TLS connection if it has fewer unfinished
+   * handshakes than this, and none has failed for this time.
+   */
+  readonly tlsQuiet: { readonly unfinishedMax: number; readonly sinceFailureMs: number };
   /** Number of I/O threads for TLS with `ioThreads=auto`. */
   readonly ioTlsThreadsMax: number;
   /** The same for plain connections. */
@@ -312,6 +319,8 @@ export const serverLimits: ServerLimits = {
   tlsPauseMsMax: 2000,
   ioHandshakeBatchMs: 10,
   ioHandshakeStartsMax: 4,
+  ioTlsCoresMin: 3,
+  tlsQuiet: { unfinishedMax: 8, sinceFailureMs: 600_000 },
   ioTlsThreadsMax: 4,
   ioPlainThreadsMax: 16,
   ioMovesPerTurnMax: 10,

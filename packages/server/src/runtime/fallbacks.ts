@@ -1,4 +1,5 @@
 import { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import type { Log } from '../logging/log.ts';
 import { readBufferSymbols, usesStaticBuffer } from './static-buffer-socket.ts';
 
@@ -23,8 +24,11 @@ export class Fallbacks {
     return socket;
   }
 
-  /** Checks the parts that `shareReadBuffer` and `RecordPerFrame` use. Call it once. */
-  checkTls(socket: Socket = new Socket()): void {
+  /** Checks the parts that TLS uses. Call it once. */
+  checkTls(socket: Socket = new TLSSocket(new Socket()).on('error', () => {})): void {
+    if (typeof Reflect.get(socket, '_handle')?.receive !== 'function') {
+      this.#warn('pass a handshake to OpenSSL', 'No TLS connection is accepted');
+    }
     if (readBufferSymbols(socket) === null) {
       this.#warn('decrypt into a shared buffer', 'Each read allocates memory, which is slower');
     }

@@ -102,6 +102,7 @@ test('this Node.js needs no fallback, and one that does is logged once for each'
   missing.checkTls({} as Socket);
   assert.deepEqual(warnings, [
     'Cannot read into a shared buffer',
+    'Cannot pass a handshake to OpenSSL',
     'Cannot decrypt into a shared buffer',
     'Cannot give each reply a TLS record',
   ]);

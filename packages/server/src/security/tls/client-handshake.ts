@@ -38,6 +38,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
   /** Waits for the first byte. The receiver gets only the bytes of an admitted client. */
   listen(receiver: StreamReceiver): void {
     this.#receiver = receiver;
+    this.#host.unfinished.add(this);
     this.#host.deadlines.add(this);
     this.stream.start(this);
     if (this.#hello.length > 0) this.#checkHello();
@@ -53,8 +54,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
   onDrain(): void {}
 
   onClose(): void {
-    this.#phase = 'closed';
-    this.#leaveQueues();
+    this.#end();
     this.#receiver?.onClose();
   }
 
@@ -86,8 +86,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
   /** Closes the connection and reports the reason, unless the handshake has ended. */
   refuse(refusal: Refusal, subject?: string): void {
     if (this.#phase === 'open' || this.#phase === 'closed') return;
-    this.#phase = 'closed';
-    this.#leaveQueues();
+    this.#end();
     this.#host.onRefused(this.address, refusal, subject);
     this.stream.destroy();
   }
@@ -119,7 +118,14 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
     return certificate.hasHost(this.address);
   }
 
+  #end(): void {
+    if (this.#phase === 'handshake') this.#host.onFailed();
+    this.#phase = 'closed';
+    this.#leaveQueues();
+  }
+
   #leaveQueues(): void {
+    this.#host.unfinished.delete(this);
     this.#host.queue.remove(this);
     this.#host.deadlines.remove(this);
   }
@@ -130,6 +136,10 @@ export interface HandshakeHost {
   readonly handshaker: Handshaker;
   readonly queue: HandshakeQueue;
   readonly deadlines: DeadlineQueue<ClientHandshake>;
+  /** The handshakes that may still need processor time. */
+  readonly unfinished: Set<ClientHandshake>;
+  /** A handshake has started, and has ended without an admitted client. */
+  onFailed(): void;
   /** @param subject the name that the client's certificate claims */
   onRefused(address: string, refusal: Refusal, subject: string | undefined): void;
 }

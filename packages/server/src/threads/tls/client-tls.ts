@@ -14,7 +14,11 @@ import { IoThreadPool } from '../io-thread-pool.ts';
 import { usableCoreCount } from '../placement/processor-times.ts';
 import type { RefusedClient, TlsProgram } from './tls-program.ts';
 
-/** Runs the TLS of clients in I/O threads, or in this thread while there is none. */
+/**
+ * Runs the TLS of clients in I/O threads, or in this thread while there is none. A connection
+ * cannot change its thread. Without a core of its own, a thread only adds wake-ups to each request,
+ * so a small machine uses it only for the handshakes that would stall the engine.
+ */
 export class ClientTls implements TlsLayer {
   readonly threads: IoThreadPool<TlsProgram>;
   /** Numbers of refused clients: because the queue was full, and for all other reasons. */
@@ -22,11 +26,14 @@ export class ClientTls implements TlsLayer {
   readonly #endpoint: TlsEndpoint;
   readonly #options: ClientTlsOptions;
   readonly #local: TlsAcceptor;
+  readonly #hasSpareCore: boolean;
 
   constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
     const { clock, config, log, busyTurns } = options;
     this.#endpoint = endpoint;
     this.#options = options;
+    this.#hasSpareCore =
+      config.ioThreads !== 'auto' || usableCoreCount() >= serverLimits.ioTlsCoresMin;
     const queue = new HandshakeQueue(clock, config.tlsHandshakesMax, busyTurns);
     this.#local = new TlsAcceptor(endpoint, queue, clock, (address, refusal, subject) => {
       this.#onRefused({ address, refusal, subject });
@@ -65,10 +72,11 @@ export class ClientTls implements TlsLayer {
   }
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
-    return (
-      this.threads.adopt(socket, { address, received: received.toString('base64') }) ??
-      this.#local.accept(socket, address, received)
-    );
+    const remote =
+      this.#hasSpareCore || !this.#local.isQuiet
+        ? this.threads.adopt(socket, { address, received: received.toString('base64') })
+        : null;
+    return remote ?? this.#local.accept(socket, address, received);
   }
 
   /** Ends the threads. */
