@@ -52,11 +52,11 @@ for (const ioThreads of [0, 2]) {
 }
 
 /** Starts a server with `ioThreads=auto`, which takes the machine for a small or a large one. */
-async function startAuto(t: TestContext, ioTlsCoresMin: number) {
+async function startAuto(t: TestContext, ioTlsCoresMin: number, keys = {}) {
   const before = { ...serverLimits };
   Object.assign(serverLimits, { ioTlsCoresMin });
   t.after(() => Object.assign(serverLimits, before));
-  const server = await TlsServer.start(t, { ioThreads: 'auto' });
+  const server = await TlsServer.start(t, { ioThreads: 'auto', ...keys });
   return { server, inThreads: () => server.metric('meerkat_io_thread_connections') };
 }
 
@@ -73,6 +73,13 @@ peerTest('without a spare core, a thread gets TLS only after a failure', ['opens
   for (let count = 0; count <= serverLimits.tlsQuiet.unfinishedMax; count++) await server.session();
   assert.equal(await inThreads(), 0);
   await server.refuses({}, /certificate/);
+  await server.session();
+  assert.equal(await inThreads(), 1);
+});
+
+peerTest('a port that admits anonymous clients always uses a thread', ['openssl'], async (t) => {
+  const keys = { 'ssl.clientAuth': 'want' };
+  const { server, inThreads } = await startAuto(t, Number.POSITIVE_INFINITY, keys);
   await server.session();
   assert.equal(await inThreads(), 1);
 });

@@ -78,7 +78,7 @@ export class AnnouncedConfigs {
     const difference = configDifference(this.#own, theirs);
     if (difference === null) return;
     if (isVoter(this.#own, sid)) this.#differing.set(sid, quorumVerifierOf(theirs, null));
-    const text = `the configuration of server ${sid} differs: ${difference}. Use the same server.N lines on all servers`;
+    const text = `the configuration of server ${sid} differs: ${difference}. Use the same server.N lines, groups and weights on all servers`;
     this.#onNotice({ kind: 'other configuration', sid, text });
   }
 }

@@ -90,7 +90,7 @@ function* differences({ quorum, members }: Survey): Generator<Finding> {
     if (difference === null) continue;
     yield critical(
       `${member.name} runs with other members: ${difference}`,
-      'Give all members the same server.N lines, and restart the changed ones.',
+      'Give all members the same server.N lines, groups and weights, and restart the changed ones.',
     );
   }
   const { settings } = compareSettings(

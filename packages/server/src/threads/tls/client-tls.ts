@@ -26,14 +26,16 @@ export class ClientTls implements TlsLayer {
   readonly #endpoint: TlsEndpoint;
   readonly #options: ClientTlsOptions;
   readonly #local: TlsAcceptor;
-  readonly #hasSpareCore: boolean;
+  /** Whether this thread may keep connections although an I/O thread runs. */
+  readonly #prefersLocal: boolean;
 
   constructor(endpoint: TlsEndpoint, options: ClientTlsOptions) {
     const { clock, config, log, busyTurns } = options;
     this.#endpoint = endpoint;
     this.#options = options;
-    this.#hasSpareCore =
-      config.ioThreads !== 'auto' || usableCoreCount() >= serverLimits.ioTlsCoresMin;
+    const isSmall = config.ioThreads === 'auto' && usableCoreCount() < serverLimits.ioTlsCoresMin;
+    // An admitted peer can send records without content, which no quota counts.
+    this.#prefersLocal = isSmall && endpoint.settings.clientAuth === 'need';
     const queue = new HandshakeQueue(clock, config.tlsHandshakesMax, busyTurns);
     this.#local = new TlsAcceptor(endpoint, queue, clock, (address, refusal, subject) => {
       this.#onRefused({ address, refusal, subject });
@@ -73,9 +75,9 @@ export class ClientTls implements TlsLayer {
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
     const remote =
-      this.#hasSpareCore || !this.#local.isQuiet
-        ? this.threads.adopt(socket, { address, received: received.toString('base64') })
-        : null;
+      this.#prefersLocal && this.#local.isQuiet
+        ? null
+        : this.threads.adopt(socket, { address, received: received.toString('base64') });
     return remote ?? this.#local.accept(socket, address, received);
   }
 
