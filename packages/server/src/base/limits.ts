@@ -59,10 +59,10 @@ export interface ServerLimits {
   /** Number of cores from which `ioThreads=auto` gives each TLS connection to an I/O thread. */
   readonly ioTlsCoresMin: number;
   /**
-   * With fewer cores, the main thread keeps a new TLS connection if it has fewer unfinished
-   * handshakes than this, and none has failed for this time.
+   * With fewer cores, the main thread keeps new TLS connections, except for these times after it has
+   * had this many unfinished handshakes, or a failed one.
    */
-  readonly tlsQuiet: { readonly unfinishedMax: number; readonly sinceFailureMs: number };
+  readonly tlsQuiet: Readonly<Record<'unfinishedMax' | 'sinceStormMs' | 'sinceFailureMs', number>>;
   /** Number of I/O threads for TLS with `ioThreads=auto`. */
   readonly ioTlsThreadsMax: number;
   /** The same for plain connections. */
@@ -320,7 +320,7 @@ export const serverLimits: ServerLimits = {
   ioHandshakeBatchMs: 10,
   ioHandshakeStartsMax: 4,
   ioTlsCoresMin: 3,
-  tlsQuiet: { unfinishedMax: 8, sinceFailureMs: 600_000 },
+  tlsQuiet: { unfinishedMax: 2, sinceStormMs: 10_000, sinceFailureMs: 600_000 },
   ioTlsThreadsMax: 4,
   ioPlainThreadsMax: 16,
   ioMovesPerTurnMax: 10,

@@ -18,6 +18,7 @@ export class TlsAcceptor implements HandshakeHost {
   readonly unfinished: Set<ClientHandshake> = new Set();
   readonly onRefused: HandshakeHost['onRefused'];
   readonly #clock: Clock;
+  #stormMs = Number.NEGATIVE_INFINITY;
   #failedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -36,13 +37,14 @@ export class TlsAcceptor implements HandshakeHost {
   }
 
   /**
-   * Whether few handshakes are unfinished, and none has failed lately. A storm of clients or an
-   * attack with forged chains ends that after a few handshakes.
+   * Whether no handshake has failed lately, and there have not been many at once. So a storm of
+   * clients, or an attack with forged chains, gets only a few handshakes in this thread.
    */
-  get isQuiet(): boolean {
-    const { unfinishedMax, sinceFailureMs } = serverLimits.tlsQuiet;
-    const hasFailed = this.#clock.monotonicMs() - this.#failedMs < sinceFailureMs;
-    return this.unfinished.size < unfinishedMax && !hasFailed;
+  isQuiet(): boolean {
+    const { unfinishedMax, sinceStormMs, sinceFailureMs } = serverLimits.tlsQuiet;
+    const nowMs = this.#clock.monotonicMs();
+    if (this.unfinished.size >= unfinishedMax) this.#stormMs = nowMs;
+    return nowMs - this.#stormMs >= sinceStormMs && nowMs - this.#failedMs >= sinceFailureMs;
   }
 
   onFailed(): void {

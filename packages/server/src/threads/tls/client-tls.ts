@@ -75,7 +75,7 @@ export class ClientTls implements TlsLayer {
 
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
     const remote =
-      this.#prefersLocal && this.#local.isQuiet
+      this.#prefersLocal && this.#local.isQuiet()
         ? null
         : this.threads.adopt(socket, { address, received: received.toString('base64') });
     return remote ?? this.#local.accept(socket, address, received);
