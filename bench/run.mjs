@@ -54,7 +54,7 @@ Scenarios (default: throughput):
   busy        speed and closed connections of three saturated members, beside the newest release
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
-  report      writes docs/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
+  report      writes docs/internals/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
   --rounds <n>         rounds of each measurement (3)

@@ -173,10 +173,10 @@ test('the list of messages has those of the chosen files, by package', () => {
   assert.match(list, /^print the version$/m);
 });
 
-test('docs/commands.md is up to date with the help texts', async () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/commands.md'), 'utf8');
+test('docs/reference/commands.md is up to date with the help texts', async () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/commands.md'), 'utf8');
   const expected = await renderCommandsPage();
-  assert.ok(page === expected, 'docs/commands.md is out of date: run `npm run generate`');
+  assert.ok(page === expected, 'docs/reference/commands.md is out of date: run `npm run generate`');
 });
 
 test('the compiled WebAssembly module is up to date with its text', async () => {

@@ -8,8 +8,8 @@ import { blocksOfDocument } from './examples/example-blocks.ts';
 import { repositoryRoot } from './harness/paths.ts';
 
 /*
- * Compiles the examples of the pages about the client, and checks the tables of docs/client.md.
- * `process/examples.test.ts` runs those with the fence `ts run`.
+ * Compiles the examples of the pages about the client, and checks the tables of
+ * docs/reference/client.md. `process/examples.test.ts` runs those with the fence `ts run`.
  */
 
 /** Declarations that the examples use. `old-programs.test.ts` reads them from each release. */
@@ -46,10 +46,14 @@ declare global {
 }
 `;
 
-const text = textOf('docs/client.md');
+const text = textOf('docs/reference/client.md');
 
 test('the examples of the pages about the client compile', () => {
-  const countsMin = { 'docs/client.md': 7, 'docs/recipes.md': 11, 'docs/guarantees.md': 1 };
+  const countsMin = {
+    'docs/reference/client.md': 7,
+    'docs/reference/recipes.md': 11,
+    'docs/reference/guarantees.md': 1,
+  };
   const blocks = Object.entries(countsMin).flatMap(([page, countMin]) => {
     const found = blocksOfDocument(page);
     assert.ok(found.length >= countMin, page);
@@ -67,7 +71,7 @@ for (const [file, name] of [
   ['base/limits.ts', 'ClientLimits'],
   ['node/tls-options.ts', 'TlsOptions'],
 ] as const) {
-  test(`docs/client.md has every option of ${name}`, () => {
+  test(`docs/reference/client.md has every option of ${name}`, () => {
     const source = readFileSync(join(repositoryRoot, 'packages/client/src', file), 'utf8');
     const body = new RegExp(`^export interface ${name}\\b[^{]*\\{\\n([\\s\\S]*?)^\\}`, 'm').exec(
       source,
@@ -81,7 +85,7 @@ for (const [file, name] of [
   });
 }
 
-test('docs/client.md has every default of a bound', () => {
+test('docs/reference/client.md has every default of a bound', () => {
   for (const [name, value] of Object.entries(client.defaultLimits)) {
     const row = text.split('\n').find((line) => line.startsWith(`| \`${name}\``)) ?? '';
     const said = /\| ([\d,]+)( [KM]iB)? \|/.exec(row);

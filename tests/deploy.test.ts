@@ -15,10 +15,10 @@ test('the StatefulSet has the configuration of three members', () => {
   assert.equal(replicas, '3');
 });
 
-test('the settings in docs/production.md are together the configuration of three members', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/production.md'), 'utf8');
+test('the settings in docs/reference/manual-set-up.md are the configuration of three members', () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/manual-set-up.md'), 'utf8');
   const blocks = [...page.matchAll(/```properties\n(.*?)```/gs)].map(([, block]) => block);
-  requireMembers(blocks.join(''), 3);
+  requireMembers(blocks[0] ?? '', 3);
 });
 
 test('systemd restarts the long-running units after every exit, without a limit', () => {

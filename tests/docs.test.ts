@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from './harness/paths.ts';
+import { isInHistory, revisionOf } from './support/releases.ts';
 
 /* Checks links, file names and the completeness of lists in the documents. */
 
@@ -73,12 +75,12 @@ test('links from sources, tools and deploy files lead to existing pages and head
 test('docs/README.md lists every page', () => {
   const index = join(repositoryRoot, 'docs/README.md');
   const listed = linksIn(index).map((target) => join(dirname(index), target.replace(/#.*/, '')));
-  const missing = pages().filter((page) => page !== index && !listed.includes(page));
+  const missing = pages().filter((page) => !listed.includes(page));
   assert.deepEqual(missing.map(repositoryPath), []);
 });
 
-test('docs/troubleshooting.md describes all storage errors and exit codes', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/troubleshooting.md'), 'utf8');
+test('docs/reference/log-messages.md describes all storage errors and exit codes', () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/log-messages.md'), 'utf8');
   const errors = sourceOf('packages/engine/src/storage/files/storage-error.ts');
   const kinds = /type StorageErrorKind =([^;]+);/.exec(errors)?.[1]?.match(/\w+(?=')/g) ?? [];
   assert.ok(kinds.length > 5);
@@ -88,14 +90,56 @@ test('docs/troubleshooting.md describes all storage errors and exit codes', () =
   for (const [, code] of codes) assert.ok(page.includes(`\n| ${code} |`), `no word about ${code}`);
 });
 
-test('docs/troubleshooting.md has every reason for which a member looks for a leader again', () => {
-  const page = readFileSync(join(repositoryRoot, 'docs/troubleshooting.md'), 'utf8');
+test('docs/reference/log-messages.md has every reason for which a member looks for a leader again', () => {
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/log-messages.md'), 'utf8');
   const source = sourceOf('packages/server/src/messages/reason-texts.ts');
   const table = /\nconst texts.*?\n\};\n/s.exec(source)?.[0] ?? '';
   const reasons = [...table.matchAll(/^ {2}(\w+): /gm)].map(([, reason]) => reason);
   assert.ok(reasons.length > 20);
   const missing = reasons.filter((reason) => !page.includes(`\`${reason}\``));
   assert.deepEqual(missing, []);
+});
+
+const flatManual = revisionOf('0.4.0');
+
+test('the pages that the messages of 0.4.0 name still lead to their sections', {
+  skip: !isInHistory(flatManual),
+}, () => {
+  const pattern = 'docs/[a-z/-]+\\.md(#[a-z-]+)?';
+  const args = ['grep', '-ohE', pattern, flatManual, '--', ...linkingFolders];
+  const links = execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' }).split('\n');
+  assert.ok(links.length > 20);
+  const broken = links.filter((link) => {
+    const [path = ''] = link.split('#');
+    // A page that has moved as a whole has kept its headings.
+    const moved = link === '' ? [] : linksIn(join(repositoryRoot, path)).slice(0, 1);
+    const places = [link, ...moved.map((to) => link.replace(path, join(dirname(path), to)))];
+    return !places.some((place) => leadsSomewhere(repositoryRoot, place));
+  });
+  assert.deepEqual(broken, []);
+});
+
+test('each alert names its own runbook', () => {
+  const rules = sourceOf('deploy/monitoring/alerts.yaml');
+  const alerts = rules.match(/(?<=- alert: )\w+/g) ?? [];
+  assert.deepEqual(sourceOf('docs/guides/alerts.md').match(/(?<=^## )\w+/gm), alerts);
+  assert.deepEqual(
+    rules.match(/(?<=runbook: docs\/guides\/alerts.md#)\w+/g),
+    alerts.map((name) => name.toLowerCase()),
+  );
+});
+
+test('only the upgrade notes name earlier releases of Meerkat', () => {
+  const naming = pages().filter((page) => /(?<![\d.])0\.[1-4]\.0\b/.test(textOf(page)));
+  assert.deepEqual(naming.map(repositoryPath), ['docs/reference/upgrading.md']);
+});
+
+test('no guide names a script that only a clone has', () => {
+  const naming = filesBelow('docs/guides').filter((page) =>
+    /npm (run|test)/.test(readFileSync(page, 'utf8')),
+  );
+  // The tutorial begins with a clone.
+  assert.deepEqual(naming.map(repositoryPath), ['docs/guides/tutorial.md']);
 });
 
 /** Names of the language in ARCHITECTURE.md. */
@@ -113,9 +157,11 @@ function documents(): string[] {
   return filesBelow('.').filter((file) => file.endsWith('.md'));
 }
 
-/** The Markdown files in `docs/`. */
+/** The pages of the manual. The other files in `docs/` lead from former paths to these. */
 function pages(): string[] {
-  return filesBelow('docs').filter((file) => file.endsWith('.md'));
+  return filesBelow('docs/guides', 'docs/reference', 'docs/internals').filter((file) =>
+    file.endsWith('.md'),
+  );
 }
 
 /** The files in folders of this repository, without installed, built and recorded ones. */
@@ -181,8 +227,9 @@ function textOf(file: string): string {
 /** The anchors of headings, as generated by common repository hosts. */
 function headingsOf(file: string): Set<string> {
   const headings = [...textOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading]) => heading ?? '');
+  const ids = [...textOf(file).matchAll(/<a id="(.+?)">/g)].map(([, id = '']) => id);
   return new Set(
-    headings.map((heading) => {
+    [...headings, ...ids].map((heading) => {
       const plain = heading
         .trim()
         .toLowerCase()

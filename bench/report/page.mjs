@@ -18,7 +18,7 @@ const blocks = { method, behind, ensembles, throughput, floor, costs, tail, foot
 export function writePage(results) {
   /** @type {[string, string][]} */
   const texts = Object.entries(blocks).map(([name, render]) => [name, render(results)]);
-  writeBlocks('docs/performance.md', Object.fromEntries(texts));
+  writeBlocks('docs/internals/performance.md', Object.fromEntries(texts));
   const chart = drawChart('Requests per second of three members', speeds(results.ensembles));
   writeFileSync(join(root, 'docs/images/performance-throughput.svg'), chart);
 }

@@ -1,5 +1,5 @@
-// Measures Meerkat beside the Java server, and writes the figures into docs/performance.md.
-// Linux only.
+// Measures Meerkat beside the Java server, and writes the figures into
+// docs/internals/performance.md. Linux only.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';

@@ -1,5 +1,5 @@
 // Compares the ensemble of `meerkat init` with ZooKeeper and etcd, and writes the figures into
-// docs/performance.md and the READMEs. Linux only.
+// docs/internals/performance.md and the READMEs. Linux only.
 import { buildEtcd } from '../etcd.mjs';
 import { timesOf } from '../process-times.mjs';
 import { compile } from '../programs.mjs';
@@ -52,7 +52,7 @@ ${tableWithRatios(speeds)}
 ${tableOfCosts(speeds)}`;
   console.log(`\n${text}\n`);
   if (names.length < allNames.length || settings.warmUpSeconds === 0) return;
-  writeBlocks('docs/performance.md', { secure: text });
+  writeBlocks('docs/internals/performance.md', { secure: text });
   writeHeadlines(speeds, machine, settings);
 }
 

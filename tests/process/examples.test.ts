@@ -13,8 +13,10 @@ import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 
 const blocks = [
   // `client-documents.test.ts` compiles the other examples of these two pages.
-  ...['docs/client.md', 'docs/recipes.md'].flatMap(blocksOfDocument).filter(({ isRun }) => isRun),
-  ...blocksOfDocument('docs/testing.md'),
+  ...['docs/reference/client.md', 'docs/reference/recipes.md']
+    .flatMap(blocksOfDocument)
+    .filter(({ isRun }) => isRun),
+  ...blocksOfDocument('docs/reference/testing.md'),
   ...blocksOfTables('examples/other-clients.md'),
   ...blocksOfDocument('packages/client/README.md'),
   ...blocksOfPackage('client'),

@@ -15,7 +15,7 @@ import { repositoryRoot } from '../harness/paths.ts';
 import { RunningProgram } from '../harness/running-program.ts';
 
 test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
-  const page = readFileSync(join(repositoryRoot, 'docs/tutorial.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/guides/tutorial.md'), 'utf8');
   const blocks = [...page.matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text = '']) => text);
   const next = (): string => blocks.shift() ?? assert.fail('the page has ended');
 

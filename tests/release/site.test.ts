@@ -76,7 +76,7 @@ peerTest('the search finds documents, the API, and Chinese words', ['chromium'],
   const page = await openPage(t, home);
   await mounted(page);
   for (const [query, path] of [
-    ['semaphores', 'docs/recipes.html'],
+    ['semaphores', 'docs/reference/recipes.html'],
     ['getChildrenWithStat', 'classes/ZooKeeper.html'],
     // From the middle of a sentence.
     ['服务发现', 'zh/getting-started.html'],
@@ -92,7 +92,7 @@ peerTest('pages fit a phone and load nothing from other hosts', ['chromium'], as
   const page = await openPage(t, 'about:blank', { viewport: { width: 360, height: 740 } });
   const origins = new Set<string>();
   page.on('request', (request) => origins.add(new URL(request.url()).origin));
-  for (const path of ['', 'getting-started.html', 'docs/client.html']) {
+  for (const path of ['', 'getting-started.html', 'docs/reference/client.html']) {
     await page.goto(home + path);
     await mounted(page);
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, path);

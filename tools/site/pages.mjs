@@ -1,5 +1,5 @@
 // Turns the repository's Markdown, which is written to be read on a forge, into pages of the site.
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { root } from '../set-up.mjs';
 import { pagesFolder, repositoryUrl, toolsFolder } from './settings.mjs';
@@ -10,15 +10,21 @@ export const contentsFile = 'docs/README.md';
 /** Matches code, which stays as it is, or the target of a link. */
 const codeOrTarget = /^ *```[\s\S]*?^ *```|(`+)[^`][\s\S]*?\1|(?<=\]\()([^()\s]+)(?=\))/gm;
 
-/** Writes the home page, and every document that links lead to from the list of documents. */
+/** Writes the home page, the pages in `docs/`, and every document that their links lead to. */
 export async function writePages() {
-  const files = new Set([contentsFile]);
+  const files = new Set(documentsIn('docs'));
   for (const file of files) {
     if (file.endsWith('.md')) write(pageOf(file), convert(file, files));
     else cpSync(join(root, file), join(pagesFolder, 'public', file));
   }
   write('index.md', `---\n${readFileSync(join(toolsFolder, 'home.yaml'), 'utf8')}---\n`);
   write('public/logo.svg', await consoleLogo());
+}
+
+/** @param {string} folder from the top of the repository */
+function documentsIn(folder) {
+  const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => name.endsWith('.md')).map((name) => posix.join(folder, name));
 }
 
 /**

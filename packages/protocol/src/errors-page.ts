@@ -1,6 +1,6 @@
 import { type ErrorRow, errorTable } from './errors.ts';
 
-/** Generates `docs/errors.md` from the error table. */
+/** Generates `docs/reference/errors.md` from the error table. */
 export function generateErrorsPage(): string {
   return `${head}${errorTable.map(rowText).join('')}`;
 }

@@ -4,13 +4,16 @@ import { test } from 'node:test';
 import { ErrorCode, errorName, errorTable } from './errors.ts';
 import { generateErrorsPage } from './errors-page.ts';
 
-test('docs/errors.md is up to date with the error table', () => {
-  const page = readFileSync(new URL('../../../docs/errors.md', import.meta.url), 'utf8');
+test('docs/reference/errors.md is up to date with the error table', () => {
+  const page = readFileSync(new URL('../../../docs/reference/errors.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| (-?\d+) \| (\w+) \| (.+) \|$/gm)].map(
     ([, code, name, meaning]) => ({ code: Number(code), name, meaning }),
   );
   assert.deepEqual(rows, errorTable);
-  assert.ok(page === generateErrorsPage(), 'docs/errors.md is stale: run `npm run generate`');
+  assert.ok(
+    page === generateErrorsPage(),
+    'docs/reference/errors.md is stale: run `npm run generate`',
+  );
 });
 
 test('ErrorCode and the error table have the same codes', () => {

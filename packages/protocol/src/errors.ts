@@ -1,6 +1,7 @@
 /**
  * The one table of ZooKeeper's error codes (`KeeperException.Code`): wire code, name, and what it
- * means. The server's replies, the client's classes and `docs/errors.md` all come from it.
+ * means. The server's replies, the client's classes and `docs/reference/errors.md` all come from
+ * it.
  */
 export const errorTable: readonly ErrorRow[] = [
   row(0, 'OK', 'The operation succeeded'),

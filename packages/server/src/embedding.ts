@@ -1,7 +1,7 @@
 /*
  * The functions for programs that embed a server. They also give and take the names of earlier
- * releases (docs/upgrading.md#promises-between-versions), which the rest of the server does not
- * know.
+ * releases (docs/reference/upgrading.md#promises-between-versions), which the rest of the server
+ * does not know.
  */
 
 import {

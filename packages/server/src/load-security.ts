@@ -68,7 +68,7 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
 function warnOfOpenPort({ host, port }: ClientPortConfig, log: Log): void {
   if (port === null || host !== null) return;
   log.warn(
-    'clientPort accepts connections without TLS on all interfaces: restrict it with clientPortAddress, or replace it by secureClientPort; see docs/security.md',
+    'clientPort accepts connections without TLS on all interfaces: restrict it with clientPortAddress, or replace it by secureClientPort; see docs/reference/security.md',
   );
 }
 

@@ -1,29 +1,22 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { creatorAllAcl } from '@meerkat/client';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { digestId } from '../../support/clients.ts';
+import { scriptsOf } from '../../support/guides.ts';
 
-/** The shell scripts below a heading of docs/recovery.md, up to the next heading of its level. */
-function recoveryScripts(heading: string): string[] {
-  const page = readFileSync(join(repositoryRoot, 'docs/recovery.md'), 'utf8');
-  const [, below = assert.fail(`the page has no "${heading}"`)] = page.split(`\n${heading}\n`);
-  const [section = ''] = below.split(new RegExp(`^#{2,${heading.indexOf(' ')}} `, 'm'));
-  return section.match(/(?<=```sh\n)[^`]*/g) ?? [];
-}
+const scripts = scriptsOf('guides/recovery.md', 'reference/restore.md');
 
-const standalone = '### A standalone server';
-
-/** Follows one part of docs/recovery.md, as a user without a home directory. */
+/** Follows sections of the manual on plain members, as a user without a home directory. */
 class Reader {
   readonly #blocks: string[];
   readonly #signIn: string;
@@ -33,15 +26,19 @@ class Reader {
     TMPDIR: temporaryDirectory('night'),
   };
 
-  /** @param headings the sections to follow, with their subsections unless these are `skipped` */
-  constructor(headings: readonly string[], { adminUrl = '', skipped = '' } = {}) {
+  constructor(headings: readonly string[], adminUrl = '') {
     this.#env.MEERKAT_ADMIN_URL = adminUrl;
-    const skippedBlocks = skipped === '' ? [] : recoveryScripts(skipped);
-    const blocks = headings
-      .flatMap(recoveryScripts)
-      .filter((each) => !skippedBlocks.includes(each));
+    const blocks = headings.flatMap((heading) =>
+      [...scripts].flatMap(([key, script]) => (key.startsWith(`${heading} `) ? script : [])),
+    );
     this.#signIn = blocks[0]?.startsWith('export') ? (blocks.shift() ?? '') : '';
-    this.#blocks = blocks;
+    // These members have no service, and no key that names their store.
+    this.#blocks = blocks.map((block) =>
+      block
+        .replaceAll('/var/lib/meerkat/', '')
+        .replaceAll(/--at 2026\S+/g, '--at latest --store /mnt/store')
+        .replace('--as', '--store /mnt/store --as'),
+    );
   }
 
   get unreadBlocks(): number {
@@ -77,7 +74,7 @@ function zxidBeside(text: string, output: string): string {
 test('one command backs up a server, and one restores it on an empty disk', async (t) => {
   const server = await ServerProcess.start({ target: 'meerkat' });
   t.after(() => server.kill());
-  const reader = new Reader([standalone]);
+  const reader = new Reader(['A standalone server']);
   const store = temporaryDirectory('store');
   await using app = await EditedTree.open(server, 'deploy:d');
   await app.zk.create('/app/config', 'kept', { parents: 'persistent' });
@@ -114,10 +111,15 @@ test('the commands for the worst night bring back a subtree, a value, and the en
   await ensemble.untilServing();
   await ensemble.start();
   const first = ensemble.member(1);
-  const reader = new Reader(['## Find and repair a wrong change', '## Restore the ensemble'], {
-    adminUrl: `http://127.0.0.1:${adminPort}`,
-    skipped: standalone,
-  });
+  const headings = [
+    'Sign in',
+    'Undo a deletion',
+    'Undo a wrong value',
+    "Read a store or a member's files",
+    'Return a subtree to an earlier time',
+    'Go back to an earlier time',
+  ];
+  const reader = new Reader(headings, `http://127.0.0.1:${adminPort}`);
   await using app = await EditedTree.open(first, 'deploy:d');
   const { zk } = app;
 
@@ -176,7 +178,7 @@ test('the commands for a lost majority continue from the last member, and discar
   const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'meerkat', 'meerkat'] });
   await ensemble.start();
   const [one, two, three] = [ensemble.member(1), ensemble.member(2), ensemble.member(3)];
-  const reader = new Reader(['## A majority has lost its disks']);
+  const reader = new Reader(['A majority has lost its disks', 'Discard the data of a member']);
   await using app = await EditedTree.open(one, 'deploy:d');
   await app.zk.create('/app/config', 'kept', { parents: 'persistent' });
   const before = await app.dump('/app');

@@ -6,7 +6,7 @@ import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { surfaceParts } from './surface/parts.ts';
 import { compare, lostMessage, readRecord, updateCommand, updateRecord } from './surface/record.ts';
 
-/* Compares the public surface with its records: see docs/upgrading.md. */
+/* Compares the public surface with its records: see docs/reference/upgrading.md. */
 
 for (const { name, recordPath, factsOf } of surfaceParts) {
   test(`the public surface agrees with records/${name}.txt`, async () => {

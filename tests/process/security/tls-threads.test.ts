@@ -97,7 +97,7 @@ peerTest('without a spare core, a thread gets a storm of handshakes', ['openssl'
 
 peerTest('a server says whether its Node.js is slow with TLS', ['openssl'], async (t) => {
   const server = await TlsServer.start(t);
-  const isSlow = /^3\.0\./.test(process.versions.openssl);
+  const isSlow = process.versions.openssl.startsWith('3.0.');
   assert.equal(await server.metric('meerkat_tls_slow_openssl'), Number(isSlow));
 });
 

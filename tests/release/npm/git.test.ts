@@ -57,7 +57,11 @@ async function assertWorks(
   );
   const help = await project.run(...variables, ...command, '--help');
   const folder = /It is in (.*), beside/.exec(help.stdout)?.[1] ?? '';
-  for (const file of ['docs/recovery.md', 'conf/standalone.cfg', 'deploy/monitoring/alerts.yaml']) {
+  for (const file of [
+    'docs/guides/recovery.md',
+    'conf/standalone.cfg',
+    'deploy/monitoring/alerts.yaml',
+  ]) {
     assert.ok(existsSync(join(folder, file)), `${file} is in ${folder}`);
   }
   const hint = await server.printed(/Next: (.*)\n/);

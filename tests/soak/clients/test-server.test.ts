@@ -22,30 +22,34 @@ peerTest('a Python program can use meerkat test-server', ['kazoo'], async () => 
 const env = { PATH: [join(repositoryRoot, 'node_modules/.bin'), process.env.PATH].join(delimiter) };
 
 function examplesIn(language: string): string[] {
-  const page = readFileSync(join(repositoryRoot, 'docs/testing.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/testing.md'), 'utf8');
   const blocks = page.matchAll(RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'));
   return [...blocks].map(([, code = '']) => code);
 }
 
-peerTest('the Python example of docs/testing.md passes', ['kazoo-suite'], async () => {
+peerTest('the Python example of docs/reference/testing.md passes', ['kazoo-suite'], async () => {
   const cwd = temporaryDirectory('python-example');
   writeFileSync(join(cwd, 'test_example.py'), examplesIn('python').join(''));
   const { stdout } = await runProgramOk(pythonPath, ['-m', 'pytest'], { cwd, env });
   assert.match(stdout, /\b1 passed/);
 });
 
-peerTest('the Java example of docs/testing.md runs', ['javac', 'zookeeper.jar'], async () => {
-  const cwd = temporaryDirectory('java-example');
-  const [server = '', usage = ''] = examplesIn('java');
-  const printing = usage.replace(/zk\.create\(.*\)/, 'System.out.print($&)');
-  writeFileSync(join(cwd, 'MeerkatServer.java'), server);
-  writeFileSync(
-    join(cwd, 'Example.java'),
-    `import org.apache.zookeeper.*;
+peerTest(
+  'the Java example of docs/reference/testing.md runs',
+  ['javac', 'zookeeper.jar'],
+  async () => {
+    const cwd = temporaryDirectory('java-example');
+    const [server = '', usage = ''] = examplesIn('java');
+    const printing = usage.replace(/zk\.create\(.*\)/, 'System.out.print($&)');
+    writeFileSync(join(cwd, 'MeerkatServer.java'), server);
+    writeFileSync(
+      join(cwd, 'Example.java'),
+      `import org.apache.zookeeper.*;
      class Example { public static void main(String[] args) throws Exception { ${printing} } }`,
-  );
-  const classPath = ['-cp', `${zooKeeperClassPath}${delimiter}.`];
-  await runProgramOk('javac', [...classPath, 'MeerkatServer.java', 'Example.java'], { cwd });
-  const { stdout } = await runProgramOk('java', [...classPath, 'Example'], { cwd, env });
-  assert.equal(stdout, '/app');
-});
+    );
+    const classPath = ['-cp', `${zooKeeperClassPath}${delimiter}.`];
+    await runProgramOk('javac', [...classPath, 'MeerkatServer.java', 'Example.java'], { cwd });
+    const { stdout } = await runProgramOk('java', [...classPath, 'Example'], { cwd, env });
+    assert.equal(stdout, '/app');
+  },
+);

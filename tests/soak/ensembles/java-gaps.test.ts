@@ -20,8 +20,8 @@ import { assertSameTrees } from '../../support/trees.ts';
 
 /*
  * A Java follower before 3.9.3 drops the proposals that wait for its disk when its link ends
- * (docs/differences.md). Only ZOOKEEPER=3.8 has that fault. The reference version shows that the
- * remedies do no harm.
+ * (docs/reference/differences.md). Only ZOOKEEPER=3.8 has that fault. The reference version shows
+ * that the remedies do no harm.
  */
 const peers = ['java', 'zookeeper.jar', 'gcc'] as const;
 

@@ -9,9 +9,9 @@ import { SlowDisk } from '../../support/slow-disk.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
- * Follows docs/migrating.md: replaces three Java members by Meerkat one by one, and back, on the
- * same directories and ports while clients write. Member 1 has a slow disk. No acknowledged write,
- * session, ephemeral node or watch may be lost, also after a restart of all members.
+ * Follows docs/guides/migrating.md: replaces three Java members by Meerkat one by one, and back, on
+ * the same directories and ports while clients write. Member 1 has a slow disk. No acknowledged
+ * write, session, ephemeral node or watch may be lost, also after a restart of all members.
  * ENSEMBLE_KINDS=java restarts Java members instead.
  */
 const replacement: Target = process.env.ENSEMBLE_KINDS === 'java' ? 'java' : 'meerkat';

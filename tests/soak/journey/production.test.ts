@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { peerTest } from '../../harness/peers.ts';
-import { Journey } from '../../support/journey/journey.ts';
+import { Journey, onCallHeadings } from '../../support/journey/journey.ts';
 
 peerTest(
-  'the commands of docs/production.md work from set-up to recovery, and lose no write',
+  'the commands of the guides work from set-up to recovery, and lose no write',
   ['network-namespaces', 'curl', 'bash'],
   async (t) => {
     const journey = new Journey([1, 2, 3, 4, 5, 6, 7]);
@@ -32,12 +32,13 @@ peerTest(
     await step('remove a member', 1, () => journey.removeMember());
     await step('replace a machine, new name', 1, () => journey.replaceMachine());
     await step('restart the voters behind observers', 1, () => journey.restartBehindObservers());
+    await step('change the role of an observer', 1, () => journey.changeRole());
     await step('the new members back up', 1, () => journey.backUp([5, 6]));
     await step('restart the observers at once', 1, () => journey.restartAtOnce([6, 7]));
     await step('rebuild the folder', 1, () => journey.rebuildFolder([2, 3, 5, 6, 7]));
     await step('recover', 2, () => journey.recover([2, 3, 5], [6, 7]));
     await step('restart after the recovery', 2, () => journey.restart([7, 6, 5, 3, 2]));
-    assert.deepEqual([...journey.unused], []);
+    assert.deepEqual(journey.unusedHeadings, [...onCallHeadings, 'Adopt the ensemble']);
   },
   { timeoutMs: 1_800_000 },
 );

@@ -2,7 +2,7 @@ import { peerTest } from '../../harness/peers.ts';
 import { Journey } from '../../support/journey/journey.ts';
 
 peerTest(
-  'an ensemble is set up, watched, backed up and restarted as docs/production.md says',
+  'an ensemble is set up, watched, backed up and restarted as the guides say',
   ['network-namespaces', 'curl', 'bash'],
   async (t) => {
     const journey = new Journey([1, 2, 3]);

@@ -13,7 +13,9 @@ import { Identities } from './access/identities.ts';
 
 const peers = ['java', 'zookeeper.jar', 'openssl'] as const;
 
-/** Meerkat's answers to a client without READ, each with its case in docs/differences.md. */
+/**
+ * Meerkat's answers to a client without READ, each with its case in docs/reference/differences.md.
+ */
 const divergences = {
   setWatches: {
     answer: 'nodeDataChanged .,nodeChildrenChanged .',
@@ -26,10 +28,10 @@ const divergences = {
 };
 
 function assertOnlyListedDifferences(meerkat: AclTable, java: AclTable): void {
-  const page = readFileSync(join(repositoryRoot, 'docs/differences.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/differences.md'), 'utf8');
   const stricter: Record<string, string> = {};
   for (const [operation, { answer, listedAs }] of Object.entries(divergences)) {
-    assert.ok(page.includes(`| ${listedAs} |`), `docs/differences.md lists ${listedAs}`);
+    assert.ok(page.includes(`| ${listedAs} |`), `docs/reference/differences.md lists ${listedAs}`);
     stricter[operation] = answer;
   }
   const expected = [...java].map(

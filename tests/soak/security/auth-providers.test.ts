@@ -11,9 +11,9 @@ import { withServer } from '../../harness/server-process.ts';
 import { digestId } from '../../support/clients.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
-/** Installs the provider of docs/security.md beside a member's zoo.cfg. */
+/** Installs the provider of docs/reference/security.md beside a member's zoo.cfg. */
 function installExample(directory: string): void {
-  const page = readFileSync(join(repositoryRoot, 'docs/security.md'), 'utf8');
+  const page = readFileSync(join(repositoryRoot, 'docs/reference/security.md'), 'utf8');
   writeFileSync(join(directory, 'teams.mjs'), /```js\n(.*?)```/s.exec(page)?.[1] ?? '');
   const owners = ['shop/orders', 'bank/loans'].map((id) => [
     createHash('sha256').update(`token of ${id}`).digest('hex'),

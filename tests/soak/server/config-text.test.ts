@@ -7,7 +7,7 @@ import { Draws } from '../../support/draws.ts';
 /*
  * Java and Meerkat members must print the same content of the config node: with the order of Java's
  * maps and Java's notation of hosts. They must also reject the same texts, except for those in
- * docs/differences.md.
+ * docs/reference/differences.md.
  */
 peerTest(
   'configurations are parsed and printed like by Java',

@@ -19,7 +19,7 @@ export async function disturb(ensemble: Ensemble, untilProgress: Progress): Prom
 }
 
 /**
- * Restarts the members one by one, the leader last, as docs/migrating.md says.
+ * Restarts the members one by one, the leader last, as docs/guides/migrating.md says.
  *
  * @param target replaces the members. Default: they stay what they are
  */

@@ -54,7 +54,7 @@ export function untilValue<T>(
 }
 
 /**
- * Takes a backup, deletes a subtree and restores it, with the commands of docs/recovery.md.
+ * Takes a backup, deletes a subtree and restores it, with the commands of docs/guides/recovery.md.
  *
  * @param whileGone is called before the restore
  */

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '@meerkat/api';
-import { repositoryRoot } from '../../harness/paths.ts';
+
 import { until } from '../../harness/until.ts';
+import { scriptsOf } from '../guides.ts';
 import { hasPackage, Machines, operator } from './machines.ts';
 
 /** The answer of the application to a command. */
@@ -19,41 +20,70 @@ interface WriterReport {
   readonly zxid?: string;
 }
 
-/**
- * Follows `docs/production.md`, the replacements of `docs/recovery.md`, and the adoption. Each
- * method runs the commands of a section as they are printed.
- */
+/** The guides for an ensemble on machines. Others have tests of their own. */
+const guides =
+  'production backup monitoring security maintenance troubleshooting recovery migrating'
+    .split(' ')
+    .map((name) => `guides/${name}.md`);
+
+/** The sections that `on-call.test.ts` follows. */
+export const onCallHeadings: readonly string[] = [
+  'Turn the backup on',
+  'Encrypt the backup',
+  'Check the backup',
+  'Remove a user',
+  'Move the leader',
+  'A client takes too much',
+  'A lock is not released',
+  'A session has ended',
+  'Undo a wrong value',
+  'Return a subtree to an earlier time',
+  'A majority has lost its disks',
+  'Discard the data of a member',
+  'Go back to an earlier time',
+];
+
+/** Follows the guides. Each method runs the commands of a section as they are printed. */
 export class Journey {
   readonly machines: Machines;
-  /** The scripts that have not been run, as `heading index`. */
-  readonly unused: Set<string>;
-  readonly #scripts = manualScripts();
+  readonly #scripts = scriptsOf(...guides);
+  /** The keys of the scripts that have not been run. */
+  readonly #unused = new Set(this.#scripts.keys());
   /** The variables that the operator has exported. */
-  readonly #exported: Record<string, string> = {};
+  readonly exported: Record<string, string> = {};
   #askWriter: (command: string) => Promise<WriterReport> = () => assert.fail('it has not started');
   #writes = 0;
 
   /** @param ids all members that the ensemble will ever have */
   constructor(ids: readonly number[]) {
     this.machines = new Machines(ids);
-    this.unused = new Set([...this.#scripts.keys()].filter((key) => !key.startsWith('Adopt')));
   }
 
-  /** Sets up three members, and starts the application. */
-  async setUp(): Promise<void> {
-    await this.#follow(operator, 'Create the files');
-    const waiting = await this.#setUpMachine(1);
+  /** The headings with scripts that have not been run. */
+  get unusedHeadings(): string[] {
+    return [...new Set([...this.#unused].map((key) => key.replace(/ \d+$/, '')))];
+  }
+
+  /**
+   * Sets up three members, and starts the application.
+   *
+   * @param prepare changes the folder before that
+   */
+  async setUp(prepare = async () => {}): Promise<void> {
+    await this.follow(operator, 'Create the files');
+    await prepare();
+    const waiting = await this.setUpMachine(1);
     assert.match(waiting, /new ensemble/i);
     assert.doesNotMatch(waiting, /accept-loss/);
-    await Promise.all([2, 3].map((id) => this.#setUpMachine(id)));
-    const [exports = ''] = this.#script('Connect').split('\n');
+    await Promise.all([2, 3].map((id) => this.setUpMachine(id)));
+    const [exports = ''] = this.script('Connect').split('\n');
     const path = await this.machines.run(
       operator,
       `${exports}\nprintenv MEERKAT_CLIENT_CONFIGURATION`,
     );
-    this.#exported.MEERKAT_CLIENT_CONFIGURATION = path.trim();
+    this.exported.MEERKAT_CLIENT_CONFIGURATION = path.trim();
     await this.untilHealthy([1, 2, 3]);
-    await this.#follow(operator, 'Connect');
+    await this.follow(operator, 'Connect');
     await this.startWriter('cluster/clients/orders');
   }
 
@@ -73,7 +103,9 @@ export class Journey {
 
   /** Every member names the application as the holder of its lock, and as an author. */
   async watch(): Promise<void> {
-    assert.match(await this.#follow(operator, 'Watch'), /CN=orders.*^meerkat_state/ms);
+    assert.match(await this.follow(operator, 'Check the health'), /All 3 members serve/);
+    assert.match(await this.follow(operator, 'Collect metrics'), /^meerkat_state/m);
+    assert.match(await this.run(operator, 'meerkat sessions'), /CN=orders/);
     for (const id of [1, 2, 3]) {
       const output = await this.machines.run(id, 'meerkat status && meerkat locks');
       assert.match(output, /\/orders.*CN=orders/s);
@@ -84,7 +116,7 @@ export class Journey {
 
   /** The key alone gives a current backup with a drill, and the doctor is content. */
   async backUp(ids: readonly number[], asked: number = operator): Promise<void> {
-    await this.#untilBackedUp();
+    await this.untilBackedUp();
     await this.#askWriter('resume');
     const expected =
       /backup is \d.{0,12} old\. Its last drill passed \d.{0,12} ago\.(?! No archiver)/;
@@ -97,18 +129,18 @@ export class Journey {
       },
       { deadlineMs: 180_000, detail: () => status },
     );
-    for (const id of ids) await this.#follow(id, 'Watch', 1);
+    for (const id of ids) await this.follow(id, 'Check each member');
   }
 
   /** A repetition restarts a member only for a changed setting, and refuses another directory. */
   async repeatSetUp(): Promise<void> {
     const repeat = async (id: number, expected: RegExp, isRestarted: boolean): Promise<void> => {
       const before = this.machines.pidOf(id, 'meerkat');
-      assert.match(await this.#setUpMachine(id), expected);
+      assert.match(await this.setUpMachine(id), expected);
       assert.equal(this.machines.pidOf(id, 'meerkat') !== before, isRestarted);
     };
     await repeat(1, /^Member 1 .* needs no restart/, false);
-    await this.#follow(operator, 'Change settings, or renew certificates');
+    await this.follow(operator, 'Renew certificates');
     for (const id of [1, 2, 3]) {
       await repeat(id, /Updated member.pem.*needs no restart/s, false);
       appendFileSync(this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`), 'syncLimit=6\n');
@@ -122,7 +154,7 @@ export class Journey {
       /Cannot restart member 1 safely/,
     );
     assert.match(await this.#try(operator, 'meerkat member remove 2'), /First start.*member 3/);
-    await this.#setUpMachine(3);
+    await this.setUpMachine(3);
     for (const id of [1, 2])
       await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
   }
@@ -131,22 +163,22 @@ export class Journey {
   async shareFolder(): Promise<void> {
     const ids = [1, 2, 3];
     await this.machines.run(operator, 'cp -r cluster laptop');
-    await this.machines.run(operator, 'meerkat init --add-user billing=/billing cluster');
+    await this.follow(operator, 'Add a user');
     for (const id of ids) {
       appendFileSync(
         this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`),
         'backup.keep=forever\n',
       );
+      this.#copy(id, id);
     }
-    this.#copy(1, 1);
-    const plan = await this.#follow(1, 'Change settings, or renew certificates', 1);
-    assert.match(plan, /backup.keep: not set -> "forever"\nMember 1 would restart/);
-    for (const output of await Promise.all(ids.map((id) => this.#setUpMachine(id)))) {
+    const changes = await Promise.all(ids.map((id) => this.follow(id, 'Change a setting', 1)));
+    for (const output of changes) {
+      assert.match(output, /backup.keep: not set -> "forever"\nMember \d would restart/);
       assert.match(output, /has restarted, and serves/);
     }
     this.#copy(1, 1, 'laptop');
     assert.match(await this.#try(1, 'meerkat set-up zk1'), /would take later changes back/);
-    const update = this.#script('Share the folder').replace('cluster', 'laptop');
+    const update = this.script('Change a setting').replace('cluster', 'laptop');
     assert.match(await this.machines.run(operator, update), /backup.keep.*Users: orders, billing/s);
     await this.machines.run(operator, 'meerkat init --renew laptop');
     assert.ok(existsSync(this.machines.path(operator, 'home/laptop/clients/billing/client.pem')));
@@ -162,7 +194,7 @@ export class Journey {
     const [own, there] = [operator, member].map((id) => this.machines.path(id, 'home/cluster'));
     assert.ok(own !== undefined && there !== undefined);
     const rebuild = async (): Promise<string> => {
-      const output = await this.#follow(member, 'Rebuild a lost folder');
+      const output = await this.follow(member, 'Rebuild a lost folder');
       // The application keeps its own files.
       cpSync(join(own, 'clients/orders'), join(there, 'clients/orders'), { recursive: true });
       rmSync(own, { recursive: true });
@@ -171,14 +203,14 @@ export class Journey {
     };
     cpSync(join(own, 'authority'), join(there, 'authority'), { recursive: true });
     assert.match(await rebuild(), /have new keys/);
-    for (const id of ids) assert.match(await this.#setUpMachine(id), /needs no restart/);
+    for (const id of ids) assert.match(await this.setUpMachine(id), /needs no restart/);
     assert.match(await rebuild(), /If authority is lost too/);
     for (const step of [1, 2, 3]) {
       const run = await this.#untilWaiting(
-        'meerkat init --new-authority cluster',
+        this.script('Replace the authorities'),
         `Step ${step} of`,
       );
-      await Promise.all(ids.map((id) => this.#setUpMachine(id)));
+      await Promise.all(ids.map((id) => this.setUpMachine(id)));
       assert.match(await run.output, /is done on all members.*exit 0$/s);
     }
     assert.ok(existsSync(join(own, 'clients/billing/client.pem')));
@@ -186,12 +218,12 @@ export class Journey {
 
   /** Adopts an ensemble whose members run as the service, and gives it a backup. */
   async adopt(ids: readonly number[]): Promise<void> {
-    assert.match(await this.#follow(1, 'Adopt the ensemble'), /reconfigEnabled.*superDigest/);
+    assert.match(await this.follow(1, 'Adopt the ensemble'), /reconfigEnabled.*superDigest/);
     renameSync(this.machines.path(1, 'home/cluster'), this.machines.path(operator, 'home/cluster'));
     for (const id of ids) this.#copy(id, id);
-    const setUps = ids.map((id) => this.#follow(id, 'Adopt the ensemble', 1));
+    const setUps = ids.map((id) => this.follow(id, 'Adopt the ensemble', 1));
     for (const output of await Promise.all(setUps)) assert.match(output, /has restarted/);
-    await this.#follow(operator, 'Adopt the ensemble', 2);
+    await this.follow(operator, 'Adopt the ensemble', 2);
   }
 
   /** Deletes a subtree of the application, and gets it back. */
@@ -207,10 +239,10 @@ export class Journey {
       'create /orders/archive/a kept',
       'deleteall /orders/archive',
     );
-    assert.match(
-      await this.#follow(machine, 'Undo a deletion'),
-      /deleted .* 1 below.*(CN=admin|super)/,
-    );
+    const deletion = /deleted .* 1 below.*(CN=admin|super)/;
+    assert.match(await this.follow(machine, 'Undo a deletion', 1), deletion);
+    const undo = this.script('Undo a deletion').replaceAll('/billing', '/orders/archive');
+    assert.match(await this.run(machine, undo), deletion);
     assert.match(await shell('get /orders/archive/a'), /^kept$/m);
   }
 
@@ -218,7 +250,7 @@ export class Journey {
   async restart(ids: readonly number[]): Promise<void> {
     for (const id of ids) {
       const before = this.machines.pidOf(id, 'meerkat');
-      await this.#follow(id, 'Restart the members');
+      await this.follow(id, 'Restart the members');
       assert.notEqual(this.machines.pidOf(id, 'meerkat'), before);
     }
   }
@@ -230,19 +262,19 @@ export class Journey {
 
   /** Gives member 1 an empty data directory, or a new machine with the same name. */
   async replaceAtSameHost(lost: 'disk' | 'machine'): Promise<void> {
-    await this.#follow(1, 'Replace a disk');
+    await this.follow(1, 'Replace a disk');
     const paths = lost === 'disk' ? '/var/lib/meerkat/data' : '/var/lib/meerkat /etc/default';
     await this.machines.run(1, `rm -r ${paths}`);
-    const { output } = await this.#untilWaiting(this.#script('Replace a disk', 1));
+    const { output } = await this.#untilWaiting(this.script('Replace a disk', 1));
     this.#copy(1, 1);
-    await this.#follow(1, 'Replace a disk', 2);
+    await this.follow(1, 'Replace a disk', 2);
     assert.match(await output, /Member 1 has caught up/);
     await this.untilHealthy([1, 2, 3]);
   }
 
   /** Adds member 4. The command is interrupted while it waits, and repeated when it is done. */
   async addMember(): Promise<void> {
-    const script = this.#script('Add a member');
+    const script = this.script('Add a member');
     const first = await this.#untilWaiting(script);
     assert.match(await this.#try(operator, script), /another meerkat member uses/);
     assert.match(await this.#try(operator, 'meerkat status'), /zk4 is being added/);
@@ -254,8 +286,8 @@ export class Journey {
   }
 
   async removeMember(): Promise<void> {
-    await this.#follow(operator, 'Remove a member');
-    await this.#follow(4, 'Remove a member', 1);
+    await this.follow(operator, 'Remove a member');
+    await this.follow(4, 'Remove a member', 1);
     await this.untilHealthy([1, 2, 3]);
   }
 
@@ -265,23 +297,23 @@ export class Journey {
       /leads/.test(await this.#try(1, 'meerkat step-down --to 1')),
     );
     assert.match(
-      await this.#join(this.#script('Replace a machine'), 5),
+      await this.#join(this.script('Replace a machine'), 5),
       /Member 1 \(zk1.example\) is removed/,
     );
-    await this.#follow(1, 'Remove a member', 1);
+    await this.follow(1, 'Remove a member', 1);
     await this.untilHealthy([2, 3, 5]);
   }
 
   /** Replaces member 1 of an adopted ensemble by member 4. */
   async replaceAdopted(): Promise<void> {
-    const script = this.#script('Replace a machine').replace('zk5', 'zk4');
+    const script = this.script('Replace a machine').replace('zk5', 'zk4');
     assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
-    await this.#follow(1, 'Remove a member', 1);
+    await this.follow(1, 'Remove a member', 1);
   }
 
   /** Moves the application to the observers 6 and 7. It notices no restart of the voters. */
   async restartBehindObservers(): Promise<void> {
-    const script = this.#script('Serve clients from observers');
+    const script = this.script('Serve clients from observers');
     for (const id of [6, 7]) await this.#join(script.replace('zk6', `zk${id}`), id);
     await this.untilHealthy([2, 3, 5, 6, 7]);
     await this.#askWriter('move');
@@ -292,11 +324,25 @@ export class Journey {
     assert.equal((await this.#askWriter('resume')).disconnects, disconnects);
   }
 
+  /** Lets observer 6 vote, and makes it an observer again. */
+  async changeRole(): Promise<void> {
+    const script = this.script('Turn an observer into a voter');
+    for (const role of ['participant', 'observer']) {
+      await this.run(operator, script.replace('participant', role));
+      await until(`member 6 is a ${role}`, async () => {
+        const { members } = await this.untilHealthy([2, 3, 5, 6, 7]);
+        return members.find(({ id }) => id === '6')?.voter === (role === 'participant');
+      });
+      const file = readFileSync(this.machines.path(operator, 'home/cluster/zk7/zoo.cfg'), 'utf8');
+      assert.equal(/^server.6=.*:observer/m.test(file), role === 'observer');
+    }
+  }
+
   /** Loses all files of all members, restores the voters, and waits until the backup continues. */
   async recover(voters: readonly number[], observers: readonly number[]): Promise<void> {
     const ids = [...voters, ...observers];
     // The last seconds are never in a backup, so the application waits for them.
-    await this.#untilBackedUp();
+    await this.untilBackedUp();
     const [first = 0, ...others] = voters;
     const lose = (id: number) =>
       this.machines.run(id, 'systemctl disable --now meerkat; rm -r /var/lib/meerkat');
@@ -312,16 +358,16 @@ export class Journey {
     await this.machines.run(restored, 'rm -r /var/lib/meerkat');
     await lose(first);
     // An operator who forgets the restore gets no empty ensemble.
-    for (const output of await Promise.all(voters.map((id) => this.#setUpMachine(id)))) {
+    for (const output of await Promise.all(voters.map((id) => this.setUpMachine(id)))) {
       assert.match(output, /founds no ensemble.*set-up <directory> --restore/s);
     }
     await this.#askWriter('resume');
     for (const id of observers) this.#copy(id, id);
-    const outputs = await Promise.all(ids.map((id) => this.#follow(id, 'Recover')));
+    const outputs = await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
     assert.equal(outputs.filter((output) => /^restored to /m.test(output)).length, 1);
     await this.untilHealthy(ids);
     await this.checkWrites(2);
-    await this.#untilBackedUp();
+    await this.untilBackedUp();
     await this.#askWriter('resume');
   }
 
@@ -343,7 +389,7 @@ export class Journey {
   /** Returns the ensemble as the operator sees it, once it has these members and all serve. */
   untilHealthy(ids: readonly number[]): Promise<Cluster> {
     return until(`the members ${ids.join()} are healthy`, async () => {
-      const { stdout } = await this.machines.try(operator, 'meerkat status --json', this.#exported);
+      const { stdout } = await this.machines.try(operator, 'meerkat status --json', this.exported);
       const cluster = JSON.parse(stdout || '{}') as Partial<Cluster>;
       const isWell = ['healthy', 'slow'].includes(cluster.health?.state ?? '');
       const present = cluster.members?.map(({ id }) => id).sort();
@@ -351,9 +397,9 @@ export class Journey {
     });
   }
 
-  async #setUpMachine(id: number): Promise<string> {
+  async setUpMachine(id: number): Promise<string> {
     this.#copy(id, id);
-    const output = await this.#follow(id, 'Set up each machine');
+    const output = await this.follow(id, 'Set up each machine');
     assert.ok(existsSync(this.machines.path(id, 'run/meerkat.enabled')));
     assert.equal(existsSync(this.machines.path(id, 'etc/systemd')), !hasPackage(id));
     return output;
@@ -369,7 +415,7 @@ export class Journey {
   /** Runs a command of `meerkat member`, and sets the new machine up while that waits. */
   async #join(script: string, id: number): Promise<string> {
     const { output } = await this.#untilWaiting(script);
-    await this.#setUpMachine(id);
+    await this.setUpMachine(id);
     assert.match(await output, /\nexit 0$/);
     return output;
   }
@@ -393,44 +439,35 @@ export class Journey {
     return stdout + stderr;
   }
 
-  /** Pauses the application, and waits until the store has its last write. */
-  async #untilBackedUp(): Promise<void> {
+  /** Pauses the application, and waits until the store has its last write. Returns its zxid. */
+  async untilBackedUp(): Promise<string> {
     const { zxid = '' } = await this.#askWriter('pause');
-    const show = `meerkat show /orders --at 0x${BigInt(zxid).toString(16)} --store /mnt/backup/zk`;
+    const last = `0x${BigInt(zxid).toString(16)}`;
+    const show = `meerkat show /orders --at ${last} --store /mnt/backup/zk`;
     await until('the store has the last write', async () => {
-      return (await this.machines.try(operator, `sleep 1; ${show}`)).code === 0;
+      return (await this.machines.try(operator, `sleep 1; ${show}`, this.exported)).code === 0;
     });
+    return last;
   }
 
-  /** Runs a script of a section. The page's example of a member's directory is zk1. */
-  #follow(machine: number, heading: string, index = 0): Promise<string> {
-    const script = this.#script(heading, index).replace('set-up zk1', `set-up zk${machine}`);
+  /** Runs a script of a section, with this machine in place of zk1, and `id` for its zxids. */
+  follow(machine: number, heading: string, index = 0, id = '$&'): Promise<string> {
+    const script = this.script(heading, index).replaceAll('set-up zk1', `set-up zk${machine}`);
+    return this.run(machine, script.replaceAll(/0x\w+/g, id));
+  }
+
+  /** Runs a script that must succeed. The operator has the exported variables. */
+  run(machine: number, script: string): Promise<string> {
     return this.machines.run(machine, script, this.#variables(machine));
   }
 
   #variables(machine: number): Record<string, string> {
-    return machine === operator ? this.#exported : {};
+    return machine === operator ? this.exported : {};
   }
 
-  #script(heading: string, index = 0): string {
+  script(heading: string, index = 0): string {
     const key = `${heading} ${index}`;
-    this.unused.delete(key);
+    this.#unused.delete(key);
     return this.#scripts.get(key) ?? assert.fail(`the manual has no script "${key}"`);
   }
-}
-
-/** The shell scripts of the pages, by their heading and their index below it. */
-function manualScripts(): Map<string, string> {
-  const sectionsOf = (page: string): string[] =>
-    readFileSync(join(repositoryRoot, 'docs', page), 'utf8').split(/^##+ /m);
-  const replacements = sectionsOf('recovery.md').filter((text) => text.startsWith('Replace a '));
-  const adoption = sectionsOf('migrating.md').filter((text) => text.startsWith('Adopt '));
-  const entries = [...sectionsOf('production.md'), ...replacements, ...adoption].flatMap(
-    (section) => {
-      const heading = section.slice(0, section.indexOf('\n'));
-      const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)];
-      return blocks.map(([, script = ''], index) => [`${heading} ${index}`, script] as const);
-    },
-  );
-  return new Map(entries);
 }

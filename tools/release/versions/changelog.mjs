@@ -46,7 +46,7 @@ export function addRelease(text, version, date) {
 
 /**
  * Lists the versions that a release with these notes may have
- * (docs/upgrading.md#promises-between-versions).
+ * (docs/reference/upgrading.md#promises-between-versions).
  * @param {string} previous
  * @param {string} notes
  * @returns {string[]} the lowest first

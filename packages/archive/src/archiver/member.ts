@@ -37,7 +37,7 @@ export interface MemberHistory {
 
 /** A new line would make the empty tree the latest state of the store. */
 export const emptyStartRemedy: string =
-  'If the ensemble has started with an empty tree, restore it: see docs/recovery.md#the-ensemble-has-started-empty. ' +
+  'If the ensemble has started with an empty tree, restore it: see docs/guides/recovery.md#the-ensemble-has-started-empty. ' +
   'If it is meant to be a new ensemble, give it another store.';
 
 const newLineRemedy =

@@ -7,7 +7,7 @@ Run it on the machine of a server whose log asks for it. The server may be runni
 
 Without --discard, the data of this server is declared good enough: it is trusted although
 transactions may be missing, and voters that have lost their data count in the next election.
-Writes that only absent members have are lost. See docs/recovery.md#a-majority-has-lost-its-disks.
+Writes that only absent members have are lost. See docs/guides/recovery.md#a-majority-has-lost-its-disks.
 
 Examples:
   meerkat accept-loss /etc/meerkat/zoo.cfg

@@ -45,7 +45,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   const target = join(folder, versionDirectory);
   if (existsSync(target)) {
     throw new ArchiveError(
-      `${target} exists. Name a new folder, or restore the server: docs/recovery.md#restore-the-ensemble.`,
+      `${target} exists. Name a new folder, or restore the server: docs/guides/recovery.md#restore-the-ensemble.`,
     );
   }
   observePhases(terminalProgress());
@@ -64,7 +64,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
     return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
   printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
   printLine(
-    `It has the old sessions and zxids. To serve the old clients, restore the ensemble: docs/recovery.md#restore-the-ensemble.`,
+    `It has the old sessions and zxids. To serve the old clients, restore the ensemble: docs/guides/recovery.md#restore-the-ensemble.`,
   );
 }
 

@@ -15,5 +15,7 @@ export function manualFolder(): string | undefined {
   ) {
     folders.push(dirname(path));
   }
-  return [...folders, debianFolder].find((folder) => existsSync(join(folder, 'docs/recovery.md')));
+  return [...folders, debianFolder].find((folder) =>
+    existsSync(join(folder, 'docs/guides/recovery.md')),
+  );
 }

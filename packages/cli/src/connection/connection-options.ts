@@ -26,7 +26,7 @@ export function dropUntypedAddresses(command: Command): void {
 
 /** Explains the defaults, for the help of a command. */
 export const connectionHelp: string = `Without options, the ensemble is that of MEERKAT_SERVER, MEERKAT_CLIENT_CONFIGURATION or a default
-client.properties: see docs/shell.md#name-an-ensemble-and-an-identity.`;
+client.properties: see docs/reference/shell.md#name-an-ensemble-and-an-identity.`;
 
 /** Explains the defaults and how to sign in, for the help of a command. */
 export const signInHelp: string = `${connectionHelp}

@@ -7,7 +7,7 @@ import type { DoctorOptions } from './run-doctor.ts';
 
 const help = `
 Changes nothing. The checks of disks, data and backups need the zoo.cfg of a member on this
-machine. Exit status: 0 no findings, 1 warnings, 2 act now. See docs/troubleshooting.md#the-doctor.
+machine. Exit status: 0 no findings, 1 warnings, 2 act now. See docs/reference/log-messages.md#the-doctor.
 ${signInHelp}
 
 Examples:

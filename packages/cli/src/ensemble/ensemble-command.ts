@@ -9,7 +9,7 @@ after one second, so you can kill one and watch how clients behave. A member is 
 when it failed to start three times in a row or cannot use its configuration or data.
 
 The data is kept, and the same command uses it again. For an ensemble on several machines,
-see docs/production.md.
+see docs/guides/production.md.
 
 A folder of meerkat init runs with its certificates, users and number of members; --members and
 --observers do not apply. Its data is kept in the subdirectory local.

@@ -359,6 +359,6 @@ function isNewest(cert: string, trusted: string): boolean {
 function requireOwnAuthorities({ members }: Manifest): void {
   if (!members[0]?.adopted) return;
   throw new InitError(
-    'Cannot change users or certificates: this ensemble was adopted, and the folder has no authorities. See docs/security.md for certificates and users of your own',
+    'Cannot change users or certificates: this ensemble was adopted, and the folder has no authorities. See docs/reference/security.md for certificates and users of your own',
   );
 }

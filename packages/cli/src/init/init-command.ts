@@ -6,7 +6,7 @@ import type { InitOptions } from './run-init.ts';
 const help = `
 Writes a directory for each member and each user. All ports require TLS and a certificate, only
 the users can access /, and the audit log is on. The user admin is the superuser. An existing
-folder is never overwritten. See docs/security.md.
+folder is never overwritten. See docs/guides/production.md.
 
 A user is a name, or name=/subtree to confine it there. --remove-user blocks it at once.
 

@@ -42,7 +42,7 @@ export async function updateFolder(
   const isBehind = stored !== null && revisionOf(stored.manifest) > revisionOf(own);
   if (isBehind && stored.trust !== trustHash(folder.trusted(own, 'members'))) {
     throw new InitError(
-      `Cannot use ${folder.path}: another copy of it has replaced the authorities since. Use that copy, or see docs/production.md#rebuild-a-lost-folder`,
+      `Cannot use ${folder.path}: another copy of it has replaced the authorities since. Use that copy, or see docs/guides/maintenance.md#rebuild-a-lost-folder`,
     );
   }
   const users =

@@ -86,7 +86,7 @@ export function checkQuorum(
     staying.length >= needed
       ? `First start, replace or remove ${down.map((id) => `member ${id}`).join(' and ')}`
       : leaving === undefined
-        ? 'See docs/production.md#change-the-members'
+        ? 'See docs/guides/maintenance.md#change-the-members'
         : 'Add the new member first, then remove the old one';
   throw new Error(
     `Cannot change the members: the new quorum would be ${needed} of ${count} voters, and only ${staying.length - down.length} of them would be serving. ${remedy}`,

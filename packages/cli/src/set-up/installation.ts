@@ -68,7 +68,7 @@ export class Installation {
       : [];
     if (data !== undefined && data !== this.dataDirectory && hasDatabase(data)) {
       this.#refuse(
-        `the service has the data of another server, that of ${serviceFile}. To keep it, see docs/migrating.md#adopt-the-ensemble. ${reuseAdvice}`,
+        `the service has the data of another server, that of ${serviceFile}. To keep it, see docs/guides/migrating.md#adopt-the-ensemble. ${reuseAdvice}`,
       );
     }
     const isAdopted = data === this.dataDirectory && !source.files.has('members-ca.pem');
@@ -362,4 +362,4 @@ function directoriesOf(base: string, settings: readonly Setting[]): [data: strin
 }
 
 const reuseAdvice =
-  'To use this machine for another member, see docs/production.md#remove-a-member';
+  'To use this machine for another member, see docs/guides/maintenance.md#remove-a-member';

@@ -6,11 +6,11 @@ import { parseQuorumConfig } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hasSlowOpenSsl } from '@meerkat/server';
 import { printLine, printNote, runOperation } from '../base/run-operation.ts';
-import { slowTlsText } from '../doctor/checks/configuration.ts';
 import { settingsPath } from '../init/ensemble-record.ts';
 import { valuesOf } from '../init/settings-file.ts';
 import { parseRevision } from '../init/settings-record.ts';
 import { asService } from '../service/as-service.ts';
+import { slowTlsText } from '../service/node-advice.ts';
 import {
   configuredFile,
   configureFile,
@@ -168,7 +168,9 @@ async function checkMachine({ path, id, host }: MemberDirectory): Promise<void> 
   const refusal = (why: string): Error => new Error(`Cannot set up ${path}: ${why}`);
   findUnit();
   if (isActive('zookeeper')) {
-    throw refusal('the service zookeeper runs here, and would be stopped. See docs/migrating.md');
+    throw refusal(
+      'the service zookeeper runs here, and would be stopped. See docs/guides/migrating.md',
+    );
   }
   if (host === null) return;
   const probe = createServer().listen(0, host);

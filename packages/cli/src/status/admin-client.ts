@@ -168,7 +168,7 @@ export class AdminError extends Error {
 
 /** Throws the failure to read the settings of a connection as an `AdminError`. */
 export function unusableSettings(error: unknown): never {
-  const hint = 'See docs/shell.md#name-an-ensemble-and-an-identity.';
+  const hint = 'See docs/reference/shell.md#name-an-ensemble-and-an-identity.';
   throw new AdminError({ code: 'BADARGUMENTS', message: errorText(error), hint });
 }
 

@@ -7,7 +7,7 @@ import type { AdminOptions, RuleChange } from './options.ts';
 
 const help = `
 A client is an address, a network, or a user as meerkat top shows it. A new rule replaces the one of
-its kind and client. Changes need a superuser, and no rule applies to one. See docs/sharing.md.
+its kind and client. Changes need a superuser, and no rule applies to one. See docs/reference/rules.md.
 Exit status: 0 all members enforce the rules, 1 some do not, 3 no answer or refused.
 
 Examples:

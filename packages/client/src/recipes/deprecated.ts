@@ -1,4 +1,4 @@
-/* The names of earlier releases: see docs/upgrading.md#promises-between-versions. */
+/* The names of earlier releases: see docs/reference/upgrading.md#promises-between-versions. */
 
 import type { MultiLease } from './locks/multi-lock.ts';
 import type { WriteLease } from './locks/read-write-lock.ts';

@@ -1,7 +1,7 @@
 /**
  * Recipes: locks, elections, queues, caches and other building blocks of distributed programs. They
  * work with any ZooKeeper server, and share their znodes with the recipes of the same name in
- * Apache Curator. `docs/recipes.md` leads from a task to the recipe.
+ * Apache Curator. `docs/reference/recipes.md` leads from a task to the recipe.
  *
  * @module @meerkat/client/recipes
  */

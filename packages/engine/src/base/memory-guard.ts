@@ -1,6 +1,6 @@
 import type { Acl } from '@meerkat/protocol';
 
-/** Tells a replica how much memory is left. The server measures it (`docs/sizing.md`). */
+/** Tells a replica how much memory is left. The server measures it (`docs/reference/sizing.md`). */
 export interface MemoryGuard {
   /**
    * Size that the unread replies of all clients may have, bytes. The packets for all learners get

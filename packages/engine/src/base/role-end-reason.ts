@@ -1,6 +1,6 @@
 /**
  * Why a member stopped leading, following or observing, as data. The shell has the text and the
- * advice for each code; docs/troubleshooting.md has a row for each.
+ * advice for each code; docs/reference/log-messages.md has a row for each.
  */
 export type RoleEndReason =
   | LearnerEndReason

@@ -4,8 +4,9 @@ import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
 import { WriteWindow } from './write-window.ts';
 
 /**
- * Decides which connections have to wait (`docs/limits.md`). A request is never interrupted or
- * refused: it runs, and the next one of its connection waits. There are three reasons to wait.
+ * Decides which connections have to wait (`docs/reference/limits.md`). A request is never
+ * interrupted or refused: it runs, and the next one of its connection waits. There are three
+ * reasons to wait.
  *
  * **The thread.** Work is counted in the cost units of `operations.ts`. A connection is *light*
  * while it uses a small part of a quota, and *heavy* otherwise. While light ones send requests or

@@ -1,4 +1,7 @@
-/** The rules for users and addresses, as the znode `rulesPath` stores them (`docs/formats.md`). */
+/**
+ * The rules for users and addresses, as the znode `rulesPath` stores them
+ * (`docs/internals/formats.md`).
+ */
 import { checkPath, decodeUtf8, errorText, unknownFormatText, utf8 } from '@meerkat/protocol';
 import { isValidAddressExpression } from '../access/addresses.ts';
 import { ruleLimits } from '../base/limits.ts';

@@ -1,7 +1,7 @@
 /**
- * The version of the files that Meerkat keeps beside those of ZooKeeper (docs/formats.md). JSON has
- * it in the field `format`, other text in a first line such as `format 1`. Without a marker it is
- * 1.
+ * The version of the files that Meerkat keeps beside those of ZooKeeper
+ * (docs/internals/formats.md). JSON has it in the field `format`, other text in a first line such
+ * as `format 1`. Without a marker it is 1.
  */
 export const sideFormat = 1;
 

@@ -59,8 +59,8 @@ export interface ServerLimits {
   /** Number of cores from which `ioThreads=auto` gives each TLS connection to an I/O thread. */
   readonly ioTlsCoresMin: number;
   /**
-   * With fewer cores, the main thread keeps new TLS connections, except for these times after it has
-   * had this many unfinished handshakes, or a failed one.
+   * With fewer cores, the main thread keeps new TLS connections, except for these times after it
+   * has had this many unfinished handshakes, or a failed one.
    */
   readonly tlsQuiet: Readonly<Record<'unfinishedMax' | 'sinceStormMs' | 'sinceFailureMs', number>>;
   /** Number of I/O threads for TLS with `ioThreads=auto`. */

@@ -48,7 +48,7 @@ const unsupported: readonly { readonly support: Support; readonly title: string 
   { support: 'ignored', title: 'Ignored:' },
 ];
 
-/** The text of `docs/configuration.md`. */
+/** The text of `docs/reference/configuration.md`. */
 export function renderConfigurationPage(): string {
   const sections = keyGroups.map(({ title, keys }) => {
     const parts = [`## ${title}`, table(keys.filter(({ support }) => support === 'supported'))];

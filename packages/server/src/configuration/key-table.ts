@@ -12,13 +12,13 @@ import { securityKeys } from './keys/security-keys.ts';
 import { storageKeys } from './keys/storage-keys.ts';
 import type { ConfigurationKey } from './values/configuration-key.ts';
 
-/** A section of docs/configuration.md. */
+/** A section of docs/reference/configuration.md. */
 export interface KeyGroup {
   readonly title: string;
   readonly keys: readonly ConfigurationKey[];
 }
 
-/** All keys of ZooKeeper's servers, in the order of docs/configuration.md. */
+/** All keys of ZooKeeper's servers, in the order of docs/reference/configuration.md. */
 export const keyGroups: readonly KeyGroup[] = [
   { title: 'Basic settings', keys: basicKeys },
   { title: 'Logs and snapshots', keys: storageKeys },

@@ -220,12 +220,12 @@ test('unknown, unsupported and ignored keys are logged with one line for each ki
     {
       level: 'warn',
       message:
-        'configuration keys that are not supported yet, see docs/configuration.md: messageTracker.Enabled, pathStats.enabled',
+        'configuration keys that are not supported yet, see docs/reference/configuration.md: messageTracker.Enabled, pathStats.enabled',
     },
     {
       level: 'info',
       message:
-        'ignored configuration keys, see docs/configuration.md: nio.numWorkerThreads, zookeeper.maxResponseCacheSize',
+        'ignored configuration keys, see docs/reference/configuration.md: nio.numWorkerThreads, zookeeper.maxResponseCacheSize',
     },
   ]);
 });

@@ -43,7 +43,7 @@ const int32Max = 0x7fffffff;
 /** The place of keys that come from the command line. */
 export const argumentsPlace = { file: 'arguments', line: 0 } as const;
 
-const seePage = 'see docs/configuration.md';
+const seePage = 'see docs/reference/configuration.md';
 
 /**
  * Reads a zoo.cfg.

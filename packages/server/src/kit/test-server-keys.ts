@@ -99,7 +99,7 @@ function needsServer(property: Property): boolean {
     throw refusal(`${shownKey(name)} is set, but a test server lists its members; use --members`);
   const key = findKey(name);
   if (key === null) {
-    const unknown = `${shownKey(name)} is an unknown key; see docs/configuration.md`;
+    const unknown = `${shownKey(name)} is an unknown key; see docs/reference/configuration.md`;
     throw refusal(misspeltKey(property)?.cause ?? unknown);
   }
   const [before, after] = [draftOf(defaultReplicaConfig), draftOf(defaultReplicaConfig)];

@@ -1,4 +1,7 @@
-/** The znodes in which an ensemble keeps what its operators do. `docs/formats.md` has them. */
+/**
+ * The znodes in which an ensemble keeps what its operators do. `docs/internals/formats.md` has
+ * them.
+ */
 import { noNode, parseFields, type Tree } from '@meerkat/engine';
 import { decodeUtf8, utf8 } from '@meerkat/protocol';
 

@@ -12,7 +12,7 @@ export function reasonText(reason: RoleEndReason | MemberFailure): string {
 type Reasons = RoleEndReason | MemberFailure;
 type Code = Reasons['code'];
 
-/** One text for each code; docs/troubleshooting.md has a row for each. */
+/** One text for each code; docs/reference/log-messages.md has a row for each. */
 const texts: {
   readonly [Each in Code]: (reason: Extract<Reasons, { readonly code: Each }>) => string;
 } = {

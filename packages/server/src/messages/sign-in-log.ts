@@ -23,7 +23,7 @@ export function logSignIns(log: Log): SignInEvents {
       ) {
         hasWarnedOfClearText = true;
         log.warn(
-          'a client has sent its digest password in clear text; let clients use TLS, see docs/security.md#use-tls-for-clients',
+          'a client has sent its digest password in clear text; let clients use TLS, see docs/reference/security.md#use-tls-for-clients',
           { address },
         );
       }

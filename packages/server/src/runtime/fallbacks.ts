@@ -26,7 +26,8 @@ export class Fallbacks {
 
   /** Checks the parts that TLS uses. Call it once. */
   checkTls(socket: Socket = new TLSSocket(new Socket()).on('error', () => {})): void {
-    if (typeof Reflect.get(socket, '_handle')?.receive !== 'function') {
+    const handle = Reflect.get(socket, '_handle') as { receive?: unknown } | undefined;
+    if (typeof handle?.receive !== 'function') {
       this.#warn('pass a handshake to OpenSSL', 'No TLS connection is accepted');
     }
     if (readBufferSymbols(socket) === null) {

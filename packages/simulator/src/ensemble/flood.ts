@@ -6,7 +6,8 @@ import type { EnsembleWorld } from './ensemble-world.ts';
 
 /**
  * Lets a heavy client flood a member beside a light one, while a quota of work takes half a
- * millisecond (`docs/limits.md`, "Fair service"). Call it while the other clients are idle.
+ * millisecond (`docs/reference/limits.md`, "Fair service"). Call it while the other clients are
+ * idle.
  *
  * @throws Violation when the heavy client gets more than its quotas, or the light one has to wait
  */

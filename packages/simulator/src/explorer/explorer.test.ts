@@ -14,8 +14,11 @@ async function keyAfter(text: string, isSymmetric = true): Promise<string> {
   return stateKey(run.site, { hasCopies: false, isSymmetric });
 }
 
-test('the oracle has the rows of the table in recovery.md', () => {
-  const page = readFileSync(new URL('../../../../docs/recovery.md', import.meta.url), 'utf8');
+test('the oracle has the rows of the table in lost-disks.md', () => {
+  const page = readFileSync(
+    new URL('../../../../docs/internals/lost-disks.md', import.meta.url),
+    'utf8',
+  );
   const [table = ''] = /^\| \*\*No loss[\s\S]*?\n\n/m.exec(page) ?? [];
   const names = [...Object.values(rows), ...otherRows];
   const found = [...table.matchAll(/^\| ([^*].*?) \|/gm)].map(

@@ -1,9 +1,9 @@
-/** The rows of the table "Lost and damaged disks" in `docs/recovery.md`, by their first words. */
+/** The rows of the table in `docs/internals/lost-disks.md`, by their first words. */
 export const rows = {
   replacedDiskJoins: 'Voters come back empty',
   foreignDiskStaysOut: 'A minority gets disks of another ensemble',
   noQuorum: 'No quorum runs',
-  tooFewIntact: 'A quorum could have lacked all running intact voters',
+  tooFewIntact: 'Fewer than half of the voters are running and intact',
   newVoterNeeded: 'The quorum needs a voter that is not known to have joined',
   twoHistories: 'The quorum needs a voter that cannot tell',
   listsDiffer: 'The `server.N` lines differ',

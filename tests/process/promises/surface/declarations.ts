@@ -7,7 +7,10 @@ import { type ExportedType, TypeFacts } from './type-facts.ts';
 /** The packages whose entry points programs import. */
 const packages = ['client', 'testing', 'server'];
 
-/** Entry points for other packages of this repository, which docs/upgrading.md does not cover. */
+/**
+ * Entry points for other packages of this repository, which docs/reference/upgrading.md does not
+ * cover.
+ */
 const internalEntries = [
   ...['kit', 'members', 'offline', 'static'].map((name) => `@meerkat/server/${name}`),
   '@meerkat/testing/hooks',

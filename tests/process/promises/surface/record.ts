@@ -53,7 +53,8 @@ export function compare(recorded: ReadonlySet<string>, facts: Iterable<string>):
 
 /** The message for facts that no longer hold. */
 export function lostMessage(lost: readonly string[]): string {
-  const advice = 'Restore them, as deprecated aliases if necessary: see docs/upgrading.md.';
+  const advice =
+    'Restore them, as deprecated aliases if necessary: see docs/reference/upgrading.md.';
   return `Programs may rely on these facts, which no longer hold. ${advice}\n${lost.join('\n')}`;
 }
 

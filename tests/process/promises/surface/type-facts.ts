@@ -23,7 +23,7 @@ export interface ExportedType {
 /** Whether Meerkat gives a value to the program or takes it from the program. */
 type Direction = 'gives' | 'takes';
 
-/** The places below which docs/upgrading.md promises nothing. */
+/** The places below which docs/reference/upgrading.md promises nothing. */
 const internalPlaces = ['server RunningServer.replica'];
 
 /**

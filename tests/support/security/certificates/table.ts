@@ -25,7 +25,10 @@ export interface Row {
   readonly refusal?: RegExp;
   /** A role in which the peer is accepted despite `refusal`. */
   readonly acceptedAs?: 'client' | 'server';
-  /** Set if Java decides the other way. Where only Java accepts, docs/differences.md says so. */
+  /**
+   * Set if Java decides the other way. Where only Java accepts, docs/reference/differences.md says
+   * so.
+   */
   readonly java?: 'accepts' | 'refuses';
   /** The name that a server or a member has to prove, if the row is about names. */
   readonly host?: string;

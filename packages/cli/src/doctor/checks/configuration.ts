@@ -2,6 +2,7 @@ import { counted } from '@meerkat/api/text';
 import { configDifference, votersOf } from '@meerkat/engine';
 import type { ConfigurationNotice } from '@meerkat/server';
 import { compareSettings } from '@meerkat/server/members';
+import { slowTlsText } from '../../service/node-advice.ts';
 import type { Survey } from '../probes/survey.ts';
 import { critical, type Finding, lacksWord, namesOf, ok, orOk, warning } from './finding.ts';
 
@@ -60,11 +61,6 @@ export function checkAcceptsLoss({ members, ownId }: Survey, isInFile: boolean):
 export function checkNode({ members }: Survey): Finding[] {
   const slow = members.filter(({ hasSlowTls }) => hasSlowTls);
   return slow.length === 0 ? [] : [ok(slowTlsText(namesOf(slow)))];
-}
-
-/** Says what a newer Node.js would gain. `docs/performance.md` has the measurement. */
-export function slowTlsText(owner: string): string {
-  return `the Node.js of ${owner} has OpenSSL 3.0. With Node.js 24 or later, or the single executable, a TLS handshake takes half the time`;
 }
 
 function* wrongIds({ members, own, ownId }: Survey): Generator<Finding> {

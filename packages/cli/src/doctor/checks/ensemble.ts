@@ -66,7 +66,7 @@ function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Fi
       `${name} has no leader: ${member.waitText}`,
       member.waitText.startsWith(foundingText)
         ? 'Set the other voters up.'
-        : 'See docs/recovery.md#end-a-wait.',
+        : 'See docs/guides/recovery.md#a-majority-has-lost-its-disks.',
     );
   }
   if (zxid === null || state === 'read-only') {

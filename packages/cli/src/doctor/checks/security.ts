@@ -19,7 +19,7 @@ export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | nu
     findings.push(
       warning(
         'every client can create znodes in /',
-        'Restrict it with setAcl: docs/security.md#control-access-to-znodes.',
+        'Restrict it with setAcl: docs/reference/security.md#control-access-to-znodes.',
       ),
     );
   }
@@ -48,7 +48,7 @@ function* plainPorts({
     yield* plain(
       'clientPort',
       listener.host,
-      'Replace it with secureClientPort: docs/security.md#use-tls-for-clients.',
+      'Replace it with secureClientPort: docs/reference/security.md#use-tls-for-clients.',
     );
   }
   const needsTls = admin.forceHttps || admin.options.openTo === 'certificates';
@@ -64,7 +64,7 @@ function* plainPorts({
     yield* plain(
       'the election port',
       ensemble.listenOnAllIps ? null : host,
-      'Set sslQuorum=true without portUnification: docs/security.md#secure-the-members.',
+      'Set sslQuorum=true without portUnification: docs/reference/security.md#secure-the-members.',
     );
   }
 }

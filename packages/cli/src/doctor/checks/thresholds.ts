@@ -1,6 +1,6 @@
 /**
- * The values beyond which the doctor reports a problem. docs/troubleshooting.md#the-doctor has the
- * main ones.
+ * The values beyond which the doctor reports a problem. docs/reference/log-messages.md#the-doctor
+ * has the main ones.
  */
 export const thresholds = {
   syncMedianMs: 10,

@@ -68,7 +68,7 @@ export class LeaderWatch implements SilenceWatcher {
     const tracker = view.newTracker();
     for (const { sid, aliveMs } of voters.sort((a, b) => b.aliveMs - a.aliveMs)) {
       tracker.addAck(sid);
-      if (tracker.hasAllQuorums() && (isServing || this.#mayGoOn(tracker.acks))) return aliveMs;
+      if (tracker.hasAllQuorums() && (isServing || this.#isEnough(tracker.acks))) return aliveMs;
     }
     return Number.NEGATIVE_INFINITY;
   }
@@ -77,7 +77,7 @@ export class LeaderWatch implements SilenceWatcher {
    * Whether a quorum is enough for the next step towards serving. It may not be after a loss of
    * data, or by an earlier list. Its leader would then keep the others from electing.
    */
-  #mayGoOn(sids: ReadonlySet<number>): boolean {
+  #isEnough(sids: ReadonlySet<number>): boolean {
     const { trust } = this.#context;
     return this.#leader.isDiscovering ? trust.admit(sids) !== 'refused' : trust.isListKnown(sids);
   }

@@ -80,7 +80,7 @@ function foreignText(standings: Standings, { epochs, config }: Waiter): string |
     );
   }
   const remedy = standings.isOutvoted
-    ? `If its data is the right one, see docs/recovery.md#end-a-wait. ${discardAdvice(config)}`
+    ? `If its data is the right one, see docs/guides/recovery.md#a-majority-has-lost-its-disks. ${discardAdvice(config)}`
     : `Start the others. ${discardAdvice(null)} there`;
   return (
     `this member has ${historyName(standings.evidence.own)}, but ${others}. It keeps its ` +

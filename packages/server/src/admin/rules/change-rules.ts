@@ -33,7 +33,11 @@ export async function changeRules(
     const data = formatRules(change(current));
     const after = parseRules(data).problem;
     if (after !== null) {
-      throw new ApiError('BADARGUMENTS', `Cannot set the rule: ${after}.`, 'See docs/sharing.md.');
+      throw new ApiError(
+        'BADARGUMENTS',
+        `Cannot set the rule: ${after}.`,
+        'See docs/reference/rules.md.',
+      );
     }
     const result = stored
       ? await zk

@@ -21,7 +21,7 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.store',
     store,
     null,
-    'a folder that all members share, or `s3://bucket/folder`; the server [backs up](backup.md) to it, drills and prunes; only in Meerkat',
+    'a folder that all members share, or `s3://bucket/folder`; the server [backs up](backup.md) to it, tests the restore, and prunes; only in Meerkat',
     'server.backup.store',
   ),
   supported(
@@ -42,7 +42,7 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.drillInterval',
     orWord('never', duration('1s', '365d')),
     '1d',
-    'time between two [drills](backup.md#drill-and-prune), which begin a few uploads after they are due; with `never`, this member neither drills nor prunes; only in Meerkat',
+    'time between two [restore tests](backup.md#restore-tests-and-pruning), which begin a few uploads after they are due; with `never`, this member runs no restore test and no prune; only in Meerkat',
     'server.backup.drillIntervalMs',
   ),
   supported(

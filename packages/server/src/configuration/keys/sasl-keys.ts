@@ -26,7 +26,7 @@ const nameRules: Reader<string> = {
       return value;
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
-      throw new ValueError(`is invalid: ${error.message}; see docs/security.md#use-sasl`);
+      throw new ValueError(`is invalid: ${error.message}; see docs/reference/security.md#use-sasl`);
     }
   },
 };

@@ -102,7 +102,7 @@ function addProvider({ server }: ConfigurationDraft, value: string): void {
   else if (builtIn !== 'Digest' && builtIn !== 'IP') {
     throw invalidValue(
       value,
-      "the path of an ES module (.js or .mjs), or ZooKeeper's class for digest, ip, sasl, x509 or ensemble; see docs/security.md#add-your-own-scheme",
+      "the path of an ES module (.js or .mjs), or ZooKeeper's class for digest, ip, sasl, x509 or ensemble; see docs/reference/security.md#add-your-own-scheme",
     );
   }
 }

@@ -35,7 +35,7 @@ export async function loadSchemes(config: ServerConfig, log: Log): Promise<Schem
       const reason = errorText(error);
       throw new ConfigurationError(
         place,
-        `Cannot load the authProvider ${file}: ${reason}; see docs/security.md#add-your-own-scheme`,
+        `Cannot load the authProvider ${file}: ${reason}; see docs/reference/security.md#add-your-own-scheme`,
       );
     }
   }
