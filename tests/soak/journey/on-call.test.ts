@@ -38,9 +38,14 @@ peerTest(
 async function changeUsers(journey: Journey): Promise<void> {
   const asBilling = 'meerkat shell -client-configuration cluster/clients/billing/client.properties';
   await journey.follow(operator, 'Add a user');
-  await journey.run(operator, `${asBilling} create /billing/a one; ! ${asBilling} ls /`);
+  await journey.run(
+    operator,
+    `${asBilling} create /billing/a one auth::cdrwa; ! ${asBilling} ls /`,
+  );
   await journey.follow(operator, 'Remove a user');
   assert.match(await journey.run(operator, 'meerkat rules'), /CN=billing/);
+  await journey.follow(operator, 'A key is stolen');
+  await journey.run(operator, `${asBilling.replace('billing', 'billing2')} get /billing/a`);
 }
 
 async function stopClient(journey: Journey): Promise<void> {

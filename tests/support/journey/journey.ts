@@ -32,6 +32,7 @@ export const onCallHeadings: readonly string[] = [
   'Encrypt the backup',
   'Check the backup',
   'Remove a user',
+  'A key is stolen',
   'Move the leader',
   'A client takes too much',
   'A lock is not released',

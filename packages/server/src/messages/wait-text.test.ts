@@ -57,7 +57,10 @@ test('each cause of a wait has its own words and remedy', () => {
     [waitOf({}), /connected, but silent\. Check that .* frozen/],
     [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /leads \(heard 2 s ago\)\. .* port, zk1:2888/],
     [waitOf({}, { leaderId: 2, phase: 'discovery' }), /an epoch of server 2.*port, zk2:2888/],
-    [waitOf({}, { filesText: 'server 1 is empty' }), /Files are in the way: server 1 is empty\.$/],
+    [
+      waitOf({}, { filesText: 'server 1 is empty' }),
+      /The data of the members delays the election: server 1 is empty\.$/,
+    ],
   ] as const) {
     assert.match(leaderWaitText(wait), expected);
     assert.equal(seemsUnlisted(wait), false);

@@ -188,7 +188,7 @@ function remediesOf(wait: LeaderWait): string[] {
       : [additionText(self), 'If the others list it, their logs say why they refuse it.'];
   }
   const hasFiles = filesText?.startsWith(foundingText) === false;
-  const files = hasFiles ? [`Files are in the way: ${filesText}.`] : [];
+  const files = hasFiles ? [`The data of the members delays the election: ${filesText}.`] : [];
   if (leaderId !== null && phase !== 'discovery') return files;
   const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
   const found = contactRemedies(voters, wait);
