@@ -108,8 +108,12 @@ function withRunning({ members, former = [] }: Manifest, config: QuorumConfig): 
     const running = memberOfLine(line, members[0] as Member);
     const addressOf = ({ host, quorumPort, electionPort }: Member): string =>
       `${hostAsJavaPrintsIt(host)}:${quorumPort}:${electionPort}`;
-    if (running === null || (known && addressOf(known) === addressOf(running))) continue;
-    result.set(line.id, running);
+    if (running === null) continue;
+    if (known === undefined || addressOf(known) !== addressOf(running))
+      result.set(line.id, running);
+    // `meerkat member` completes an unfinished addition.
+    else if (known.stage !== 'joining')
+      result.set(line.id, { ...known, isObserver: running.isObserver });
   }
   return [...result.values()].sort((a, b) => a.id - b.id);
 }
