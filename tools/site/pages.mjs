@@ -57,8 +57,9 @@ function convert(file, files) {
     (match, _ticks, target) => (target === undefined ? match : addressOf(match, file, files)),
   );
   const language = file.endsWith('.zh-CN.md') ? 'zh-CN' : 'en';
+  const head = text.includes(' (moved)\n') ? '---\nsearch: false\n---\n' : '';
   // With v-pre, Vue does not evaluate {{ }}.
-  return `<div v-pre lang="${language}">\n\n${text}\n\n</div>\n`;
+  return `${head}<div v-pre lang="${language}">\n\n${text}\n\n</div>\n`;
 }
 
 /**

@@ -19,9 +19,9 @@ export default {
   themeConfig: {
     logo: '/logo.svg',
     nav: [
-      { text: 'Client', link: '/docs/client' },
-      { text: 'Recipes', link: '/docs/recipes' },
-      { text: 'Production', link: '/docs/production' },
+      { text: 'Guides', link: '/docs/guides/tutorial', activeMatch: '^/docs/guides/' },
+      { text: 'Reference', link: '/docs/reference/glossary', activeMatch: '^/docs/reference/' },
+      { text: 'Internals', link: '/docs/internals/reasons', activeMatch: '^/docs/internals/' },
       { text: 'API', link: '/api/@meerkat/client/', activeMatch: '^/api/' },
       // With a target, the router leaves the link to the browser.
       { text: 'Playground', link: '/playground/', target: '_self' },
