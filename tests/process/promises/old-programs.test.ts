@@ -38,6 +38,17 @@ interface Layout {
 }
 
 const presentLayout: Layout = {
+  pages: ['docs/reference/testing.md', 'packages/client/README.md'],
+  tables: 'examples/other-clients.md',
+  fragments: {
+    'docs/reference/client.md': 'tests/client-documents.test.ts',
+    'docs/reference/recipes.md': 'tests/client-documents.test.ts',
+  },
+  hasProgramsInReadme: false,
+};
+
+/** The layout of the releases whose manual is one folder. */
+const flatLayout: Layout = {
   pages: ['docs/testing.md', 'packages/client/README.md'],
   tables: 'examples/other-clients.md',
   fragments: {
@@ -64,7 +75,9 @@ chdir(temporaryDirectory('old-programs'));
 for (const release of releases) {
   const revision = revisionOf(release);
   const isKnown = isInHistory(revision);
-  const layout = isInHistory(`${revision}:docs/guide.md`) ? guideLayout : presentLayout;
+  const has = (path: string): boolean => isInHistory(`${revision}:${path}`);
+  const laterLayout = has('docs/reference') ? presentLayout : flatLayout;
+  const layout = has('docs/guide.md') ? guideLayout : laterLayout;
   const { pages, tables, fragments } = layout;
   const skip = !isKnown && `this copy of the repository lacks ${revision}`;
   // Below the repository, so that the programs find the present packages.

@@ -76,9 +76,9 @@ function tokenize(text) {
 }
 
 /**
- * Ranks the manual above the API reference, the pages for contributors and the changelog.
+ * Ranks the manual above the API reference, the internals and the changelog.
  * @param {string} address
  */
 function boostDocument(address) {
-  return /\/(api\/|contributing\/|changelog\.)/.test(address) ? 0.3 : 1;
+  return /\/(api\/|internals\/|contributing\.|changelog\.)/.test(address) ? 0.3 : 1;
 }
