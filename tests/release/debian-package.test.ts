@@ -15,7 +15,7 @@ const withBuild = { timeoutMs: 900_000 };
 const install = 'apt-get install /mnt/meerkat_*_$(dpkg --print-architecture).deb';
 
 peerTest(
-  'each processor has a package below 60 MB with its executable',
+  'each processor has a package below 60 MB with its executable and the manual',
   builders,
   async (t) => {
     const folder = await artifactsOf('deb');
@@ -31,6 +31,10 @@ peerTest(
         Number((await runProgramOk('sh', ['-c', script], { cwd: folder })).stdout),
         machine,
       );
+      const { stdout: files } = await runProgramOk('dpkg-deb', ['-c', name], { cwd: folder });
+      for (const page of ['guides/recovery', 'reference/commands', 'internals/lost-disks']) {
+        assert.ok(files.includes(`meerkat/docs/${page}.md`), page);
+      }
     }
   },
   withBuild,

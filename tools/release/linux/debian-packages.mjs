@@ -7,6 +7,13 @@ import { manifestOf, run, stagingFolder } from '../staging.mjs';
 import { architectures, archiveName } from './targets.mjs';
 
 const documents = 'usr/share/doc/meerkat';
+const manualFolders = [
+  'docs',
+  'docs/guides',
+  'docs/reference',
+  'docs/internals',
+  'deploy/monitoring',
+];
 const programs = ['usr/bin/meerkat', 'DEBIAN/postinst', 'DEBIAN/prerm', 'DEBIAN/postrm'];
 
 /**
@@ -46,7 +53,7 @@ async function commonFiles() {
     `usr/lib/systemd/system/${name}`,
     source(`deploy/systemd/${name}`),
   ]);
-  const manual = ['docs', 'deploy/monitoring'].flatMap((folder) =>
+  const manual = manualFolders.flatMap((folder) =>
     readdirSync(join(root, folder))
       .filter((name) => name.includes('.'))
       .map(
