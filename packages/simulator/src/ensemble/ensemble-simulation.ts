@@ -345,12 +345,15 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
 
   /**
    * Pauses the leader several times, each time long enough to extend all sessions by a part of the
-   * pause, and short enough to keep its followers.
+   * pause, and short enough to keep its followers. A `syncLimit` of two ticks is the exception: two
+   * pauses in a row can fill it, so the leader counts as slow (`guarantees.md`).
    */
   #pauseLeader(untilMs: number): void {
     this.after((1 + this.#variety.below(100) / 100) * this.tickTimeMs, () => {
       if (this.nowMs() >= untilMs) return;
       this.leader?.pause((0.5 + this.#variety.below(40) / 100) * this.tickTimeMs);
+      const syncLimitTicks = this.settings.rare?.ensemble?.syncLimitTicks;
+      if (syncLimitTicks === 2) this.steadiness.expectLosses(this.nowMs());
       this.#pauseLeader(untilMs);
     });
   }
