@@ -9,7 +9,7 @@ import { replaceFiles } from './built-files.mjs';
 import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
 import { licenses, pageOptions } from './static-files.mjs';
-import { buildWorker, withShortAssertions } from './worker-build.mjs';
+import { buildWorker, withEqualLists, withShortAssertions } from './worker-build.mjs';
 
 // The options are for `npm run simulate -- --open`.
 const { values } = parseArgs({
@@ -29,7 +29,11 @@ const page = await build({
 // A chunk shared with the page would bring all of the protocol to pages that run other workers.
 const entryPoints = [{ in: 'src/worker/main.ts', out: 'worker' }];
 const worker = await buildWorker(
-  { ...options, entryPoints, plugins: [withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)] },
+  {
+    ...options,
+    entryPoints,
+    plugins: [withEqualLists(), withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)],
+  },
   page.outputFiles,
   // Only a seed writes its limits and times into a trace.
   /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses|Weight|Beat|Turn|Names|Records|Znodes|Second|Factor)$/,

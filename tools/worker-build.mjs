@@ -58,6 +58,19 @@ export function withShortAssertions(filter) {
   };
 }
 
+/**
+ * Leaves out the comparison of two lists with one version. All members of a lesson have the same.
+ * @returns {import('esbuild').Plugin}
+ */
+export function withEqualLists() {
+  const contents = 'export const configDifference = () => null;';
+  return {
+    name: 'with-equal-lists',
+    setup: (plugin) =>
+      plugin.onLoad({ filter: /[\\/]config-difference\.js$/ }, () => ({ contents })),
+  };
+}
+
 /** @param {readonly string[]} inputs the paths of the files of a seed's worker */
 function seedKeysOf(inputs) {
   const own = inputs.filter((path) => /simulator[\\/]dist/.test(path) && existsSync(path));

@@ -20,7 +20,8 @@ export async function buildSeedWorkers(outdir, extra, page) {
   const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
   // A shared chunk would get the code of both kinds of simulations, and a page needs only one.
   const options = { ...pageOptions, outdir, splitting: false };
-  const folders = 'tree|storage|election|access|quorum|connections|watches|sessions|requests';
+  const folders =
+    'tree|storage|election|access|quorum|connections|watches|sessions|requests|audit|replication.(wire|state)';
   const short = withShortAssertions(RegExp(`engine[\\\\/]dist[\\\\/](${folders})[\\\\/].*\\.js$`));
   const results = await Promise.all([
     buildWorker(
