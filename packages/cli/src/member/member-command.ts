@@ -19,7 +19,7 @@ meerkat set-up on its machine.
 
 Each command can be repeated, and continues after an interruption. To cancel an unfinished
 addition, remove the member. A host is as in meerkat init --members.
-Exit status: 0 done or nothing to do, as for a disk whose member serves; 1 refused or not finished.
+Exit status: 0 done or nothing to do (the member to replace serves), 1 refused or not finished.
 
 Examples:
   meerkat member add zk4.example --folder cluster
