@@ -360,7 +360,7 @@ export class Journey {
     await lose(first);
     // An operator who forgets the restore gets no empty ensemble.
     for (const output of await Promise.all(voters.map((id) => this.setUpMachine(id)))) {
-      assert.match(output, /founds no ensemble.*set-up <directory> --restore/s);
+      assert.match(output, /does not bootstrap.*set-up <directory> --restore/s);
     }
     await this.#askWriter('resume');
     for (const id of observers) this.#copy(id, id);

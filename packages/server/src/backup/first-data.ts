@@ -73,7 +73,7 @@ export class FirstData {
             'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine. A new ensemble needs another backup.store',
           ]
         : ['it cannot tell whether its store has the backup of one', hasBackup.replace(/\.$/, '')];
-    const fault = `this member founds no ensemble, because ${what}`;
+    const fault = `this member does not bootstrap an ensemble, because ${what}`;
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
 }
