@@ -5,6 +5,7 @@ import { runProgramOk } from '../harness/child-processes.ts';
 import { repositoryRoot } from '../harness/paths.ts';
 import { type PeerName, peerTest } from '../harness/peers.ts';
 import { until } from '../harness/until.ts';
+import { scriptsOf } from '../support/guides.ts';
 import { artifactsOf } from './support/artifacts.ts';
 import { type RootShell, startOverlayRoot } from './support/overlay-root.ts';
 
@@ -12,7 +13,8 @@ import { type RootShell, startOverlayRoot } from './support/overlay-root.ts';
 
 const builders: PeerName[] = ['zip', 'dpkg-deb'];
 const withBuild = { timeoutMs: 900_000 };
-const install = 'apt-get install /mnt/meerkat_*_$(dpkg --print-architecture).deb';
+const guide = scriptsOf('guides/installing.md').get('Debian package 0') ?? assert.fail('no script');
+const install = `cd /mnt; ${guide.trim().replace('amd64', '$(dpkg --print-architecture)')}`;
 
 peerTest(
   'each processor has a package below 60 MB with its executable and the manual',

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { runProgramOk } from '../../harness/child-processes.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { scriptsOf } from '../../support/guides.ts';
 import { condaTest, withCondaTools } from '../support/conda-tools.ts';
 import { startApiServer } from './support/api-server.ts';
 import { readDeployFile } from './support/image.ts';
@@ -179,6 +180,28 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     assert.match((await run(`${upgrade}=6`)).stderr, /Cannot change replicaCount from 4 to 6/);
     await succeed(`${upgrade}=4`);
   });
+});
+
+condaTest('Kubernetes runs the commands of the guide', ['network-namespaces'], async (t) => {
+  const run = await startApiServer(t);
+  const scripts = scriptsOf('guides/containers.md');
+  const [install = '', rollout] = (scripts.get('Kubernetes 0') ?? '').split('\n');
+  const installed = await run(install.replace('<name>', 'own/meerkat').replace('<tag>', 'v1'));
+  assert.equal(installed.code, 0, installed.stderr);
+  assert.match((await run('kubectl get statefulset meerkat -o yaml')).stdout, /own\/meerkat:v1/);
+
+  const page = readFileSync(`${repositoryRoot}/docs/guides/containers.md`, 'utf8');
+  const values = `${temporaryDirectory('values')}/my-values.yaml`;
+  writeFileSync(values, /^```yaml\n(.*?)^```/ms.exec(page)?.[1] ?? '');
+  const upgraded = await run((scripts.get('Upgrade 0') ?? '').replace('my-values.yaml', values));
+  assert.equal(upgraded.code, 0, upgraded.stderr);
+  assert.match((await run('kubectl get statefulset meerkat -o yaml')).stdout, /name: archiver/);
+
+  // No controller runs, so the test reports the pods in its place.
+  const status = { observedGeneration: 2, replicas: 3, readyReplicas: 3, updatedReplicas: 3 };
+  const patch = `--subresource status --type merge -p '${JSON.stringify({ status })}'`;
+  const ready = await run(`kubectl patch statefulset meerkat ${patch} && ${rollout}`);
+  assert.match(ready.stdout, /complete/, ready.stderr);
 });
 
 async function output(line: string): Promise<string> {

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { scriptsOf } from '../../support/guides.ts';
 import { assertServes } from '../support/built-pages.ts';
 import { assertCompilesEmbedding, assertRunsExample } from './support/embedding.ts';
 import { Project } from './support/project.ts';
@@ -25,11 +26,16 @@ test('an installation in a project has the command, the client and the server', 
   await project.run('node', '--eval', `require('${koffi}').load('libc.so.6')`);
 });
 
-test('a global installation has the command', async (t) => {
+test('the global installation of the guide has the command', async (t) => {
   const project = await Project.create();
-  const prefix = temporaryDirectory('prefix');
-  await install(project, 'npm', 'install', '--global', '--prefix', prefix, address);
-  await assertWorks(t, project, [`PATH=${prefix}/bin:${process.env.PATH}`], ['meerkat']);
+  const [opt, bin] = [temporaryDirectory('opt'), temporaryDirectory('bin')];
+  const script = (scriptsOf('guides/installing.md').get('From git 0') ?? assert.fail('no script'))
+    .replaceAll(/ \/opt(?=\/)/g, ` ${opt}`)
+    .replace('/usr/local/bin', bin)
+    .replace('git+https://HOST/meerkat.git', address);
+  assert.ok(script.includes(`--prefix ${opt}/`) && script.includes(` ${bin}/`), script);
+  await install(project, 'sh', '-ec', script);
+  await assertWorks(t, project, [`PATH=${bin}:${process.env.PATH}`], ['meerkat']);
 });
 
 test('npx runs the command without an installation', async (t) => {
