@@ -79,7 +79,7 @@ condaTest('members admit new pods by name, unless the values have other rules', 
   assert.equal(await namesWith('hostnameVerification=false'), null);
 });
 
-condaTest('observers have pods of their own, without a hook or an archiver', [], async () => {
+condaTest('observers have pods of their own, without an archiver', [], async () => {
   const values = `${allValues} --set observers.count=2,observers.resources.limits.memory=7Gi`;
   const text = await output(`helm template zk ${chart} ${values}`);
   assert.match(
@@ -90,9 +90,16 @@ condaTest('observers have pods of their own, without a hook or an archiver', [],
     .split('---')
     .filter((part) => /kind: StatefulSet/.test(part));
   assert.match(observers, /replicas: 2\n.*start\.sh, "101"\].*memory: 7Gi/s);
-  assert.doesNotMatch(observers, /preStop|name: archiver|io\/name: meerkat,/);
+  assert.doesNotMatch(observers, /name: archiver|io\/name: meerkat,/);
   assert.match(voters, /replicas: 5\n.*preStop.*name: archiver/s);
   assert.doesNotMatch(voters, /7Gi|observer/);
+});
+
+condaTest('observers wait for the permit to stop, unless there is only one', [], async () => {
+  const hooksWith = async (count: number) =>
+    (await output(`helm template ${chart} --set observers.count=${count}`)).match(/preStop/g);
+  assert.equal((await hooksWith(2))?.length, 2);
+  assert.equal((await hooksWith(1))?.length, 1);
 });
 
 condaTest('a single replica is a standalone server that stops at once', [], async () => {
