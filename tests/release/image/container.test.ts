@@ -158,7 +158,7 @@ containerTest('the pods of the StatefulSet form an ensemble and pass their probe
   await first.output(beforeStop.join(' '));
   assert.equal(await first.stop(), 0);
   // Now the hook finds that a stop is unsafe. SECONDS makes it give up at once.
-  await second.until(`SECONDS=60 ${beforeStop.join(' ')} 2>&1 | grep 'error: 409'`);
+  await second.until(`SECONDS=180 ${beforeStop.join(' ')} 2>&1 | grep 'error: 409'`);
 });
 
 function containerTest(name: string, run: (t: TestContext) => Promise<void>): void {
