@@ -31,16 +31,16 @@ export async function writeDeclarations(entries, peers, dist) {
       .map(({ attribute }) => `/// <reference ${attribute} />\n`);
     const entry = fileName === `${name}.d.ts` ? entries[name] : undefined;
     const body = entry === undefined ? code : await markTypeExports(code, entry);
-    writeFileSync(join(dist, fileName), header.join('') + withHalfIndents(body));
+    writeFileSync(join(dist, fileName), header.join('') + withTabs(body));
   }
 }
 
 /**
- * Indents by two spaces, like the source, instead of the compiler's four.
+ * Indents by tabs instead of the compiler's four spaces, which keeps the packages small.
  * @param {string} code
  */
-function withHalfIndents(code) {
-  return code.replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));
+function withTabs(code) {
+  return code.replace(/^( {4})+/gm, (indent) => '\t'.repeat(indent.length / 4));
 }
 
 /**
