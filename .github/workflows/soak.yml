@@ -17,7 +17,7 @@ defaults:
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 210
+    timeout-minutes: 360
     # The tests use Debian's packages, and create namespaces and mounts.
     container:
       image: node:20-bookworm
