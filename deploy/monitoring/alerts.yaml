@@ -147,7 +147,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} will soon have an election. Restart the leader at a quiet time."
+          summary: "{{ $labels.job }} will soon have an election. Move the leader at a quiet time."
           runbook: docs/guides/alerts.md#meerkatepochalmostover
 
       - alert: MeerkatDigestMismatch

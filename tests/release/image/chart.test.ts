@@ -192,17 +192,19 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
 condaTest('Kubernetes runs the commands of the guide', ['network-namespaces'], async (t) => {
   const run = await startApiServer(t);
   const scripts = scriptsOf('guides/containers.md');
-  const [install = '', rollout] = (scripts.get('Kubernetes 0') ?? '').split('\n');
-  const installed = await run(install.replace('<name>', 'own/meerkat').replace('<tag>', 'v1'));
-  assert.equal(installed.code, 0, installed.stderr);
-  assert.match((await run('kubectl get statefulset meerkat -o yaml')).stdout, /own\/meerkat:v1/);
-
   const page = readFileSync(`${repositoryRoot}/docs/guides/containers.md`, 'utf8');
-  const values = `${temporaryDirectory('values')}/my-values.yaml`;
-  writeFileSync(values, /^```yaml\n(.*?)^```/ms.exec(page)?.[1] ?? '');
-  const upgraded = await run((scripts.get('Upgrade 0') ?? '').replace('my-values.yaml', values));
-  assert.equal(upgraded.code, 0, upgraded.stderr);
-  assert.match((await run('kubectl get statefulset meerkat -o yaml')).stdout, /name: archiver/);
+  const [image = '', secure = ''] = page.match(/(?<=^```yaml\n).*?(?=^```)/gms) ?? [];
+  const file = `${temporaryDirectory('values')}/my-values.yaml`;
+  const apply = async (script: string, values: string) => {
+    writeFileSync(file, values);
+    const { code, stderr } = await run(script.replace('my-values.yaml', file));
+    assert.equal(code, 0, stderr);
+    return (await run('kubectl get statefulset meerkat -o yaml')).stdout;
+  };
+  const [install = '', rollout] = (scripts.get('Kubernetes 0') ?? '').split('\n');
+  assert.match(await apply(install, image), /image: registry\.example\/meerkat:v1/);
+  const upgraded = await apply(scripts.get('Upgrade 0') ?? '', image + secure);
+  assert.match(upgraded, /image: registry\.example\/meerkat:v1.*name: archiver/s);
 
   // No controller runs, so the test reports the pods in its place.
   const status = { observedGeneration: 2, replicas: 3, readyReplicas: 3, updatedReplicas: 3 };
