@@ -418,10 +418,10 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   }
 
   #checkNothingLeft(): void {
-    // The leader's own deletion of a container may be in progress, and counts as a request.
+    // A leader or standalone server may just be deleting a container, which counts as a request.
+    const writer = this.leader ?? this.members[0];
     const untilMs = this.nowMs() + this.tickTimeMs;
-    while (this.nowMs() < untilMs && (this.leader?.replica?.intake.inProcess ?? 0) > 0)
-      this.runFor(1);
+    while (this.nowMs() < untilMs && (writer?.replica?.intake.inProcess ?? 0) > 0) this.runFor(1);
     const members = this.members.filter(({ id }) => this.configurations.has(id));
     checkNothingLeft(members, this.history.last.tree);
   }

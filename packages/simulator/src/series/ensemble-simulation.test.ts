@@ -30,6 +30,12 @@ test('a standalone server keeps every guarantee under faults', async () => {
   assertKept(await runSeries({ from: first, count, overrides: { voters: 1, observers: 0 } }));
 });
 
+test("a standalone server's own deletion of a container is no request left by a client", () => {
+  const simulation = new EnsembleSimulation(283031, { voters: 1, observers: 0 });
+  simulation.run();
+  assert.equal(simulation.history.last.tree.has('/locks'), false);
+});
+
 /** Lists the failed seeds, with the end of the trace for the first few. */
 function assertKept(outcomes: readonly SeedOutcome[]): void {
   const failed = outcomes.filter(({ failure }) => failure !== undefined);
