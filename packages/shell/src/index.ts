@@ -28,6 +28,7 @@ export { createCommand, createZnode } from './commands/create.ts';
 export { deleteAllCommand, deleteSubtree } from './commands/delete.ts';
 export { getCommand, statCommand } from './commands/get.ts';
 export { lsCommand } from './commands/ls.ts';
+export { awaitReconnection } from './commands/reconfig.ts';
 export { setCommand, setZnode } from './commands/set.ts';
 export { Shell, type ShellPorts } from './shell.ts';
 export { hasUnpairedQuote } from './words.ts';

@@ -3,6 +3,7 @@ import { type Reconfiguration, ZooKeeperError } from '@meerkat/client';
 import { isVoter, type QuorumConfig } from '@meerkat/engine';
 import { asZxid, counterOf, ErrorCode } from '@meerkat/protocol';
 import { askWord, parseSrvr } from '@meerkat/server/members';
+import { awaitReconnection } from '@meerkat/shell';
 import { memberChangeLimits } from '../base/limits.ts';
 import { dialOf } from '../connection/dial.ts';
 import { addressesOf } from '../init/client-properties.ts';
@@ -66,9 +67,10 @@ export function runningEnsemble(
       // A member that leaves could not close the session, which would then be reported as expired.
       const { members } = await folder.readManifest();
       const staying = members.filter(({ id }) => ![change.leaving].flat().includes(`${id}`));
-      await asSuperuser(folder, addressesOf(staying, superuser).server, (zk) =>
-        zk.reconfig(change),
-      ).catch((error: unknown) => {
+      await asSuperuser(folder, addressesOf(staying, superuser).server, async (zk) => {
+        await zk.reconfig(change);
+        await awaitReconnection(zk);
+      }).catch((error: unknown) => {
         if (!(error instanceof ZooKeeperError && error.code === ErrorCode.reconfigDisabled))
           throw error;
         throw new Error(

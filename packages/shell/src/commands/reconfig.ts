@@ -1,9 +1,15 @@
 import { errorText } from '@meerkat/protocol';
 import { CliError } from '../base/cli-error.ts';
-import { type ShellCommand, type ShellPlatform, usageOf } from '../base/command.ts';
+import {
+  type ShellClient,
+  type ShellCommand,
+  type ShellPlatform,
+  usageOf,
+} from '../base/command.ts';
 import type { ParsedCommandLine } from '../base/command-line.ts';
 import { decodeText } from '../base/encodings.ts';
 import { formatStat } from '../base/java-text.ts';
+import { shellLimits } from '../base/limits.ts';
 import { parseProperties } from '../base/properties.ts';
 
 export const configCommand: ShellCommand = {
@@ -41,7 +47,7 @@ export const reconfigCommand: ShellCommand = {
     ],
   },
   argsMin: 0,
-  async run(parsed, { client, platform, out, write }) {
+  async run(parsed, { client, platform, out, write, signal }) {
     const { options } = parsed;
     const joining = options.get('add')?.toLowerCase();
     const leaving = options.get('remove')?.toLowerCase();
@@ -54,8 +60,23 @@ export const reconfigCommand: ShellCommand = {
     });
     out(`Committed new configuration:\n${decodeText(data)}`);
     if (options.has('s')) write(formatStat(stat));
+    await awaitReconnection(client, signal);
   },
 };
+
+/**
+ * Waits until a member serves the session after a reconfiguration, or the time is up. A member
+ * whose role changes closes its connections. A session cannot be closed without one, so it would
+ * expire, and the doctor would report that.
+ */
+export function awaitReconnection(client: ShellClient, signal?: AbortSignal): Promise<void> {
+  const options = { timeoutMs: shellLimits.reconnectionTimeoutMs, ...(signal && { signal }) };
+  // The client may not have noticed the loss yet, and only a request shows it.
+  return client
+    .sync('/', options)
+    .catch(() => client.connected(options))
+    .catch(() => {});
+}
 
 /** The new list of members from the command line or a file; undefined for an incremental change. */
 function membersOf({ options }: ParsedCommandLine, platform: ShellPlatform): string | undefined {

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Ensemble } from '../harness/ensemble.ts';
+import { runMeerkatOk } from '../harness/meerkat.ts';
+
+test("the shell closes its session after a reconfig that changes its own member's role", async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat'],
+    observers: ['meerkat'],
+    hasClientAddresses: true,
+    config: { reconfigEnabled: 'true', skipACL: 'yes' },
+  });
+  await ensemble.start();
+  const member = ensemble.member(3);
+  const shell = (...words: string[]) =>
+    runMeerkatOk(['shell', '-server', member.connectString, ...words]);
+  const line = /^server\.3=.*$/m.exec((await shell('config')).stdout)?.[0];
+  assert.ok(line !== undefined);
+  for (const role of ['participant', 'observer']) {
+    await shell('reconfig', '-add', line.replace('observer', role));
+    await member.untilMode(role === 'observer' ? 'observer' : 'follower');
+    const leader = await ensemble.leader();
+    assert.equal(await leader.monitored('zk_global_sessions'), 0, `as ${role}`);
+  }
+});
