@@ -59,7 +59,9 @@ async function handOver(context: TestContext, handover: Handover): Promise<void>
   const turns: readonly Target[] = ['java', defaultTarget, 'java', defaultTarget];
   let nodeCount = 0;
   for (const [turn, target] of turns.entries()) {
-    const before = turn === 0 ? undefined : await dumpFiles(directory, systemProperties);
+    const isFuzzyByJava = turns[turn - 1] === 'java' && 'zookeeper.snapCount' in systemProperties;
+    const before =
+      turn === 0 ? undefined : await dumpFiles(directory, systemProperties, isFuzzyByJava);
     const server = await ServerProcess.start({ target, directory, systemProperties });
     try {
       if (before !== undefined) {
@@ -91,14 +93,20 @@ async function handOver(context: TestContext, handover: Handover): Promise<void>
 async function dumpFiles(
   directory: string,
   systemProperties: Readonly<Record<string, string | number>>,
+  isFuzzyByJava = false,
 ): Promise<string> {
   const copy = temporaryDirectory('dump');
   // The socket of the directory lock cannot be copied.
   const files = 'version-2';
   cpSync(join(directory, 'data', files), join(copy, files), { recursive: true });
   const dump = await dumpTree(copy, { systemProperties });
-  assert.doesNotMatch(dump, /^digest mismatch/m);
-  return dump;
+  // A snapshot of Java can have a part of the transaction after its digest. Java then reports a
+  // mismatch at that zxid, once or twice, and the digests of the later transactions are equal.
+  const first = /^(digest mismatch at (\w+)\n)\1?/.exec(dump);
+  const isOfSnapshot = isFuzzyByJava && Number.parseInt(first?.[2] ?? '', 16) < zxidOf(dump);
+  const content = isOfSnapshot ? dump.slice(first?.[0].length) : dump;
+  assert.doesNotMatch(content, /^digest mismatch/m);
+  return content;
 }
 
 /** Truncates the last record, so that the last transaction is lost. */

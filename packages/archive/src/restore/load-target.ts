@@ -32,8 +32,10 @@ export async function loadTarget(
     (await source.logs()).length === 0
   ) {
     const loaded = await loadSnapshot(snapshot, database.target);
-    if (loaded.digest?.zxid !== snapshot.zxid) {
-      if (fuzzyIsFine) return { ...resolved, zxid: database.highestZxid(loaded), digest: 'fuzzy' };
+    const highestZxid = database.highestZxid(loaded);
+    // A Java server may have begun the transaction after the digest.
+    if (loaded.digest?.zxid !== snapshot.zxid || highestZxid === snapshot.zxid + 1) {
+      if (fuzzyIsFine) return { ...resolved, zxid: highestZxid, digest: 'fuzzy' };
       throw new ArchiveError(
         `Cannot restore ${snapshot.path} without its log: the tree may have changed while it was ` +
           'written, so it may hold a part of a multi. Add the logs, or pass --fuzzy-is-fine.',

@@ -6,12 +6,17 @@ import {
   readSnapshot,
   type SnapshotTarget,
 } from '@meerkat/engine';
-import { counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
 import { beginPhase } from '../base/phases.ts';
+import { type Change, decodeTransaction } from '../base/transaction.ts';
+import type { PastZnode } from '../base/znode.ts';
 import { findBoundary } from './find-boundary.ts';
+import { readRecords, type ZxidRange } from './read-records.ts';
+import { SnapshotDecoder } from './snapshot-decoder.ts';
 import {
   IncompleteSourceError,
+  nullIfIncomplete,
   type Source,
   type SourceFile,
   type SourceSnapshot,
@@ -48,10 +53,10 @@ export async function loadSnapshotFor(
       file.coveredZxid !== undefined || loaded.digest !== null || loaded.coveredZxid > file.zxid;
     // A server finishes a snapshot before it starts the next one.
     const hasSuccessor = file.zxid !== files[0]?.zxid;
-    if (
+    const hasEnded =
       loaded.coveredZxid <= zxid &&
-      (isEndKnown || hasSuccessor || isOfNewEnsemble(loaded) || (await endsBy(file, zxid, source)))
-    ) {
+      (isEndKnown || hasSuccessor || isOfNewEnsemble(loaded) || (await endsBy(file, zxid, source)));
+    if (hasEnded && (loaded.coveredZxid < zxid || !(await hasPartOfNext(file, zxid, source)))) {
       return { ...loaded, file };
     }
     reasons.push(`${file.name} may contain later changes`);
@@ -116,4 +121,45 @@ async function endsBy(file: SourceSnapshot, zxid: Zxid, source: Source): Promise
   if (file.zxid === 0) return true;
   const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });
   return firstOut === null || file.timeMs + archiveLimits.clockSkewMsMax < firstOut.timeMs;
+}
+
+/**
+ * Whether a snapshot that ends at `zxid` has changes of the next transaction. A Java server writes
+ * a snapshot while it applies transactions, and records the last complete one as its end.
+ */
+async function hasPartOfNext(file: SourceSnapshot, zxid: Zxid, source: Source): Promise<boolean> {
+  const nextZxid = asZxid(zxid + 1);
+  const changes: Change[] = [];
+  const next = { afterZxid: zxid, throughZxid: nextZxid };
+  // A state is not lost because the transaction after it is missing or damaged.
+  await readChanges(source, next, (change) => changes.push(change)).catch(nullIfIncomplete);
+  if (changes.length === 0) return false;
+  // The znodes that must exist before the transaction, each with its first change.
+  const missing = new Map(changes.toReversed().map((change) => [change.path, change]));
+  for (const { type, path } of missing.values()) if (type === 'create') missing.delete(path);
+  let hasChange = false;
+  const onZnode = ({ path, mzxid, pzxid, aversion }: PastZnode) => {
+    const change = missing.get(path);
+    missing.delete(path);
+    hasChange ||= mzxid === nextZxid || pzxid === nextZxid;
+    hasChange ||= change?.type === 'setAcl' && change.version === aversion;
+  };
+  await loadSnapshot(file, new SnapshotDecoder({ onZnode }));
+  if (hasChange || missing.size === 0) return hasChange;
+  // A deletion leaves no zxid if the snapshot had already passed the parent. So a znode may be
+  // missing only if it was created during the snapshot.
+  await readChanges(source, { afterZxid: file.zxid, throughZxid: zxid }, ({ type, path }) => {
+    if (type === 'create') missing.delete(path);
+  });
+  return missing.size > 0;
+}
+
+function readChanges(
+  source: Source,
+  range: ZxidRange,
+  visit: (change: Change) => void,
+): Promise<Zxid> {
+  return readRecords(source, range, ({ bytes, start, end }) => {
+    for (const change of decodeTransaction(bytes, start, end).changes) visit(change);
+  });
 }

@@ -26,7 +26,8 @@ export interface LoadedSnapshot {
   readonly digest: SnapshotDigest | null;
   /**
    * The last transaction that may be in the file in part, because it was applied during the walk
-   * over the tree. The zxid of the file when the file does not record it.
+   * over the tree. A Java server may also have begun the next one. The zxid of the file when the
+   * file does not record it.
    */
   readonly coveredZxid: Zxid;
 }
