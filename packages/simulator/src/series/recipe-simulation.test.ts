@@ -34,6 +34,12 @@ test('the same seed produces the same trace', async () => {
   assert.deepEqual(one.trace.lines, two.trace.lines);
 });
 
+test('the tree of a paused member is no reference for work that the others have finished', async () => {
+  const simulation = new RecipeSimulation(284283, recipeScenarios['work-queue'] as ScenarioFactory);
+  await simulation.run();
+  assert.match(simulation.trace.lines.join('\n'), /p2\.1 is expired\n.*p2\.1 is done with/);
+});
+
 /** The first violation within a few seeds. */
 async function violationOf(maker: ScenarioFactory): Promise<string> {
   for (let seed = 1; seed <= 5; seed++) {

@@ -22,6 +22,13 @@ export class ServerTruth {
   readonly #members: readonly EnsembleMember[];
   readonly #present = new Set<WatchedZnode>();
   readonly #histories: TreeHistory[] = [];
+  /**
+   * The state that has served the last transaction. Its member may have lost its role since, while
+   * a paused one still has a role, and an older tree. Until a member serves again, the state can
+   * include uncommitted proposals.
+   */
+  #newest: NonNullable<EnsembleMember['replica']>['state'] | undefined;
+  #servedZxid = 0;
 
   constructor(members: readonly EnsembleMember[]) {
     this.#members = members;
@@ -42,6 +49,10 @@ export class ServerTruth {
   /** A member has applied a transaction or begins to serve. */
   onApplied(member: EnsembleMember): void {
     if (!member.isServing) return;
+    if (member.lastProcessedZxid >= this.#servedZxid) {
+      this.#servedZxid = member.lastProcessedZxid;
+      this.#newest = member.replica?.state;
+    }
     for (const znode of this.#present) this.#check(member, znode);
     for (const history of this.#histories) history.note(member);
   }
@@ -56,30 +67,25 @@ export class ServerTruth {
   /** Whether a session has ended, according to the most recent member. */
   isSessionOver(id: bigint): boolean {
     const [hi, lo] = halvesOf(id);
-    return this.#newest?.replica?.state.sessions.get(hi, lo) === undefined;
+    return this.#newest?.sessions.get(hi, lo) === undefined;
   }
 
   /** The znode at a path of the most recent member; null if there is none. */
   get(path: string): TrueZnode | null {
-    const tree = this.#newest?.replica?.state.tree;
+    const tree = this.#newest?.tree;
     return tree === undefined ? null : readZnode(tree, path);
   }
 
   /** The names of the children in the most recent member, sorted. */
   children(path: string): string[] {
-    const tree = this.#newest?.replica?.state.tree;
+    const tree = this.#newest?.tree;
     return tree === undefined ? [] : namesUnder(tree, path).sort();
   }
 
   /** The znodes at and below a path of the most recent member. */
   below(path: string): Map<string, TrueZnode> {
-    const tree = this.#newest?.replica?.state.tree;
+    const tree = this.#newest?.tree;
     return tree === undefined ? new Map<string, TrueZnode>() : subtreeOf(tree, path);
-  }
-
-  get #newest(): EnsembleMember | undefined {
-    const serving = this.#members.filter((member) => member.isServing);
-    return serving.sort((a, b) => b.lastProcessedZxid - a.lastProcessedZxid)[0];
   }
 
   #check(member: EnsembleMember, znode: WatchedZnode): void {
