@@ -18,7 +18,9 @@ const engineKeys = new Set(
   coveredZxid paceZxid paceTick sharedZxid oldestZxid lastHeardHalfTick deadlineTick
   clearMessages proposedMembers lookingVote selectMembers skippedSnapshots pingSearchesPerTimeout
   allowSaslFailedClients certificateScheme saslSuperusers anySaslUserId requiredSchemes
-  decreaseRatio dropIncrease dropDecrease claimText loggedText`.split(/\s+/),
+  decreaseRatio dropIncrease dropDecrease claimText loggedText beforeAclChange connectAll nameLength
+  secureClient authProviders areEnough asLeader nextLeader beforeNaming laterAcks
+  configText staleConnectionCheck staleLatencyCheck dropStale`.split(/\s+/),
 );
 
 /** Quantities and settings. A trace has those that the simulator names, and those of elections. */
