@@ -119,6 +119,7 @@ function newSeeds(seed) {
       BACKUP_SEEDS: seeds(60),
       SUBTREE_SEEDS: seeds(300),
       LIVENESS_SEEDS: seeds(500),
+      PARTITION_SEEDS: seeds(500),
       FORK_SEEDS: seeds(300),
       ELECTION_SEEDS: seeds(500),
       STORAGE_SEEDS: seeds(100),

@@ -6,7 +6,7 @@
 import { assert } from '@meerkat/protocol';
 import { isVoter } from '../quorum/quorum-config.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
-import { type Candidate, isBetter, noCandidate } from './vote.ts';
+import { type Candidate, isBetter, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /**
  * Why a member is a *reserve*. A reserve votes for any candidate with at least its history. If the
@@ -130,6 +130,15 @@ export function isForLostHistory(
   return (
     vote.electionEpoch >= electionEpoch && isBetter(vote, { leader: myId, zxid, peerEpoch }, 1)
   );
+}
+
+/**
+ * Whether the vote of `sid` says that a candidate has no database any more. Where other voters
+ * ignore the votes for it, it is never elected, and nothing else would end the round.
+ */
+export function hasLostData(candidate: Candidate, sid: number, vote: Vote): boolean {
+  const isWithoutData = vote.state === PeerState.looking && vote.leader === sid && vote.zxid === -1;
+  return isWithoutData && candidate.leader === sid && candidate.zxid !== -1;
 }
 
 /** Number of zxids in an epoch. */

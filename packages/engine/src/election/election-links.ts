@@ -137,6 +137,12 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#startDialling(peer);
   }
 
+  /** Closes the link to a server. The next message for it opens a new one. */
+  disconnect(sid: number): void {
+    const link = this.#peers.get(sid)?.link;
+    if (link) this.#drop(link);
+  }
+
   /** Connects to all servers that something was sent to (`connectAll`). */
   connectAll(): void {
     for (const sid of this.#peers.keys()) this.connect(sid);

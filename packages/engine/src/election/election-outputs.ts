@@ -51,6 +51,8 @@ export interface ElectionOutputs {
   claimText(): string | undefined;
   /** Returns whether these voters, which are a quorum, are enough to begin an epoch. */
   areEnough(sids: ReadonlySet<number>): boolean;
+  /** Whether a voter runs ZooKeeper. Default: none does. */
+  isMixed?(): boolean;
   /** Is the last action of a step, so the receiver may start the next election. */
   onElected(election: Election): void;
   onNotice(notice: ElectionNotice): void;

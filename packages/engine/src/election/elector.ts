@@ -50,6 +50,8 @@ export interface ElectorEvents {
   claimText?(): string;
   /** See `ElectionOutputs`. Default: each quorum is. */
   areEnough?(sids: ReadonlySet<number>): boolean;
+  /** See `ElectionOutputs`. */
+  isMixed?(): boolean;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
   onUnableToListen(failure: ListenFailure): void;
   /** One of the election addresses cannot be listened on. Further attempts follow. */
@@ -112,6 +114,7 @@ export class Elector implements TimerListener {
       connectAll: () => links.connectAll(),
       claimText: () => events.claimText?.(),
       areEnough: (sids) => events.areEnough?.(sids) ?? true,
+      isMixed: () => events.isMixed?.() ?? false,
       onElected: (election) => {
         // The port may have failed during the election.
         this.#postponed = null;
@@ -124,6 +127,11 @@ export class Elector implements TimerListener {
   /** See `ElectionLinks.failureOf`. */
   failureOf(sid: number): string | null {
     return this.#links.failureOf(sid);
+  }
+
+  /** See `ElectionLinks.disconnect`. */
+  disconnect(sid: number): void {
+    this.#links.disconnect(sid);
   }
 
   /** Listens for other members. */

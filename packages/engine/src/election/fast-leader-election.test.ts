@@ -31,6 +31,7 @@ class Member {
   readonly election: FastLeaderElection;
   readonly unreachable = new Set<number>();
   delivers = true;
+  isMixed = false;
   /** Id and epoch of a foreign voter. */
   foreign = '';
   connects = 0;
@@ -53,6 +54,7 @@ class Member {
       onElected: (election) => this.elections.push(election),
       claimText: () => undefined,
       areEnough: () => true,
+      isMixed: () => this.isMixed,
       onNotice: (notice) => this.notices.push(notice),
     });
   }
@@ -590,3 +592,14 @@ function assertJoinsSilentLeaderLate(one: Member): void {
   one.hear(3, { state: leading });
   assert.equal(one.election.state, following);
 }
+
+test('a candidate that has withdrawn leads only beside ZooKeeper, where its follower waits', () => {
+  const config = [1, 2, 3].map((id) => `server.${id}=host${id}:2888:3888`).join('\n');
+  for (const isMixed of [false, true]) {
+    const member = new Member(2, config);
+    member.isMixed = isMixed;
+    member.election.startLooking({ learnerType: 'participant', lastZxid: 0, currentEpoch: 0 });
+    member.hear(1, { leader: 2 }).hear(3, {}).hear(1, { state: following, leader: 2 });
+    assert.equal(member.election.state, isMixed ? leading : looking);
+  }
+});

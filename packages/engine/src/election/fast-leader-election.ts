@@ -18,6 +18,7 @@ import type { QuorumTracker, QuorumView } from '../quorum/quorum-view.ts';
 import { AnnouncedConfigs } from './announced-configs.ts';
 import {
   type CandidateState,
+  hasLostData,
   initialCandidate,
   isForLostHistory,
   isPreferred,
@@ -29,7 +30,7 @@ import {
 import type { ElectionOutputs, ElectionTiming, Weight } from './election-outputs.ts';
 import { encodeNotification, type Notification, voteOf } from './notification.ts';
 import { RecentAnswers } from './recent-answers.ts';
-import { supportersOf } from './settled-votes.ts';
+import { isSameElection, supportersOf } from './settled-votes.ts';
 import { type Candidate, isBetter, isSameVote, noCandidate, PeerState, type Vote } from './vote.ts';
 
 /** The election algorithm of one member. */
@@ -199,7 +200,7 @@ export class FastLeaderElection implements TimerListener {
     if (!this.#view.isVoter(sid)) this.#answerNonVoter(sid, vote);
     else if (!this.#isLooking) {
       if (vote.state === PeerState.looking) this.#answerVoter(sid);
-    } else if (this.#hasCandidateLostData(sid, vote)) this.startLooking(this.#candidateState);
+    } else if (hasLostData(this.#proposal, sid, vote)) this.startLooking(this.#candidateState);
     else if (weight === 'count') this.#takeVote(sid, vote);
     else this.#ignore(sid, weight);
   }
@@ -249,15 +250,6 @@ export class FastLeaderElection implements TimerListener {
 
   get #isLooking(): boolean {
     return this.#phase === 'waiting' || this.#phase === 'finalizing';
-  }
-
-  /**
-   * Whether this member's candidate says that it has no database any more. Where other voters
-   * ignore the votes for it, it is never elected, and nothing else would end the round.
-   */
-  #hasCandidateLostData(sid: number, { state, leader, zxid }: Notification): boolean {
-    const isWithoutData = state === PeerState.looking && leader === sid && zxid === -1;
-    return isWithoutData && this.#proposal.leader === sid && this.#proposal.zxid !== -1;
   }
 
   /** Sends the vote again after a time without messages, because any message may be lost. */
@@ -371,8 +363,12 @@ export class FastLeaderElection implements TimerListener {
     }
     const { oracle } = this.#view.current;
     const isTheLeader = vote.state === PeerState.leading && vote.leader === sid;
-    if (isTheLeader && oracle?.isChosen() === false) this.#join(vote, new Set([sid]));
-    else this.#keepWaiting();
+    if (isTheLeader && oracle?.isChosen() === false) return this.#join(vote, new Set([sid]));
+    const isMissed = isTheLeader && isSameElection(vote, this.#votes.get(this.#myId));
+    if (!isMissed || !this.#isBetter(vote, this.#proposal, sid)) return this.#keepWaiting();
+    // The leader may need this vote, because this member cannot hear those that have elected it.
+    this.#propose(vote);
+    this.#countVotes();
   }
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
@@ -560,7 +556,10 @@ export class FastLeaderElection implements TimerListener {
 
   /** Whether this member's vote counts for a leader that others have elected. */
   #wouldVoteFor(vote: Vote): boolean {
-    if (!isReserveCandidate(this.#proposal)) return this.#hasOwnVote();
+    // Followers leave a candidate when they hear its vote for another one, except beside ZooKeeper.
+    const hasWithdrawn = vote.leader === this.#myId && this.#proposal.leader !== this.#myId;
+    const isLeft = hasWithdrawn && !this.#outputs.isMixed?.();
+    if (!isReserveCandidate(this.#proposal)) return this.#hasOwnVote() && !isLeft;
     return (
       this.#proposal.zxid !== -1 && this.#asReserve(this.#proposal, vote, vote.leader) === vote
     );

@@ -35,6 +35,15 @@ export function supportersOf(
 }
 
 /**
+ * Whether a leader's vote can be ranked against `own`, that of the member that looks for a leader.
+ * A later epoch may be the one that the leader has begun since, and then names no candidate's
+ * history.
+ */
+export function isSameElection(vote: Vote, own: Vote | undefined): boolean {
+  return vote.electionEpoch === own?.electionEpoch && vote.peerEpoch === own.peerEpoch;
+}
+
+/**
  * Whether the leader itself has said that it leads. Otherwise a dead leader could be elected again
  * and again.
  */

@@ -274,6 +274,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
     this.#elector.election.forgetOutcome();
+    if (reason.code === 'leaderUnreachable' && reason.cause === 'timed out')
+      this.#onLeaderUnreachable(reason.leader);
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
@@ -473,6 +475,16 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (isReweighed || JSON.stringify(this.#candidateState()) !== candidacy) this.#beginRound();
   }
 
+  /**
+   * Closes the link to a candidate that has not heard of its election, and so does not back off. An
+   * old link may bring its votes although nothing reaches it. A new one needs both directions.
+   */
+  #onLeaderUnreachable(leader: number): void {
+    const { vote } = this.context.voters.get(leader);
+    if (vote?.state === PeerState.looking && vote.leader === leader)
+      this.#elector.disconnect(leader);
+  }
+
   /** Begins the next round of a running election. */
   #beginRound(): void {
     if (this.#state.kind === 'electing') this.#elector.lookForLeader(this.#candidateState());
@@ -574,6 +586,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         onElected: (election) => this.#becomeJoining(election),
         claimText: () => claimTextOf(elector.election.proposal, this.context),
         areEnough: (sids) => this.context.trust.areEnough(sids),
+        isMixed: () => this.context.voters.isMixed,
         onListenFailed: (failure) => this.context.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
         onNotice: ({ kind, sid, text }) => this.context.notice(kind, sid, text),

@@ -68,7 +68,11 @@ export class JoinTimeout {
       voters.voteSince(silentLeader, voteCount) === null;
     const suspects = faultyVotersMax(view) - Number(isOneSilent);
     const leftMs = (longestMs - spentMs) / (isDialling ? 2 : 1);
-    const shareMs = Math.max(leftMs / suspects, limits.joinSilenceMs / Math.min(2, suspects));
+    // A voter to which the lost leader was not silent has one more suspect, and gives up first. The
+    // other learners must not wait longer, or they miss its next election.
+    const hasOneLeft = this.#givenUp.size > 0 && !this.#isLeading;
+    const shares = Math.min(2, hasOneLeft ? faultyVotersMax(view) : suspects);
+    const shareMs = Math.max(leftMs / suspects, limits.joinSilenceMs / shares);
     const doublings = Math.max(0, elections - faultyVotersMax(view) - 1);
     return Math.min(
       failures.all < suspects ? shareMs : longestMs,

@@ -1,0 +1,26 @@
+/**
+ * Five voters, of which two reach only some. A single seed stands for a race of a few milliseconds;
+ * the deliberate faults show whether it still meets that race.
+ */
+import { test } from 'node:test';
+import { writeBesidePartition } from '../testing/partial-partition.ts';
+
+/** Of the healthy voters, only 2 hears the faulty ones. */
+const aroundVoter2 = '1>5 3>4 3>5 4>1 4>3 4>5 5>1 5>3';
+
+test('a candidate that hears only another faulty voter does not win again and again', () => {
+  for (let seed = 1; seed <= 5; seed++)
+    writeBesidePartition(seed, '1>4 1>5 2>4 2>5 3>4 4>5 5>1 5>2 5>3');
+});
+
+test('voters give up a candidate together, although the lost leader was silent only to some', () => {
+  for (let seed = 1; seed <= 5; seed++) writeBesidePartition(seed, aroundVoter2);
+});
+
+test('late voters join a leader although they cannot hear those that have elected it', () => {
+  writeBesidePartition(522, aroundVoter2);
+});
+
+test('a candidate that has withdrawn does not wait for the followers that leave it', () => {
+  writeBesidePartition(687);
+});
