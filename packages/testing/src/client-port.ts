@@ -59,7 +59,7 @@ export class ClientPort {
 
   /** Resets all connections and closes the port. */
   close(): Promise<void> {
-    for (const socket of this.#sockets.keys()) socket.resetAndDestroy();
+    for (const socket of this.#sockets.keys()) reset(socket);
     return new Promise((resolve) => {
       this.#server.close(() => resolve());
     });
@@ -70,7 +70,7 @@ export class ClientPort {
     socket.on('error', () => {});
     const host = this.#host;
     if (host === null || host.words() === null) {
-      socket.resetAndDestroy();
+      reset(socket);
       return;
     }
     this.#sockets.set(socket, null);
@@ -90,11 +90,20 @@ export class ClientPort {
   }
 }
 
+/**
+ * Resets a connection, or closes one that is already ending. Node cannot reset a socket during its
+ * shutdown, and then never releases it, so that the process cannot exit.
+ */
+function reset(socket: Socket): void {
+  if (socket.writableEnded) socket.destroy();
+  else socket.resetAndDestroy();
+}
+
 /** Like a request, a word waits while the member is paused or cut off. */
 function answerWord(host: ClientPortHost, socket: Socket, bytes: Buffer): void {
   if (!socket.writable) return;
   const words = host.words();
-  if (words === null) socket.resetAndDestroy();
+  if (words === null) reset(socket);
   else if (host.isReachable()) socket.end(words.answer(bytes, connectionOf(socket, -1)));
   else setTimeout(() => answerWord(host, socket, bytes), testLimits.wordPollMs);
 }
@@ -114,7 +123,7 @@ function forwardToMember(host: ClientPortHost, socket: Socket, first: Buffer): C
     onDrained: () => socket.resume(),
     onClosed: (cause) => {
       if (cause === null) socket.destroySoon();
-      else socket.resetAndDestroy();
+      else reset(socket);
     },
   });
   const take = (bytes: Buffer): void => {
