@@ -77,7 +77,7 @@ export const livenessMutants: readonly Mutant[] = [
     isOfLiveness,
   },
   {
-    name: 'deaf-candidate-stays-linked',
+    name: 'unreachable-candidate-stays-linked',
     fault: 'the votes of a candidate that hears no healthy voter win each election',
     detectedBy: { script: 'partial-partitions.test.ts' },
     file: 'engine/replication/member.js',

@@ -18,6 +18,8 @@
  *  initLimit               syncLimit was too short twice, so the ensemble seems to be slow
  *  syncLimit               otherwise
  * ```
+ *
+ * A share has a minimum, which is the same for all learners that have seen a voter give up.
  */
 import { assert } from '@meerkat/protocol';
 import { type Notification, PeerState, type Vote } from '../../election/index.ts';
