@@ -272,8 +272,12 @@ const memory = {
   },
   /** Estimates, bytes. */
   sizes: {
-    /** An idle server with its threads, and the part of that in the heap of the main thread. */
-    process: 134_217_728,
+    /**
+     * A server with its threads, 128 MiB, and 32 MiB for uncollected buffers. These reach about
+     * 50 MiB. In a small memory, the share above `refusal` cannot hold them beside the queues.
+     */
+    process: 167_772_160,
+    /** The part of an idle server in the heap of the main thread. */
     processHeap: 16_777_216,
     /** A session and a connection in the heap. */
     session: 1024,

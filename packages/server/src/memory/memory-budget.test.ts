@@ -22,9 +22,9 @@ function admitted(admit: (zxid: number) => string | null): number {
 
 test('pending writes count, until they are applied', () => {
   const { budget, state } = budgetOf(500);
-  // 80 % of the memory, without the 128 MB of the process.
+  // 80 % of the memory, without the 160 MB of the process.
   const count = admitted((zxid) => budget.admit(zxid, megabyte, null));
-  assert.ok(count > 260 && count <= 272, `${count}`);
+  assert.ok(count > 228 && count <= 240, `${count}`);
   assert.match(budget.admit(999, megabyte, null) ?? '', /memory of this server has no room/);
   assert.equal(budget.admit(999, 0, null), null);
   state.lastProcessedZxid = 999;
