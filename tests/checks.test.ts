@@ -45,6 +45,10 @@ interface SoakAreas {
   soakAreas: (seed: number) => Record<string, { parts?: string[] }>;
 }
 
+interface WorkerBuild {
+  renamableMembers: (worker: string[], page: string) => string[];
+}
+
 interface CommentWrapper {
   wrapComments: (source: string) => string;
 }
@@ -221,9 +225,7 @@ test('every test file that an area of the soak names exists', async () => {
 });
 
 test("a member of a worker's class keeps its name if a key, a string, the page or the platform has it", async () => {
-  const { renamableMembers } = await tool<{
-    renamableMembers: (worker: string[], page: string) => string[];
-  }>('worker-build.mjs');
+  const { renamableMembers } = await tool<WorkerBuild>('worker-build.mjs');
   const methods = 'onlyCalled(){}get onlyRead(){}alsoKey(){}alsoText(){}onPage(){}copyWithin(){}';
   const worker = `class A{oneField=0;${methods}}a.onCall({alsoKey:a.onlyRead,onCall:f},"alsoText");let{onlyRead:r}=a`;
   assert.deepEqual(renamableMembers([worker], 'send(e.onPage)'), [
@@ -232,6 +234,13 @@ test("a member of a worker's class keeps its name if a key, a string, the page o
     'onlyRead',
     'onCall',
   ]);
+});
+
+test("a worker keeps the names of a browser's classes, whichever Node.js builds it", async () => {
+  const { renamableMembers } = await tool<WorkerBuild>('worker-build.mjs');
+  // Node.js 20 lacks the first, every Node.js the second, and a browser the third.
+  const worker = 'class A{toArray(){}importScripts(){}allocUnsafe(){}}';
+  assert.deepEqual(renamableMembers([worker], ''), ['allocUnsafe']);
 });
 
 function linesWithErrors(source: string): number[] {

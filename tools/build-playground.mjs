@@ -35,8 +35,8 @@ const worker = await buildWorker(
     plugins: [withEqualLists(), withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)],
   },
   page.outputFiles,
-  // Only a seed writes its limits and times into a trace.
-  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses|Weight|Beat|Turn|Names|Records|Znodes|Second|Factor)$/,
+  // Only a seed writes its settings, limits and times into a trace.
+  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses|Weight|Beat|Turn|Names|Records|Znodes|Second|Factor|Autocreate|ProcessedZxid)$/,
 );
 const seedWorkers = await buildSeedWorkers(outdir, values, page.outputFiles);
 replaceFiles(outdir, [

@@ -1,5 +1,5 @@
 // Builds a worker of the playground with short names for the members of its classes.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseSync } from '@swc/core';
 import { build } from 'esbuild';
@@ -20,7 +20,8 @@ const engineKeys = new Set(
   allowSaslFailedClients certificateScheme saslSuperusers anySaslUserId requiredSchemes
   decreaseRatio dropIncrease dropDecrease claimText loggedText beforeAclChange connectAll nameLength
   secureClient authProviders areEnough asLeader nextLeader beforeNaming laterAcks
-  configText staleConnectionCheck staleLatencyCheck dropStale`.split(/\s+/),
+  configText staleConnectionCheck staleLatencyCheck dropStale withLastZxid putBeforeLog
+  datadirAutocreate`.split(/\s+/),
 );
 
 /** Quantities and settings. A trace has those that the simulator names, and those of elections. */
@@ -190,25 +191,17 @@ function withoutSasl() {
   };
 }
 
-/** The properties of the global classes, and those of their instances. */
-function builtInNames() {
-  const classes = Object.getOwnPropertyNames(globalThis).filter((name) => /^[A-Z]/.test(name));
-  return classes.flatMap((name) => {
-    const value = /** @type {unknown} */ (Reflect.get(globalThis, name));
-    return [
-      ...propertiesOf(value),
-      ...(value instanceof Function ? propertiesOf(value.prototype) : []),
-    ];
-  });
-}
-
 /**
- * @param {unknown} value
- * @returns {string[]} its own properties and the inherited ones
+ * The members that TypeScript declares for the language and for workers. The lock file pins them,
+ * so every version of Node.js builds the same files.
  */
-function propertiesOf(value) {
-  if (value === null || value === undefined) return [];
-  return [...Object.getOwnPropertyNames(value), ...propertiesOf(Object.getPrototypeOf(value))];
+function builtInNames() {
+  const compiler = `@typescript/typescript-${process.platform}-${process.arch}/package.json`;
+  const folder = new URL('lib/', import.meta.resolve(compiler));
+  const member = /(?<=^\s+(?:readonly |get |function )?)\w+(?=\??[:(<])/gm;
+  return readdirSync(folder)
+    .filter((name) => /^lib\.(es|webworker)/.test(name))
+    .flatMap((name) => readFileSync(new URL(name, folder), 'utf8').match(member) ?? []);
 }
 
 /** @param {readonly import('esbuild').OutputFile[]} files */
