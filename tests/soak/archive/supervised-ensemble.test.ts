@@ -68,6 +68,16 @@ function emptyDisk({ dataDirectory }: ServerProcess): void {
   }
 }
 
+/** Returns the output of `status`, once no member is slow. One that has just started can be. */
+function healthyStatus(url: string): Promise<string> {
+  return until('no member is slow', async () => {
+    const { code, stdout, stderr } = await runMeerkat(['status', '--url', url]);
+    if (/ acknowledges .* later than /.test(stdout)) return false;
+    assert.equal(code, 0, stdout + stderr);
+    return stdout;
+  });
+}
+
 test('one key backs up an ensemble through the loss of one disk and of all', async (t) => {
   const store = join(temporaryDirectory('store'), 'zk');
   const config = { ...backupKeys(store), 'backup.interval': '1s', syncLimit: 60 };
@@ -87,7 +97,7 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
     await until('the turn ends', () => drillEntries(store).at(-1)?.member === null);
     // A member that was late for the first election has a snapshot, and no log of the start.
     assert.doesNotMatch(ensemble.logTails(), /does not back up: (?!The logs of this member)/);
-    const { stdout } = await runMeerkatOk(['status', '--url', urlOf(1)]);
+    const stdout = await healthyStatus(urlOf(1));
     assert.match(stdout, /^The backup is [\d.]+ s old\. Its last drill passed/m);
   });
 
@@ -97,7 +107,7 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
     emptyDisk(member);
     await member.restart();
     await writeAndStore(member);
-    const { stdout } = await runMeerkatOk(['status', '--url', urlOf(member.id)]);
+    const stdout = await healthyStatus(urlOf(member.id));
     assert.match(stdout, /leads, this server joined it in/);
     assert.doesNotMatch(stdout, /election/);
   });
