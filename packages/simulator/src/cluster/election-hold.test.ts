@@ -286,6 +286,31 @@ test('a stopping leader answers the writes of its clients, and names its success
   assert.match(cluster.notices.join('\n'), /looking handedOver/);
 });
 
+test('a tick during a handover does not take the followers that have left for a lost quorum', () => {
+  const { cluster, leader, near } = running({ voters: 5, config: { tickTimeMs: 200 } });
+  cluster.takeNotices();
+  assert.equal(leader.replica?.member?.stepDown(near.id), null);
+  cluster.until(() => near.role !== 'following', 50);
+  // The leader does not learn that its successor has left too, and waits for more than a tick.
+  cluster.fabric.setBlocked(near.host, leader.host, true);
+  cluster.until(() => leader.role !== 'leading', 600);
+  assert.match(cluster.notices.join('\n'), /looking steppedDown/);
+});
+
+test('a stopping leader keeps its clients across a tick until its successor serves', () => {
+  for (let ms = 0; ms < 200; ms += 10) {
+    const { cluster, leader, near, far } = running({
+      diskLatencyMs: 10,
+      config: { tickTimeMs: 200 },
+    });
+    const client = cluster.open(leader);
+    cluster.advance(ms);
+    leader.stop(() => {});
+    cluster.until(() => client.isClosed, 600);
+    assert.ok([near.role, far.role].includes('leading'), `after ${ms} ms`);
+  }
+});
+
 test('a stopping member does not wait long for a leader that does not answer', () => {
   const { cluster, near } = running();
   const client = open(cluster, near);

@@ -370,7 +370,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#master.disconnectOverdue(this.#context.recent.newestZxid);
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
     if (this.isEstablished) {
-      if (isWholeTick && !this.#watch.hasQuorum()) return this.onQuorumSilent();
+      // A leader that is finishing serves nothing, and may have sent its followers away.
+      if (isWholeTick && this.#isActive && !this.#watch.hasQuorum()) return this.onQuorumSilent();
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
       this.#leases.countPings();
