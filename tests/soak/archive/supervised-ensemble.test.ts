@@ -70,12 +70,15 @@ function emptyDisk({ dataDirectory }: ServerProcess): void {
 
 /** Returns the output of `status`, once no member is slow. One that has just started can be. */
 function healthyStatus(url: string): Promise<string> {
-  return until('no member is slow', async () => {
+  let output = '';
+  const ask = async () => {
     const { code, stdout, stderr } = await runMeerkat(['status', '--url', url]);
+    output = stdout + stderr;
     if (/ acknowledges .* later than /.test(stdout)) return false;
-    assert.equal(code, 0, stdout + stderr);
+    assert.equal(code, 0, output);
     return stdout;
-  });
+  };
+  return until('no member is slow', ask, { detail: () => output });
 }
 
 test('one key backs up an ensemble through the loss of one disk and of all', async (t) => {
