@@ -286,12 +286,12 @@ test('a stopping leader answers the writes of its clients, and names its success
   assert.match(cluster.notices.join('\n'), /looking handedOver/);
 });
 
-test('a tick during a handover does not take the followers that have left for a lost quorum', () => {
-  const { cluster, leader, near } = running({ voters: 5, config: { tickTimeMs: 200 } });
+test('a leader reports no lost quorum when its followers leave during a handover', () => {
+  const { cluster, leader, near } = running({ voters: 5, config: { tickTimeMs: 50 } });
   cluster.takeNotices();
   assert.equal(leader.replica?.member?.stepDown(near.id), null);
   cluster.until(() => near.role !== 'following', 50);
-  // The leader does not learn that its successor has left too, and waits for more than a tick.
+  // The leader does not learn that its successor has left too, and waits for more than syncLimit.
   cluster.fabric.setBlocked(near.host, leader.host, true);
   cluster.until(() => leader.role !== 'leading', 600);
   assert.match(cluster.notices.join('\n'), /looking steppedDown/);

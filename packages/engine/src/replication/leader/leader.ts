@@ -524,6 +524,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     assert(this.isEstablished, 'only a leader that has served has something to finish');
     assert(this.#isActive || handover === this.#handover, 'a leader hands over once');
     this.#state = { kind: 'finishing', handover, onFinished };
+    this.#watch.silence.stop();
     if (!this.#mustWait()) return onFinished();
     this.#stopServing();
     // A successor may have been named.
