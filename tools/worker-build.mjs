@@ -11,7 +11,7 @@ const innerKeysOfSeeds =
 /** Further keys of the engine's own objects, which no worker writes or shows. */
 const engineKeys = new Set(
   `lastProcessedZxid dataStart dataEnd authIds authStart identityConnections pathLength
-  offersKeeperWrites recentChanges ephemeralError unnamedPaths parentDigest admitSession hashSeed
+  offersKeeperWrites recentChanges ephemeralError unnamedPaths admitSession hashSeed
   idsByScheme longLists signIns failedRemovals averagedPauses writeShares lightDivisor statsPath
   limitsPath toFollowers toObservers replaceSmallFile writePath writeRecord skipRecord aclId parentOf
   digestHash lastType lastXid endOffset requestRoll confirmEpoch neededZxid

@@ -75,6 +75,7 @@ export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
 export { aclHeapBytes, openAcl } from './tree/znodes/acl-table.ts';
+export * from './tree/znodes/counters.ts';
 export { digestVersion } from './tree/znodes/digest.ts';
 export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';
 export { type WatcherId, WatchTable } from './watches/watch-table.ts';

@@ -34,6 +34,14 @@ export interface ReplayListener {
   onReplayed(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void;
 }
 
+/** Transactions up to the end of a log whose digests all differ from the recovered tree's. */
+export interface Difference {
+  readonly firstZxid: number;
+  readonly lastZxid: number;
+  /** The replayed transaction before them whose digest was equal; -1 when there is none. */
+  readonly equalZxid: number;
+}
+
 /** The tree and the sessions, as the content of snapshots (`ZKDatabase.java`). */
 export class Database implements RecoveryState, SnapshotSource {
   readonly source: SnapshotSource = this;
@@ -88,20 +96,18 @@ export class Database implements RecoveryState, SnapshotSource {
   /**
    * Compares a recovered tree with the last digest in its log.
    *
-   * @returns the first and last transaction whose digests it contradicts; null when there is none
+   * @returns null when it does not contradict it
    */
-  findDifference(
-    snapshot: LoadedSnapshot | null,
-    isMember: boolean,
-  ): { readonly firstZxid: number; readonly lastZxid: number } | null {
-    const { differingZxid, differing } = this.#applier;
+  findDifference(snapshot: LoadedSnapshot | null, isMember: boolean): Difference | null {
+    const { differingZxid, differing, equalZxid } = this.#applier;
     if (differingZxid === 0) {
+      if (this.#state.tree.digest.mayHaveWrapped) return null;
       const zxid = this.#skippedZxid;
       const digest = this.#skippedDigest;
       // A standalone server removes orphans without a transaction, and then writes a snapshot.
       const isKnown = isMember && typeof digest === 'object' && snapshot?.digest?.zxid === zxid;
       const isDifferent = isKnown && zxid === this.lastZxid() && !this.#hasDigest(digest);
-      return isDifferent ? { firstZxid: zxid, lastZxid: zxid } : null;
+      return isDifferent ? { firstZxid: zxid, lastZxid: zxid, equalZxid } : null;
     }
     // The snapshot reaches beyond the log: a crash has interrupted a synchronisation.
     if (this.highestZxid() > this.lastZxid()) return null;
@@ -109,12 +115,17 @@ export class Database implements RecoveryState, SnapshotSource {
     // without them, and have that zxid as the pzxid of their parents.
     if (!isMember && this.removeOrphans(differingZxid - 1) > 0 && this.#hasDigest(differing))
       return null;
-    return { firstZxid: differingZxid, lastZxid: differing.zxid };
+    return { firstZxid: differingZxid, lastZxid: differing.zxid, equalZxid };
+  }
+
+  /** Declares that the last digests in the log are wrong, and the tree is right. */
+  dismissDifference(): void {
+    this.#applier.differingZxid = 0;
   }
 
   /** Declares that the tree is the truth: the log before its end does not lead to it. */
   disownLog(): void {
-    this.#applier.differingZxid = 0;
+    this.dismissDifference();
     this.replayed?.onHistoryCleared();
   }
 

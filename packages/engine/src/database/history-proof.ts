@@ -17,10 +17,12 @@ import {
   StorageError,
 } from '../storage/index.ts';
 import type { Database } from './database.ts';
+import { areDigestsWrong } from './wrong-digests.ts';
 
 /**
  * Checks a recovered database against the digests in its log and against the files `historyId`.
  *
+ * @param onWrongDigests receives the first of the digests that are dismissed as wrong predictions
  * @returns why it cannot be trusted; null when it can
  */
 export function doubtOf(
@@ -28,6 +30,7 @@ export function doubtOf(
   config: ReplicaConfig,
   database: Database,
   report: RecoveryReport,
+  onWrongDigests?: (firstZxid: number) => void,
 ): StorageError | null {
   if (report.files.length === 0) return null;
   const { snapshots, logs } = report.directories;
@@ -58,7 +61,8 @@ export function doubtOf(
   const known = record ?? ofLogs ?? noRecord;
   const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
   // ZooKeeper and earlier releases cut logs without a change of the record.
-  if (isMember && missing !== undefined && known.epoch >= readCurrentEpoch(disk, snapshots)) {
+  const isCurrent = (): boolean => isMember && known.epoch >= readCurrentEpoch(disk, snapshots);
+  if (missing !== undefined && isCurrent()) {
     return logsMissing(
       config,
       logs,
@@ -68,6 +72,10 @@ export function doubtOf(
   if (report.snapshot?.zxid === known.fuzzyZxid) return null;
   const difference = database.findDifference(report.snapshot, isMember);
   if (difference === null || difference.lastZxid <= known.acceptedZxid) return null;
+  if (areDigestsWrong(difference, { disk, database, report }, isCurrent() ? known : null)) {
+    onWrongDigests?.(difference.firstZxid);
+    return null;
+  }
   return new StorageError(
     'digestMismatch',
     { file: report.files.at(-1) ?? logs },

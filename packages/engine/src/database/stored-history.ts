@@ -165,7 +165,11 @@ export class StoredHistory {
     const report = recover(disk, recoveryOptionsOf(config), database, (path) =>
       inherited.delete(path),
     );
-    const doubt = doubtOf(disk, config, database, report);
+    const doubt = doubtOf(disk, config, database, report, (firstZxid) => {
+      database.dismissDifference();
+      const text = `the server that led has logged wrong digests from ${formatZxid(firstZxid)} on. The data is intact, and needs no repair`;
+      this.#notice('wrong digests', text);
+    });
     if (doubt !== null) {
       if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
       this.update({ acceptedZxid: report.lastZxid, durableZxids: [], owner: noOwner });

@@ -1,4 +1,12 @@
-import { ErrorCode, JuteError, JuteReader, JuteWriter, OpCode, type Zxid } from '@meerkat/protocol';
+import {
+  counterOf,
+  ErrorCode,
+  JuteError,
+  JuteReader,
+  JuteWriter,
+  OpCode,
+  type Zxid,
+} from '@meerkat/protocol';
 import { skipAclVector, skipOpenAcl } from '../access/acl-wire.ts';
 import { moveXid } from '../sessions/session.ts';
 import { DigestHistory, isNotedInHistory } from '../tree/digest-history.ts';
@@ -41,6 +49,8 @@ export class TransactionApplier {
   differingZxid = 0;
   /** The last digest that differed, and its transaction. */
   readonly differing: LoggedDigest = { zxid: 0, hi: 0, lo: 0 };
+  /** The last transaction whose digest was equal to the tree's; -1 when none was since the load. */
+  equalZxid = -1;
   #compareFromZxid = 0;
   /**
    * The tree may contain changes of transactions up to this zxid, because its snapshot was fuzzy.
@@ -88,15 +98,18 @@ export class TransactionApplier {
     change.zxid = zxid;
     change.timeMs = reader.readSafeLong();
     const type = reader.readInt() as TransactionCode;
+    const state = this.#state;
+    const { digest } = state.tree;
+    // A new leader begins its predictions from its tree.
+    if (digest.mayHaveWrapped && counterOf(zxid) === 1) digest.mayHaveWrapped = false;
     this.#watches.beginTransaction();
     const error = this.#applyRecord(type, reply);
-    const state = this.#state;
     if (xid === moveXid && error === ErrorCode.sessionMoved) this.#noteMove();
     // Set last: a snapshot that starts meanwhile must not be named after an incomplete transaction.
     if (zxid > state.lastProcessedZxid) state.lastProcessedZxid = zxid;
     if (state.config.digestEnabled && reader.remaining >= digestBytes) this.#compareDigest(zxid);
     if (isNotedInHistory(zxid) && zxid > this.#fuzzyUpToZxid) {
-      this.digests.add(zxid, state.tree.digest.hi, state.tree.digest.lo);
+      this.digests.add(zxid, digest.hi, digest.lo);
     }
     return error;
   }
@@ -109,6 +122,7 @@ export class TransactionApplier {
    */
   startHistory(fuzzyUpToZxid: number): void {
     this.digests.clear();
+    this.equalZxid = -1;
     this.differingZxid = 0;
     this.#fuzzyUpToZxid = fuzzyUpToZxid;
     // Transactions do not cause their original changes in a tree that is ahead of them.
@@ -369,9 +383,17 @@ export class TransactionApplier {
     const hi = reader.readInt();
     const lo = reader.readInt();
     if (version !== digestVersion) return;
+    const isEqual = hi === tree.digest.hi && lo === tree.digest.lo;
+    if (!isEqual && tree.digest.mayHaveWrapped) {
+      // This digest proves nothing, and neither do earlier ones that a fuzzy tree was ahead of.
+      if (this.differing.zxid < this.#compareFromZxid) this.differingZxid = 0;
+      return;
+    }
     const isCounted = zxid >= this.#compareFromZxid;
     if (isCounted) this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
-    if (hi === tree.digest.hi && lo === tree.digest.lo) {
+    if (isEqual) {
+      tree.digest.mayHaveWrapped = false;
+      this.equalZxid = zxid;
       this.differingZxid = 0;
       return;
     }

@@ -12,6 +12,13 @@ import type { ZnodeStore } from './znodes/znode-store.ts';
  * 0 if digests are disabled. `digest.ts` has the formula.
  */
 export class DigestTracker {
+  /**
+   * Whether a create counter may have wrapped in a leader's prediction, though it stops in every
+   * tree. ZooKeeper and 0.5.0 then log wrong digests until they have no transaction pending. The
+   * tree sets it for such a create, and for a full counter in a snapshot. `TransactionApplier`
+   * resets it.
+   */
+  mayHaveWrapped = false;
   readonly #store: ZnodeStore;
   readonly #encoder: ZnodeEncoder;
   readonly #isEnabled: boolean;
@@ -60,13 +67,13 @@ export class DigestTracker {
 
   /** Updates the digest after a znode was created or got new data, and its stat is set. */
   dataChanged(node: NodeId, change: ZnodeChange): void {
-    if (this.tracks(node)) this.set(node, change.known?.digest ?? this.#compute(node, change));
+    if (!this.tracks(node)) return;
+    this.set(node, this.#withStat(change.known?.prefixState ?? prefixStateOf(change), node));
   }
 
   /** Updates the digest before a znode gets this pzxid and create counter. */
-  beforeChildStat(node: NodeId, pzxid: number, createCounter: number, knownDigest?: number): void {
+  beforeChildStat(node: NodeId, pzxid: number, createCounter: number): void {
     if (!this.tracks(node)) return;
-    if (knownDigest !== undefined) return this.set(node, knownDigest);
     const { nodes } = this.#store;
     const difference = digestDifference(
       highHalf(pzxid) ^ nodes.pzxidHi(node),
@@ -114,20 +121,15 @@ export class DigestTracker {
   /** Sets the digest to that of a tree without znodes. */
   clear(): void {
     this.#sum.clear();
-  }
-
-  #compute(node: NodeId, { view, path, dataStart, dataEnd }: ZnodeChange): number {
-    const register = crc32UpdateView(
-      pathStateOf(view, path.start, path.end),
-      view,
-      dataStart,
-      dataEnd,
-    );
-    return this.#withStat(register, node);
+    this.mayHaveWrapped = false;
   }
 
   #withStat(register: number, node: NodeId): number {
     this.#encoder.putPersistedStat(this.#stat, 0, node);
     return persistedDigest(register, this.#stat, 0);
   }
+}
+
+function prefixStateOf({ view, path, dataStart, dataEnd }: ZnodeChange): number {
+  return crc32UpdateView(pathStateOf(view, path.start, path.end), view, dataStart, dataEnd);
 }

@@ -12,6 +12,7 @@ import { TreeLoader } from './tree-loader.ts';
 import type { TreeObserver, TreeReader } from './tree-observer.ts';
 import { TreeWalks } from './walks/tree-walks.ts';
 import { AclTable, openAclId } from './znodes/acl-table.ts';
+import { createCounterAfter, createCounterMax } from './znodes/counters.ts';
 import { type EphemeralTypeOptions, NodeKind } from './znodes/ephemeral-type.ts';
 import { lastSlash } from './znodes/path-bytes.ts';
 import { ZnodeChange } from './znodes/znode-change.ts';
@@ -362,16 +363,16 @@ export class Tree {
     return node;
   }
 
-  /** Updates the parent's counters, unless a later transaction has done so. */
-  #countCreation(parent: NodeId, { parentCVersion, zxid, known }: ZnodeChange): void {
+  /** Updates the parent's counters, unless they are full or a later transaction has done so. */
+  #countCreation(parent: NodeId, { parentCVersion, zxid }: ZnodeChange): void {
     const counter = this.znodes.createCounter(parent);
-    const counterAfter = parentCVersion === -1 ? (counter + 1) | 0 : parentCVersion;
-    if (counterAfter <= counter) return;
-    this.#setChildStat(parent, zxid, counterAfter, known?.parentDigest);
+    const counterAfter = parentCVersion === -1 ? createCounterAfter(counter) : parentCVersion;
+    if (counterAfter > counter) this.#setChildStat(parent, zxid, counterAfter);
+    else if (counter === createCounterMax && counterAfter < 0) this.digest.mayHaveWrapped = true;
   }
 
-  #setChildStat(node: NodeId, pzxid: number, createCounter: number, knownDigest?: number): void {
-    this.digest.beforeChildStat(node, pzxid, createCounter, knownDigest);
+  #setChildStat(node: NodeId, pzxid: number, createCounter: number): void {
+    this.digest.beforeChildStat(node, pzxid, createCounter);
     this.#store.nodes.setChildStat(node, highHalf(pzxid), pzxid | 0, createCounter);
   }
 

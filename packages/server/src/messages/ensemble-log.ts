@@ -86,6 +86,7 @@ const singleLevels: ReadonlyMap<string, 'warn' | 'error'> = new Map([
   ['different tree', 'error'],
   ['waiting', 'error'],
   ['loss accepted', 'warn'],
+  ['wrong digests', 'warn'],
   ['files cut', 'warn'],
   ['files replaced', 'warn'],
   ['files removed', 'warn'],

@@ -208,6 +208,6 @@ function missedEvent(
 ): EventType {
   if (node < 0) return node === ErrorCode.noNode ? EventType.nodeDeleted : change;
   const isOfData = change === EventType.nodeDataChanged;
-  const zxid = isOfData ? tree.znodes.mzxid(node) : tree.znodes.pzxid(node);
+  const zxid = isOfData ? tree.znodes.mzxid(node) : tree.znodes.childListZxid(node);
   return zxid > relativeZxid ? change : EventType.none;
 }

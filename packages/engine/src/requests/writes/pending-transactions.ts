@@ -16,12 +16,7 @@ export class PendingTransactions {
   #largeBytes: Int32Array = new Int32Array(initialCapacity);
   /** The fields of a `KnownChange`: `knownInts` columns per row. */
   #known: Int32Array = new Int32Array(initialCapacity * knownInts);
-  readonly #knownOfOldest: KnownChange = {
-    node: noNode,
-    digest: 0,
-    hash: 0,
-    parentDigest: 0,
-  };
+  readonly #knownOfOldest: KnownChange = { node: noNode, prefixState: 0, hash: 0 };
   #mask = initialCapacity - 1;
   /** Sequence number of the oldest transaction. */
   #head = 1;
@@ -75,9 +70,8 @@ export class PendingTransactions {
     );
     const at = (sequence & this.#mask) * knownInts;
     this.#known[at] = known.node;
-    this.#known[at + 1] = known.digest;
+    this.#known[at + 1] = known.prefixState;
     this.#known[at + 2] = known.hash;
-    this.#known[at + 3] = known.parentDigest;
   }
 
   /**
@@ -88,9 +82,8 @@ export class PendingTransactions {
     const at = (this.#head & this.#mask) * knownInts;
     const known = this.#knownOfOldest;
     known.node = this.#known[at] as number;
-    known.digest = this.#known[at + 1] as number;
+    known.prefixState = this.#known[at + 1] as number;
     known.hash = this.#known[at + 2] as number;
-    known.parentDigest = this.#known[at + 3] as number;
     return known.node === noNode ? null : known;
   }
 
@@ -154,4 +147,4 @@ export class PendingTransactions {
 /** Small, so that every test with some writes makes it grow. */
 const initialCapacity = 16;
 /** Integers of a `KnownChange`. */
-const knownInts = 4;
+const knownInts = 3;

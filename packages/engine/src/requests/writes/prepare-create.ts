@@ -6,6 +6,7 @@ import { keeperZnodeAt } from '../../transactions/keeper-znodes.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, isTooDeep, lastSlash } from '../../transactions/request-path.ts';
 import { continueHash } from '../../tree/memory/path-index.ts';
+import { createCounterAfter } from '../../tree/znodes/counters.ts';
 import { isDigestedPath, prefixStateAt } from '../../tree/znodes/digest.ts';
 import { containerOwner, isEphemeralOwner, ttlOwner } from '../../tree/znodes/ephemeral-type.ts';
 import { CreateRequest } from './create-request.ts';
@@ -71,7 +72,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   const error = checkRoom(context, request, nameBytes + dataBytes);
   if (error !== ErrorCode.ok) return error;
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
-  const counter = isRaised ? counterMin : (parent.createCounter + 1) | 0;
+  const counter = isRaised ? counterMin : createCounterAfter(parent.createCounter);
   const recordStart = context.writer.length;
   writeTransaction(context, request, counter);
   recordChange(context, request, parent, counter, recordStart);
@@ -174,8 +175,8 @@ function recordChange(
   const { zxid } = context;
   outstanding.beginChange(parent, zxid);
   parent.childCount++;
+  if (counter > parent.createCounter) parent.pzxid = zxid;
   parent.createCounter = counter;
-  parent.pzxid = zxid;
   outstanding.endChange(parent);
   const record = outstanding.create(name.bytes, name.start, name.end, zxid, request.hash);
   record.czxid = record.mzxid = record.pzxid = zxid;
@@ -193,7 +194,6 @@ function recordChange(
   outstanding.endChange(record);
   // A parent in the tree exists until this transaction is applied; see `prepareSetData`.
   context.known.node = parent.node;
-  context.known.digest = record.digest;
+  context.known.prefixState = record.prefixState ?? 0;
   context.known.hash = record.key;
-  context.known.parentDigest = parent.digest;
 }

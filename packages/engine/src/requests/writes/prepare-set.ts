@@ -3,6 +3,7 @@ import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { isNull, lastSlash, readNullablePath } from '../../transactions/request-path.ts';
+import { versionAfter } from '../../tree/znodes/counters.ts';
 import { prefixStateAt } from '../../tree/znodes/digest.ts';
 import { exceedsCapacity, exceedsQuota, isMalformedQuota } from './quota-check.ts';
 
@@ -61,7 +62,7 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   // A znode of the tree with a record exists until this transaction is applied: if a pending
   // transaction deleted it, it would have no record.
   context.known.node = record.node;
-  context.known.digest = record.digest;
+  context.known.prefixState = record.prefixState ?? 0;
   return ErrorCode.ok;
 }
 
@@ -126,10 +127,4 @@ export function prepareCheck(context: WriteContext): ErrorCode {
   writer.writeBytes(bytes, start, end);
   writer.writeInt(versionAfter(record.version));
   return ErrorCode.ok;
-}
-
-/** Returns the next version. It skips -1, which means "any version" (ZOOKEEPER-4743). */
-export function versionAfter(version: number): number {
-  const next = (version + 1) | 0;
-  return next === -1 ? 0 : next;
 }

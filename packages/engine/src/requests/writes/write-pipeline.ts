@@ -145,7 +145,7 @@ export class WritePipeline implements WriteRoute {
       sessionHi: 0,
       sessionLo: 0,
       authIds: [],
-      known: { node: noNode, digest: 0, hash: 0, parentDigest: 0 },
+      known: { node: noNode, prefixState: 0, hash: 0 },
       ephemeralError: ErrorCode.ok,
       unnamedPaths: [],
     };

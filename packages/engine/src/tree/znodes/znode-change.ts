@@ -73,14 +73,15 @@ export type ChangeFields = Partial<
   }
 >;
 
-/** Results of a transaction's preparation that applying it can reuse. */
+/**
+ * Results of a transaction's preparation that applying it can reuse. They include no predicted
+ * stat: the digest of a leader's tree has to show a wrong prediction, and must not inherit it.
+ */
 export interface KnownChange {
   /** The znode that changes; for a creation, its parent. */
   node: NodeId;
-  /** Digest of the changed or created znode after the change. */
-  digest: number;
+  /** CRC-32 register after the path and the data, if the znode has a digest. */
+  prefixState: number;
   /** For a creation: the hash of the path. */
   hash: number;
-  /** For a creation: the digest of the parent after the change. */
-  parentDigest: number;
 }

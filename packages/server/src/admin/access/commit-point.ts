@@ -68,7 +68,7 @@ export class CommitPoint {
   requireCommitted(node: NodeId): void {
     if (this.isTreeCommitted) return;
     const { znodes } = this.#replica.state.tree;
-    if (Math.max(znodes.mzxid(node), znodes.pzxid(node)) > this.zxid) throw uncommitted();
+    if (Math.max(znodes.mzxid(node), znodes.childListZxid(node)) > this.zxid) throw uncommitted();
   }
 
   /** Notes the start or the end of a role. The proposals of that role are not applied yet. */

@@ -57,7 +57,9 @@ export class LockAnswers {
   childListZxids(paths: readonly string[]): number[] {
     const { tree, lastProcessedZxid } = this.#context.replica.state;
     const nodes = paths.map((path) => tree.znodes.findString(path));
-    return nodes.map((node) => (node === noNode ? lastProcessedZxid : tree.znodes.pzxid(node)));
+    return nodes.map((node) =>
+      node === noNode ? lastProcessedZxid : tree.znodes.childListZxid(node),
+    );
   }
 
   *#search(): Sliced<Search> {
