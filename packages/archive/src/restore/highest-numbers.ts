@@ -1,4 +1,4 @@
-import { type NodeId, NodeKind, noNode, type Tree } from '@meerkat/engine';
+import { createCounterMax, type NodeId, NodeKind, noNode, type Tree } from '@meerkat/engine';
 import { assert, parentOf } from '@meerkat/protocol';
 import type { Change } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
@@ -22,8 +22,8 @@ export class HighestNumbers {
     const own = this.#entry(change.path);
     if (own !== null) {
       own.isChanged = true;
-      if (change.type === 'setAcl') own.aversion = Math.max(own.aversion, change.version);
-      else if (change.type !== 'delete') own.version = Math.max(own.version, change.version);
+      if (change.type === 'setAcl') own.aversion = Math.max(own.aversion, change.version >>> 0);
+      else if (change.type !== 'delete') own.version = Math.max(own.version, change.version >>> 0);
     }
     if (change.type !== 'create' && change.type !== 'delete') return;
     const parent = this.#entry(parentOf(change.path));
@@ -50,7 +50,7 @@ export class HighestNumbers {
     const seen = isChanged || hasOtherChildren ? this.#entry(later.path) : null;
     if (seen === null) return;
     seen.isChanged ||= isChanged;
-    for (const field of fields) seen[field] = Math.max(seen[field], later[field]);
+    for (const field of fields) seen[field] = Math.max(seen[field], countOf(field, later[field]));
   }
 
   /**
@@ -85,7 +85,8 @@ export class HighestNumbers {
     const { znodes } = this.#tree;
     for (const node of applicationZnodes(this.#tree)) {
       const seen = this.#seen.get(node) ?? nothingSeen;
-      const repeats = (field: Field) => seen[field] >= znodes[field](node) && seen[field] < intMax;
+      const repeats = (field: Field) =>
+        seen[field] >= countOf(field, znodes[field](node)) && seen[field] < countMax[field];
       if (fields.some(repeats)) return znodes.pathOf(node);
     }
     return null;
@@ -93,8 +94,8 @@ export class HighestNumbers {
 
   #raise(node: NodeId, field: Field, seen: Seen, step: number): void {
     assert(step > 0, 'a raised number exceeds all earlier ones', step);
-    const highest = Math.max(this.#tree.znodes[field](node), seen[field]);
-    this.#tree.overwriteStat(node, field, Math.min(highest + step, intMax));
+    const highest = Math.max(countOf(field, this.#tree.znodes[field](node)), seen[field]);
+    this.#tree.overwriteStat(node, field, Math.min(highest + step, countMax[field]) | 0);
   }
 
   #entry(path: string): Seen | null {
@@ -116,7 +117,12 @@ interface Seen extends Record<Field, number> {
   deletedChildren: number;
 }
 
-const intMax = 2 ** 31 - 1;
+/** Versions continue with the negative numbers, up to -2. Returns a number that only grows. */
+function countOf(field: Field, value: number): number {
+  return field === 'createCounter' ? value : value >>> 0;
+}
+
+const countMax = { version: -2 >>> 0, aversion: -2 >>> 0, createCounter: createCounterMax };
 const intMin = -(2 ** 31);
 
 const nothingSeen: Readonly<Seen> = {

@@ -1,5 +1,5 @@
 import type { OfflineDatabase, Tree } from '@meerkat/engine';
-import { assert, formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
+import { assert, epochOf, formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { requireSoundSnapshot } from '../source/digests.ts';
 import { checkElection, requireElections } from '../source/elections.ts';
@@ -80,14 +80,18 @@ export function snapshotBytesOf(tree: Tree): number {
 
 /**
  * A snapshot that does not record its end is ahead of the log for an unknown number of
- * transactions. So digests may differ until the first one is equal, and never after that.
+ * transactions. So digests may differ until the first one is equal. After that, a difference is an
+ * error if an election may hide a gap. Within an epoch no transaction can be missing, so the leader
+ * has predicted the digest wrongly, and a later equal one has to confirm that.
  */
 class DigestCheck {
   readonly #tree: Tree;
   readonly #sourceName: string;
-  /** The last digest that was equal. Once there is one, `#differingZxid` is null. */
+  /** The last digest that was equal, and its epoch. */
   #hi: number | null = null;
   #lo = 0;
+  #epoch = 0;
+  /** The first digest that has differed since then. */
   #differingZxid: Zxid | null = null;
 
   constructor(tree: Tree, sourceName: string) {
@@ -99,8 +103,9 @@ class DigestCheck {
     if (isEqual) {
       this.#hi = this.#tree.digest.hi;
       this.#lo = this.#tree.digest.lo;
+      this.#epoch = epochOf(zxid);
       this.#differingZxid = null;
-    } else if (this.#hi === null) this.#differingZxid ??= zxid;
+    } else if (this.#hi === null || epochOf(zxid) === this.#epoch) this.#differingZxid ??= zxid;
     else throw this.#difference(zxid);
   }
 

@@ -1,13 +1,13 @@
 /** Finds the digests that servers have recorded in a source. */
-import type { LoadedSnapshot } from '@meerkat/engine';
-import { formatZxid } from '@meerkat/protocol';
+import { createCounterMax, type LoadedSnapshot } from '@meerkat/engine';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { decodeDigest } from '../base/transaction.ts';
+import { decodeDigest, decodeTransaction } from '../base/transaction.ts';
 import { joinDigest, znodeDigest } from '../base/znode-digest.ts';
-import { loadSnapshot } from './load-snapshot.ts';
-import { isSuccess, lastRecordThrough } from './read-records.ts';
+import { loadSnapshot, loadSnapshotFor } from './load-snapshot.ts';
+import { isSuccess, lastRecordThrough, readRecords } from './read-records.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
-import type { Source, SourceSnapshot } from './source.ts';
+import { nullIfIncomplete, type Source, type SourceSnapshot } from './source.ts';
 
 /** Returns the digest of the tree at the zxid of a snapshot; null if it has later changes. */
 export async function snapshotDigest(file: SourceSnapshot): Promise<bigint | null> {
@@ -40,7 +40,30 @@ export async function contradictsLog(source: Source, { digest }: LoadedSnapshot)
   let zxid: number = digest.zxid;
   while (failed.has(zxid)) zxid--;
   const logged = record?.zxid === zxid ? decodeDigest(record.bytes) : null;
-  return logged !== null && logged !== joinDigest(digest.digestHi, digest.digestLo);
+  if (logged === null || logged === joinDigest(digest.digestHi, digest.digestLo)) return false;
+  return (await hasFullCounter(source, digest.zxid).catch(nullIfIncomplete)) !== true;
+}
+
+/**
+ * Whether a create counter was full between the last snapshot and a zxid. A digest that differs
+ * proves nothing then, because ZooKeeper and 0.5.0 predict wrong ones.
+ *
+ * @throws ArchiveError when a file is missing or damaged
+ */
+export async function hasFullCounter(source: Source, throughZxid: Zxid): Promise<boolean> {
+  let isFull = false;
+  const decoder = new SnapshotDecoder({
+    onZnode({ createCounter }) {
+      isFull ||= createCounter === createCounterMax;
+    },
+  });
+  const { zxid: afterZxid } = await loadSnapshotFor(source, throughZxid, decoder);
+  await readRecords(source, { afterZxid, throughZxid }, ({ bytes, start, end }) => {
+    isFull ||= decodeTransaction(bytes, start, end).changes.some(
+      (change) => change.type === 'create' && change.parentCreateCounter === createCounterMax,
+    );
+  });
+  return isFull;
 }
 
 /** @throws ArchiveError when a snapshot contradicts the log */

@@ -1,6 +1,6 @@
 /** Proves that no change of the tree is missing at the end of an epoch. */
 
-import { logsFrom } from '@meerkat/engine';
+import { createCounterAfter, logsFrom, versionAfter } from '@meerkat/engine';
 import { asZxid, formatZxid, makeZxid, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
@@ -11,12 +11,12 @@ import {
   hasUnlistedChanges,
 } from '../base/transaction.ts';
 import { isDigested, znodeDigest } from '../base/znode-digest.ts';
-import { snapshotDigest } from './digests.ts';
+import { hasFullCounter, snapshotDigest } from './digests.ts';
 import { isSuccess, lastRecordThrough, openLogs } from './read-records.ts';
 import { replaySubtree, type Subtree } from './replay-subtree.ts';
 import { nullIfIncomplete, type Source } from './source.ts';
 
-/** `unverified`: the source lacks the digests, or the files from before the election. */
+/** `unverified`: the source lacks reliable digests, or the files from before the election. */
 export type ElectionResult = 'proved' | 'gap' | 'unverified';
 
 /**
@@ -28,7 +28,7 @@ export async function checkElection(source: Source, election: Election): Promise
   const known = results.get(source) ?? new Map<string, ElectionResult>();
   results.set(source, known);
   const key = `${election.lastZxid} ${election.firstZxid}`;
-  const result = known.get(key) ?? (await compareDigests(source, election).catch(nullIfIncomplete));
+  const result = known.get(key) ?? (await assess(source, election).catch(nullIfIncomplete));
   // A log that grows may decide an unverified election later.
   if (result !== null && result !== 'unverified') known.set(key, result);
   return result ?? 'unverified';
@@ -57,6 +57,13 @@ export async function requireElections(
 }
 
 const results = new WeakMap<Source, Map<string, ElectionResult>>();
+
+async function assess(source: Source, election: Election): Promise<ElectionResult> {
+  const result = await compareDigests(source, election);
+  if (result !== 'gap') return result;
+  const isFull = await hasFullCounter(source, asZxid(election.lastZxid)).catch(nullIfIncomplete);
+  return isFull === true ? 'unverified' : 'gap';
+}
 
 async function compareDigests(source: Source, election: Election): Promise<ElectionResult> {
   const record = await firstSuccess(source, election.firstZxid);
@@ -121,11 +128,12 @@ async function digestThrough(
 function skipsNumber(before: Subtree, change: Change): boolean {
   if (change.type === 'delete' || !isDigested(change.path)) return false;
   const znode = before.get(change.type === 'create' ? parentOf(change.path) : change.path);
-  const [from = 0, to] =
-    change.type === 'create'
-      ? [znode?.createCounter, change.parentCreateCounter]
-      : [change.type === 'set' ? znode?.version : znode?.aversion, change.version];
-  return to !== ((from + 1) | 0);
+  if (change.type === 'create') {
+    return change.parentCreateCounter !== createCounterAfter(znode?.createCounter ?? 0);
+  }
+  const from = (change.type === 'set' ? znode?.version : znode?.aversion) ?? 0;
+  // Before ZOOKEEPER-4743, a version could be -1.
+  return change.version !== versionAfter(from) && change.version !== from + 1;
 }
 
 function sumOf(subtree: Subtree): bigint {
