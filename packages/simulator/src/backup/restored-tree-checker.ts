@@ -68,9 +68,10 @@ export function checkNumbers(tree: ModelTree, history: ModelHistory, zxid: numbe
     for (const [path, node] of tree) {
       const seen = later.tree.get(path);
       if (seen === undefined || isInSubtree(path, '/zookeeper')) continue;
+      // Negative versions follow the positive ones.
       const isAhead =
         node.created >= seen.created &&
-        node.version >= seen.version + (node.data === seen.data ? 0 : 1) &&
+        node.version >>> 0 >= (seen.version >>> 0) + (node.data === seen.data ? 0 : 1) &&
         node.aversion >= seen.aversion + (isDeepEqual(node.acl, seen.acl) ? 0 : 1);
       // The counter of a container without a known child is not raised.
       demand(

@@ -16,6 +16,7 @@ import { applyReconfig, configPath, configured } from '../model/model-reconfig.t
 import {
   applyWrite,
   deleteUnused,
+  intMax,
   isOfKeeper,
   type ModelCaller,
   type ModelChange,
@@ -426,7 +427,7 @@ export class ModelHistory {
     this.#newestCxid.set(session, cxid);
   }
 
-  /** Sequence numbers only increase, even after deletions. */
+  /** Sequence numbers only increase, even after deletions. The last one repeats (`limits.md`). */
   #checkSequence(write: ModelWrite, body: unknown, what: () => string): void {
     if (write.kind !== 'create' || !sequentialFlags.has(write.flags)) return;
     const { path } = body as { path: string };
@@ -435,7 +436,11 @@ export class ModelHistory {
     // A recreated parent restarts its counter. It has a new czxid, which the model compares.
     const key = `${parent} ${this.last.tree.get(parent === '' ? '/' : parent)?.czxid}`;
     const last = this.#sequences.get(key) ?? -1;
-    demand(number > last, 'sequence numbers grow', () => `${what()} got ${number} after ${last}`);
+    demand(
+      number > last || number === intMax,
+      'sequence numbers grow',
+      () => `${what()} got ${number} after ${last}`,
+    );
     this.#sequences.set(key, number);
   }
 }

@@ -1,8 +1,9 @@
 /** Requests that lead to rare states of the engine's data structures. */
 
+import { childPath } from '@meerkat/protocol';
 import type { SeededRandom } from '@meerkat/world';
 import type { ModelRead } from '../model/model-reads.ts';
-import type { ModelWrite } from '../model/model-tree.ts';
+import { intMax, type ModelWrite } from '../model/model-tree.ts';
 import * as operations from '../model/operations.ts';
 
 /**
@@ -51,6 +52,16 @@ export function drawWideValue(
     { kind: 'getData', path, watch: false },
     ...(random.percent(50) ? [remove(path)] : []),
   ];
+}
+
+/** Raises the versions and create counters of busy znodes nearly to their ends, as a superuser. */
+export function drawOldCounters(random: SeededRandom): readonly ModelWrite[] {
+  const raised = (write: ModelWrite) => ({ ...write, raiseTo: intMax - random.below(8) });
+  const age = (path: string): ModelWrite => {
+    const set: ModelWrite = { kind: 'setData', path, data: null, version: -1 };
+    return { kind: 'multi', parts: [create(childPath(path, 'old')), set].map(raised) };
+  };
+  return [create('/a'), create('/b'), ...['/', '/a', '/b'].map(age)];
 }
 
 function create(path: string, data: string | null = null, isEphemeral = false): ModelWrite {

@@ -5,6 +5,7 @@
  */
 
 import { SeededRandom } from '@meerkat/world';
+import { drawOldCounters } from '../clients/edge-requests.ts';
 import { GreedyWorkload, smallWrite } from '../clients/greedy-workload.ts';
 import { KeeperWorkload } from '../clients/keeper-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
@@ -30,6 +31,8 @@ import {
   type EnsembleSettings,
 } from '../members/ensemble-settings.ts';
 import { drawRareSettings, patientLimitsOf } from '../members/rare-settings.ts';
+import { superCredentials, superDigest } from '../model/model-reconfig.ts';
+import { intMax } from '../model/model-tree.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
 import { AimedFaults, type AimedHost } from './aimed-faults.ts';
 import { EnsembleWorld } from './ensemble-world.ts';
@@ -84,6 +87,8 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   /** The client that pushes every limit. */
   readonly #greedy: SimulatedClient;
   readonly #greedyWorkload: GreedyWorkload;
+  /** The client that still has to raise the counters; null for none. */
+  #raiser: SimulatedClient | null = null;
   #isStorm = true;
   #isQuiet = false;
 
@@ -125,6 +130,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     this.#greedy = greedy as SimulatedClient;
     this.#greedy.isGreedy = true;
     this.#greedyWorkload = new GreedyWorkload(this.#variety, this.settings, hasEphemerals);
+    if (this.settings.hasOldCounters === true) this.#raiser = this.clients[0] ?? null;
     if (admin !== undefined) this.#admin = admin;
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
     this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
@@ -209,7 +215,9 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   }
 
   #act(client: SimulatedClient): void {
-    if (client.isIdle) {
+    if (client === this.#raiser) {
+      this.#raiseCounters(client);
+    } else if (client.isIdle) {
       const opening = this.#workload.drawOpening(this.settings.readOnly);
       if (client === this.#admin) client.open(this.#changes.drawOpening(opening));
       else if (client === this.#greedy) client.open(this.#greedyWorkload.drawOpening(opening));
@@ -230,6 +238,21 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       else if (isItsTurn) client.submit(this.#greedyWorkload.drawBurst(this.history.last.tree));
     } else {
       this.#ask(client);
+    }
+  }
+
+  /** Takes the next step of a superuser's session that raises the counters. */
+  #raiseCounters(client: SimulatedClient): void {
+    if (client.isIdle) {
+      const credentials = { auth: superCredentials, digestId: superDigest };
+      client.open({ ...this.#workload.drawOpening(), credentials });
+      client.record.isSuperuser = true;
+      this.sessions.watch(client.record);
+    } else if (client.isConnected && client.underWay === 0) {
+      const isRaised = (this.history.last.tree.get('/')?.created ?? 0) > intMax / 2;
+      if (!isRaised && this.#isStorm) return client.submit(drawOldCounters(this.#variety));
+      this.#raiser = null;
+      client.close();
     }
   }
 
@@ -450,7 +473,8 @@ export function drawnSettings(
   const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
   const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
   const keeperExtensions = new SeededRandom(seed + keeperSeed).percent(20);
-  const modes = { linearizableReads, keeperExtensions };
+  const hasOldCounters = new SeededRandom(seed + countersSeed).percent(10);
+  const modes = { linearizableReads, keeperExtensions, hasOldCounters };
   const room = (overrides.keeperExtensions ?? keeperExtensions) ? withRoomForLists(limits) : {};
   const settings = { ...drawnOnes, tuning, rare, ...modes, ...room, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
@@ -483,6 +507,7 @@ const rareSeed = 43_016_003;
 const operatorSeed = 47_000_003;
 const readsSeed = 53_055_003;
 const keeperSeed = 59_918_966;
+const countersSeed = 61_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

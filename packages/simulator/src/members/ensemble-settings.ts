@@ -47,6 +47,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly linearizableReads?: boolean;
   /** The same applies. */
   readonly keeperExtensions?: boolean;
+  /** Whether the first client brings the counters of busy znodes close to their ends. */
+  readonly hasOldCounters?: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
   readonly containerCheckMs: number;
   /** How long a container may wait for its first child, ms; 0 for no limit. */

@@ -1,4 +1,4 @@
-import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { childPath, ErrorCode, OpCode } from '@meerkat/protocol';
 import type { ListOptions } from './keeper-operations.ts';
 import {
   childrenOf,
@@ -229,6 +229,10 @@ function answerSetWatches(
 ): ModelAnswer {
   const events: string[] = [];
   const { relativeZxid } = lists;
+  const hasNewChild = (path: string): boolean =>
+    childrenOf(tree, named(path)).some(
+      (name) => (tree.get(childPath(named(path), name))?.czxid ?? 0) > relativeZxid,
+    );
   for (const path of lists.data) {
     const node = tree.get(named(path));
     if (node === undefined) events.push(`2 ${path}`);
@@ -242,7 +246,8 @@ function answerSetWatches(
   for (const path of lists.child) {
     const node = tree.get(named(path));
     if (node === undefined) events.push(`2 ${path}`);
-    else if (node.pzxid > relativeZxid || !may(node.acl, 1, caller)) events.push(`4 ${path}`);
+    else if (node.pzxid > relativeZxid || hasNewChild(path) || !may(node.acl, 1, caller))
+      events.push(`4 ${path}`);
     else watches.add('child', path);
   }
   for (const path of lists.persistent) watches.add('persistent', path);

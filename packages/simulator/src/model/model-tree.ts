@@ -321,7 +321,8 @@ function applySetData(
   if (node === undefined) return refuse(ErrorCode.noNode);
   if (!may(node.acl, 2, caller)) return refuse(ErrorCode.noAuth);
   if (version !== -1 && version !== node.version) return refuse(ErrorCode.badVersion);
-  const raised = Math.max(node.version + 1, write.raiseTo ?? 0);
+  const { raiseTo = node.version } = write;
+  const raised = raiseTo > node.version ? raiseTo : nextVersion(node.version);
   const next = { ...node, data, version: raised, mzxid: zxid, mtime: timeMs };
   const after = new Map(tree).set(path, next);
   const change: ModelChange = { kind: 'data', path, acl: node.acl, parentAcl: open };
@@ -342,9 +343,17 @@ function applySetAcl(
   if (node === undefined) return refuse(ErrorCode.noNode);
   if (!may(node.acl, 16, caller)) return refuse(ErrorCode.noAuth);
   if (version !== -1 && version !== node.aversion) return refuse(ErrorCode.badVersion);
-  // The version after -1, that of /zookeeper/config, is 0 and so is the one after -2.
-  const after = new Map(tree).set(path, { ...node, acl, aversion: node.aversion + 1 });
+  const after = new Map(tree).set(path, { ...node, acl, aversion: nextVersion(node.aversion) });
   return { err: 0, tree: after, changes: [], body: { stat: statOf(after, path) } };
+}
+
+/** The highest version, and the highest number of created children. */
+export const intMax: number = 2 ** 31 - 1;
+
+/** Versions wrap, and leave out -1. */
+function nextVersion(version: number): number {
+  if (version === intMax) return -intMax - 1;
+  return version === -2 ? 0 : version + 1;
 }
 
 function applyCreate(
@@ -395,9 +404,14 @@ function applyCreate(
     isContainer: type === OpCode.createContainer,
     ttlMs: hasTtl ? ttlMs : 0,
   };
-  const after = new Map(tree)
-    .set(parentPath, { ...parent, created: Math.max(parent.created + 1, raiseTo), pzxid: zxid })
-    .set(name, node);
+  const after = new Map(tree).set(name, node);
+  if (parent.created < intMax) {
+    after.set(parentPath, {
+      ...parent,
+      created: Math.max(parent.created + 1, raiseTo),
+      pzxid: zxid,
+    });
+  }
   const change: ModelChange = { kind: 'create', path: name, acl, parentAcl: parent.acl };
   const body = type === OpCode.create ? { path: name } : { path: name, stat: statOf(after, name) };
   return { err: 0, tree: after, changes: [change], body };
@@ -487,7 +501,7 @@ export function statOf(tree: ModelTree, path: string): Record<string, unknown> {
     ctime: node.ctime,
     mtime: node.mtime,
     version: node.version,
-    cversion: node.created * 2 - numChildren,
+    cversion: (node.created * 2 - numChildren) | 0,
     aversion: node.aversion,
     owner: node.owner,
     dataLength: byteLength(node.data ?? ''),

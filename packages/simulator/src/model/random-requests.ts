@@ -2,7 +2,13 @@ import { type Acl, type JuteWriter, OpCode } from '@meerkat/protocol';
 import { pick, type SeededRandom } from '@meerkat/world';
 import * as keeper from './keeper-operations.ts';
 import type { ModelRead } from './model-reads.ts';
-import { defaultTtlMs, isOfKeeper, type KeeperWrite, type ModelWrite } from './model-tree.ts';
+import {
+  defaultTtlMs,
+  intMax,
+  isOfKeeper,
+  type KeeperWrite,
+  type ModelWrite,
+} from './model-tree.ts';
 import * as operations from './operations.ts';
 
 /** Draws a request. Uses few paths, so that requests conflict. */
@@ -90,7 +96,7 @@ function encodeKeeperWrite(write: KeeperWrite): operations.Operation {
   }
 }
 
-/** Makes some creates and setData of a multi a `raise`. */
+/** Makes some creates and setData of a multi a `raise`, also to the end of the counter. */
 export function drawRaises(
   random: SeededRandom,
   request: ModelRead | ModelWrite,
@@ -98,7 +104,8 @@ export function drawRaises(
   if (request.kind !== 'multi') return request;
   const parts = request.parts.map((part) => {
     const isRaised = (part.kind === 'create' || part.kind === 'setData') && random.percent(50);
-    return isRaised ? { ...part, raiseTo: random.below(40) } : part;
+    if (!isRaised) return part;
+    return { ...part, raiseTo: random.percent(25) ? intMax - random.below(4) : random.below(40) };
   });
   return { kind: 'multi', parts };
 }
