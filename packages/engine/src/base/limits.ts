@@ -544,6 +544,12 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 
+/**
+ * Size of a setWatches from which on another one may follow, bytes. The clients for Java and Go send
+ * their watches in batches of about twice that.
+ */
+export const watchBatchBytesMin: number = 64 * 1024;
+
 /** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
 export const lineageMarksMax = 16;
 

@@ -130,8 +130,9 @@ const operations: {
   ping: { kind: 'special', name: 'PING', cost: 1, isUnthrottled: true },
   auth: { kind: 'special', name: 'NA', cost: 16, isUnthrottled: true },
   sasl: { kind: 'special', name: 'NA', cost: 64 },
-  setWatches: { kind: 'special', name: 'SETW', cost: 1, isLong: true },
-  setWatches2: { kind: 'special', name: 'STW2', cost: 1, isLong: true },
+  // Clients ignore an error in the reply, and would stay without their watches.
+  setWatches: { kind: 'special', name: 'SETW', cost: 1, isLong: true, isUnthrottled: true },
+  setWatches2: { kind: 'special', name: 'STW2', cost: 1, isLong: true, isUnthrottled: true },
   notification: { kind: 'special', name: 'NA', cost: 1 },
 };
 

@@ -1,4 +1,5 @@
 import { ErrorCode, JuteError, JuteReader, OpCode, replayedWatchesZxid } from '@meerkat/protocol';
+import { watchBatchBytesMin } from '../base/limits.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import {
   type ClientRequest,
@@ -134,13 +135,14 @@ export class ReadDispatcher {
     let error: ErrorCode;
     try {
       if (operation === undefined) {
-        const lists = type === OpCode.setWatches ? 3 : 5;
-        this.#chargeWatches(connection, reader.remaining);
-        error = setWatches(this.#state, connection, reader, writer, lists);
-        if (connection.hasRefusedWatches) error = ErrorCode.systemError;
-        connection.hasRefusedWatches = false;
+        error = this.#setWatches(connection, reader, type === OpCode.setWatches ? 3 : 5);
+        if (error === ErrorCode.systemError) return;
         const isReplayed = error === ErrorCode.ok && this.#replay(connection, request);
-        frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : zxid);
+        // If the connection ends before the next batch, the client would ask only for the events
+        // after this zxid.
+        const seenZxid = connection.watchListBytes < watchBatchBytesMin ? zxid : -1;
+        connection.watchListBytes = 0;
+        frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : seenZxid);
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
         const { watchCount } = this.#state.watches;
@@ -213,17 +215,28 @@ export class ReadDispatcher {
     this.#host.costObserver?.onCost(request, 0, units, bytes);
   }
 
-  #chargeWatches(connection: ClientConnection, bytes: number): void {
+  /**
+   * Sets the watches of a client that has reconnected. At a limit, closes the connection and returns
+   * SYSTEMERROR: clients ignore an error in the reply, and would wait for events forever.
+   */
+  #setWatches(connection: ClientConnection, reader: JuteReader, listCount: 3 | 5): ErrorCode {
+    const bytes = reader.remaining;
     this.#order.waiting.spend(bytes, 0);
     this.#host.fairService.charge(connection, watchListCost(bytes));
+    const events = this.#host.replies.outbox(connection);
+    const error = setWatches(this.#state, connection, reader, events, listCount);
+    connection.watchListBytes += bytes;
+    if (error === ErrorCode.systemError) {
+      const detail = `${watchesFullText(this.#state, connection)}. The others of its last connection do not fit`;
+      this.#host.refuse(connection, 'watches-full', detail);
+    }
+    return error;
   }
 
   /** Runs one part of a long setWatches, which has no reply of its own. */
   #setWatchPart(connection: ClientConnection, reader: JuteReader): void {
-    this.#chargeWatches(connection, reader.remaining);
-    const events = this.#host.replies.outbox(connection);
-    const error = setWatches(this.#state, connection, reader, events, 5);
-    if (error !== ErrorCode.ok) connection.hasRefusedWatches = true;
+    if (this.#setWatches(connection, reader, 5) !== ErrorCode.marshallingError) return;
+    this.#host.refuse(connection, 'malformed', 'a setWatches has a null path');
   }
 
   /** Java answers with zxid -1 and closes the connection (`UnimplementedRequestProcessor.java`). */

@@ -65,6 +65,8 @@ export class WatchTable {
   refusedCount = 0;
   /** Limit for `bytes`. Watchers with few watches are exempt, so that a leak stops only itself. */
   bytesMax: number = Infinity;
+  /** Memory above `bytesMax` for the watches that clients bring along when they reconnect. */
+  reserveBytes = 0;
   /** Number of watchers per fired event, by kind (`node_created_watch_count` and similar). */
   readonly firedCounts: Readonly<Record<ZnodeEvent, Summary>> = {
     [EventType.nodeCreated]: new Summary(),
@@ -91,9 +93,12 @@ export class WatchTable {
   /**
    * Whether another watch of any kind fits within the limits, on a path of `pathLength` bytes. Call
    * it before any `add…`. When a limit is reached, an existing watch is refused as well.
+   *
+   * @param isRestored whether the client has had the watch on its last connection
    */
-  hasRoomFor(watcher: WatcherId, pathLength: number): boolean {
-    const hasRoom = this.#hasTotalRoom(pathLength) && this.#hasOwnRoom(watcher, pathLength);
+  hasRoomFor(watcher: WatcherId, pathLength: number, isRestored = false): boolean {
+    const hasRoom =
+      this.#hasTotalRoom(pathLength) && this.#hasOwnRoom(watcher, pathLength, isRestored);
     if (!hasRoom) this.refusedCount++;
     return hasRoom;
   }
@@ -107,15 +112,18 @@ export class WatchTable {
     );
   }
 
-  #hasOwnRoom(watcher: WatcherId, pathLength: number): boolean {
+  #hasOwnRoom(watcher: WatcherId, pathLength: number, isRestored: boolean): boolean {
     const { connectionWatchesMax, connectionWatchBytesMax } = this.#bounds;
     const [data, children] = [this.#data.load, this.#children.load];
     const pathBytes = data.pathBytesOf(watcher) + children.pathBytesOf(watcher);
     const count = this.watchCountOf(watcher);
+    const bytesMax = this.bytesMax + (isRestored ? this.reserveBytes : 0);
+    // The watches that have fitted into one connection fit into the next, in any order.
+    const tables = isRestored ? 1 : tablesOfWatch;
     return (
-      (this.bytes <= this.bytesMax || count * watchBytes + pathBytes + pathLength < exemptBytes) &&
-      count + tablesOfWatch <= connectionWatchesMax &&
-      pathBytes + tablesOfWatch * pathLength <= connectionWatchBytesMax
+      (this.bytes <= bytesMax || count * watchBytes + pathBytes + pathLength < exemptBytes) &&
+      count + tables <= connectionWatchesMax &&
+      pathBytes + tables * pathLength <= connectionWatchBytesMax
     );
   }
 

@@ -259,6 +259,8 @@ const memory = {
     refusal: 0.8,
     /** Watches may always have this much. */
     watches: 0.05,
+    /** Clients that reconnect get this much more for their watches. */
+    restoredWatches: 0.08,
     /** From here on new sessions are refused. */
     sessions: 0.9,
     /** The queues are sized as if at least this much were free. */

@@ -87,6 +87,7 @@ export class MemoryBudget implements MemoryGuard {
       shares.watches * memoryBytes,
       shares.warning * memoryBytes - heldBytes,
     );
+    watches.reserveBytes = shares.restoredWatches * memoryBytes;
     const freeBytes = Math.max(memoryBytes - this.#usage.memoryBytes, shares.freeMin * memoryBytes);
     this.queueBytesMax = Math.floor(freeBytes / 3);
     const dataBytes = shares.refusal * memoryBytes - baseBytes - watches.bytes;

@@ -31,7 +31,10 @@ test('a watch beyond the bound is SYSTEMERROR for its request, and existing watc
   assert.equal(client.call(...onPathWith(OpCode.addWatch, '/a', 1)).err, systemError);
   const lists = { data: ['/a'], exist: ['/none'], child: [], persistent: [], recursive: [] };
   const zxid = server.replica.state.lastProcessedZxid;
-  assert.equal(client.call(...setWatches(zxid, lists)).err, systemError);
+  const moved = ScriptedClient.open(server);
+  moved.send(...setWatches(zxid, lists));
+  server.settle();
+  assert.ok(moved.isClosed);
   assert.equal(server.replica.state.watches.watchCount, 9);
   assert.equal(server.replica.state.watches.refusedCount, 7);
   assert.ok(server.notices.some(({ kind }) => kind === 'watches-full'));

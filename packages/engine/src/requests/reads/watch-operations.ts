@@ -75,9 +75,11 @@ export function checkWatches(
  * `relativeZxid` would reveal when it was changed. Sending no event would hide that too, but a
  * client that proves its identity only afterwards would wait forever.
  *
- * Events are written to `events`, which is sent before the reply. Watches beyond the limits are
- * left out, and the reply is SYSTEMERROR. A null list, or a null path in the first three lists,
- * ends the request with MARSHALLINGERROR. Everything before it has taken effect, as in ZooKeeper.
+ * Events are written to `events`, which is sent before the reply. A null list, or a null path in
+ * the first three lists, ends the request with MARSHALLINGERROR. Everything before it has taken
+ * effect, as in ZooKeeper.
+ *
+ * @returns SYSTEMERROR if a watch exceeds a limit. The caller has to close the connection then.
  */
 export function setWatches(
   state: ReplicaState,
@@ -93,7 +95,7 @@ export function setWatches(
   let isFull = false;
   /** Whether there is room for a watch on a path. */
   const fits = (start: number, end: number): boolean => {
-    if (watches.hasRoomFor(slot, end - start)) return true;
+    if (watches.hasRoomFor(slot, end - start, true)) return true;
     isFull = true;
     return false;
   };
@@ -122,8 +124,8 @@ export function setWatches(
       else if (fits(start, end)) watches.addChild(slot, bytes, start, end);
     }) &&
     (listCount === 3 || setPersistentWatches(reader, slot, watches, fits));
-  if (!isComplete) return ErrorCode.marshallingError;
-  return isFull ? ErrorCode.systemError : ErrorCode.ok;
+  if (isFull) return ErrorCode.systemError;
+  return isComplete ? ErrorCode.ok : ErrorCode.marshallingError;
 }
 
 /** Sets the watches of the two lists that only setWatches2 has. `WatchReplay` has their events. */
