@@ -283,7 +283,7 @@ export class ConnectionChecker implements ConnectionTap {
     );
     this.establishedMs = this.#host.nowMs();
     session.name = name;
-    session.timeoutMs = timeOut;
+    session.timeoutMs = Math.min(session.timeoutMs || timeOut, timeOut);
     session.answered(this.askedMs);
     this.#fired = history.indexAt(session.seenZxid);
     this.#host.logEvent(`${this.name} has session ${name} for ${timeOut} ms`);

@@ -6,7 +6,10 @@ import { SessionMoves } from './session-moves.ts';
 export class SessionRecord {
   /** Formatted by `formatLong`; '' until a server has granted the session. */
   name = '';
+  /** The shortest timeout that a member has granted. */
   timeoutMs = 0;
+  /** The timeout that its client asks each member for; 0 if that is unknown. */
+  askedTimeoutMs = 0;
   /** The digest identity of the client; '' without one. */
   digestId: string;
   /** Further identities of the client, in this order. */

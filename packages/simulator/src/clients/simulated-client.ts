@@ -129,6 +129,7 @@ export class SimulatedClient {
     this.lives += 1;
     this.successes = 0;
     const record = new SessionRecord(credentials?.digestId ?? '');
+    record.askedTimeoutMs = sessionTimeoutMs;
     record.isGreedy = this.isGreedy;
     this.record = record;
     const { servers: all, checkers } = this.#options;

@@ -422,3 +422,60 @@ test('a follower with a lower minSessionTimeout than its leader keeps such clien
   holder.run(10_000);
   assert.ok(!holder.client.isClosed && !holder.isExpired);
 });
+
+/** Member 3 leads. Only `id` has the bounds `own`, and all others have `others`. */
+function withBounds(id: number, own: object, others: object, options = {}): ScriptedCluster {
+  const cluster = new ScriptedCluster({ resetMs: 5, electionHoldMs: 2000, ...options });
+  for (const member of cluster.members) {
+    member.config = { ...member.config, ...(member.id === id ? own : others) };
+  }
+  return cluster.start();
+}
+
+const [long, short] = [{ maxSessionTimeoutMs: 60_000 }, { maxSessionTimeoutMs: 10_000 }];
+
+for (const [where, id, options] of [
+  ['a follower', 1, {}],
+  ['an observer', 4, { observers: 1 }],
+  ['an observer behind a follower', 4, { observers: 1, observerMasters: true }],
+] as const) {
+  test(`a session of ${where} has a timeout above its leader's maxSessionTimeout`, () => {
+    const cluster = withBounds(id, long, short, options);
+    const holder = new Holder(cluster, cluster.member(id), 60_000);
+    const silentMs = cluster.until(() => holder.isExpired);
+    assert.ok(silentMs >= 59_000 && silentMs <= 65_000, `${silentMs}`);
+  });
+}
+
+test('a session keeps the longer timeout of the member that it has moved to, also in an election', () => {
+  const cluster = withBounds(1, long, short);
+  const holder = new Holder(cluster, cluster.member(2), 60_000);
+  holder.moveTo(cluster.member(1));
+  holder.run(45_000);
+  cluster.leader.replica?.member?.stepDown(2);
+  holder.run(45_000);
+  assert.deepEqual(
+    [cluster.leader.id, holder.client.isClosed, holder.isExpired],
+    [2, false, false],
+  );
+});
+
+test("a leader's higher minSessionTimeout does not keep the lock of a dead client", () => {
+  const cluster = withBounds(1, {}, { minSessionTimeoutMs: 30_000 });
+  const holder = new Holder(cluster, cluster.member(1), 4000);
+  assert.ok(cluster.until(() => holder.isExpired) <= 8000);
+});
+
+test('a new leader with a higher minSessionTimeout keeps the short sessions of others', () => {
+  for (let delayMs = 0; delayMs < 2000; delayMs += 100) {
+    const cluster = withBounds(1, { minSessionTimeoutMs: 600 }, {});
+    const holder = new Holder(cluster, cluster.member(1), 600);
+    holder.run(delayMs);
+    cluster.leader.replica?.member?.stepDown(2);
+    holder.run(100, () => holder.client.isClosed);
+    cluster.untilServing();
+    if (holder.client.isClosed) holder.moveTo(cluster.member(1));
+    holder.run(5000);
+    assert.ok(!holder.isExpired, `after ${delayMs} ms`);
+  }
+});

@@ -1,11 +1,10 @@
 import type { ModelHistory, ModelVersion } from '../checkers/model-history.ts';
-import type { SessionRecord } from '../checkers/session-record.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 import { patientLimitsOf } from '../members/rare-settings.ts';
 import { AnswerDeadlines } from './answer-deadlines.ts';
-import { OverdueSessions } from './overdue-sessions.ts';
+import { type HeardSession, OverdueSessions } from './overdue-sessions.ts';
 import { OverdueZnodes } from './overdue-znodes.ts';
 import { SnapshotDeadlines } from './snapshot-deadlines.ts';
 
@@ -51,7 +50,7 @@ export class Deadlines {
   }
 
   /** A packet that a client has sent on the connection of this session has arrived at a member. */
-  onHeard(record: Pick<SessionRecord, 'name'>, nowMs: number): void {
+  onHeard(record: HeardSession, nowMs: number): void {
     this.#sessions.onHeard(record, nowMs);
   }
 

@@ -1,7 +1,12 @@
 import { demand } from '@meerkat/world';
 import type { ModelHistory } from '../checkers/model-history.ts';
-import type { SessionRecord } from '../checkers/session-record.ts';
 import { type LeaderTenure, longestStayMs } from './leader-tenure.ts';
+
+/** The parts of a `SessionRecord` that the deadline uses. */
+export interface HeardSession {
+  readonly name: string;
+  readonly askedTimeoutMs?: number;
+}
 
 /**
  * Checks that a session ends when no member has heard from its client for its timeout and a few
@@ -19,6 +24,8 @@ export class OverdueSessions {
   readonly #stormTicks: number;
   /** By session: the latest time at which a member may have heard from its client. */
   readonly #heardMs = new Map<string, number>();
+  /** By session: the timeout that a member with the usual bounds grants it. */
+  readonly #longestMs = new Map<string, number>();
 
   constructor(history: ModelHistory, tickTimeMs: number, syncLimitTicks: number) {
     this.#stormTicks = 2 * syncLimitTicks + calmTicks;
@@ -27,8 +34,10 @@ export class OverdueSessions {
   }
 
   /** A packet that the client of a session has sent has arrived at a member. */
-  onHeard({ name }: Pick<SessionRecord, 'name'>, nowMs: number): void {
-    if (name !== '') this.#heardMs.set(name, nowMs);
+  onHeard({ name, askedTimeoutMs = 0 }: HeardSession, nowMs: number): void {
+    if (name === '') return;
+    this.#heardMs.set(name, nowMs);
+    this.#longestMs.set(name, Math.min(askedTimeoutMs, sessionTicksMax * this.#tickTimeMs));
   }
 
   /** @throws Violation when a session is still there that must have ended */
@@ -42,7 +51,7 @@ export class OverdueSessions {
       this.#heardMs.set(name, heardMs);
       const isCalm = heardMs > calmSinceMs + settlingTicks * this.#tickTimeMs;
       const sinceMs = Math.max(heardMs, leader.roleSinceMs);
-      const timeoutMs = this.#history.timeoutOf(name);
+      const timeoutMs = Math.max(this.#history.timeoutOf(name), this.#longestMs.get(name) ?? 0);
       const stormMs = this.#stormTicks * this.#tickTimeMs + timeoutMs / 2;
       const extraMs = isCalm ? calmTicks * this.#tickTimeMs : stormMs;
       const stayMs = longestStayMs(tenure, sinceMs, timeoutMs, extraMs);
@@ -53,6 +62,8 @@ export class OverdueSessions {
   }
 }
 
+/** The default of `maxSessionTimeout`. */
+const sessionTicksMax = 20;
 /** Time after the last fault for packets in flight to arrive. */
 const settlingTicks = 5;
 /**

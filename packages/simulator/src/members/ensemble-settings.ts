@@ -183,7 +183,7 @@ export function memberConfig(
     dataLogDir: settings.separateLogs ? `${dataDirOf(id)}/logs` : dataDirOf(id),
     tickTimeMs,
     minSessionTimeoutMs: 2 * tickTimeMs,
-    maxSessionTimeoutMs: 20 * tickTimeMs,
+    maxSessionTimeoutMs: (id % 2 === 1 ? (rare.oddSessionTicksMax ?? 20) : 20) * tickTimeMs,
     txnLog: {
       ...base.txnLog,
       ...rare.txnLog,

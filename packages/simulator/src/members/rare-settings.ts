@@ -14,6 +14,8 @@ export interface RareSettings {
   readonly snapshot?: Partial<SnapshotConfig>;
   readonly txnLog?: Partial<ReplicaConfig['txnLog']>;
   readonly limits?: Partial<Limits>;
+  /** `maxSessionTimeout` of the members with odd ids, as during a rolling change of that key. */
+  readonly oddSessionTicksMax?: number;
 }
 
 /** Changes some of the defaults in a fifth of the ensembles. */
@@ -33,6 +35,7 @@ export function drawRareSettings(random: SeededRandom, tuning: DrawnTuning): Rar
     snapshot: maybe({ compression: 'gzip' } as const),
     txnLog: maybe({ snapSizeLimitKb: 8 + random.below(56) }),
     limits: maybe({ setAsideMax: 1 + random.below(3), setAsideBytesMax: random.below(50_000) }),
+    ...maybe({ oddSessionTicksMax: 3 }),
   };
 }
 

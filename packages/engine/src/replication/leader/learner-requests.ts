@@ -17,6 +17,7 @@ import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
+import { reportedTimeoutMsMin } from '../state/session-lease.ts';
 import {
   forwardRefusal,
   isUnanswerable,
@@ -86,7 +87,7 @@ export class LearnerRequests {
     const { state, clock } = this.#context;
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session === undefined || session.closing || session.isLocal || timeoutMs <= 0) return;
-    session.connectionTimeoutMs = this.#negotiatedTimeoutMs(timeoutMs);
+    session.connectionTimeoutMs = this.#grantedTimeoutMs(timeoutMs);
     session.heardMs = clock.monotonicMs();
     state.sessions.expiry.touch(session, session.heardMs, session.connectionTimeoutMs);
     // A connection that was held through the election has not been revalidated.
@@ -115,7 +116,7 @@ export class LearnerRequests {
       intake.onSessionEnding(sessionHi, sessionLo);
       session.heardMs = clock.monotonicMs();
       session.owner = link;
-      state.sessions.expiry.touch(session, session.heardMs, this.#negotiatedTimeoutMs(timeoutMs));
+      state.sessions.expiry.touch(session, session.heardMs, this.#grantedTimeoutMs(timeoutMs));
     }
     this.#proposals.logMove(sessionHi, sessionLo);
     const wasLocal = session?.isLocal ?? true;
@@ -258,7 +259,7 @@ export class LearnerRequests {
   /** Starts to track a session that a learner's client creates. */
   #trackSession(link: LearnerHandler, reader: JuteReader): void {
     if (reader.remaining < 4) return;
-    const timeoutMs = this.#negotiatedTimeoutMs(reader.readInt());
+    const timeoutMs = this.#grantedTimeoutMs(reader.readInt());
     reader.position -= 4;
     const { sessions } = this.#context.state;
     const { sessionHi, sessionLo } = this.#request;
@@ -268,9 +269,12 @@ export class LearnerRequests {
     sessions.expiry.touch(session, session.heardMs, timeoutMs);
   }
 
-  #negotiatedTimeoutMs(timeoutMs: number): number {
-    const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.#context.config;
-    return Math.min(Math.max(timeoutMs, minSessionTimeoutMs), maxSessionTimeoutMs);
+  /**
+   * Returns the timeout that a learner has granted, whatever bounds this member has for its own
+   * clients. It is longer only if the learner's reports are too rare for it.
+   */
+  #grantedTimeoutMs(timeoutMs: number): number {
+    return Math.max(timeoutMs, reportedTimeoutMsMin(this.#context.config));
   }
 }
 

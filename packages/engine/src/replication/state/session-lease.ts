@@ -57,7 +57,7 @@ export class SessionLease implements TimerListener {
 
   get shortestTimeoutMs(): number {
     const { config, limits } = this.#context;
-    return Math.max(config.minSessionTimeoutMs, limits.leaseTimeoutMsMin, this.leaderShortestMs);
+    return Math.max(reportedTimeoutMsMin(config), limits.leaseTimeoutMsMin, this.leaderShortestMs);
   }
 
   /** @param startMs that of the connections which were held; `Infinity` to serve without a lease */
@@ -109,6 +109,11 @@ export class SessionLease implements TimerListener {
   #checkAfter(delayMs: number): void {
     this.#timer = this.#context.clock.startTimer(Math.ceil(delayMs), this, 0);
   }
+}
+
+/** The shortest timeout for which a leader's rounds are frequent enough. It has two in each tick. */
+export function reportedTimeoutMsMin({ minSessionTimeoutMs, tickTimeMs }: ReplicaConfig): number {
+  return Math.min(minSessionTimeoutMs, 2 * tickTimeMs);
 }
 
 /** Whether a connection has a session that only the leader can end, or asks for one. */
