@@ -96,7 +96,7 @@ export interface PeerNetwork {
   ): PeerListenerId;
   /** Closes a listener. Accepted streams stay open. */
   stopListening(listener: PeerListenerId): void;
-  /** Opens a stream. `onPeerOpened`, or `onPeerClosed` within `timeoutMs`, follows. */
+  /** Opens a stream. `onPeerOpened` or `onPeerClosed` follows; after `timeoutMs`, with `dialTimedOut`. */
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
   /**
    * Checks that the peer of a stream has proved to be the server that it has named.
@@ -173,6 +173,9 @@ export interface PeerStreamEvents {
   /** The stream is closed, or could not be opened. Called once for each stream. */
   onPeerClosed(stream: PeerStreamId, reason: string): void;
 }
+
+/** Why a dial has ended without any answer. The system uses the same code for its own time limit. */
+export const dialTimedOut = 'ETIMEDOUT';
 
 /** Seeded random numbers. Not for secrets. */
 export interface Random {

@@ -1,3 +1,5 @@
+import { dialTimedOut } from './ports.ts';
+
 /**
  * Why a member stopped leading, following or observing, as data. The shell has the text and the
  * advice for each code; docs/reference/log-messages.md has a row for each.
@@ -56,6 +58,8 @@ export type LeaderEndReason =
   | { readonly code: 'syncTimeout' }
   /** Fewer than a quorum of followers are in sync. */
   | { readonly code: 'quorumLost' }
+  /** Its packets wait too long behind each other, although it commits little. */
+  | { readonly code: 'leaderTooSlow' }
   /** A voter looks for a leader while this one waits for its quorum. */
   | { readonly code: 'voterLooking'; readonly voter: number }
   /** A voter has a longer history than this member. */
@@ -107,6 +111,6 @@ export type MemberFailure =
 
 /** Returns the leader whose silence has ended a role; null if the reason is another one. */
 export function silentLeaderOf(reason: RoleEndReason | null): number | null {
-  if (reason?.code === 'leaderUnreachable' && reason.cause === 'timed out') return reason.leader;
+  if (reason?.code === 'leaderUnreachable' && reason.cause === dialTimedOut) return reason.leader;
   return reason?.code === 'leaderSilent' ? reason.leader : null;
 }

@@ -26,7 +26,7 @@
  */
 import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
-import { DiskError, type TimerListener } from '../base/ports.ts';
+import { DiskError, dialTimedOut, type TimerListener } from '../base/ports.ts';
 import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
@@ -274,7 +274,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
     this.#elector.election.forgetOutcome();
-    if (reason.code === 'leaderUnreachable' && reason.cause === 'timed out')
+    if (reason.code === 'leaderUnreachable' && reason.cause === dialTimedOut)
       this.#onLeaderUnreachable(reason.leader);
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });

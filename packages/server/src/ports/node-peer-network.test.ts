@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import test from 'node:test';
-import type { NetworkAddress, PeerListenerEvents, PeerStreamEvents } from '@meerkat/engine';
+import {
+  dialTimedOut,
+  type NetworkAddress,
+  type PeerListenerEvents,
+  type PeerStreamEvents,
+} from '@meerkat/engine';
 import { mockNameServer } from '../testing/name-server.ts';
 import { NodePeerNetwork } from './node-peer-network.ts';
 import type { PeerSecurity } from './peer-security.ts';
@@ -155,6 +160,16 @@ test('onPeerDrained follows a hello that is unsent when the stream opens', async
   assert.equal(network.unsentBytes(stream), 5);
   await once(dialler, 'drained');
   assert.equal(network.unsentBytes(stream), 0);
+});
+
+test('a dial without an answer ends with the reason that the election knows', async (t) => {
+  const { dialler, acceptor, address } = await connected();
+  const network = new NodePeerNetwork(false, undefined, { accept() {}, dial() {}, close() {} });
+  t.after(() => {
+    for (const each of [network, dialler.network, acceptor.network]) each.destroyAll();
+  });
+  const stream = network.dial({ host: '127.0.0.1', port: address.port }, 1, dialler);
+  assert.deepEqual(await once(dialler, 'closed'), [stream, dialTimedOut]);
 });
 
 test('failures to connect and to listen are reported with the system error code', async () => {

@@ -1,15 +1,16 @@
 import { Buffer } from 'node:buffer';
 import { connect, createServer, type Server, Socket } from 'node:net';
-import type {
-  DialTarget,
-  ExpectedServer,
-  NetworkAddress,
-  PeerListenerEvents,
-  PeerListenerId,
-  PeerNetwork,
-  PeerProtocol,
-  PeerStreamEvents,
-  PeerStreamId,
+import {
+  type DialTarget,
+  dialTimedOut,
+  type ExpectedServer,
+  type NetworkAddress,
+  type PeerListenerEvents,
+  type PeerListenerId,
+  type PeerNetwork,
+  type PeerProtocol,
+  type PeerStreamEvents,
+  type PeerStreamId,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { hasProxyHeader } from '../base/proxy-header.ts';
@@ -109,7 +110,7 @@ export class NodePeerNetwork implements PeerNetwork {
     const socket = connect({ host, port, lookup, noDelay: true, keepAlive: this.#keepAlive });
     const stream = this.#add(socket);
     stream.events = events;
-    const timer = setTimeout(() => socket.destroy(new Error('ETIMEDOUT')), timeoutMs);
+    const timer = setTimeout(() => socket.destroy(new Error(dialTimedOut)), timeoutMs);
     socket.once('close', () => clearTimeout(timer));
     const open = (peer: AuthenticatedPeer | null): void => {
       clearTimeout(timer);

@@ -17,7 +17,7 @@ test('a waiting member knows of each voter why it does not count', () => {
   member.start();
   cluster.advance(8000);
   const refused = 'connection refused';
-  assert.deepEqual(contactsOf(member), [refused, 'timed out', PeerState.looking, refused]);
+  assert.deepEqual(contactsOf(member), [refused, 'ETIMEDOUT', PeerState.looking, refused]);
   assert.equal(member.replica?.member?.leaderWait?.hasJoined, false);
 });
 

@@ -277,3 +277,14 @@ test('a stopping leader closes its clients only when its successor serves', () =
   cluster.until(() => client.isClosed, 500);
   assert.ok(cluster.members.some((each) => each !== old && each.role === 'leading'));
 });
+
+test("a candidate that nothing reaches is given up when the system's dial times out", () => {
+  const cluster = started({ voters: 5 });
+  obstruct(cluster, {
+    onDial: (from, to) => ([from, to].includes('host4') ? 'ETIMEDOUT' : 'open'),
+    passes: (_from, to, port) => to !== 'host4' || port !== electionPort,
+  });
+  cluster.leader.crash('kill');
+  untilElected(cluster, [1, 2, 3], 2000);
+  assert.match(cluster.notices.join('\n'), /leaderUnreachable 4 ETIMEDOUT/);
+});

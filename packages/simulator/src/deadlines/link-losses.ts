@@ -17,9 +17,9 @@ export function checkLinkLoss(why: string, mayJoinForked: boolean): void {
 
 /** A stream closed, or the peer is silent, slow or busy. Streams pile up during a long pause. */
 const networkReasons =
-  /by the peer|connection refused|timed out|EAI_AGAIN|ECONNREFUSED|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time|too many observers|too many streams|behind its leader/;
+  /by the peer|connection refused|ETIMEDOUT|EAI_AGAIN|ECONNREFUSED|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time|too many observers|too many streams|behind its leader/;
 /** The leadership or the membership has changed. */
 const ensembleReasons =
-  /membersChanged|handedOver|steppedDown|followerPreferred|resigned|quorumLost|epochTimeout|syncTimeout|voterAhead|historyLost|laterEpoch|epochOutdated|voterLooking|zxidsExhausted|accepted epoch|newer configuration|another ensemble|another history|cannot join epoch|connected again|lease of a learner|gets a snapshot next time/;
+  /membersChanged|handedOver|steppedDown|followerPreferred|resigned|quorumLost|leaderTooSlow|epochTimeout|syncTimeout|voterAhead|historyLost|laterEpoch|epochOutdated|voterLooking|zxidsExhausted|accepted epoch|newer configuration|another ensemble|another history|cannot join epoch|connected again|lease of a learner|gets a snapshot next time/;
 /** A disk fails, or has failed before. A purge can remove a log that is being sent. */
 const diskReasons = /diskStuck|historyNotWritten|truncateFailed|historyDamaged|\/log\.\w+: ENOENT/;

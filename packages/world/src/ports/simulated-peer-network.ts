@@ -1,13 +1,14 @@
-import type {
-  DialTarget,
-  ExpectedServer,
-  NetworkAddress,
-  PeerListenerEvents,
-  PeerListenerId,
-  PeerNetwork,
-  PeerStreamEvents,
-  PeerStreamId,
-  Random,
+import {
+  type DialTarget,
+  dialTimedOut,
+  type ExpectedServer,
+  type NetworkAddress,
+  type PeerListenerEvents,
+  type PeerListenerId,
+  type PeerNetwork,
+  type PeerStreamEvents,
+  type PeerStreamId,
+  type Random,
 } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { Bottleneck } from './bottleneck.ts';
@@ -224,7 +225,7 @@ export class PeerFabric {
     if (!isOpen || fate === 'lost') {
       const waitMs = Math.min(timeoutMs, this.options.redialMs ?? timeoutMs);
       this.clock.after(waitMs, () => {
-        if (waitMs === timeoutMs || end.isOver) end.ended('timed out');
+        if (waitMs === timeoutMs || end.isOver) end.ended(dialTimedOut);
         else this.connect(from, address, timeoutMs - waitMs, end);
       });
       return;

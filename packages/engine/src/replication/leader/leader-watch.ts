@@ -15,6 +15,8 @@ export interface WatchedLeader {
   readonly servingSinceMs: number;
   /** No quorum has shown a sign of life for too long. */
   onQuorumSilent(): void;
+  /** Ends the role at once. */
+  onFailed(reason: LeaderEndReason): void;
   /** Returns why it cannot; null when the handover has begun. */
   handOver(successor: number | null, reason: LeaderEndReason): string | null;
   finishThenEnd(reason: LeaderEndReason): void;
@@ -154,7 +156,7 @@ export class LeaderWatch implements SilenceWatcher {
     const silentMs = clock.monotonicMs() - Math.max(lease.startMs, this.heardMs());
     const backlogMs = hold.unheardMs - silentMs;
     this.#lateHalfTicks = backlogMs > this.limitMs() / 5 ? this.#lateHalfTicks + 1 : 0;
-    if (this.#isTooSlow) return this.#leader.onQuorumSilent();
+    if (this.#isTooSlow) return this.#leader.onFailed({ code: 'leaderTooSlow' });
     if (stuckDisk !== null) {
       if (this.#leader.handOver(null, stuckDisk) !== null) this.#leader.finishThenEnd(stuckDisk);
       return;

@@ -233,6 +233,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
   }
 
+  onFailed(reason: LeaderEndReason): void {
+    this.#end(reason);
+  }
+
   /** Reacts to a voter that looks for a leader and votes for `candidate`. */
   onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.

@@ -6,13 +6,14 @@
  */
 import { assert } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import type {
-  Clock,
-  DialTarget,
-  PeerNetwork,
-  PeerStreamEvents,
-  PeerStreamId,
-  TimerListener,
+import {
+  type Clock,
+  type DialTarget,
+  dialTimedOut,
+  type PeerNetwork,
+  type PeerStreamEvents,
+  type PeerStreamId,
+  type TimerListener,
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
@@ -63,6 +64,11 @@ export class LeaderConnector implements TimerListener {
   start(): void {
     assert(this.#attempts === 0, 'a connector starts once');
     this.onTimer();
+  }
+
+  /** Gives up before its own time limit, with the same result. */
+  timeOut(): void {
+    this.#dialler.onUnreachable(dialTimedOut);
   }
 
   /** Cancels all attempts. */

@@ -260,7 +260,7 @@ export class Learner
   }
 
   onSilent(): void {
-    if (this.#phase === 'dialling') return this.onUnreachable('timed out');
+    if (this.#phase === 'dialling') return this.#connector.timeOut();
     const ticks = Math.round((10 * this.limitMs()) / this.#context.config.tickTimeMs) / 10;
     this.disconnect({ code: 'leaderSilent', leader: this.#leader, ticks });
   }

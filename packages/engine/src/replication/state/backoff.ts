@@ -150,6 +150,7 @@ const failures: ReadonlySet<RoleEndReason['code']> = new Set([
   'epochTimeout',
   'syncTimeout',
   'quorumLost',
+  'leaderTooSlow',
   'voterLooking',
   'diskStuck',
 ] as const);
