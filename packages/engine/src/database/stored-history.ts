@@ -299,6 +299,10 @@ export class StoredHistory {
     const id = record.id ?? drawHistoryId(this.#ports.random);
     const { joined, owner, epoch } = record;
     const wasMember = joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
+    const hadOthers =
+      record.lists.length === 0 || record.lists.some(({ voters }) => voters.length > 1);
+    const isRestored = record.id === null && record.formerId !== null;
+    if (wasMember && hadOthers && !isRestored) this.#notice('standalone', standaloneText);
     const aloneZxid = wasMember ? lastZxid : record.aloneZxid;
     this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid });
     removeLossMarkers(this.#disk, this.#config.dataDir);
@@ -328,6 +332,12 @@ export class StoredHistory {
       .filter((path) => this.#disk.sizeBytes(path) >= 0);
   }
 }
+
+const standaloneText =
+  'this server starts standalone with the data of a member of an ensemble, because zoo.cfg has fewer ' +
+  'than two server.N lines. It may lack acknowledged writes, and if the other members still serve, both ' +
+  'sides grant the same locks. They do not take its new writes later. If that is not intended, stop ' +
+  'it before clients connect, put the lines back, and set standaloneEnabled=false';
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
   return (a && historyText(a)) === (b && historyText(b));

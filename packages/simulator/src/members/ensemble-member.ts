@@ -424,9 +424,9 @@ export class EnsembleMember {
       { clock: process, network, disk: this.disk, random: this.#random, peers },
       this.config,
       {
-        onRecovered: (report) => {
-          this.#note(`recovered at ${formatZxid(Math.max(0, report.lastZxid))}`);
-        },
+        onRecovered: ({ lastZxid }) =>
+          this.#note(`recovered at ${formatZxid(Math.max(0, lastZxid))}`),
+        onStorageNotice: (text) => this.#note(text),
         onLogFailed: (error) => this.#exit(`its log failed: ${error.message}`, false),
         onSlowSync: () => {},
         onSnapshotWritten: (snapshot) => {
