@@ -278,13 +278,11 @@ test('a stopping leader closes its clients only when its successor serves', () =
   assert.ok(cluster.members.some((each) => each !== old && each.role === 'leading'));
 });
 
-test("a candidate that nothing reaches is given up when the system's dial times out", () => {
-  const cluster = started({ voters: 5 });
-  obstruct(cluster, {
-    onDial: (from, to) => ([from, to].includes('host4') ? 'ETIMEDOUT' : 'open'),
-    passes: (_from, to, port) => to !== 'host4' || port !== electionPort,
-  });
-  cluster.leader.crash('kill');
-  untilElected(cluster, [1, 2, 3], 2000);
-  assert.match(cluster.notices.join('\n'), /leaderUnreachable 4 ETIMEDOUT/);
+test("a follower whose dial has timed out with the system's code does not return to that leader at once", () => {
+  const cluster = started({ ensemble: () => ({ redialDelayMs: 1 }) });
+  obstruct(cluster, { onDial: (_from, _to, port) => (port === quorumPort ? 'ETIMEDOUT' : 'open') });
+  cluster.crash([cluster.member(1)], 'kill');
+  cluster.world.start(cluster.member(1));
+  cluster.advance(500);
+  assert.equal(cluster.notices.filter((line) => line.includes('leaderUnreachable 3')).length, 1);
 });

@@ -6,6 +6,14 @@ import type { Mutant } from './mutant.ts';
  */
 export const rareStateMutants: readonly Mutant[] = [
   {
+    name: 'full-counter-mispredicted',
+    fault: 'a leader predicts a new pzxid for a parent whose counter is full',
+    detectedBy: { seed: 14 },
+    file: 'engine/requests/writes/prepare-create.js',
+    find: 'if (counter > parent.createCounter)',
+    replace: 'if (true)',
+  },
+  {
     name: 'replay-keeps-place',
     fault: 'a replayed creation leaves a znode of the snapshot in its place among its siblings',
     detectedBy: { seed: 25 },

@@ -6,6 +6,14 @@ import type { Mutant } from './mutant.ts';
  */
 export const sessionMutants: readonly Mutant[] = [
   {
+    name: 'leader-shortens-timeout',
+    fault: "a leader applies its own maxSessionTimeout to a learner's sessions",
+    detectedBy: { seed: 17 },
+    file: 'engine/replication/leader/learner-requests.js',
+    find: 'return Math.max(timeoutMs, ',
+    replace: 'return Math.max(Math.min(timeoutMs, this.#context.config.maxSessionTimeoutMs), ',
+  },
+  {
     name: 'multi-does-not-upgrade',
     fault: 'a multi that creates an ephemeral znode leaves a local session local',
     detectedBy: { seed: 15 },
