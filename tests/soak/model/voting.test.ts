@@ -27,7 +27,8 @@ type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects';
 const timeoutMs = 600_000;
 
 /** Each list is a set of voters, with one bit for each. */
-const lists = { model: 'lists.pml', N: 4, ELECTIONS: 2, MISHAPS: 1 };
+const lists = { model: 'lists.pml', N: 4, ELECTIONS: 2, MISHAPS: 1, OBSERVERS: 0 };
+const sites = { ...lists, FIRST: 0b0011, SECOND: 0b1100, THIRD: 0b0111, OBSERVERS: 1 };
 const removals = { ...lists, FIRST: 0b1111, SECOND: 0b0111, THIRD: 0b1110 };
 const replacement = { ...lists, FIRST: 0b0111, SECOND: 0b1011, THIRD: 0b1111 };
 const five = { ...lists, N: 5, MISHAPS: 0 };
@@ -51,6 +52,15 @@ const searches: Record<string, Bounds> = {
     SECOND: 7,
     THIRD: 1,
     ELECTIONS: 4,
+  },
+  'voters and observers that exchange their roles': sites,
+  'three voters of which any but one observe, in three elections': {
+    ...sites,
+    N: 3,
+    FIRST: 7,
+    SECOND: 1,
+    THIRD: 4,
+    ELECTIONS: 3,
   },
   'five voters that shrink to either three': { ...five, FIRST: 31, SECOND: 7, THIRD: 28 },
   'three voters that grow to five, or of which two are replaced': {
@@ -104,6 +114,11 @@ const omissions: readonly (readonly [string, Property, Bounds])[] = [
     'lost disks that count for the old list lose a write',
     'keepsWrites',
     { ...removals, WITHOUT: 'Meeting' },
+  ],
+  [
+    'a former voter that counts although it is ahead loses a write',
+    'keepsWrites',
+    { ...sites, WITHOUT: 'Ahead' },
   ],
 ];
 

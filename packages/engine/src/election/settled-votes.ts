@@ -27,10 +27,12 @@ export function supportersOf(
 ): ReadonlySet<number> | null {
   // The leader has made sure of its quorums. A configuration proposed here may be unknown to the
   // others, and its members may not exist. Java waits for them in any case.
-  const tracker = new QuorumView(joiner.view.current).newTracker();
+  const view = new QuorumView(joiner.view.current);
+  const tracker = view.newTracker();
   for (const [sid, other] of votes) if (isSameVote(vote, other)) tracker.addAck(sid);
   if (joiner.isSupporter) tracker.addAck(joiner.myId);
-  const isDecided = tracker.hasAllQuorums() || (joiner.hasOtherList && tracker.meetsEveryQuorum());
+  const isDecided =
+    tracker.hasAllQuorums() || (joiner.hasOtherList && view.meetsEveryQuorum(tracker.acks));
   return isDecided && hasLeaderConfirmed(vote, votes, joiner) ? tracker.acks : null;
 }
 

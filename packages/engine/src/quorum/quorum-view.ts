@@ -87,11 +87,28 @@ export class QuorumView {
 
   /** Returns a count for both configurations, which begins with these members. */
   newTracker(ids?: Iterable<number>): QuorumTracker {
-    const { current, lastSeen } = this;
-    const isPending = lastSeen !== null && lastSeen.config.version > current.config.version;
-    const tracker = new QuorumTracker(isPending ? [current, lastSeen] : [current]);
+    const tracker = new QuorumTracker(this.#verifiers);
     if (ids !== undefined) for (const id of ids) tracker.addAck(id);
     return tracker;
+  }
+
+  /**
+   * Whether no quorum of any configuration can have lacked all of these members, as with two of
+   * four. An oracle makes a quorum of either half.
+   *
+   * @param others further configurations that may have been in force
+   */
+  meetsEveryQuorum(ids: ReadonlySet<number>, others: readonly QuorumVerifier[] = []): boolean {
+    return [...this.#verifiers, ...others].every((verifier) => {
+      if (verifier.oracle !== null) return verifier.containsQuorum(ids);
+      return !verifier.containsQuorum(new Set(verifier.voters.filter((id) => !ids.has(id))));
+    });
+  }
+
+  get #verifiers(): QuorumVerifier[] {
+    const { current, lastSeen } = this;
+    const isPending = lastSeen !== null && lastSeen.config.version > current.config.version;
+    return isPending ? [current, lastSeen] : [current];
   }
 
   #addressesOf(member: QuorumMember | undefined): readonly MemberAddress[] {
@@ -142,19 +159,6 @@ export class QuorumTracker {
    */
   hasAllQuorums(connected?: MemberIds): boolean {
     return this.#verifiers.every((verifier) => verifier.containsQuorum(this.#acks, connected));
-  }
-
-  /**
-   * Whether no quorum of any configuration can have lacked all added members, as with two of four.
-   * An oracle makes a quorum of either half.
-   *
-   * @param others further configurations that may have been in force
-   */
-  meetsEveryQuorum(others: readonly QuorumVerifier[] = []): boolean {
-    return [...this.#verifiers, ...others].every((verifier) => {
-      if (verifier.oracle !== null) return verifier.containsQuorum(this.#acks);
-      return !verifier.containsQuorum(new Set(verifier.voters.filter((id) => !this.#acks.has(id))));
-    });
   }
 
   /** The added members. */

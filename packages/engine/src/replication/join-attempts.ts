@@ -23,9 +23,10 @@ export class JoinAttempts {
 
   /** Returns the follower that a new learner observes through; null for the leader. */
   chooseMaster(leader: number, isObserver: boolean): number | null {
-    const { ensemble, view, joinTimeout } = this.#context;
+    const { ensemble, view, joinTimeout, trust } = this.#context;
+    // A leader may need a former voter before any follower serves.
     this.#masterId =
-      isObserver && ensemble.observerMasterPort !== 0
+      isObserver && ensemble.observerMasterPort !== 0 && !trust.isFormerVoter(ensemble.myId)
         ? this.#masters.next(votersOf(view.current.config), leader, joinTimeout.failedRoles)
         : null;
     return this.#masterId;

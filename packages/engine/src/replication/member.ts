@@ -441,7 +441,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       this.#hear(sid, () => this.#record(sid, vote, isNewer ? null : other));
       if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);
       this.#takeMissedProposal(sid, vote);
-    } else this.context.voters.hearObserver(sid, vote);
+    } else this.#hear(sid, () => this.context.voters.hearObserver(sid, vote));
     election.count(sid, vote, this.context.trust.weigh(sid, vote));
   }
 

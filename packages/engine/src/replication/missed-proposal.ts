@@ -9,11 +9,17 @@ import type { MemberContext } from './state/member-context.ts';
 import { readConfigText } from './state/membership.ts';
 import { parseClaimFields } from './wire/history-claim.ts';
 
-/** Returns the claim for a vote, with the proposed configuration if only that has the candidate. */
+/**
+ * Returns the claim for a vote, with the proposed configuration if only that has the candidate. An
+ * observer adds its last transaction, which its vote does not show, because it may be a former voter.
+ */
 export function claimTextOf(
   { leader }: Candidate,
-  { trust, view, ensemble, voters }: MemberContext,
+  { trust, view, ensemble, voters, state }: MemberContext,
 ): string {
+  if (view.member(ensemble.myId)?.type === 'observer' && !view.isVoter(ensemble.myId)) {
+    return JSON.stringify({ ...trust.storedClaim, lastZxid: state.lastProcessedZxid });
+  }
   const { current, lastSeen } = view;
   const isNew = view.isVoter(leader) && !isVoter(current.config, leader);
   if (lastSeen === null || !isNew) return JSON.stringify(trust.storedClaim);

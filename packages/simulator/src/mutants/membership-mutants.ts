@@ -24,8 +24,8 @@ export const membershipMutants: readonly Mutant[] = [
     fault: 'a configuration that was proposed, and may be active elsewhere, does not count',
     detectedBy: { seed: 3 },
     file: 'engine/quorum/quorum-view.js',
-    find: 'new QuorumTracker(isPending ? [current, lastSeen] : [current])',
-    replace: 'new QuorumTracker([current])',
+    find: 'isPending ? [current, lastSeen] : [current]',
+    replace: '[current]',
   },
   {
     name: 'new-config-served-before-commit',

@@ -77,14 +77,14 @@ const rows: readonly (readonly [name: string, fault: string, find: string, repla
   [
     'intact-voters-need-quorum',
     'an ensemble waits although its intact voters meet every quorum',
-    'intact.meetsEveryQuorum(',
-    'intact.hasAllQuorums() && intact.meetsEveryQuorum(',
+    'view.meetsEveryQuorum(',
+    'view.isQuorum(intactOf(rows)) && view.meetsEveryQuorum(',
   ],
   [
     'quorum-ignores-lists',
     'a quorum of one list elects beside a quorum of another',
-    'intact.meetsEveryQuorum(',
-    'intact.hasAllQuorums() || intact.meetsEveryQuorum(',
+    'view.meetsEveryQuorum(',
+    'view.isQuorum(intactOf(rows)) || view.meetsEveryQuorum(',
   ],
   [
     'absent-voter-vouches',
@@ -215,6 +215,14 @@ export const standingMutants: readonly Mutant[] = [
     file: otherLists,
     find: 'list.containsQuorum(voters)',
     replace: 'true',
+  },
+  {
+    name: 'former-voter-ahead-counts',
+    fault: 'a former voter counts for its list although the leader lacks its writes',
+    detectedBy: { script: 'former-voters.test.ts' },
+    file: otherLists,
+    find: 'former.lastZxid > ownEnd',
+    replace: 'false',
   },
   {
     name: 'id-final-without-keepers',

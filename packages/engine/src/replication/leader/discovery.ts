@@ -8,11 +8,12 @@ import type { MemberContext } from '../state/member-context.ts';
 
 /**
  * Whether a learner takes part in the agreement on the epoch. An observer does if it votes by a
- * configuration that may already be in force elsewhere.
+ * configuration that may already be in force elsewhere, or by a stored list.
  */
-export function mayVote({ sid, type }: LearnerHandler, view: QuorumView): boolean {
+export function mayVote({ sid, type }: LearnerHandler, { view, trust }: MemberContext): boolean {
   const { current, lastSeen } = view;
   if (type === 'participant') return view.isVoter(sid);
+  if (view.member(sid) !== null && trust.isFormerVoter(sid)) return true;
   return lastSeen !== null && isVoter(lastSeen.config, sid) && !isVoter(current.config, sid);
 }
 
@@ -55,9 +56,9 @@ export function isFirstAcceptance(
 export function hasLaterEpoch(
   link: LearnerHandler,
   epoch: number,
-  { view, ensemble }: Pick<MemberContext, 'view' | 'ensemble'>,
+  context: MemberContext,
 ): boolean {
   const ahead = link.acceptedEpoch - epoch;
-  const aheadMax = ensemble.limits.epochsAheadMax * 2 ** epochsAheadDoublingsMax;
-  return mayVote(link, view) && ahead > 0 && ahead <= aheadMax;
+  const aheadMax = context.ensemble.limits.epochsAheadMax * 2 ** epochsAheadDoublingsMax;
+  return mayVote(link, context) && ahead > 0 && ahead <= aheadMax;
 }

@@ -55,12 +55,12 @@ export class LeaderHistory {
     const { trust, view, ensemble, epochs } = this.#context;
     this.#view = view;
     const own = trust.claim;
-    const synced = this.#master.learners
-      .all()
-      .filter(({ stage, sid }) => stage >= LearnerStage.synced && view.isVoter(sid));
+    const all = this.#master.learners.all().filter(({ stage }) => stage >= LearnerStage.synced);
+    const synced = all.filter(({ sid }) => view.isVoter(sid));
     const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];
-    assert(trust.isListKnown(new Set(joined)), 'a list is dropped when its quorum knows the next');
+    const told = new Set([ensemble.myId, ...all.map(({ sid }) => sid)]);
+    assert(trust.isListKnown(told), 'a list is dropped when its quorum knows the next');
     const epoch = epochs.currentEpoch;
     this.#change({
       isFinal: own.isFinal || view.isQuorum(keepers),

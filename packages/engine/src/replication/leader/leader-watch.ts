@@ -67,10 +67,10 @@ export class LeaderWatch implements SilenceWatcher {
       return { sid: link.sid, aliveMs: isStoring ? nowMs : this.#master.aliveMs(link, nowMs) };
     });
     voters.push({ sid: ensemble.myId, aliveMs: nowMs - (isStoring ? 0 : storage.busyMs) });
-    const tracker = view.newTracker();
+    const heard = new Set<number>();
     for (const { sid, aliveMs } of voters.sort((a, b) => b.aliveMs - a.aliveMs)) {
-      tracker.addAck(sid);
-      if (tracker.hasAllQuorums() && (isServing || this.#isEnough(tracker.acks))) return aliveMs;
+      heard.add(sid);
+      if (view.isQuorum(heard) && (isServing || this.#isEnough(heard))) return aliveMs;
     }
     return Number.NEGATIVE_INFINITY;
   }
@@ -99,11 +99,11 @@ export class LeaderWatch implements SilenceWatcher {
   /** @param countsProgress whether learners count that are still getting the history */
   hasQuorum(countsProgress = false): boolean {
     const { view, trust } = this.#context;
-    const tracker = view.newTracker(this.syncedVoters());
+    const sids = this.syncedVoters();
     for (const { sid, progressReports } of this.#master.learners.all()) {
-      if (countsProgress && progressReports > 0) tracker.addAck(sid);
+      if (countsProgress && progressReports > 0) sids.add(sid);
     }
-    return tracker.hasAllQuorums() && trust.isListKnown(tracker.acks);
+    return view.isQuorum(sids) && trust.isListKnown(sids);
   }
 
   /** The servers whose history is durable up to NEWLEADER, including this member. */

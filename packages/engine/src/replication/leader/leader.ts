@@ -272,8 +272,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** See `LearnerHandlerEvents`. */
   onHello(link: LearnerHandler): string | null {
     const rival = this.#master.activeRivalOf(link);
-    const { trust, view, voters } = this.#context;
-    const isVoter = mayVote(link, view);
+    const { trust, voters } = this.#context;
+    const isVoter = mayVote(link, this.#context);
     const setsEpoch = isVoter && this.#state.kind === 'epoch';
     const refusal = learnerRefusal(this.#context, link, rival, setsEpoch);
     if (refusal !== null) return refusal;
@@ -301,11 +301,12 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.epoch}`;
       return this.onBroken(link, text);
     }
-    if (this.#state.kind === 'promise' && mayVote(link, this.#context.view)) {
+    if (this.#state.kind === 'promise' && mayVote(link, this.#context)) {
       const { voters, view } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
       if (link.claim === null) voters.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
-      if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
+      if (!view.isVoter(link.sid)) voters.hearFormerVoter(link.sid, link.claim, link.peerLastZxid);
+      else if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
         // A voter that backs off is left out: a quorum without it has every committed write.
         if (link.addition?.neededZxid !== undefined) return this.#watch.onVoterAhead(link.sid);
         const { sid: voter, peerLastZxid: zxid } = link;
@@ -582,7 +583,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
    * may have a lower number.
    */
   #mustAccept(link: LearnerHandler): boolean {
-    return this.#state.kind !== 'promise' || mayVote(link, this.#context.view);
+    return this.#state.kind !== 'promise' || mayVote(link, this.#context);
   }
 
   #startServing(link: LearnerHandler): void {

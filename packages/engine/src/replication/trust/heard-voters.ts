@@ -19,6 +19,7 @@ import {
 } from '../wire/history-claim.ts';
 import { emptyClaim } from './claims.ts';
 import { areForeign } from './lineage.ts';
+import { mayHaveMoreWrites } from './other-lists.ts';
 import { type Heard, unheard } from './standings.ts';
 
 /** A vote, with its number and the monotonic time of its arrival. */
@@ -42,7 +43,8 @@ interface Listener {
   readonly ensemble: { readonly myId: number };
   readonly view: QuorumView;
   readonly clock: Clock;
-  readonly trust: { readonly claim: HistoryClaim };
+  readonly state: { readonly lastProcessedZxid: number };
+  readonly trust: { readonly claim: HistoryClaim; isFormerVoter(sid: number): boolean };
 }
 
 export class HeardVoters {
@@ -107,9 +109,33 @@ export class HeardVoters {
     });
   }
 
-  /** Records the program of a member without a vote, which has asked for the leader. */
+  /** Records what a member without a vote says when it asks for the leader, or has found one. */
   hearObserver(sid: number, vote: Notification): void {
-    if (this.#member.view.member(sid) !== null) this.#update(sid, { runs: senderOf(vote) });
+    const { view, trust, ensemble } = this.#member;
+    if (view.member(sid) === null) return;
+    this.#update(sid, { runs: senderOf(vote) });
+    if (!trust.isFormerVoter(sid)) return;
+    const fields = parseClaimFields(vote.claimText);
+    if (vote.state === PeerState.looking && typeof fields.lastZxid === 'number') {
+      this.hearFormerVoter(sid, claimIn(fields), fields.lastZxid);
+    } else if (vote.leader !== ensemble.myId) this.hearNothing(sid);
+  }
+
+  /**
+   * Records the files of a former voter. Only data that it has served from counts, because the
+   * members of a new list do not remember whether it has joined. It cannot lead, so it cannot accept
+   * a loss either.
+   *
+   * @param lastZxid null while a learner has not sent it
+   */
+  hearFormerVoter(sid: number, claim: HistoryClaim | null, lastZxid: number | null): void {
+    const { view, trust, state } = this.#member;
+    assert(!view.isVoter(sid), 'a former voter has no vote', sid);
+    if (claim?.files !== 'marked' || !claim.ownEpoch) return this.#update(sid, unheard);
+    this.#update(sid, { claim: { ...claim, acceptsLoss: false }, isPresent: true });
+    if (lastZxid === null) return;
+    const own = { ...trust.claim, lastZxid: state.lastProcessedZxid };
+    this.#update(sid, { isAhead: mayHaveMoreWrites({ ...claim, lastZxid }, own) });
   }
 
   /**
@@ -119,7 +145,11 @@ export class HeardVoters {
    */
   hearLearner(sid: number, said: LearnerAddition | 'empty' | 'data' | 'unknown'): void {
     const { claim: last, list } = this.get(sid);
-    if (!this.#member.view.isVoter(sid) && !this.#all.has(sid)) return;
+    const { view, trust } = this.#member;
+    if (typeof said !== 'string' && view.member(sid) !== null && trust.isFormerVoter(sid)) {
+      return this.hearFormerVoter(sid, said.claim, null);
+    }
+    if (!view.isVoter(sid) && !this.#all.has(sid)) return;
     const isEmpty = said === 'empty' || (said === 'unknown' && last === emptyClaim);
     const claim = typeof said !== 'string' ? said.claim : isEmpty ? emptyClaim : null;
     this.#update(sid, this.#evidenceOf(sid, { claim, leader: null, list }));
@@ -136,7 +166,7 @@ export class HeardVoters {
   }
 
   #evidenceOf(sid: number, said: Omit<Heard, 'isPresent'>): Heard {
-    return this.#member.view.isVoter(sid) ? { ...said, isPresent: true } : unheard;
+    return this.#member.view.isVoter(sid) ? { ...unheard, ...said, isPresent: true } : unheard;
   }
 
   #update(sid: number, change: Partial<HeardVoter>): void {

@@ -5,6 +5,7 @@
  * The lists of the latest epoch are enough. If a later leader has served, it has first synchronised
  * a quorum of them, and one of those voters has a longer history than any other candidate.
  */
+import { makeZxid } from '@meerkat/protocol';
 import { storedListsMax } from '../../base/limits.ts';
 import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
@@ -51,6 +52,21 @@ export function mayReplace({ stored }: OtherLists, voters: ReadonlySet<number>):
  */
 export function isListKnown({ lists }: HistoryClaim, synced: ReadonlySet<number>): boolean {
   return lists.slice(0, -1).every((list) => verifierOfList(list).containsQuorum(synced));
+}
+
+/** The files of a member, and their last transaction. */
+type History = HistoryClaim & { readonly lastZxid: number };
+
+/**
+ * Whether a former voter may have writes that this member lacks (4.6). A later epoch alone has none:
+ * voters that stop in turn hand the leadership over.
+ */
+export function mayHaveMoreWrites(former: History, own: History): boolean {
+  if (former.epoch > own.epoch) {
+    return former.lastZxid !== own.lastZxid || former.marks.join() !== own.marks.join();
+  }
+  const ownEnd = Math.max(own.lastZxid, makeZxid(own.epoch, 0));
+  return former.epoch === own.epoch && former.lastZxid > ownEnd;
 }
 
 /** The list of a witness, if it differs from this member's and no version has replaced it. */

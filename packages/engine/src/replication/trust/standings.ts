@@ -16,7 +16,8 @@
  *    can tell which history is the right one.
  * 4. **A new list needs a quorum of the old one.** The `server.N` lines can change by restarts.
  *    So each epoch stores the list of its leader, and rule 1 holds for that list too. A leader with
- *    another one serves only when a quorum of both has stored both.
+ *    another one serves only when a quorum of both has stored both. A voter of the old list that
+ *    is an observer now is a *former voter*: it has no vote, but counts for that list.
  * 5. **A voter that would be a bad leader is a reserve.** It still votes, but only for a candidate
  *    with all of its history that may be committed, so no write is lost by it. It stands if the
  *    others need its history.
@@ -62,6 +63,8 @@
  *  2.2  is not intact, and a voter of row 2.1 is present                yes              no
  *  4.1  is kept, but the list of a present witness lacks it, and the
  *       other intact voters suffice for each list; it is not intact     by 1.10          no
+ *  4.6  is a former voter with other transactions in a longer history
+ *       than this member's; it is ahead, and not intact                 no               no
  *  1.10 is not intact, but the intact ones present meet every quorum    yes              no
  *
  *       The vote                                                                 counts
@@ -126,7 +129,7 @@ import {
   type Weight,
 } from '../../election/index.ts';
 import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
-import type { QuorumTracker, QuorumView } from '../../quorum/quorum-view.ts';
+import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { type HistoryClaim, programOf } from '../wire/history-claim.ts';
 import { areForeign, hasStrayed, supersedes } from './lineage.ts';
 import { listOf, mayReplace, type OtherLists, otherListsOf } from './other-lists.ts';
@@ -141,6 +144,8 @@ export interface Heard {
   readonly list: QuorumVerifier | null;
   /** False when it could not be reached since. */
   readonly isPresent: boolean;
+  /** Whether it is a former voter that may have writes which this member lacks (4.6). */
+  readonly isAhead?: boolean;
 }
 
 /** Everything that a member knows about the files of the voters. */
@@ -159,7 +164,7 @@ export interface Evidence {
 /** One voter's row of the table. */
 export interface Standing extends Heard {
   readonly sid: number;
-  readonly files: 'lost' | 'older' | 'unproven' | 'outside' | 'unlisted' | 'kept';
+  readonly files: 'lost' | 'older' | 'unproven' | 'outside' | 'unlisted' | 'ahead' | 'kept';
   readonly isForeign: boolean;
   readonly isIntact: boolean;
   readonly mayLead: boolean;
@@ -205,7 +210,7 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
   const rowOf = (sid: number, said: Heard): Standing => {
     const { claim } = said;
     const isIntended = evidence.dbAutocreate ? isFounding : claim?.files === 'empty';
-    const files = filesOf(sid, claim, witnesses, areAllHere || isIntended);
+    const files = said.isAhead ? 'ahead' : filesOf(sid, claim, witnesses, areAllHere || isIntended);
     const isForeign = isAlien(claim);
     const isIntact = !isForeign && (files === 'kept' || files === 'outside');
     const isChosen = claim?.acceptsLoss === true && files !== 'lost';
@@ -242,8 +247,14 @@ export function areEnough(standings: Standings, sids: ReadonlySet<number>): bool
   if (lists.stored.length === 0) return true;
   if ([...voters.values()].some(({ claim }) => claim?.acceptsLoss)) return true;
   const mayJoin = (sid: number): boolean =>
-    sids.has(sid) || (view.isVoter(sid) ? voters.get(sid)?.isIntact === false : voters.has(sid));
+    sids.has(sid) ||
+    (view.isVoter(sid) ? voters.get(sid)?.isIntact === false : isAtHand(voters.get(sid)));
   return lists.stored.every((list) => list.containsQuorum(new Set(list.voters.filter(mayJoin))));
+}
+
+/** Whether a server votes only by a stored list. */
+export function isFormerVoter({ view, lists }: Standings, sid: number): boolean {
+  return !view.isVoter(sid) && lists.stored.some(({ voters }) => voters.includes(sid));
 }
 
 /** The claims of this member and of the voters that are not foreign to it. */
@@ -319,6 +330,7 @@ export function candidacyOf(standings: Standings, isBackingOff: boolean): Candid
  */
 export function weightsOf(standings: Standings): string {
   const { view, voters, doAllCount, isOutvoted, own } = standings;
+  const former = [...voters.values()].filter((row) => isFormerVoter(standings, row.sid));
   const weights = view.voters.map((sid) => {
     const row = voters.get(sid);
     assert(row !== undefined, 'each voter has a row', sid);
@@ -328,7 +340,13 @@ export function weightsOf(standings: Standings): string {
     // The vote of a member without a database shows by itself that it does not count.
     return row.claim?.files === 'none' ? 'counts' : 'waits';
   });
-  return [...weights, own.mayLead, isUnlisted(standings), isOutvoted].join();
+  return [
+    ...weights,
+    former.filter(isAtHand).length,
+    own.mayLead,
+    isUnlisted(standings),
+    isOutvoted,
+  ].join();
 }
 
 /**
@@ -351,8 +369,8 @@ function withLists(rows: readonly Standing[], view: QuorumView): readonly Standi
     return { ...row, files: 'unlisted', isIntact: false, mayLead: false };
   });
   const present = listed.filter(takesPart);
-  const { acks } = intactOf(present, view);
-  const canElect = differing.every(({ list }) => list?.containsQuorum(acks));
+  const intact = intactOf(present);
+  const canElect = differing.every(({ list }) => list?.containsQuorum(intact));
   return canElect && waiverOf(present, view, otherListsOf(rows, view)) === 'continues'
     ? listed
     : rows;
@@ -368,8 +386,12 @@ function lacks(row: Standing | undefined, sid: number, view: QuorumView): boolea
   return list !== null && view.current.voters.includes(sid) && !list.voters.includes(sid);
 }
 
-function intactOf(rows: readonly Standing[], view: QuorumView): QuorumTracker {
-  return view.newTracker(rows.flatMap(({ sid, isIntact }) => (isIntact ? sid : [])));
+function intactOf(rows: readonly Standing[]): Set<number> {
+  return new Set(rows.flatMap(({ sid, isIntact }) => (isIntact ? sid : [])));
+}
+
+function isAtHand(row: Standing | undefined): boolean {
+  return row?.isPresent === true && row.isIntact;
 }
 
 /** Whether a voter runs and makes a claim. As a leader, ZooKeeper would not check rule 1 (7.1). */
@@ -383,11 +405,10 @@ function takesPart({ isPresent, claim }: Standing): boolean {
  */
 function waiverOf(rows: readonly Standing[], view: QuorumView, lists: OtherLists): Admission {
   assert(!rows.some((row) => row.isForeign && row.mayLead), 'no foreign voter waives rule 1');
-  const intact = intactOf(rows, view);
   const accepting = rows.filter(({ claim, mayLead }) => mayLead && claim?.acceptsLoss);
   // An operator may know of a loss that no voter shows. See 7.6 for 0.3.0.
   if (accepting.some(({ claim }) => programOf(claim) === 'meerkat')) return 'forks';
-  const isComplete = intact.meetsEveryQuorum([...lists.stored, ...lists.shown]);
+  const isComplete = view.meetsEveryQuorum(intactOf(rows), [...lists.stored, ...lists.shown]);
   if (isComplete && mayReplace(lists, new Set(rows.map(({ sid }) => sid)))) return 'continues';
   return accepting.length > 0 ? 'forks' : 'refused';
 }
@@ -465,4 +486,5 @@ export const unheard: Heard = {
   leader: null,
   list: null,
   isPresent: false,
+  isAhead: false,
 };

@@ -30,6 +30,7 @@ import {
   candidacyOf,
   type Evidence,
   filesOf,
+  isFormerVoter,
   type Standings,
   standingsOf,
   weigh,
@@ -205,6 +206,11 @@ export class Trust {
     return areEnough(this.#standings(), sids);
   }
 
+  /** See `isFormerVoter`. */
+  isFormerVoter(sid: number): boolean {
+    return isFormerVoter(this.#standings(), sid);
+  }
+
   /** See `isListKnown`. */
   isListKnown(synced: ReadonlySet<number>): boolean {
     return isListKnown(this.claim, synced);
@@ -219,7 +225,7 @@ export class Trust {
 
   /** Whether a learner is a voter that may have accepted an epoch that its files do not show. */
   mayHaveForgotten(sid: number, claim: HistoryClaim | null, lastZxid: number): boolean {
-    if (!this.#member.view.isVoter(sid)) return false;
+    if (!this.#member.view.isVoter(sid) && !this.isFormerVoter(sid)) return false;
     const shown = claim ?? (lastZxid > 0 ? null : emptyClaim);
     return filesOf(sid, shown, witnessesOf(this.#evidence()), false) !== 'kept';
   }

@@ -105,7 +105,8 @@ function listText({ lists, voters, own, view }: Standings, { config }: Waiter): 
   const takesPart = (row: Standing): boolean =>
     row.isPresent && row.isIntact && (row.leader === null || row.list === null);
   const here = new Set([...voters.values()].filter(takesPart).map(({ sid }) => sid));
-  if (!hasData(own) || !view.current.containsQuorum(here)) return null;
+  // An observer does not hear the other former voters.
+  if (!view.isVoter(own.sid) || !hasData(own) || !view.current.containsQuorum(here)) return null;
   const accept = `give up their writes with ${lossCommand('accept', config)} here`;
   const othersOf = (list: QuorumVerifier): number[] =>
     list.voters.filter((sid) => !here.has(sid)).sort((a, b) => a - b);
@@ -113,10 +114,15 @@ function listText({ lists, voters, own, view }: Standings, { config }: Waiter): 
     lists.stored.find((each) => !each.containsQuorum(here)) ??
     lists.shown.find((each) => each.containsQuorum(new Set(othersOf(each))));
   if (list === undefined) return null;
-  const isReachable = list.containsQuorum(new Set(view.voters));
-  const remedy = isReachable
-    ? `Start or restart ${serversText(othersOf(list).filter((sid) => view.isVoter(sid)))} with this member's lines`
-    : 'The new lines keep no quorum of them: put the old ones back, and remove one voter at a time';
+  const ahead = othersOf(list).filter((sid) => voters.get(sid)?.files === 'ahead');
+  const awaited = othersOf(list).filter((sid) => view.member(sid) && !ahead.includes(sid));
+  let remedy =
+    'The new lines keep no quorum of them: put the old ones back, or list these servers as observers until the ensemble has served';
+  if (list.containsQuorum(new Set([...here, ...awaited]))) {
+    remedy = `Start or restart ${serversText(awaited)} with this member's lines`;
+  } else if (ahead.length > 0) {
+    remedy = `This member lacks transactions of ${serversText(ahead)}, and an observer cannot lead: put the old lines back until all members serve, then stop the old voters first`;
+  }
   return (
     `${serversText(othersOf(list))} can have acknowledged writes by other server.N lines, so the ` +
     `election waits for a quorum of ${serversText(list.voters)}. ${remedy}. If those servers are ` +

@@ -63,9 +63,12 @@ export class ScenarioRun {
     wipe: (ids) => this.#each(ids, (member) => this.#cluster.wipe(member)),
     'foreign-disk': (ids) =>
       this.#each(ids, (member) => replaceFiles(member, foreignFiles(foreignEpoch - 1, 1, true))),
-    list: ([voters = '', , ...ids]) => {
-      const line = (id: string) => `server.${id}=${memberLine(Number(id), 'participant')}`;
-      const members = parseQuorumConfig(voters.split(',').map(line).join('\n'));
+    list: ([list = '', , ...ids]) => {
+      const lines = list.split('+').flatMap((part, i) => {
+        const type = i === 0 ? 'participant' : 'observer';
+        return part.split(',').map((id) => `server.${id}=${memberLine(Number(id), type)}`);
+      });
+      const members = parseQuorumConfig(lines.join('\n'));
       this.#each(ids, (member) => {
         const { config } = member;
         member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
