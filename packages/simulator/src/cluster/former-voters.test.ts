@@ -5,7 +5,16 @@ import { parseQuorumConfig } from '@meerkat/engine';
 import { runAlone } from '../ensemble/made-disks.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
-import { autocreate, decide, served, tampered, waitText, write } from '../testing/wrong-disks.ts';
+import { create } from '../model/operations.ts';
+import {
+  autocreate,
+  decide,
+  hasBytes,
+  served,
+  tampered,
+  waitText,
+  write,
+} from '../testing/wrong-disks.ts';
 
 const [first, second, all] = [
   [1, 2, 3],
@@ -85,6 +94,18 @@ test('one of two voters is removed by way of an observer', () => {
   stop(cluster, [1, 2]);
   start(cluster, [1], [1]);
   assert.deepEqual(served(cluster, '/kept'), [1]);
+});
+
+test('a proposal that only the other one of two voters has logged causes no wait', () => {
+  const cluster = twoSites({ voters: 2, observers: 0 });
+  const client = cluster.open(cluster.member(2));
+  cluster.member(1).crash('kill');
+  client.send(...create('/unacknowledged'));
+  cluster.advance(100);
+  assert.ok(hasBytes(cluster.member(2), 'version-2', '/unacknowledged'));
+  stop(cluster, [2]);
+  start(cluster, [1, 2], [1]);
+  assert.deepEqual([served(cluster, '/kept'), served(cluster, '/unacknowledged')], [[1, 2], []]);
 });
 
 test('a new voter that is behind takes the history of the others', () => {

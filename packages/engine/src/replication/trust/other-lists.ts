@@ -3,7 +3,9 @@
  * `standings.ts`).
  *
  * The lists of the latest epoch are enough. If a later leader has served, it has first synchronised
- * a quorum of them, and one of those voters has a longer history than any other candidate.
+ * a quorum of them, and one of those voters has a longer history than any other candidate. If it
+ * is a former voter, it is no candidate: then it either does not count as intact (4.6), or has the
+ * candidate's transactions, and its lists count like those of a voter that may lead.
  */
 import { makeZxid } from '@meerkat/protocol';
 import { storedListsMax } from '../../base/limits.ts';

@@ -64,7 +64,7 @@
  *  4.1  is kept, but the list of a present witness lacks it, and the
  *       other intact voters suffice for each list; it is not intact     by 1.10          no
  *  4.6  is a former voter with other transactions in a longer history
- *       than this member's; it is ahead, and not intact                 no               no
+ *       than this member's; it is ahead, and not intact                 by 1.10          no
  *  1.10 is not intact, but the intact ones present meet every quorum    yes              no
  *
  *       The vote                                                                 counts
@@ -243,12 +243,14 @@ export function admit({ voters, view, lists }: Standings, sids: Iterable<number>
  * not intact, and former ones. An accepted loss waives the rule.
  */
 export function areEnough(standings: Standings, sids: ReadonlySet<number>): boolean {
-  const { lists, voters, view } = standings;
+  const { lists, voters, view, doAllCount } = standings;
   if (lists.stored.length === 0) return true;
   if ([...voters.values()].some(({ claim }) => claim?.acceptsLoss)) return true;
-  const mayJoin = (sid: number): boolean =>
-    sids.has(sid) ||
-    (view.isVoter(sid) ? voters.get(sid)?.isIntact === false : isAtHand(voters.get(sid)));
+  const mayJoin = (sid: number): boolean => {
+    const row = voters.get(sid);
+    if (view.isVoter(sid)) return sids.has(sid) || row?.isIntact === false;
+    return row?.isPresent === true && (row.isIntact || doAllCount);
+  };
   return lists.stored.every((list) => list.containsQuorum(new Set(list.voters.filter(mayJoin))));
 }
 
@@ -342,7 +344,7 @@ export function weightsOf(standings: Standings): string {
   });
   return [
     ...weights,
-    former.filter(isAtHand).length,
+    ...former.map((row) => row.isPresent && row.files),
     own.mayLead,
     isUnlisted(standings),
     isOutvoted,
@@ -388,10 +390,6 @@ function lacks(row: Standing | undefined, sid: number, view: QuorumView): boolea
 
 function intactOf(rows: readonly Standing[]): Set<number> {
   return new Set(rows.flatMap(({ sid, isIntact }) => (isIntact ? sid : [])));
-}
-
-function isAtHand(row: Standing | undefined): boolean {
-  return row?.isPresent === true && row.isIntact;
 }
 
 /** Whether a voter runs and makes a claim. As a leader, ZooKeeper would not check rule 1 (7.1). */

@@ -121,7 +121,7 @@ function listText({ lists, voters, own, view }: Standings, { config }: Waiter): 
   if (list.containsQuorum(new Set([...here, ...awaited]))) {
     remedy = `Start or restart ${serversText(awaited)} with this member's lines`;
   } else if (ahead.length > 0) {
-    remedy = `This member lacks transactions of ${serversText(ahead)}, and an observer cannot lead: put the old lines back until all members serve, then stop the old voters first`;
+    remedy = `This member lacks transactions of ${serversText(ahead)}, and an observer cannot lead: put the old lines back until all members serve, without syncEnabled=false, and then stop the future voters last`;
   }
   return (
     `${serversText(othersOf(list))} can have acknowledged writes by other server.N lines, so the ` +
