@@ -67,6 +67,7 @@ export {
   timeIn,
   transactionBytesMin,
   typeIn,
+  wrapsCounter,
   zxidIn,
 } from './transactions/transaction-bytes.ts';
 export { type TransactionCode, unknownTransaction } from './transactions/transaction-codes.ts';

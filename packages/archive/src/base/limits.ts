@@ -38,6 +38,8 @@ export const archiveLimits = {
   takenBackValuesMax: 100,
   /** Number of temporary children with which a plan advances counters if it cannot `raise`. */
   counterStepsMax: 100_000,
+  /** Number of logs that are searched for a wrapped counter, when a digest differs. */
+  wrapSearchLogsMax: 4,
   /** Number of transactions with which a plan advances one ACL version. */
   aclVersionStepsMax: 100,
   /** Size of a snapshot that may have only sessions and the znodes of an empty tree. */

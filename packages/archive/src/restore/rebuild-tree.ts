@@ -1,7 +1,15 @@
 import type { OfflineDatabase, Tree } from '@meerkat/engine';
-import { assert, epochOf, formatLong, formatZxid, type Zxid } from '@meerkat/protocol';
+import {
+  assert,
+  asZxid,
+  epochOf,
+  formatLong,
+  formatZxid,
+  makeZxid,
+  type Zxid,
+} from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { requireSoundSnapshot } from '../source/digests.ts';
+import { hasCounterWrapped, requireSoundSnapshot } from '../source/digests.ts';
 import { checkElection, requireElections } from '../source/elections.ts';
 import { loadSnapshotFor } from '../source/load-snapshot.ts';
 import { replayRecords } from '../source/read-records.ts';
@@ -19,7 +27,7 @@ export async function rebuildTree(
 ): Promise<RebuiltTree> {
   const base = await loadSnapshotFor(source, zxid, database.target);
   assert(base.zxid <= zxid, 'a replay begins before its target', base.zxid, zxid);
-  const check = new DigestCheck(database.tree, source.name);
+  const check = new DigestCheck(database.tree, source);
   const { digest } = base;
   const hasDigests = database.source.digest() !== null;
   if (hasDigests && digest?.zxid === base.zxid) {
@@ -42,7 +50,7 @@ export async function rebuildTree(
     transactionCount++;
   });
   database.settleAt(zxid);
-  const isVerified = check.finish() || zxid === 0;
+  const isVerified = (await check.finish(zxid)) || zxid === 0;
   if (hasDigests) {
     // A transaction with an equal digest has proved all before it.
     if (provedZxid === 0) await requireSoundSnapshot(source, base);
@@ -86,20 +94,23 @@ export function snapshotBytesOf(tree: Tree): number {
  */
 class DigestCheck {
   readonly #tree: Tree;
-  readonly #sourceName: string;
+  readonly #source: Source;
   /** The last digest that was equal, and its epoch. */
   #hi: number | null = null;
   #lo = 0;
   #epoch = 0;
   /** The first digest that has differed since then. */
   #differingZxid: Zxid | null = null;
+  /** The last transaction that was compared. */
+  #lastZxid = asZxid(0);
 
-  constructor(tree: Tree, sourceName: string) {
+  constructor(tree: Tree, source: Source) {
     this.#tree = tree;
-    this.#sourceName = sourceName;
+    this.#source = source;
   }
 
   record(zxid: Zxid, isEqual: boolean): void {
+    this.#lastZxid = zxid;
     if (isEqual) {
       this.#hi = this.#tree.digest.hi;
       this.#lo = this.#tree.digest.lo;
@@ -110,14 +121,18 @@ class DigestCheck {
   }
 
   /** Returns whether the tree is unchanged since its last comparison. */
-  finish(): boolean {
-    if (this.#differingZxid !== null) throw this.#difference(this.#differingZxid);
+  async finish(zxid: Zxid): Promise<boolean> {
+    if (this.#differingZxid !== null) {
+      const epochEnd = Math.min(zxid, makeZxid(epochOf(this.#lastZxid) + 1, 0) - 1);
+      if (!(await hasCounterWrapped(this.#source, epochEnd)))
+        throw this.#difference(this.#differingZxid);
+    }
     return this.#hi === this.#tree.digest.hi && this.#lo === this.#tree.digest.lo;
   }
 
   #difference(zxid: Zxid): ArchiveError {
     return new ArchiveError(
-      `The tree from ${this.#sourceName} differs from the server's at ${formatZxid(zxid)}: the ` +
+      `The tree from ${this.#source.name} differs from the server's at ${formatZxid(zxid)}: the ` +
         'digests are not equal. Use an earlier zxid, or another source.',
     );
   }

@@ -1,13 +1,14 @@
 /** Finds the digests that servers have recorded in a source. */
-import { createCounterMax, type LoadedSnapshot } from '@meerkat/engine';
-import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { type LoadedSnapshot, wrapsCounter } from '@meerkat/engine';
+import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
-import { decodeDigest, decodeTransaction } from '../base/transaction.ts';
+import { archiveLimits } from '../base/limits.ts';
+import { decodeDigest } from '../base/transaction.ts';
 import { joinDigest, znodeDigest } from '../base/znode-digest.ts';
-import { loadSnapshot, loadSnapshotFor } from './load-snapshot.ts';
-import { isSuccess, lastRecordThrough, readRecords } from './read-records.ts';
+import { loadSnapshot } from './load-snapshot.ts';
+import { isSuccess, lastRecordThrough } from './read-records.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
-import { nullIfIncomplete, type Source, type SourceSnapshot } from './source.ts';
+import type { Source, SourceSnapshot } from './source.ts';
 
 /** Returns the digest of the tree at the zxid of a snapshot; null if it has later changes. */
 export async function snapshotDigest(file: SourceSnapshot): Promise<bigint | null> {
@@ -41,29 +42,21 @@ export async function contradictsLog(source: Source, { digest }: LoadedSnapshot)
   while (failed.has(zxid)) zxid--;
   const logged = record?.zxid === zxid ? decodeDigest(record.bytes) : null;
   if (logged === null || logged === joinDigest(digest.digestHi, digest.digestLo)) return false;
-  return (await hasFullCounter(source, digest.zxid).catch(nullIfIncomplete)) !== true;
+  return !(await hasCounterWrapped(source, zxid));
 }
 
 /**
- * Whether a create counter was full between the last snapshot and a zxid. A digest that differs
- * proves nothing then, because ZooKeeper and 0.5.0 predict wrong ones.
- *
- * @throws ArchiveError when a file is missing or damaged
+ * Whether the leader of a transaction has wrapped a full create counter, with it or shortly before.
+ * ZooKeeper and 0.5.0 then predict wrong digests, so one that differs proves nothing.
  */
-export async function hasFullCounter(source: Source, throughZxid: Zxid): Promise<boolean> {
-  let isFull = false;
-  const decoder = new SnapshotDecoder({
-    onZnode({ createCounter }) {
-      isFull ||= createCounter === createCounterMax;
-    },
-  });
-  const { zxid: afterZxid } = await loadSnapshotFor(source, throughZxid, decoder);
-  await readRecords(source, { afterZxid, throughZxid }, ({ bytes, start, end }) => {
-    isFull ||= decodeTransaction(bytes, start, end).changes.some(
-      (change) => change.type === 'create' && change.parentCreateCounter === createCounterMax,
-    );
-  });
-  return isFull;
+export async function hasCounterWrapped(source: Source, zxid: number): Promise<boolean> {
+  const logs = (await source.logs()).filter((log) => log.zxid <= zxid);
+  const record = await lastRecordThrough(
+    logs.slice(-archiveLimits.wrapSearchLogsMax),
+    zxid,
+    ({ bytes, start, end }) => wrapsCounter(bytes, start, end),
+  );
+  return record !== null && epochOf(record.zxid) === epochOf(asZxid(zxid));
 }
 
 /** @throws ArchiveError when a snapshot contradicts the log */

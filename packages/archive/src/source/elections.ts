@@ -1,6 +1,6 @@
 /** Proves that no change of the tree is missing at the end of an epoch. */
 
-import { createCounterAfter, logsFrom, versionAfter } from '@meerkat/engine';
+import { createCounterAfter, logsFrom, versionAfter, wrapsCounter } from '@meerkat/engine';
 import { asZxid, formatZxid, makeZxid, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
@@ -11,7 +11,7 @@ import {
   hasUnlistedChanges,
 } from '../base/transaction.ts';
 import { isDigested, znodeDigest } from '../base/znode-digest.ts';
-import { hasFullCounter, snapshotDigest } from './digests.ts';
+import { hasCounterWrapped, snapshotDigest } from './digests.ts';
 import { isSuccess, lastRecordThrough, openLogs } from './read-records.ts';
 import { replaySubtree, type Subtree } from './replay-subtree.ts';
 import { nullIfIncomplete, type Source } from './source.ts';
@@ -61,8 +61,7 @@ const results = new WeakMap<Source, Map<string, ElectionResult>>();
 async function assess(source: Source, election: Election): Promise<ElectionResult> {
   const result = await compareDigests(source, election);
   if (result !== 'gap') return result;
-  const isFull = await hasFullCounter(source, asZxid(election.lastZxid)).catch(nullIfIncomplete);
-  return isFull === true ? 'unverified' : 'gap';
+  return (await hasCounterWrapped(source, election.lastZxid)) ? 'unverified' : 'gap';
 }
 
 async function compareDigests(source: Source, election: Election): Promise<ElectionResult> {
@@ -72,7 +71,7 @@ async function compareDigests(source: Source, election: Election): Promise<Elect
   const isFirst = election.lastZxid === 0 && election.firstZxid === makeZxid(1, 1);
   if (record === null || after === null) return isFirst ? 'proved' : 'unverified';
   const before = await digestThrough(source, election.lastZxid);
-  if (before === null) return 'unverified';
+  if (before === null || wrapsCounter(record, 0, record.length)) return 'unverified';
   const transaction = decodeTransaction(record, 0, record.length);
   const { changes, type } = transaction;
   if (changes.length === 0) {

@@ -101,7 +101,6 @@ export class Database implements RecoveryState, SnapshotSource {
   findDifference(snapshot: LoadedSnapshot | null, isMember: boolean): Difference | null {
     const { differingZxid, differing, equalZxid } = this.#applier;
     if (differingZxid === 0) {
-      if (this.#state.tree.digest.mayHaveWrapped) return null;
       const zxid = this.#skippedZxid;
       const digest = this.#skippedDigest;
       // A standalone server removes orphans without a transaction, and then writes a snapshot.
@@ -118,14 +117,14 @@ export class Database implements RecoveryState, SnapshotSource {
     return { firstZxid: differingZxid, lastZxid: differing.zxid, equalZxid };
   }
 
-  /** Declares that the last digests in the log are wrong, and the tree is right. */
-  dismissDifference(): void {
-    this.#applier.differingZxid = 0;
+  /** The transaction since which the running tree has differed from its log; 0 when it does not. */
+  get contradictedZxid(): number {
+    return this.#applier.isContradicted ? this.#applier.differingZxid : 0;
   }
 
   /** Declares that the tree is the truth: the log before its end does not lead to it. */
   disownLog(): void {
-    this.dismissDifference();
+    this.#applier.differingZxid = 0;
     this.replayed?.onHistoryCleared();
   }
 

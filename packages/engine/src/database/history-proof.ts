@@ -19,10 +19,17 @@ import {
 import type { Database } from './database.ts';
 import { areDigestsWrong } from './wrong-digests.ts';
 
+interface RecoveringReplica {
+  /** `Database.contradictedZxid` before the recovery. */
+  readonly contradictedZxid: number;
+  /** The digests from this transaction on are wrong predictions, and the tree is trusted. */
+  onWrongDigests(firstZxid: number): void;
+}
+
 /**
  * Checks a recovered database against the digests in its log and against the files `historyId`.
  *
- * @param onWrongDigests receives the first of the digests that are dismissed as wrong predictions
+ * @param replica absent for a tool that only reads the files
  * @returns why it cannot be trusted; null when it can
  */
 export function doubtOf(
@@ -30,7 +37,7 @@ export function doubtOf(
   config: ReplicaConfig,
   database: Database,
   report: RecoveryReport,
-  onWrongDigests?: (firstZxid: number) => void,
+  replica?: RecoveringReplica,
 ): StorageError | null {
   if (report.files.length === 0) return null;
   const { snapshots, logs } = report.directories;
@@ -61,8 +68,7 @@ export function doubtOf(
   const known = record ?? ofLogs ?? noRecord;
   const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
   // ZooKeeper and earlier releases cut logs without a change of the record.
-  const isCurrent = (): boolean => isMember && known.epoch >= readCurrentEpoch(disk, snapshots);
-  if (missing !== undefined && isCurrent()) {
+  if (isMember && missing !== undefined && known.epoch >= readCurrentEpoch(disk, snapshots)) {
     return logsMissing(
       config,
       logs,
@@ -72,8 +78,9 @@ export function doubtOf(
   if (report.snapshot?.zxid === known.fuzzyZxid) return null;
   const difference = database.findDifference(report.snapshot, isMember);
   if (difference === null || difference.lastZxid <= known.acceptedZxid) return null;
-  if (areDigestsWrong(difference, { disk, database, report }, isCurrent() ? known : null)) {
-    onWrongDigests?.(difference.firstZxid);
+  const contradictedZxid = replica?.contradictedZxid ?? 0;
+  if (areDigestsWrong(difference, { disk, report, record: known, contradictedZxid })) {
+    replica?.onWrongDigests(difference.firstZxid);
     return null;
   }
   return new StorageError(

@@ -162,13 +162,13 @@ export class StoredHistory {
     this.#load();
     this.#inherited ??= new Set(this.#dataPaths());
     const inherited = this.#inherited;
+    const { contradictedZxid } = database;
     const report = recover(disk, recoveryOptionsOf(config), database, (path) =>
       inherited.delete(path),
     );
-    const doubt = doubtOf(disk, config, database, report, (firstZxid) => {
-      database.dismissDifference();
-      const text = `the server that led has logged wrong digests from ${formatZxid(firstZxid)} on. The data is intact, and needs no repair`;
-      this.#notice('wrong digests', text);
+    const doubt = doubtOf(disk, config, database, report, {
+      contradictedZxid,
+      onWrongDigests: (firstZxid) => this.#dismissDigests(database, firstZxid),
     });
     if (doubt !== null) {
       if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
@@ -216,6 +216,14 @@ export class StoredHistory {
       this.#stored = this.stored;
       this.files.change(each);
     });
+  }
+
+  /** Records that the tree is right, because a later recovery may lack the proof. */
+  #dismissDigests(database: Database, firstZxid: number): void {
+    database.disownLog();
+    if (this.#record !== null) this.update({ acceptedZxid: database.lastZxid() });
+    const text = `the server that led has logged wrong digests from ${formatZxid(firstZxid)} on. The data is intact, and needs no repair`;
+    this.#notice('wrong digests', text);
   }
 
   /** Runs an action that may set files aside. Reports them, and keeps them within their limits. */

@@ -1,67 +1,86 @@
 /**
  * Tells wrong digests in a log from a wrong tree.
  *
- * A leader predicts the digest of each transaction before any tree has it, and a wrong prediction
- * reaches the logs of all members. But a tree that was right stays right while it gets the
- * transactions of its own history, and all of them. Checksums and zxids prove that within a log file
- * and an epoch. Elsewhere, only the record of a member can.
+ * A leader predicts the digest of each transaction before any tree has it, so a wrong prediction
+ * reaches the logs of all members. A tree that was right stays right while it gets all transactions
+ * of its own history.
  */
-import { asZxid, epochOf } from '@meerkat/protocol';
+import { asZxid, epochOf, JuteError } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import {
+  type DataFile,
   type HistoryRecord,
   LogFileReader,
   listLogs,
+  logsFrom,
   type RecoveryReport,
 } from '../storage/index.ts';
-import { digestIn, type RecordedDigest } from '../transactions/transaction-bytes.ts';
-import type { Database, Difference } from './database.ts';
+import { wrapsCounter } from '../transactions/transaction-bytes.ts';
+import type { Difference } from './database.ts';
 
-/**
- * Whether a recovered tree is proved to be right, although the last digests differ.
- *
- * @param record that of a member, whose `durableZxids` were all recovered; null for none
- */
-export function areDigestsWrong(
-  { equalZxid, lastZxid }: Difference,
-  { disk, database, report }: Recovered,
-  record: HistoryRecord | null,
-): boolean {
-  const provedZxid = equalZxid >= 0 ? equalZxid : provedSnapshotZxid(disk, report);
-  if (provedZxid < 0) return false;
-  const epochEnds = database.replayedEpochEnds.filter((end) => end >= provedZxid && end < lastZxid);
-  // A leader that runs Meerkat has compared the trees when this member joined it.
-  if (record !== null && epochOf(asZxid(lastZxid)) <= record.quorumEpoch) {
-    return epochEnds.every((end) => record.durableZxids.includes(end));
-  }
-  // A server that continues another history begins a new file.
-  const logs = listLogs(disk, report.directories.logs);
-  return epochEnds.length === 0 && !logs.some(({ zxid }) => zxid > provedZxid && zxid <= lastZxid);
-}
-
+/** The evidence about a recovered tree. */
 interface Recovered {
   readonly disk: Disk;
-  readonly database: Database;
   readonly report: RecoveryReport;
+  readonly record: HistoryRecord;
+  /** `Database.contradictedZxid` before the recovery. */
+  readonly contradictedZxid: number;
 }
 
-/** Returns the end of the snapshot, if the log has the same digest there; otherwise -1. */
-function provedSnapshotZxid(disk: Disk, { snapshot, directories }: RecoveryReport): number {
-  const own = snapshot?.digest;
-  const log = own && listLogs(disk, directories.logs).findLast(({ zxid }) => zxid <= own.zxid);
-  // The replay has compared the digests at the end of a fuzzy snapshot.
-  if (!own || !log || own.zxid !== snapshot.zxid) return -1;
+/** Whether a recovered tree is right, although the last digests in its log differ. */
+export function areDigestsWrong(difference: Difference, recovered: Recovered): boolean {
+  if (wasSeenInMemory(difference, recovered)) return true;
+  const { disk, report } = recovered;
+  const logs = listLogs(disk, report.directories.logs);
+  if (difference.equalZxid >= 0) return isWithinOneLog(difference, logs);
+  const fromSnapshot = logsFrom(logs, asZxid((report.snapshot?.zxid ?? 0) - 1));
+  return fromSnapshot.some((log) => hasWrappedCounter(disk, log, difference));
+}
+
+/**
+ * Whether the running tree had the same difference, so that neither memory nor files have caused it.
+ * The leader has to run Meerkat, which compares the trees when a member joins.
+ */
+function wasSeenInMemory(
+  { firstZxid, lastZxid }: Difference,
+  { contradictedZxid, report, record }: Recovered,
+): boolean {
+  return (
+    contradictedZxid > (report.snapshot?.coveredZxid ?? 0) &&
+    (firstZxid === contradictedZxid || firstZxid <= record.acceptedZxid) &&
+    epochOf(asZxid(lastZxid)) <= record.quorumEpoch
+  );
+}
+
+/**
+ * Whether checksums and zxids prove all transactions after the last equal digest. A new epoch could
+ * hide a gap, and a new file could be of another history.
+ */
+function isWithinOneLog({ equalZxid, lastZxid }: Difference, logs: readonly DataFile[]): boolean {
+  const hasNewFile = logs.some(({ zxid }) => zxid > equalZxid && zxid <= lastZxid);
+  return areOfOneEpoch(equalZxid, lastZxid) && !hasNewFile;
+}
+
+/** Whether the leader of the differing digests had wrapped a counter before the replay began. */
+function hasWrappedCounter(
+  disk: Disk,
+  log: DataFile,
+  { firstZxid, lastZxid }: Difference,
+): boolean {
   const reader = new LogFileReader(disk, log.path);
-  let logged: RecordedDigest = 'unknown';
   try {
-    while (reader.next() && reader.zxid <= own.zxid) {
-      const digest = digestIn(reader.bytes, reader.start, reader.end);
-      if (digest !== 'unknown') logged = digest;
+    while (reader.next() && reader.zxid <= firstZxid) {
+      const { zxid, bytes, start, end } = reader;
+      if (areOfOneEpoch(zxid, lastZxid) && wrapsCounter(bytes, start, end)) return true;
     }
+  } catch (error) {
+    if (!(error instanceof JuteError)) throw error;
   } finally {
     reader.close();
   }
-  const isEqual =
-    typeof logged === 'object' && logged.hi === own.digestHi && logged.lo === own.digestLo;
-  return isEqual ? own.zxid : -1;
+  return false;
+}
+
+function areOfOneEpoch(a: number, b: number): boolean {
+  return epochOf(asZxid(a)) === epochOf(asZxid(b));
 }

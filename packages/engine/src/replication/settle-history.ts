@@ -18,6 +18,9 @@ export function settleHistory(
     context.attempt(() => {
       if (mustReload || storage.log === null) reload(context);
       else applyProposals(context);
+      // Only a recovery can tell whether the digests of the proposals or the tree are wrong.
+      if (!mustReload && context.applier.isContradicted)
+        return settleHistory(context, true, events);
       context.settleTree();
       events.onSettled();
     });

@@ -101,7 +101,7 @@ export class TransactionApplier {
     const state = this.#state;
     const { digest } = state.tree;
     // A new leader begins its predictions from its tree.
-    if (digest.mayHaveWrapped && counterOf(zxid) === 1) digest.mayHaveWrapped = false;
+    if (digest.hasCounterWrapped && counterOf(zxid) === 1) digest.hasCounterWrapped = false;
     this.#watches.beginTransaction();
     const error = this.#applyRecord(type, reply);
     if (xid === moveXid && error === ErrorCode.sessionMoved) this.#noteMove();
@@ -384,7 +384,7 @@ export class TransactionApplier {
     const lo = reader.readInt();
     if (version !== digestVersion) return;
     const isEqual = hi === tree.digest.hi && lo === tree.digest.lo;
-    if (!isEqual && tree.digest.mayHaveWrapped) {
+    if (!isEqual && tree.digest.hasCounterWrapped) {
       // This digest proves nothing, and neither do earlier ones that a fuzzy tree was ahead of.
       if (this.differing.zxid < this.#compareFromZxid) this.differingZxid = 0;
       return;
@@ -392,7 +392,7 @@ export class TransactionApplier {
     const isCounted = zxid >= this.#compareFromZxid;
     if (isCounted) this.digestComparisons = (this.digestComparisons + 1) & 0x3fffffff;
     if (isEqual) {
-      tree.digest.mayHaveWrapped = false;
+      tree.digest.hasCounterWrapped = false;
       this.equalZxid = zxid;
       this.differingZxid = 0;
       return;

@@ -1,5 +1,6 @@
 /** Offsets in a transaction: TxnHeader (clientId, cxid, zxid, time, type), then the record. */
 import { decodeUtf8, JuteReader, OpCode } from '@meerkat/protocol';
+import { skipAclVector } from '../access/acl-wire.ts';
 import { digestVersion } from '../tree/znodes/digest.ts';
 
 /** Size of a TxnHeader, the smallest transaction. */
@@ -71,4 +72,28 @@ export function hasPathList(reader: JuteReader): boolean {
   const first = reader.readInt();
   reader.position -= 4;
   return first !== digestVersion;
+}
+
+/**
+ * Whether a transaction has a create whose counter has wrapped; see `DigestTracker`.
+ * @throws JuteError
+ */
+export function wrapsCounter(bytes: Uint8Array, start: number, end: number): boolean {
+  return recordWraps(typeIn(bytes, start), new JuteReader(bytes, start + transactionBytesMin, end));
+}
+
+function recordWraps(type: number, reader: JuteReader): boolean {
+  if (type === OpCode.multi) {
+    for (let count = reader.readVectorCount(8); count > 0; count--) {
+      const [part, record] = [reader.readInt(), reader.readBuffer()];
+      if (record !== null && recordWraps(part, new JuteReader(record))) return true;
+    }
+  }
+  const hasFlag = type === OpCode.create || type === OpCode.create2;
+  if (!hasFlag && type !== OpCode.createContainer && type !== OpCode.createTTL) return false;
+  reader.skipBuffer();
+  reader.skipBuffer();
+  skipAclVector(reader);
+  if (hasFlag) reader.readBoolean();
+  return reader.remaining >= 4 && reader.readInt() < -1;
 }

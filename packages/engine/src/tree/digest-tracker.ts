@@ -13,12 +13,11 @@ import type { ZnodeStore } from './znodes/znode-store.ts';
  */
 export class DigestTracker {
   /**
-   * Whether a create counter may have wrapped in a leader's prediction, though it stops in every
-   * tree. ZooKeeper and 0.5.0 then log wrong digests until they have no transaction pending. The
-   * tree sets it for such a create, and for a full counter in a snapshot. `TransactionApplier`
+   * Whether a create counter has wrapped in a transaction, though it stops in every tree. ZooKeeper
+   * and 0.5.0 then log wrong digests until they have no transaction pending. `TransactionApplier`
    * resets it.
    */
-  mayHaveWrapped = false;
+  hasCounterWrapped = false;
   readonly #store: ZnodeStore;
   readonly #encoder: ZnodeEncoder;
   readonly #isEnabled: boolean;
@@ -121,7 +120,7 @@ export class DigestTracker {
   /** Sets the digest to that of a tree without znodes. */
   clear(): void {
     this.#sum.clear();
-    this.mayHaveWrapped = false;
+    this.hasCounterWrapped = false;
   }
 
   #withStat(register: number, node: NodeId): number {

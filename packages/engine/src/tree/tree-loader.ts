@@ -8,7 +8,6 @@ import { type NodeId, noNode } from './memory/node-table.ts';
 import type { Quotas } from './quotas/quotas.ts';
 import { TreeLoadError } from './tree-load-error.ts';
 import { type AclTable, unknownAclId } from './znodes/acl-table.ts';
-import { createCounterMax } from './znodes/counters.ts';
 import { persistedDigest } from './znodes/digest.ts';
 import { lastSlash } from './znodes/path-bytes.ts';
 import { ZnodeChange } from './znodes/znode-change.ts';
@@ -162,9 +161,12 @@ export class TreeLoader {
     this.#loadStamp(node, Stamp.created, stat, at);
     this.#loadStamp(node, Stamp.modified, stat, at + 8);
     nodes.set(node, Column.version, stat.getInt32(at + 32));
-    const createCounter = stat.getInt32(at + 36);
-    nodes.setChildStat(node, stat.getInt32(at + 52), stat.getInt32(at + 56), createCounter);
-    if (createCounter === createCounterMax) this.#tree.digest.mayHaveWrapped = true;
+    nodes.setChildStat(
+      node,
+      stat.getInt32(at + 52),
+      stat.getInt32(at + 56),
+      stat.getInt32(at + 36),
+    );
     const aversion = stat.getInt32(at + 40);
     if (aversion !== 0) nodes.setExtra(node, Extra.aversion, aversion);
   }

@@ -368,7 +368,7 @@ export class Tree {
     const counter = this.znodes.createCounter(parent);
     const counterAfter = parentCVersion === -1 ? createCounterAfter(counter) : parentCVersion;
     if (counterAfter > counter) this.#setChildStat(parent, zxid, counterAfter);
-    else if (counter === createCounterMax && counterAfter < 0) this.digest.mayHaveWrapped = true;
+    else if (counter === createCounterMax && counterAfter < 0) this.digest.hasCounterWrapped = true;
   }
 
   #setChildStat(node: NodeId, pzxid: number, createCounter: number): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Archiver, checkElection, lineSource, memberSource, rebuildTree } from '@meerkat/archive';
-import { createCounterMax, listLogs, OfflineDatabase } from '@meerkat/engine';
+import { createCounterMax, listLogs, listSnapshots, OfflineDatabase } from '@meerkat/engine';
 import { asZxid, ErrorCode, makeZxid, openAclUnsafe, readStat } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { archivedMember } from '../backup/archived-member.ts';
@@ -164,13 +164,16 @@ for (const [place, steps] of Object.entries<(run: Run) => Run>({
   'at its end': (run) => wrapped(run, 'a'),
   'before a snapshot': (run) => wrapped(run, 'a').snapshot(),
   'around a snapshot': (run) => wrapped(wrapped(run, 'b').snapshot(), 'a'),
+  // The wrong sum lasts while ZooKeeper has a transaction pending.
+  'and on other writes after a snapshot': (run) =>
+    wrapped(wrapped(run, 'b').snapshot().mispredict().send(setData('/busy', 'x')), 'a'),
   'around an election': (run) => wrapped(wrapped(run, 'b').restart(), 'a'),
 })) {
   test(`a log with ZooKeeper's digests for a full counter ${place} is served and restored`, async () => {
     const run = steps(new Run().fillCounter());
     await run.checkRestore();
     assert.deepEqual(served(run.restart().cluster, '/busy/a'), [1, 2, 3]);
-    assert.doesNotMatch(run.log, complaints);
+    assert.doesNotMatch(run.log, /treeDifferent|different tree|not trusted/);
   });
 }
 
@@ -201,7 +204,7 @@ for (const [place, before] of Object.entries<(run: Run) => Run>({
     ];
     for (const write of writes) run.mispredict().send(write);
     assert.equal(run.log.match(/looking treeDifferent/g)?.length, writes.length);
-    assert.deepEqual(served(run.restart().cluster, '/a'), [1, 2, 3]);
+    assert.deepEqual(served(run.snapshot().restart().cluster, '/a'), [1, 2, 3]);
     assert.match(run.log, /wrong digests: .* The data is intact/);
     assert.doesNotMatch(run.log, /not trusted/);
   });
@@ -214,20 +217,24 @@ test('a restore passes the wrong prediction of a leader that goes on, as ZooKeep
   assert.equal(run.cluster.leader.replica?.applier.digestMismatches, 1);
 });
 
-test('the log of another history is no wrong prediction, although its zxids fit', () => {
-  const [own, other] = ['/own', '/other'].map((path) => {
-    const { cluster } = new Run(tampered).send(create(path)).snapshot().send(create('/next'));
-    for (const member of cluster.members) member.crash('kill');
-    return cluster;
-  }) as [ScriptedCluster, ScriptedCluster];
-  const { disk, logDirectory, snapshotDirectory } = own.member(3);
-  const { path } = listLogs(disk, logDirectory).at(-1) ?? assert.fail();
-  // As after a DIFF from a Java leader, which compares no trees.
-  disk.place(path, other.member(3).disk.contentOf(path));
-  disk.remove(`${snapshotDirectory}/historyId`);
-  start(own, 3);
-  assert.match(own.notices.join('\n'), /^3: history not trusted: The tree differs/m);
-});
+for (const [kind, list] of [
+  ['log', listLogs],
+  ['snapshot', listSnapshots],
+] as const) {
+  test(`the ${kind} of another history is refused, although its zxids fit and a counter is full`, () => {
+    const [own, other] = ['/own', '/other'].map((path) => {
+      const run = new Run(tampered).fillCounter().send(create(path)).snapshot();
+      for (const member of run.send(create(`${path}2`)).cluster.members) member.crash('kill');
+      return run.cluster;
+    }) as [ScriptedCluster, ScriptedCluster];
+    const { disk, logDirectory } = own.member(3);
+    const { path } = list(disk, logDirectory).at(-1) ?? assert.fail();
+    disk.place(path, other.member(3).disk.contentOf(path));
+    start(own, 1, 2, 3);
+    assert.match(own.notices.join('\n'), /^3: history not trusted: The tree differs/m);
+    for (const each of ['/own', '/own2']) assert.deepEqual(served(own, each), [1, 2, 3]);
+  });
+}
 
 test('a seed with old counters takes them past their ends', () => {
   const simulation = new EnsembleSimulation(2, { hasOldCounters: true });
