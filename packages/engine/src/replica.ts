@@ -199,8 +199,7 @@ export class Replica implements TimerListener {
       return this.onTurnEnd();
     }
     const nowMs = this.#ports.clock.monotonicMs();
-    this.intake.sasl.closeOverdue(nowMs);
-    this.intake.requiredIdentity.closeOverdue(nowMs);
+    this.intake.closeOverdue(nowMs);
     // Only an existing session can have missed a change.
     if (this.state.sessions.count === 0) this.state.recentChanges.release();
     const more = this.#duties.beat(nowMs);

@@ -544,11 +544,13 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 
-/**
- * Size of a setWatches from which on another one may follow, bytes. The clients for Java and Go send
- * their watches in batches of about twice that.
- */
-export const watchBatchBytesMin: number = 64 * 1024;
+/** Limits for the watches that a client sets again after a reconnect. */
+export const restoredWatchLimits = {
+  /** They may exceed `watchesMax` and `watchBytesMax` by this factor, so that a leak closes no other client. */
+  totalFactor: 1.125,
+  /** Time for which a refused connection stays open after its last list of watches, ms. */
+  nextListMs: 500,
+} as const;
 
 /** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
 export const lineageMarksMax = 16;

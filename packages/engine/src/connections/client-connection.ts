@@ -95,8 +95,8 @@ export class ClientConnection {
   pingSearchMs: number = Number.NEGATIVE_INFINITY;
   /** Replies of this turn; null while there are none. */
   outbox: JuteWriter | null = null;
-  /** Size of the parts of its present setWatches that have run, bytes. */
-  watchListBytes = 0;
+  /** Whether its watches exceed a limit, so that it gets no more answers (`RefusedWatches`). */
+  hasRefusedWatches = false;
   /** Cost of the replays for its persistent watches. */
   replayUnits = 0;
   /** Whether it has asked for Keeper's features, and so expects Keeper's multiRead. */

@@ -379,6 +379,13 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.close(connection, detail);
   }
 
+  /** Closes the connections that have not signed in in time, or whose watches were refused. */
+  closeOverdue(nowMs: number): void {
+    this.sasl.closeOverdue(nowMs);
+    this.requiredIdentity.closeOverdue(nowMs);
+    this.#dispatcher.reads.refusedWatches.closeOverdue(nowMs);
+  }
+
   /** Closes a connection after sending its pending replies. Those of a hold are dropped. */
   close(connection: ClientConnection, reason: string | null = null): void {
     if (connection.phase === ConnectionPhase.closed) return;

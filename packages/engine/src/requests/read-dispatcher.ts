@@ -1,5 +1,4 @@
 import { ErrorCode, JuteError, JuteReader, OpCode, replayedWatchesZxid } from '@meerkat/protocol';
-import { watchBatchBytesMin } from '../base/limits.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import {
   type ClientRequest,
@@ -16,6 +15,7 @@ import { isAnswerReady, type ReadOperation } from './reads/read-operations.ts';
 import { describeRequest, watchesFullText } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
 import { WatchReplay } from './reads/watch-replay.ts';
+import { RefusedWatches } from './refused-watches.ts';
 import { deferInParts, watchPart } from './watch-parts.ts';
 
 /** Answers reads from the applied state (`FinalRequestProcessor`), now or when their turn comes. */
@@ -23,6 +23,7 @@ export class ReadDispatcher {
   /** Whether a part of an answer was prepared or sent in this turn. */
   isPreparing = false;
   readonly keeper: KeeperReads;
+  readonly refusedWatches: RefusedWatches;
   readonly #state: ReplicaState;
   readonly #host: DispatchHost;
   readonly #order: RequestOrder;
@@ -36,6 +37,7 @@ export class ReadDispatcher {
     this.#host = host;
     this.#order = order;
     this.keeper = new KeeperReads(state, host, order.waiting);
+    this.refusedWatches = new RefusedWatches(state, host);
   }
 
   /** Answers a read, or stores it if it has to wait. */
@@ -136,13 +138,9 @@ export class ReadDispatcher {
     try {
       if (operation === undefined) {
         error = this.#setWatches(connection, reader, type === OpCode.setWatches ? 3 : 5);
-        if (error === ErrorCode.systemError) return;
+        if (connection.hasRefusedWatches) return;
         const isReplayed = error === ErrorCode.ok && this.#replay(connection, request);
-        // If the connection ends before the next batch, the client would ask only for the events
-        // after this zxid.
-        const seenZxid = connection.watchListBytes < watchBatchBytesMin ? zxid : -1;
-        connection.watchListBytes = 0;
-        frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : seenZxid);
+        frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : zxid);
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
         const { watchCount } = this.#state.watches;
@@ -215,20 +213,14 @@ export class ReadDispatcher {
     this.#host.costObserver?.onCost(request, 0, units, bytes);
   }
 
-  /**
-   * Sets the watches of a client that has reconnected. At a limit, closes the connection and returns
-   * SYSTEMERROR: clients ignore an error in the reply, and would wait for events forever.
-   */
   #setWatches(connection: ClientConnection, reader: JuteReader, listCount: 3 | 5): ErrorCode {
     const bytes = reader.remaining;
     this.#order.waiting.spend(bytes, 0);
     this.#host.fairService.charge(connection, watchListCost(bytes));
     const events = this.#host.replies.outbox(connection);
     const error = setWatches(this.#state, connection, reader, events, listCount);
-    connection.watchListBytes += bytes;
-    if (error === ErrorCode.systemError) {
-      const detail = `${watchesFullText(this.#state, connection)}. The others of its last connection do not fit`;
-      this.#host.refuse(connection, 'watches-full', detail);
+    if (error === ErrorCode.systemError || connection.hasRefusedWatches) {
+      this.refusedWatches.add(connection);
     }
     return error;
   }

@@ -11,7 +11,7 @@ import { ReadDispatcher } from './read-dispatcher.ts';
 import { isLinearizableSync } from './reads/read-operations.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import { type WaitingHost, WaitingRequests } from './waiting-requests.ts';
-import { deferInParts, watchPart } from './watch-parts.ts';
+import { deferInParts, hasWatchLists, watchPart } from './watch-parts.ts';
 import { WriteDispatcher } from './write-dispatcher.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
@@ -67,6 +67,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
     const { session, mustSignIn, awaitsSasl, isOverQuota } = connection;
     if (session === null || session.closing || mustSignIn || awaitsSasl || isOverQuota)
       return false;
+    if (connection.hasRefusedWatches) return false;
     if (!request.hasHeader || this.pendingBytes > this.#state.limits.pendingBytesMax) return false;
     return this.#isForPipeline(request) && this.writes.submitEarly(connection, session, request);
   }
@@ -150,6 +151,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
       return this.#host.ruleEnforcement.reject(connection);
     }
     if (type === watchPart && !wasDeferred) return this.reads.rejectUnknown(connection, request);
+    if (connection.hasRefusedWatches && !hasWatchLists(type)) return;
     const isSigningIn = connection.mustSignIn || connection.awaitsSasl || type === OpCode.sasl;
     if (isSigningIn && this.#handleSignIn(connection, session, request)) return;
     if (session.closing) {

@@ -13,6 +13,11 @@ import type { WaitingRequests } from './waiting-requests.ts';
 /** The operation code of a part: a setWatches2 without a reply. Clients cannot use it. */
 export const watchPart: OpCode = -7001 as OpCode;
 
+/** Whether a request is a setWatches, or a part of one. */
+export function hasWatchLists(type: OpCode): boolean {
+  return type === OpCode.setWatches || type === OpCode.setWatches2 || type === watchPart;
+}
+
 /**
  * Stores a request in parts if it is a long setWatches. The parts run in separate turns.
  *

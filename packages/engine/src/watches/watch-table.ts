@@ -7,7 +7,7 @@
  * A million watches need no objects: entries are in typed arrays and paths in slabs.
  */
 import { assert, EventType, WatcherType, type Zxid } from '@meerkat/protocol';
-import { defaultLimits, type Limits } from '../base/limits.ts';
+import { defaultLimits, type Limits, restoredWatchLimits } from '../base/limits.ts';
 import { Summary } from '../base/summary.ts';
 import { PathHash } from './path-hash.ts';
 import { type WatchedPath, WatchIndex } from './watch-index.ts';
@@ -98,17 +98,19 @@ export class WatchTable {
    */
   hasRoomFor(watcher: WatcherId, pathLength: number, isRestored = false): boolean {
     const hasRoom =
-      this.#hasTotalRoom(pathLength) && this.#hasOwnRoom(watcher, pathLength, isRestored);
+      this.#hasTotalRoom(pathLength, isRestored) &&
+      this.#hasOwnRoom(watcher, pathLength, isRestored);
     if (!hasRoom) this.refusedCount++;
     return hasRoom;
   }
 
-  #hasTotalRoom(pathLength: number): boolean {
+  #hasTotalRoom(pathLength: number, isRestored: boolean): boolean {
+    const factor = isRestored ? restoredWatchLimits.totalFactor : 1;
     const growth = this.#data.growthFor(pathLength) + this.#children.growthFor(pathLength);
     const { watchesMax, watchBytesMax } = this.#bounds;
     return (
-      this.watchCount + tablesOfWatch <= watchesMax &&
-      (growth === 0 || this.pathBytes + growth <= watchBytesMax)
+      this.watchCount + tablesOfWatch <= factor * watchesMax &&
+      (growth === 0 || this.pathBytes + growth <= factor * watchBytesMax)
     );
   }
 

@@ -11,7 +11,7 @@ const pathsOf = (count: number, name = 'w') =>
   Array.from({ length: count }, (_, i) => `/${name}${i}`);
 
 function assertClosed(server: InProcessServer, client: ScriptedClient) {
-  server.advance(100);
+  server.advance(1000);
   assert.ok(client.isClosed);
   assert.equal(server.replica.state.watches.watchCount, 0);
   assert.equal(server.notices.at(-1)?.kind, 'watches-full');
@@ -81,8 +81,29 @@ test('the throttle refuses no setWatches', () => {
   assert.equal(server.replica.state.watches.watchCount, 2);
 });
 
-test('the reply to a batch of watches gives no zxid that would hide the events of the next', () => {
-  const client = ScriptedClient.open(new InProcessServer().start());
-  assert.equal(client.call(...setWatches(0, { exist: pathsOf(1300, 'w'.repeat(100)) })).zxid, -1);
-  assert.equal(client.call(...setWatches(0, { exist: ['/last'] })).zxid, 1);
+test('a client that moves in beside a leak at maxWatches gets its watches', () => {
+  const server = new InProcessServer({ limits: { watchesMax: 100 } }).start();
+  const [leaking, client] = [ScriptedClient.open(server), ScriptedClient.open(server)];
+  for (const path of pathsOf(200)) leaking.call(...exists(path, true));
+  assert.equal(client.call(...setWatches(0, { exist: pathsOf(10) })).err, ErrorCode.ok);
+  client.call(...create('/w9'));
+  assert.equal(client.takeEvents().length, 1);
+});
+
+test('a client that sends its watches in batches gets all missed events before it is closed', () => {
+  const server = new InProcessServer({ limits: { connectionWatchesMax: 10 } }).start();
+  const client = ScriptedClient.open(server);
+  for (const path of ['/w9999', '/last']) client.call(...create(path));
+  // Java's client begins with the shortest batch, and takes the zxid of its reply as seen.
+  assert.equal(client.call(...setWatches(1, { exist: ['/first'] })).zxid, 3);
+  client.send(...setWatches(1, { exist: pathsOf(10_000) }));
+  server.advance(300);
+  client.send(...setWatches(1, { data: ['/last'] }));
+  client.send(...create('/unanswered'));
+  assertClosed(server, client);
+  assert.deepEqual(
+    client.takeEvents().map(({ path }) => path),
+    ['/w9999', '/last'],
+  );
+  assert.equal(server.replica.state.lastProcessedZxid, 3);
 });

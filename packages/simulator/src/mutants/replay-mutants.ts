@@ -45,7 +45,7 @@ export const replayMutants: readonly Mutant[] = [
     fault: 'the reply after a replay has the zxid of the server',
     detectedBy: { seed: 2 },
     file: 'engine/requests/read-dispatcher.js',
-    find: 'isReplayed ? replayedWatchesZxid : seenZxid',
+    find: 'isReplayed ? replayedWatchesZxid : zxid',
     replace: 'zxid',
   },
   {

@@ -33,10 +33,10 @@ test('a watch beyond the bound is SYSTEMERROR for its request, and existing watc
   const zxid = server.replica.state.lastProcessedZxid;
   const moved = ScriptedClient.open(server);
   moved.send(...setWatches(zxid, lists));
-  server.settle();
+  server.advance(1000);
   assert.ok(moved.isClosed);
   assert.equal(server.replica.state.watches.watchCount, 9);
-  assert.equal(server.replica.state.watches.refusedCount, 7);
+  assert.equal(server.replica.state.watches.refusedCount, 6);
   assert.ok(server.notices.some(({ kind }) => kind === 'watches-full'));
   // Reads without a watch and existing watches are not affected.
   assert.equal(client.call(...getData('/a')).err, ErrorCode.ok);
