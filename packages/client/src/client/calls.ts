@@ -89,6 +89,7 @@ export class Calls {
         if (confirmation.isSettled) return confirmation.promise as Promise<never>;
       }
       this.#send(request, options);
+      if (watcher !== null) this.#session.watches.expect(request);
       return request.promise;
     } catch (error) {
       return Promise.reject(error);

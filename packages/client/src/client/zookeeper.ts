@@ -367,11 +367,7 @@ export class ZooKeeper implements AsyncDisposable {
       throw badArgument(`watch ${path}`, 'mode', mode, oneOf(watching.addWatch));
     if (typeof watcher !== 'function')
       throw badArgument(`watch ${path}`, 'watcher', watcher, 'a function');
-    const call = this.#calls.call(watching.addWatch[mode], path, null, options, watcher);
-    // Until the reply, a concurrent removeWatches of another watcher must not remove the server's
-    // watch.
-    const { registry } = this.#session.watches;
-    await call.finally(registry.addPending(mode, toServerPath(this.#chroot, path)));
+    await this.#calls.call(watching.addWatch[mode], path, null, options, watcher);
   }
 
   /**

@@ -45,6 +45,18 @@ export class WatchManager {
     return this.#position.newestZxid;
   }
 
+  /** Keeps other watchers from removing the watch of a request until that has settled. */
+  expect(request: PendingRequest): void {
+    const { operation, serverPath, onSettled } = request;
+    const kind = operation.watchKind;
+    if (kind === undefined || request.isSettled) return;
+    this.registry.countPending(kind, serverPath, 1);
+    request.onSettled = (error) => {
+      onSettled?.(error);
+      this.registry.countPending(kind, serverPath, -1);
+    };
+  }
+
   /** Adds the watch of a successful request. @param code of the reply */
   register(request: PendingRequest, code: number): void {
     const { operation, watcher, serverPath } = request;

@@ -6,15 +6,9 @@ import type { WatchEventType, Watcher, WatchKind, WatchPaths } from '../base/wat
  * `ZKWatchManager.java`. Paths include the chroot, as in events and in setWatches requests.
  */
 export class WatchRegistry {
-  readonly #watchers: Record<WatchKind, Map<string, Set<Watcher>>> = {
-    data: new Map(),
-    exist: new Map(),
-    child: new Map(),
-    persistent: new Map(),
-    persistentRecursive: new Map(),
-  };
-  /** Number of persistent watches being set, by kind and path. */
-  readonly #pending = new Map<string, number>();
+  readonly #watchers = mapsByKind<Set<Watcher>>();
+  /** Number of watches being set. */
+  readonly #pending = mapsByKind<number>();
 
   /** True when there are no watchers. */
   get isEmpty(): boolean {
@@ -41,18 +35,12 @@ export class WatchRegistry {
     });
   }
 
-  /**
-   * Counts a watch that is being set as present for `hasOther`, until the returned function is
-   * called.
-   */
-  addPending(kind: WatchKind, serverPath: string): () => void {
-    const key = `${kind}${serverPath}`;
-    this.#pending.set(key, (this.#pending.get(key) ?? 0) + 1);
-    return () => {
-      const left = (this.#pending.get(key) ?? 1) - 1;
-      if (left === 0) this.#pending.delete(key);
-      else this.#pending.set(key, left);
-    };
+  /** Changes the number of watches that are being set, which `hasOther` counts as present. */
+  countPending(kind: WatchKind, serverPath: string, change: 1 | -1): void {
+    const pending = this.#pending[kind];
+    const count = (pending.get(serverPath) ?? 0) + change;
+    if (count === 0) pending.delete(serverPath);
+    else pending.set(serverPath, count);
   }
 
   /**
@@ -60,7 +48,7 @@ export class WatchRegistry {
    */
   hasOther(ofKinds: readonly WatchKind[], serverPath: string, watcher: Watcher): boolean {
     return ofKinds.some((kind) => {
-      if (this.#pending.has(`${kind}${serverPath}`)) return true;
+      if (this.#pending[kind].has(serverPath)) return true;
       const watchers = this.#watchers[kind].get(serverPath);
       return watchers !== undefined && watchers.size > (watchers.has(watcher) ? 1 : 0);
     });
@@ -153,6 +141,16 @@ const oneShotKinds: Partial<Record<WatchEventType, readonly WatchKind[]>> = {
   nodeChildrenChanged: ['child'],
   nodeDeleted: ['data', 'exist', 'child'],
 };
+
+function mapsByKind<Value>(): Record<WatchKind, Map<string, Value>> {
+  return {
+    data: new Map(),
+    exist: new Map(),
+    child: new Map(),
+    persistent: new Map(),
+    persistentRecursive: new Map(),
+  };
+}
 
 function emptyBatch(): Record<WatchKind, string[]> {
   return { data: [], exist: [], child: [], persistent: [], persistentRecursive: [] };

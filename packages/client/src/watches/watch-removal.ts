@@ -37,28 +37,29 @@ export async function removeWatches(watches: WatchManager, removal: WatchRemoval
   const kinds = watching.watchKindsByType[type];
   if (!watches.registry.has(kinds, serverPath, watcher))
     throw new NoWatcherError({ action: 'remove watches from', path });
-  if (!removal.isLocal) await removeFromServer(watches, removal);
-  watches.remove(kinds, serverPath, watcher);
-}
-
-async function removeFromServer(watches: WatchManager, removal: WatchRemoval): Promise<void> {
-  const { serverPath, type, watcher, request } = removal;
-  const kinds = watching.watchKindsByType[type];
   const isPersistent = type === 'persistent' || type === 'persistentRecursive';
   // The server has one watch for all watchers of the session: remove it with the last of them.
-  const hasOthers = watcher !== null && watches.registry.hasOther(kinds, serverPath, watcher);
-  if (hasOthers && isPersistent) return;
+  // Servers before 3.9 also remove a persistent watch with a one-shot watch on its path.
+  const affected = isPersistent ? kinds : [...kinds, ...persistentKinds];
+  const hasOthers = watcher !== null && watches.registry.hasOther(affected, serverPath, watcher);
+  const removeLocally = (): void => watches.remove(kinds, serverPath, watcher);
+  if (removal.isLocal || (hasOthers && isPersistent)) return removeLocally();
+  const operation = hasOthers ? watching.checkWatches : watching.removeWatches;
+  const selection = isPersistent ? typeForServer(watches, removal) : type;
   try {
-    if (hasOthers) await request(watching.checkWatches, type);
-    else
-      await request(watching.removeWatches, isPersistent ? typeForServer(watches, removal) : type);
+    // A reply is decoded before the next one adds a watcher, and also after a timeout.
+    await removal.request({ ...operation, decode: removeLocally }, selection);
   } catch (error) {
     if (!(error instanceof ZooKeeperError)) throw error;
-    if (error.code === ErrorCode.connectionLoss && removal.toleratesLoss) return;
+    const isLost = error.code === ErrorCode.connectionLoss && removal.toleratesLoss;
     // An old server rejects the type. Its watch stays, and the client ignores the events.
-    if (error.code !== ErrorCode.marshallingError || !isPersistent) throw error;
+    const isUnknownType = error.code === ErrorCode.marshallingError && isPersistent;
+    if (!isLost && !isUnknownType) throw error;
+    removeLocally();
   }
 }
+
+const persistentKinds = ['persistent', 'persistentRecursive'] as const;
 
 /**
  * Servers before 3.9 remove persistent watches only by the type `any`, which is equivalent if there

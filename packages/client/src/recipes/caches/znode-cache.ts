@@ -154,7 +154,7 @@ export class ZnodeCache implements AsyncDisposable {
     this.#close(null);
     if (this.#watcher === null) return;
     const { path } = this;
-    const options = { type: 'any', watcher: this.#watcher, local: true } as const;
+    const options = { type: 'persistentRecursive', watcher: this.#watcher, local: true } as const;
     await this.#zk.removeWatches(path, options).catch(() => {});
   }
 
