@@ -360,8 +360,8 @@ export function errorOf(code: number, details?: ZooKeeperErrorDetails): ZooKeepe
 }
 
 /**
- * The server violated the protocol, so the connection was dropped. The cause of a
- * `ConnectionLossError`.
+ * The server violated the protocol or refused to set the watches again, so the connection was
+ * dropped. The cause of a `ConnectionLossError`.
  */
 export class ProtocolError extends Error {
   override readonly name: string = 'ProtocolError';

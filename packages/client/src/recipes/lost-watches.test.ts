@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
 import { serverAndClient, serverAndTwoClients } from '../testing/memory-server.ts';
 import { TreeCache } from './caches/tree-cache.ts';
@@ -35,6 +36,16 @@ test('a lease is lost if its znode was deleted during a reconnect', async () => 
   await server.remove(worker.path);
   await server.pass(0);
   assert.ok(lock.lost.aborted && worker.lost.aborted);
+});
+
+test('a cache fails if its watch is refused after a reconnect', async () => {
+  const [server, zk] = await serverAndClient(options);
+  const cache = await server.run(TreeCache.start(zk, '/t'));
+  server.unknown.add(OpCode.addWatch);
+  await server.disconnect(zk);
+  await server.pass(100);
+  assert.ok(!cache.isInStep);
+  await assert.rejects(cache.snapshot(), /Cannot add a watch on \/t/);
 });
 
 for (const watches of ['recursive', 'oneShot'] as const) {

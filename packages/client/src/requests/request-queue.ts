@@ -68,14 +68,18 @@ export class RequestQueue {
     this.#waiting.push(request);
   }
 
-  /** Sends a request with a special xid ahead of the waiting ones. Its reply comes in order. */
+  /**
+   * Sends a request with a special xid ahead of the waiting ones. Its reply comes in order. No
+   * limit applies, since no caller would learn of a refusal.
+   */
   submitSpecial(xid: number, request: PendingRequest): void {
-    const start = this.#output.length;
-    if (!this.#encode(this.#output, request)) return;
     request.xid = xid;
-    this.#output.view.setInt32(start + 4, xid);
     this.#inFlight.push(request);
-    this.#flushSoon();
+    this.sendPacket((writer) => {
+      writer.writeInt(xid);
+      writer.writeInt(request.operation.opcode);
+      request.encode(writer);
+    });
   }
 
   /** Sends a packet whose reply may come out of order: a ping or credentials. */
@@ -235,7 +239,7 @@ export class RequestQueue {
   }
 
   #register(request: PendingRequest, writer: JuteWriter, start: number): void {
-    this.#xid = this.#xid === 0x7fffffff ? 1 : this.#xid + 1;
+    this.#xid = nextXid(this.#xid);
     request.xid = this.#xid;
     writer.view.setInt32(start + 4, request.xid);
     this.#inFlight.push(request);
@@ -261,6 +265,11 @@ export class RequestQueue {
     this.#capacityWaiters.clear();
     for (const resolve of waiters) resolve();
   }
+}
+
+/** Xids start again after 31 bits: negative ones are special, and 0 means "not sent". */
+export function nextXid(xid: number): number {
+  return xid === 0x7fffffff ? 1 : xid + 1;
 }
 
 const outputBytesKept = 1024 * 1024;

@@ -1,4 +1,5 @@
 import { ErrorCode, type JuteReader, replayedWatchesZxid, SpecialXid } from '@meerkat/protocol';
+import { ProtocolError } from '../base/errors.ts';
 import type { Dispatcher } from '../base/listeners.ts';
 import { toClientPath } from '../base/paths.ts';
 import {
@@ -123,16 +124,28 @@ export class WatchManager {
         // It fails only with the connection, and the next connection sends it again.
         request.promise.catch(() => {});
         queue.submitSpecial(SpecialXid.setWatches, request);
-        if (!request.isSettled) this.#unansweredRearms++;
+        this.#unansweredRearms++;
       }
     }
   }
 
-  /** Notes a reply. Once all watches are set, the events up to its zxid have preceded it. */
+  /**
+   * Notes a reply. Once all watches are set, the events up to its zxid have preceded it.
+   *
+   * @throws ProtocolError when the server has not set all watches again. The next connection asks
+   * for them from the same zxids, so no event is lost.
+   */
   onReply({ xid, operation }: PendingRequest, zxid: number, code: number): void {
-    if (xid === SpecialXid.setWatches) this.#unansweredRearms--;
+    if (xid === SpecialXid.setWatches) {
+      if (code !== ErrorCode.ok) {
+        throw new ProtocolError(
+          `Cannot set the watches again: the server has answered with error ${code}. Check its memory and its limits for watches`,
+        );
+      }
+      this.#unansweredRearms--;
+    }
     if (operation === setWatches2) {
-      this.#isReplayed = zxid === replayedWatchesZxid && code === ErrorCode.ok;
+      this.#isReplayed = zxid === replayedWatchesZxid;
       if (!this.#isReplayed) this.#dispatcher.dispatch(this.#gapListeners, undefined);
       // The watches of the next request may match the same changes.
       this.#position.rewind();

@@ -24,7 +24,7 @@ async function watching(options: ClientOptions = {}) {
   };
   /** Returns the zxids in the handshake and in each setWatches. */
   const reconnect = async (readOnly = false): Promise<number[]> => {
-    await ports.stream.fail();
+    if (!ports.stream.isClosed) await ports.stream.fail();
     await ports.pass(100);
     const { stream } = ports;
     const zxids = [(await stream.acceptHandshake({ readOnly })).lastZxidSeen];
@@ -118,5 +118,31 @@ test('a stream has a gap unless the server confirms the replay', async () => {
   notify(-1);
   await reconnect();
   reply(0, SpecialXid.setWatches, ErrorCode.systemError);
+  await reconnect();
+  reply(30);
   assert.deepEqual(await delivered(), ['gap', -1, 'gap']);
+});
+
+test('the client leaves a server that refuses watches, and misses no event', async () => {
+  const { zk, answered, notify, reply, reconnect, delivered } = await watching();
+  await answered(zk.exists('/c', { watch: () => {} }), ErrorCode.noNode);
+  for (const acceptsPersistent of [false, true]) {
+    assert.deepEqual((await reconnect()).slice(1), [7, 7]);
+    if (acceptsPersistent) reply(0);
+    reply(20, SpecialXid.setWatches, ErrorCode.systemError);
+    const { state } = zk;
+    assert.ok(state.status === 'disconnected');
+    assert.match(state.cause.message, /^Cannot set the watches again/);
+  }
+  assert.deepEqual(await reconnect(), [20, 7, 7]);
+  notify(8);
+  reply(0);
+  reply(20);
+  assert.deepEqual([zk.state.status, await delivered()], ['connected', [8]]);
+});
+
+test('a watch is set again even if its path nearly fills a request', async () => {
+  const { zk, answered, reconnect } = await watching({ requestBytesMax: 100 });
+  await answered(zk.exists('/'.padEnd(85, 'c'), { watch: () => {} }), ErrorCode.noNode);
+  assert.deepEqual(await reconnect(), [7, 7, 7]);
 });

@@ -168,8 +168,7 @@ export class CachedZnodes {
     if (!this.#zk.rearmsWatches) {
       // The new connection has no watches: the next reads set them.
       if (this.#options.method === 'oneShot') unread.push(...this.#nodes.keys());
-      // Sent before the reads. If it fails, so does the connection.
-      else this.#zk.addWatch(this.#options.root, this.watcher).catch(() => {});
+      else this.#watchAgain(this.#epoch);
     }
     if (this.#options.method === 'recursive') {
       this.#options.onChange({ type: 'missed' });
@@ -319,6 +318,16 @@ export class CachedZnodes {
       return;
     }
     this.#onRead(path, epoch);
+  }
+
+  /** Sets the recursive watch on a new connection, before the reads. */
+  #watchAgain(epoch: number): void {
+    this.#zk.addWatch(this.#options.root, this.watcher).catch((error: Error) => {
+      if (epoch !== this.#epoch || this.#isClosed || !isConnected(this.#zk.state)) return;
+      this.#isInStep = false;
+      if (isUnanswered(error)) this.#onConnected();
+      else this.#options.onFailure(error);
+    });
   }
 
   /** Waits for the creation of the root, with a watch by `exists`. */
