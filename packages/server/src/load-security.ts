@@ -2,6 +2,7 @@ import type { SchemeHost } from '@meerkat/engine';
 import type { ClientPortConfig, ServerConfig } from './configuration/settings/server-config.ts';
 import type { Log } from './logging/log.ts';
 import { NodeClock } from './ports/node-clock.ts';
+import { Fallbacks } from './runtime/fallbacks.ts';
 import { loadSchemes } from './security/access/load-schemes.ts';
 import { FilePoller } from './security/file-poller.ts';
 import { loadMemberSecurity } from './security/members/load-member-security.ts';
@@ -49,12 +50,14 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
     // This also selects the Kerberos configuration, which the members need.
     const clientSasl = await ClientSasl.load(config.sasl, memberSections, environment);
     const members = await loadMemberSecurity(config, environment);
+    const tlsEndpoints = [clientTls, members?.tls ?? null].filter((endpoint) => endpoint !== null);
+    if (tlsEndpoints.length > 0) new Fallbacks(log).checkTls();
     return {
       schemes: await loadSchemes(config, log),
       clientTls,
       clientSasl,
       members,
-      tlsEndpoints: [clientTls, members?.tls ?? null].filter((endpoint) => endpoint !== null),
+      tlsEndpoints,
       environment,
       close,
     };

@@ -75,7 +75,6 @@ export class ClientListener {
     this.#network = network;
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
-    if (tls !== null) this.#fallbacks.checkTls();
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {

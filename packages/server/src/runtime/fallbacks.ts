@@ -1,6 +1,6 @@
-import { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
 import type { Log } from '../logging/log.ts';
+import { canFeedByHand, sampleTlsSocket } from './hand-fed-tls.ts';
 import { readBufferSymbols, usesStaticBuffer } from './static-buffer-socket.ts';
 
 /**
@@ -25,10 +25,12 @@ export class Fallbacks {
   }
 
   /** Checks the parts that TLS uses. Call it once. */
-  checkTls(socket: Socket = new TLSSocket(new Socket()).on('error', () => {})): void {
-    const handle = Reflect.get(socket, '_handle') as { receive?: unknown } | undefined;
-    if (typeof handle?.receive !== 'function') {
-      this.#warn('pass a handshake to OpenSSL', 'No TLS connection is accepted');
+  checkTls(socket: Socket = sampleTlsSocket()): void {
+    if (!canFeedByHand(socket)) {
+      this.#warn(
+        'pass a handshake to OpenSSL',
+        'The server uses ordinary TLS sockets, which have the same limits but are slower',
+      );
     }
     if (readBufferSymbols(socket) === null) {
       this.#warn('decrypt into a shared buffer', 'Each read allocates memory, which is slower');

@@ -50,7 +50,11 @@ export class SocketChannel {
     return channel;
   }
 
-  private constructor(accepted: Handle, onError: (error: Error) => void) {
+  private constructor(accepted: Handle | undefined, onError: (error: Error) => void) {
+    // Without a descriptor, `open` would take the standard input.
+    if (typeof accepted?.fd !== 'number' || typeof accepted.readStop !== 'function') {
+      throw new Error(`Node.js ${process.version} lacks a private part that Meerkat uses`);
+    }
     this.#onError = onError;
     check('open', this.#pipe.open(accepted.fd));
     this.#pipe.unref();

@@ -13,6 +13,7 @@ import {
   type TestProgram,
   testProgram,
   tlsIdentities,
+  useRelayedTls,
 } from './testing/transports.ts';
 
 /* The contract of `ClientStream`, for all its kinds. */
@@ -30,19 +31,21 @@ const long = randomBytes(1_500_001).fill(0x7f, 0, 4);
 
 for (const place of process.platform === 'win32'
   ? ['local']
-  : ['local', 'remote', 'lent', 'moving']) {
+  : ['local', 'relayed', 'remote', 'lent', 'moving']) {
   for (const transport of ['plain', 'TLS'] as const) {
     const canMove = place === 'lent' || place === 'moving';
     if (canMove && transport === 'TLS') continue;
+    if (place === 'relayed' && transport === 'plain') continue;
     const kind = `${place} ${transport} stream`;
 
     /** Opens a connection whose first byte has arrived. */
     const open = async (t: TestContext) => {
       await thread.started;
+      if (place === 'relayed') useRelayedTls(t);
       const [client, accepted] = await socketPair(t, transport);
       const moving = canMove ? new MovingStream(accepted, thread) : null;
       const fixed = () =>
-        place === 'local' ? localStream(accepted, transport) : thread.adopt(accepted, transport);
+        place === 'remote' ? thread.adopt(accepted, transport) : localStream(accepted, transport);
       const stream = moving === null ? fixed() : new NegotiatingStream(moving);
       t.after(() => stream.destroy());
       const events = new Recorder(stream);

@@ -2,25 +2,36 @@ import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { HandFedTls } from '../../runtime/hand-fed-tls.ts';
 import {
   acceptTls,
   localStream,
   socketPair,
   type Transport,
+  useRelayedTls,
 } from '../../threads/testing/transports.ts';
 import { HandshakeGate } from './handshake-gate.ts';
+
+/** Runs a test with the private parts of Node, and without them. */
+function testBoth(name: string, run: (t: TestContext) => Promise<void>): void {
+  test(name, run);
+  test(`${name}, also with an ordinary TLS socket`, (t) => {
+    useRelayedTls(t);
+    return run(t);
+  });
+}
 
 /** A gate in front of a real client. The test decides about each step. */
 async function setUp(t: TestContext, bytesMax: number) {
   const [client, accepted] = await socketPair(t, 'TLS');
-  const secured = acceptTls(accepted);
-  t.after(() => secured.destroy());
   const guard = new EventEmitter();
-  const gate = new HandshakeGate(accepted, secured, Buffer.alloc(0), {
+  const gate = new HandshakeGate(accepted, acceptTls, Buffer.alloc(0), {
     bytesMax,
     onWaiting: () => guard.emit('waiting'),
     onTooLong: () => guard.emit('too long'),
   });
+  const { secured } = gate;
+  t.after(() => secured.destroy());
   const seen: string[] = [];
   guard.on('too long', () => seen.push('too long'));
   secured.on('secure', () => seen.push('secure')).on('data', (bytes) => seen.push(`${bytes}`));
@@ -35,7 +46,7 @@ async function untilLastStep({ client, gate, guard }: Awaited<ReturnType<typeof 
   await once(guard, 'waiting');
 }
 
-test('the bytes of a handshake pass only during feed', async (t) => {
+testBoth('the bytes of a handshake pass only during feed', async (t) => {
   const setting = await setUp(t, 4096);
   await untilLastStep(setting);
   await delay(20);
@@ -44,13 +55,13 @@ test('the bytes of a handshake pass only during feed', async (t) => {
   assert.equal(setting.seen[0], 'secure');
 });
 
-test('a handshake gets no byte beyond its limit', async (t) => {
+testBoth('a handshake gets no byte beyond its limit', async (t) => {
   const { gate, seen } = await setUp(t, 8);
   gate.feed();
   assert.deepEqual([gate.fedBytes, seen], [8, ['too long']]);
 });
 
-test('later bytes do not count, keep their order, and do not pass the gate', async (t) => {
+testBoth('later bytes do not count, keep their order, and do not pass the gate', async (t) => {
   const setting = await setUp(t, 4096);
   const { client, secured, gate, guard, seen } = setting;
   await untilLastStep(setting);
@@ -62,16 +73,22 @@ test('later bytes do not count, keep their order, and do not pass the gate', asy
   assert.equal(seen.join(''), `securerequest${long}`);
 });
 
-test('the gate notices a peer that ends or resets its connection', async (t) => {
+testBoth('the gate notices a peer that ends or resets its connection', async (t) => {
   for (const end of ['end', 'resetAndDestroy'] as const) {
     const [client, accepted] = await socketPair(t, 'plain');
-    const secured = acceptTls(accepted).on('error', () => {});
     const guard = { bytesMax: 8, onWaiting: assert.fail, onTooLong: assert.fail };
-    const gate = new HandshakeGate(accepted, secured.resume(), Buffer.alloc(0), guard);
+    const gate = new HandshakeGate(accepted, acceptTls, Buffer.alloc(0), guard);
+    const secured = gate.secured.on('error', () => {}).resume();
     client[end]();
     await new Promise((resolve) => secured.once('close', resolve));
     assert.equal(gate.fedBytes, 0);
   }
+});
+
+test('this Node.js needs no relay', async (t) => {
+  const [, accepted] = await socketPair(t, 'plain');
+  t.after(() => accepted.destroy());
+  assert.ok(HandFedTls.supports(accepted));
 });
 
 test('decrypted bytes do not overwrite the buffer of plain reads', async (t) => {

@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { serverLimits } from '../../base/limits.ts';
-import { HandFedTls } from '../../runtime/hand-fed-tls.ts';
+import { type FedTls, HandFedTls, type StartTls } from '../../runtime/hand-fed-tls.ts';
+import { RelayedTls } from './relayed-tls.ts';
 
 /**
  * Controls how many bytes of a handshake OpenSSL gets, and when. By itself, Node would read and
@@ -13,32 +14,31 @@ import { HandFedTls } from '../../runtime/hand-fed-tls.ts';
 export class HandshakeGate {
   /** Number of bytes that OpenSSL has received during the handshake. */
   fedBytes = 0;
-  readonly #secured: TLSSocket;
-  readonly #tls: HandFedTls;
+  readonly secured: TLSSocket;
+  readonly #tls: FedTls;
   /** Null after the handshake. */
   #guard: GateGuard | null;
   /** Bytes that OpenSSL has not seen. No more are read while there are some. */
   #held: Buffer;
   #timer: NodeJS.Timeout | undefined;
 
-  /**
-   * @param secured the TLS socket that was just made from `plain`
-   * @param received the bytes that were read from the socket before
-   */
-  constructor(plain: Socket, secured: TLSSocket, received: Uint8Array, guard: GateGuard) {
-    this.#secured = secured;
-    this.#tls = new HandFedTls(plain, secured);
+  /** @param received the bytes that were read from the socket before */
+  constructor(plain: Socket, startTls: StartTls, received: Uint8Array, guard: GateGuard) {
     this.#guard = guard;
     // Node would pass the bytes that the socket has read ahead to OpenSSL by itself.
     const ahead = plain.readableLength > 0 ? [plain.pause().read() as Buffer] : [];
     this.#held = Buffer.concat([received, ...ahead]);
-    secured.once('secure', () => this.#open()).once('close', () => clearTimeout(this.#timer));
+    this.#tls = HandFedTls.supports(plain)
+      ? new HandFedTls(plain, startTls)
+      : new RelayedTls(plain, startTls);
+    this.secured = this.#tls.secured;
+    this.secured.once('secure', () => this.#open()).once('close', () => clearTimeout(this.#timer));
     process.nextTick(() => this.#poll(0));
   }
 
   /** Passes the waiting bytes to OpenSSL, which does all its work on them during the call. */
   feed(): void {
-    if (this.#secured.destroyed || this.#guard === null) return;
+    if (this.secured.destroyed || this.#guard === null) return;
     // Requests may follow the handshake in the same read, so more bytes are no error yet.
     const allowed = this.#held.subarray(0, this.#guard.bytesMax - this.fedBytes);
     this.#held = this.#held.subarray(allowed.length);
@@ -52,17 +52,17 @@ export class HandshakeGate {
     const { share, intervalMsMax } = serverLimits.tlsPoll;
     const delayMs = Math.min(Math.ceil(waitedMs * share) || 1, intervalMsMax);
     clearTimeout(this.#timer);
-    if (this.#guard === null || this.#secured.destroyed) return;
+    if (this.#guard === null || this.secured.destroyed) return;
     this.#timer = setTimeout(() => this.#poll(waitedMs + delayMs), delayMs);
   }
 
   #poll(waitedMs: number): void {
-    if (this.#secured.destroyed) return;
+    if (this.secured.destroyed) return;
     let bytes: Buffer | null;
     try {
       bytes = this.#held.length > 0 ? this.#held : this.#tls.read();
     } catch (error) {
-      return void this.#secured.destroy(error as Error);
+      return void this.secured.destroy(error as Error);
     }
     if (bytes === null) return this.#pollLater(waitedMs);
     // The socket reports the end of the connection itself.
@@ -76,7 +76,7 @@ export class HandshakeGate {
     clearTimeout(this.#timer);
     // OpenSSL may still be at work on earlier bytes.
     process.nextTick(() => {
-      if (this.#secured.destroyed) return;
+      if (this.secured.destroyed) return;
       this.#tls.feed(this.#held);
       this.#held = noBytes;
       this.#tls.release();

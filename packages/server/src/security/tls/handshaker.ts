@@ -54,12 +54,12 @@ export class Handshaker implements TimerListener {
   accept(socket: Socket, received: Uint8Array, peer: AcceptedPeer): TLSSocket {
     const { address, isSuspect = false, schedule = (step) => step() } = peer;
     const { handshakeBytesMax, clientAuth } = this.settings;
-    const secured = this.context.accept(socket);
-    const gate = new HandshakeGate(socket, secured, received, {
+    const gate = new HandshakeGate(socket, (stream) => this.context.accept(stream), received, {
       bytesMax: handshakeBytesMax,
       onWaiting: () => schedule(() => this.#throttle.schedule(handshake)),
       onTooLong: () => secured.destroy(this.#tooLongError()),
     });
+    const secured: TLSSocket = gate.secured;
     const handshake: WatchedHandshake & ThrottledHandshake = {
       address,
       isSuspect,

@@ -1,10 +1,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
+import { HandFedTls } from '../../runtime/hand-fed-tls.ts';
 import { adoptSocket } from '../../runtime/static-buffer-socket.ts';
 import { HandshakeGate } from '../../security/tls/handshake-gate.ts';
 import { TlsStream } from '../../security/tls/tls-stream.ts';
@@ -42,21 +44,26 @@ export async function socketPair(t: TestContext, transport: Transport): Promise<
 }
 
 /** Starts the server's side of a handshake with the client of `socketPair`. */
-export function acceptTls(socket: Socket): TLSSocket {
+export function acceptTls(socket: Duplex): TLSSocket {
   const options = { isServer: true, pskCallback: () => psk, ciphers: 'TLS_AES_128_GCM_SHA256' };
-  return new TLSSocket(socket, options);
+  return Object.assign(new TLSSocket(socket, options), { allowHalfOpen: false });
+}
+
+/** Lets the gates of this thread use `RelayedTls` during a test. */
+export function useRelayedTls(t: TestContext): void {
+  t.mock.method(HandFedTls, 'supports', () => false);
 }
 
 /** Makes a stream in this thread. */
 export function localStream(accepted: Socket, transport: Transport): ClientStream {
   const socket = adoptSocket(accepted);
   if (transport === 'plain') return new SocketStream(socket);
-  const secured = acceptTls(socket);
-  const gate: HandshakeGate = new HandshakeGate(socket, secured, Buffer.alloc(0), {
+  const gate: HandshakeGate = new HandshakeGate(socket, acceptTls, Buffer.alloc(0), {
     bytesMax: 4096,
     onWaiting: () => gate.feed(),
-    onTooLong: () => secured.destroy(),
+    onTooLong: () => gate.secured.destroy(),
   });
+  const { secured } = gate;
   const stream = new TlsStream(secured);
   const listen = (receiver: StreamReceiver): void => {
     stream.start(receiver);
