@@ -11,6 +11,7 @@ import { storedDataPath } from '../support/releases.ts';
 import { type Expected, runIn, saveFiles, workFolder } from '../support/stored-data.ts';
 import * as histories from './release/histories.ts';
 import * as operations from './release/operations.ts';
+import * as records from './release/records.ts';
 import { loadRelease, type Release } from './release/release.ts';
 import * as servers from './release/servers.ts';
 
@@ -40,6 +41,9 @@ const formats: readonly (readonly [string, string, Writer])[] = [
   ['drills', 'set-up', operations.drills],
   ['keeper-writes', 'set-up', operations.keeperWrites],
   ['audit', 'set-up', operations.audit],
+  ['record', 'rules', records.record],
+  ['adopted-folder', 'rules', records.adoptedFolder],
+  ['restore-claim', 'rules', operations.restoreClaim],
 ];
 
 const [checkout, name] = process.argv.slice(2);

@@ -132,13 +132,26 @@ export async function outputOf(folder: string, command: Command, line: string): 
     .map((json) => JSON.parse(json) as unknown);
 }
 
+/** Returns the loopback address with free ports, as in a line of a member. */
+export async function addressWithPorts(count: number): Promise<string> {
+  let address = '127.0.0.1';
+  for (let i = 0; i < count; i++) address += `:${await freePort()}`;
+  return address;
+}
+
+/** Reads the certificates of a user in a folder of `meerkat init`. */
+export function tlsOfUser(cluster: string, user: string): Record<'ca' | 'cert' | 'key', string> {
+  const pem = (name: string): string => readFileSync(join(cluster, 'clients', user, name), 'utf8');
+  return { ca: pem('ca.pem'), cert: pem('client.pem'), key: pem('client.pem') };
+}
+
 /** Creates a temporary directory, and returns its path without symbolic links. */
 export function workFolder(): string {
   return realpathSync(temporaryDirectory('stored'));
 }
 
 /** The files that name their machine. In test data, they have placeholders instead. */
-const localFiles = /^(zoo\.cfg.*|backup\.id|backup\.status|ensemble\.json)$/;
+const localFiles = /^(zoo\.cfg.*|backup\.id|backup\.status|ensemble\.json|client\.properties)$/;
 
 /** The range of `freePort`. */
 const ports = /\b[12]\d{4}\b/g;

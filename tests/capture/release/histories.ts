@@ -56,9 +56,11 @@ export async function decisions(release: Release, folder: string): Promise<Expec
 const killDuringAdoption = `
   import fs from 'node:fs';
   import { syncBuiltinESMExports } from 'node:module';
-  const { renameSync } = fs;
-  fs.renameSync = (from, to) =>
-    to.includes('.replaced-') ? process.kill(process.pid, 'SIGKILL') : renameSync(from, to);
+  for (const [owner, name] of [[fs, 'renameSync'], [fs.promises, 'rename']]) {
+    const rename = owner[name];
+    owner[name] = (from, to) =>
+      to.includes('.replaced-') ? process.kill(process.pid, 'SIGKILL') : rename(from, to);
+  }
   syncBuiltinESMExports();`;
 
 /** A data directory with `adopting`, a leader's snapshot, and the damaged history before it. */

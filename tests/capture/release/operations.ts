@@ -6,7 +6,9 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import type * as Archive from '@meerkat/archive';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
+import type * as Stores from '#packages/cli/dist/source/open-repository.js';
 import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
@@ -98,16 +100,31 @@ export async function history(release: Release, folder: string): Promise<Expecte
   return { outputs, facts: changes };
 }
 
-/** A store with the result of a drill. */
-export async function drills(release: Release, folder: string): Promise<Expected> {
+/** Leaves only `store` in the folder, with one backup. */
+async function writeStore(release: Release, folder: string): Promise<void> {
   const server = await release.start(folder);
   const zk = await release.connect(server);
   await writeChanges(zk, '/app');
   await zk.close();
   await runIn(folder, release.command, 'backup now zoo.cfg --store store');
-  await runIn(folder, release.command, 'drill --source store');
   await server.stop();
   keepOnly(folder, 'store');
+}
+
+/** A store in which the `set-up --restore` of member 2 has offered to begin the restore. */
+export async function restoreClaim(release: Release, folder: string): Promise<Expected> {
+  await writeStore(release, folder);
+  const { RestoredLine } = (await release.load('archive/dist/index.js')) as typeof Archive;
+  const stores = (await release.load('cli/dist/source/open-repository.js')) as typeof Stores;
+  const line = await (await stores.openRepository(join(folder, 'store'))).currentLine();
+  assert.ok(line);
+  return { facts: await RestoredLine.claim(line, 2) };
+}
+
+/** A store with the result of a drill. */
+export async function drills(release: Release, folder: string): Promise<Expected> {
+  await writeStore(release, folder);
+  await runIn(folder, release.command, 'drill --source store');
   const entry = readFileSync(join(folder, 'store/drills/0000000001.json'), 'utf8');
   return { facts: (JSON.parse(entry) as { last: unknown }).last };
 }

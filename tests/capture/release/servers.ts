@@ -19,6 +19,7 @@ import {
   runIn,
   saveFiles,
   serverConfig,
+  tlsOfUser,
   workFolder,
 } from '../../support/stored-data.ts';
 import { keepOnly, type Release, withPreload, writeAllKinds } from './release.ts';
@@ -140,7 +141,11 @@ const longLife = `
   });`;
 
 /** Runs `meerkat init`, and returns the path of its folder. */
-async function runInit({ command }: Release, folder: string, options: string): Promise<string> {
+export async function runInit(
+  { command }: Release,
+  folder: string,
+  options: string,
+): Promise<string> {
   await runIn(folder, withPreload(command, longLife), `init ${options}`);
   const cluster = join(folder, 'cluster');
   // It would keep the whole folder out of the repository.
@@ -155,13 +160,22 @@ async function runInit({ command }: Release, folder: string, options: string): P
 export async function setUp(release: Release, folder: string): Promise<Expected> {
   const options = '--members zk1.example --observers zk2.example --name shop --backup /mnt/backup';
   const cluster = await runInit(release, folder, options);
+  await (await installationOf(release, join(folder, 'machine'), cluster, 1)).writeSettings();
+  return {};
+}
+
+/** The part of `meerkat set-up` that copies the directory of a member to `home`. */
+export async function installationOf(
+  release: Release,
+  home: string,
+  cluster: string,
+  id: number,
+): Promise<Install.Installation> {
   const { Installation } = (await release.load(
     'cli/dist/set-up/installation.js',
   )) as typeof Install;
   const directories = (await release.load('cli/dist/set-up/member-directory.js')) as typeof Members;
-  const source = directories.readMemberDirectory(join(cluster, 'zk1'));
-  await new Installation(join(folder, 'machine'), source).writeSettings();
-  return {};
+  return new Installation(home, directories.readMemberDirectory(join(cluster, `zk${id}`)));
 }
 
 /** A folder of `meerkat init` that has never run. */
@@ -170,8 +184,7 @@ export async function init(release: Release, folder: string): Promise<Expected> 
   while (ports.length < 9) ports.push(await freePort());
   const members = [0, 3, 6].map((at) => ['127.0.0.1', ...ports.slice(at, at + 3)].join(':'));
   const cluster = await runInit(release, folder, `--members ${members.join()} --user orders`);
-  const pem = (name: string): string => readFileSync(join(cluster, 'clients/admin', name), 'utf8');
-  const tls = { ca: pem('ca.pem'), cert: pem('client.pem'), key: pem('client.pem') };
+  const tls = tlsOfUser(cluster, 'admin');
   for (const { validTo } of [tls.ca, tls.cert].map((text) => new X509Certificate(text))) {
     assert.ok(new Date(validTo).getFullYear() > 2100, validTo);
   }

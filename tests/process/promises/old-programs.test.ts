@@ -133,6 +133,33 @@ for (const release of releases) {
   }
 }
 
+/** The pages of 0.5.0 have only a fragment for its new option. Never adapt this program. */
+const defaultAclProgram = `
+  import { connect, creatorAllAcl } from '@meerkat/client';
+  import { Mutex } from '@meerkat/client/recipes';
+  const [, servers] = process.argv;
+  const zk = await connect(servers + '/shop', {
+    auth: [{ scheme: 'digest', auth: 'shop:secret' }],
+    defaultAcl: creatorAllAcl,
+    createChroot: true,
+  });
+  await zk.create('/parent/child', '', { parents: 'persistent' });
+  await zk.multi([{ op: 'create', path: '/multi' }]);
+  const lock = await new Mutex(zk, '/lock').acquire();
+  const other = await connect(servers + '/shop');
+  for (const path of ['/', '/parent', '/parent/child', '/multi', lock.path]) {
+    await other.getData(path).catch((error) => console.log(error.name));
+  }
+  await Promise.all([zk.close(), other.close()]);`;
+
+test('a program of 0.5.0 keeps its znodes private with defaultAcl', async (t) => {
+  const ensemble = await TestEnsemble.start();
+  t.after(() => ensemble.close());
+  const args = ['--input-type=module', '-e', defaultAclProgram, ensemble.connectString];
+  const { stdout } = await runProgramOk(process.execPath, args, { cwd: repositoryRoot });
+  assert.equal(stdout, 'NoAuthError\n'.repeat(5));
+});
+
 function extract(revision: string, { pages, fragments }: Layout, folder: string): void {
   const git = (...args: string[]): string =>
     execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });

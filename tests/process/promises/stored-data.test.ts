@@ -12,12 +12,21 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { DrillJournal } from '@meerkat/archive';
+import { DrillJournal, RestoredLine } from '@meerkat/archive';
 import { readStatus } from '@meerkat/archive/member-files';
-import { connect, fileStore, open, QuotaExceededError, type ZooKeeper } from '@meerkat/client';
+import {
+  ConnectionLossError,
+  connect,
+  fileStore,
+  NoAuthError,
+  open,
+  QuotaExceededError,
+  type ZooKeeper,
+} from '@meerkat/client';
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
+import { readRevision } from '#packages/cli/dist/init/settings-record.js';
 import { Installation } from '#packages/cli/dist/set-up/installation.js';
 import { readMemberDirectory } from '#packages/cli/dist/set-up/member-directory.js';
 import { openRepository } from '#packages/cli/dist/source/open-repository.js';
@@ -34,6 +43,7 @@ import { drillEntries } from '../../support/archive/supervised-backup.ts';
 import { logFiles } from '../../support/log-files.ts';
 import { releases, storedDataPath } from '../../support/releases.ts';
 import {
+  addressWithPorts,
   auditConfig,
   clientOptions,
   configKeys,
@@ -43,6 +53,7 @@ import {
   readTree,
   runIn,
   serverConfig,
+  tlsOfUser,
   writeAudited,
   type Znode,
 } from '../../support/stored-data.ts';
@@ -76,6 +87,9 @@ const checks: Readonly<Record<string, Check>> = {
   drills,
   'keeper-writes': keeperWrites,
   audit,
+  record,
+  'adopted-folder': adoptedFolder,
+  'restore-claim': restoreClaim,
 };
 
 const formatsOf = (release: string): string[] => readdirSync(join(storedDataPath, release));
@@ -108,11 +122,12 @@ function historyIdsIn(folder: string): Record<string, string> {
 /** A field that is not understood gets its default, which only a later fault would show. */
 function assertReadsHistoryIds(folder: string): void {
   for (const file of filesIn(folder).filter((name) => name.endsWith('historyId'))) {
-    const record = readHistoryRecord(new NodeDisk(), dirname(join(folder, file)));
-    for (const line of readText(folder, file).match(/^\{.*/gm) ?? []) {
-      const { version: _, ...fields } = JSON.parse(line) as Record<string, unknown>;
-      assertHas(record, fields);
-    }
+    const lines = readText(folder, file).match(/^\{.*/gm) ?? [];
+    // An update replaces the fields of the lines before it.
+    const { version: _, ...fields } = Object.fromEntries(
+      lines.flatMap((line) => Object.entries(JSON.parse(line) as object)),
+    );
+    assertHas(readHistoryRecord(new NodeDisk(), dirname(join(folder, file))), fields);
   }
 }
 
@@ -183,8 +198,7 @@ async function init(t: TestContext, folder: string, { tree }: Expected): Promise
     }),
   );
   const as = async (user: string, at: number, use: (zk: ZooKeeper) => Promise<unknown>) => {
-    const own = readText(cluster, 'clients', user, 'client.pem');
-    const tls = { ca: readText(cluster, 'clients', user, 'ca.pem'), cert: own, key: own };
+    const tls = tlsOfUser(cluster, user);
     const zk = await connect(addresses[at] ?? '', { tls, connectTimeoutMs: patienceMs });
     await closing(zk, () => use(zk));
   };
@@ -312,10 +326,7 @@ async function adoption(t: TestContext, folder: string, { tree }: Expected): Pro
 
 async function setUp(_: TestContext, folder: string): Promise<void> {
   const cluster = join(folder, 'cluster');
-  const manifest = readJson(cluster, 'ensemble.json') as { members: unknown[] };
-  await runIn(folder, meerkatCommand, 'init --add-member zk3.example cluster');
-  const { members, ...settings } = readJson(cluster, 'ensemble.json') as typeof manifest;
-  assertHas({ ...settings, members: members.slice(0, -1) }, manifest);
+  await assertAddsMember(folder, 'zk3.example');
   assert.match(readText(cluster, 'zk3/zoo.cfg'), /^server\.2=zk2\.example:.*:observer/m);
 
   // Only zoo.cfg.set-up shows that the value has changed in the folder, and not on the machine.
@@ -323,6 +334,77 @@ async function setUp(_: TestContext, folder: string): Promise<void> {
   writeFileSync(join(cluster, 'zk1/zoo.cfg'), config.replace('/mnt/backup', '/mnt/other'));
   const source = readMemberDirectory(join(cluster, 'zk1'));
   assert.ok(new Installation(join(folder, 'machine'), source).changedKeys.includes('backup.store'));
+}
+
+/** The command rewrites ensemble.json, and must keep all that it had. */
+async function assertAddsMember(folder: string, address: string): Promise<void> {
+  const manifest = readJson(folder, 'cluster/ensemble.json') as { members: unknown[] };
+  await runIn(folder, meerkatCommand, `init --add-member ${address} cluster`);
+  const { members, ...settings } = readJson(folder, 'cluster/ensemble.json') as typeof manifest;
+  assertHas({ ...settings, members: members.slice(0, -1) }, manifest);
+}
+
+async function adoptedFolder(_: TestContext, folder: string): Promise<void> {
+  const lines =
+    readText(folder, 'cluster/zk1/zoo.cfg').match(/^(server\.|.*superDigest).*/gm) ?? [];
+  assert.equal(lines.length, 4);
+  await assertAddsMember(folder, await addressWithPorts(4));
+  for (const line of lines) assert.ok(readText(folder, 'cluster/zk4/zoo.cfg').includes(line), line);
+}
+
+async function record(
+  t: TestContext,
+  folder: string,
+  { tree = [], facts }: Expected,
+): Promise<void> {
+  await Promise.all([1, 2, 3].map((id) => startIn(t, join(folder, `${id}`))));
+  const properties = 'cluster/clients/admin/client.properties';
+  const server = /^meerkat\.server=([^,]*)/m.exec(readText(folder, properties))?.[1] ?? '';
+  const sessionOf = (user: string): ZooKeeper => {
+    const zk = open(server, { tls: tlsOfUser(join(folder, 'cluster'), user) });
+    t.after(() => zk.close());
+    return zk;
+  };
+  const [admin, orders] = [sessionOf('admin'), sessionOf('orders')];
+  for (const root of ['/orders', '/zookeeper/rules', '/zookeeper/restart-permit']) {
+    assert.deepEqual(
+      await readTree(admin, root),
+      tree.filter(({ path }) => path.startsWith(root)),
+    );
+  }
+  await admin.create('/open');
+  await orders.create('/orders/own');
+  await assert.rejects(orders.setData('/open', ''), NoAuthError);
+  await assert.rejects(sessionOf('billing').setData('/open', ''), ConnectionLossError);
+
+  // Both commands fail until the members have heard of each other.
+  const answerTo = (line: string): Promise<unknown> =>
+    until(`${line} succeeds`, () =>
+      runIn(folder, meerkatCommand, `${line} --json --client-configuration ${properties}`).then(
+        (text) => JSON.parse(text) as object,
+        () => false,
+      ),
+    );
+  assertHas(await answerTo('rules'), facts);
+  assertHas(await answerTo('status --can-stop 1'), { id: '1', stop: { safe: true } });
+
+  // Only the record can give these to the older copy.
+  const { users, subtrees, former } = readJson(folder, 'cluster/ensemble.json') as Record<
+    string,
+    unknown
+  >;
+  const output = await runIn(folder, meerkatCommand, 'init --update older');
+  assertHas(readJson(folder, 'older/ensemble.json'), { users, subtrees, former });
+  assert.match(readText(folder, 'older/zk1/zoo.cfg'), /^snapCount=5000$/m);
+  assert.match(output, /ssl\.trustStore\.password/);
+  const { format: _, ...revision } = readJson(folder, '1/zoo.cfg.revision') as { format: number };
+  assertHas(readRevision(join(folder, '1')), revision);
+}
+
+async function restoreClaim(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
+  const line = await (await openRepository(join(folder, 'store'))).currentLine();
+  assert.ok(line);
+  assert.equal(await RestoredLine.claim(line, 3), facts);
 }
 
 async function drills(_: TestContext, folder: string, { facts }: Expected): Promise<void> {

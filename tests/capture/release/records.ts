@@ -1,0 +1,98 @@
+/** Writes what an ensemble and its folder record about members, users, settings and rules. */
+
+import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type * as Records from '#packages/cli/dist/init/ensemble-record.js';
+import { runProgramOk } from '../../harness/child-processes.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { until } from '../../harness/until.ts';
+import {
+  addressWithPorts,
+  type Expected,
+  readTree,
+  runIn,
+  tlsOfUser,
+  workFolder,
+} from '../../support/stored-data.ts';
+import { keepOnly, type Release } from './release.ts';
+import { installationOf, runInit } from './servers.ts';
+
+/**
+ * Three killed members with the record, rules of all kinds, and a permit. Their folder `cluster`
+ * has a confined user, a removed one, a former member, and later revisions of the settings with a
+ * secret. `older` is its copy from before these changes.
+ */
+export async function record(release: Release, folder: string): Promise<Expected> {
+  const members = [await addressWithPorts(4), await addressWithPorts(4), await addressWithPorts(4)];
+  const users = '--user orders=/orders --user billing';
+  const cluster = await runInit(release, folder, `--members ${members.join()} ${users}`);
+  cpSync(cluster, join(folder, 'older'), { recursive: true });
+  const run = (line: string): Promise<string> => runIn(folder, release.command, line);
+  await run(`init --add-member ${await addressWithPorts(4)} cluster`);
+  await run('init --remove-member 4 cluster');
+  const ids = [1, 2, 3];
+  const install = async (id: number, lines: string) => {
+    appendFileSync(join(cluster, `zk${id}/zoo.cfg`), lines);
+    const installation = await installationOf(release, join(folder, `${id}`), cluster, id);
+    installation.compare(null, {});
+    await installation.writeFiles();
+    await installation.writeSettings();
+    return installation.record;
+  };
+  for (const id of ids) await install(id, 'preAllocSize=1\n');
+  const settings = await install(1, 'snapCount=5000\nssl.trustStore.password=unused\n');
+  const start = async (id: number): Promise<RunningProgram> => {
+    const program = new RunningProgram(
+      ['server', 'zoo.cfg'],
+      join(folder, `${id}`),
+      release.command,
+    );
+    await program.printed(/serves clients/);
+    return program;
+  };
+  // The second election appends updates to `historyId`.
+  await Promise.all((await Promise.all(ids.map(start))).map((program) => program.close('SIGKILL')));
+  const running = await Promise.all(ids.map(start));
+
+  await run('init --remove-user billing cluster');
+  const admin = '--client-configuration cluster/clients/admin/client.properties';
+  await run(`rules limit x509:CN=orders --requests 500 --bytes 1000000 ${admin}`);
+  await run(`rules confine x509:CN=kafka /kafka --read /shared ${admin}`);
+  await run(`rules block 10.0.3.0/24 --for 36500d ${admin}`);
+  await until('a permit is granted', () => run(`status --can-stop 2 ${admin}`).catch(() => false));
+  const { rules } = JSON.parse(await run(`rules --json ${admin}`)) as { rules: unknown };
+  const records = (await release.load('cli/dist/init/ensemble-record.js')) as typeof Records;
+  const server = members[0]?.split(':', 2).join(':') ?? '';
+  const options = { tls: tlsOfUser(cluster, 'admin') };
+  const tree = await records.EnsembleRecord.use(server, options, async (stored) => {
+    await stored.writeSettings(1, settings);
+    return await readTree(stored.zk);
+  });
+  await Promise.all(running.map((program) => program.close('SIGKILL')));
+  for (const id of ids) {
+    keepOnly(join(folder, `${id}/data`), 'myid', 'version-2');
+    for (const name of ['zoo.cfg.bak', 'audit.log'])
+      rmSync(join(folder, `${id}`, name), { force: true });
+  }
+  for (const name of ['.gitignore', 'zk4'])
+    rmSync(join(cluster, name), { recursive: true, force: true });
+  return { tree, facts: { rules } };
+}
+
+/** The folder of `init --adopt` for members without TLS, whose lines have client addresses. */
+export async function adoptedFolder({ command }: Release, folder: string): Promise<Expected> {
+  const lines = [`dataDir=${folder}/data`, 'initLimit=10', 'syncLimit=5'];
+  for (const id of [1, 2, 3]) {
+    lines.push(`server.${id}=${await addressWithPorts(2)};${await addressWithPorts(1)}`);
+  }
+  const file = join(workFolder(), 'zoo.cfg');
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  mkdirSync(join(folder, 'data'));
+  writeFileSync(join(folder, 'data/myid'), '1\n');
+  // Without the identity of `runIn`, the command creates a superuser and needs no running member.
+  const [node, ...args] = command;
+  await runProgramOk(node, [...args, 'init', '--adopt', file], { cwd: folder });
+  rmSync(join(folder, 'cluster/.gitignore'));
+  keepOnly(folder, 'cluster');
+  return {};
+}
