@@ -171,7 +171,7 @@ const layers = {
     configuration/keys four-letter-words security/sasl security/tls threads/tls configuration
     offline kit security/members backup
     members memory admin/base admin/channel admin/sampling admin/access admin/listener admin/static
-    admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes
+    admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes admin/record
     admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `

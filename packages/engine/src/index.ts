@@ -55,6 +55,7 @@ export { ClientIntake } from './requests/client-intake.ts';
 export type { CostObserver } from './requests/dispatch-host.ts';
 export { operationName } from './requests/operations.ts';
 export type { ClientRules } from './rules/client-rules.ts';
+export { recordPath } from './rules/record-path.ts';
 export * from './rules/rule-format.ts';
 export { moveXid, Session } from './sessions/session.ts';
 export * from './sessions/session-observer.ts';

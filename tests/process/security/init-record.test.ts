@@ -57,12 +57,12 @@ test('an older copy neither loses a new user nor renews a removed one', async ()
   assert.deepEqual(usersOf('cluster'), ['billing', 'stock']);
 });
 
-test('the record is private, and has no key', async () => {
+test('users can read the record but not change it, and it has no key', async () => {
   await init('--add-user', 'reader', 'cluster');
   const [reader, admin] = [await ensemble.connect('reader', 1), await ensemble.connect('admin', 1)];
   await admin.sync('/');
-  await assert.rejects(reader.getData('/zookeeper/ensemble'), NoAuthError);
-  const text = Buffer.from((await admin.getData('/zookeeper/ensemble')).data ?? []).toString();
+  await assert.rejects(reader.setData('/zookeeper/ensemble', ''), NoAuthError);
+  const text = Buffer.from((await reader.getData('/zookeeper/ensemble')).data ?? []).toString();
   assert.match(text, /"reader"/);
   assert.doesNotMatch(text, /PRIVATE KEY/);
 });

@@ -1,15 +1,18 @@
 /** The znodes in which the running ensemble has its members, its users and their settings. */
 import { createHash } from 'node:crypto';
 import {
+  BadVersionError,
   type ConnectOptions,
   connect,
   NoAuthError,
   NodeExistsError,
   NoNodeError,
+  readAcl,
   type ZooKeeper,
 } from '@meerkat/client';
-import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
-import { recordPath } from '@meerkat/server/members';
+import { parseQuorumConfig, type QuorumConfig, recordPath } from '@meerkat/engine';
+import { readMemberSettings, writeMemberSettings } from '@meerkat/server';
+import { settingsPath } from '@meerkat/server/members';
 import { memberChangeLimits } from '../base/limits.ts';
 import { parseHosts } from '../connection/dial.ts';
 import { dialPort } from '../connection/dial-port.ts';
@@ -47,6 +50,7 @@ export class EnsembleRecord {
     const zk = await connect(server, { ...options, connectTimeoutMs: timeoutMs });
     try {
       await zk.sync('/zookeeper');
+      await requireSuperuser(zk);
       return await action(new EnsembleRecord(zk));
     } finally {
       await zk.close();
@@ -64,7 +68,7 @@ export class EnsembleRecord {
 
   /** Null until a folder has written one. */
   async manifest(): Promise<StoredManifest | null> {
-    const { text, version } = await this.#read(recordPath);
+    const { text, version } = await this.#read();
     if (text === '') return null;
     try {
       const { trust } = JSON.parse(text) as { trust: unknown };
@@ -83,27 +87,27 @@ export class EnsembleRecord {
     trust: string,
     before: StoredManifest | null,
   ): Promise<void> {
-    const version = before?.version ?? (await this.#create(recordPath));
+    const version = before?.version ?? (await this.#create());
     await this.zk.setData(recordPath, formatManifest({ ...manifest, trust }), { version });
   }
 
   /** Null until `meerkat set-up` has reached the ensemble on that member. */
   async settings(id: number): Promise<SettingsRecord | null> {
-    const { text } = await this.#read(settingsPath(id));
+    const text = await readMemberSettings(this.zk, id);
     return text === '' ? null : parseRevision(text, `the znode ${settingsPath(id)}`);
   }
 
   /** Only the machine of the member writes it. */
   async writeSettings(id: number, record: SettingsRecord): Promise<void> {
     const text = formatRevision(record);
-    if ((await this.#read(settingsPath(id))).text === text) return;
-    for (const path of [recordPath, settingsPath(id)]) await this.#create(path);
-    await this.zk.setData(settingsPath(id), text);
+    if ((await readMemberSettings(this.zk, id)) === text) return;
+    await this.#create();
+    await writeMemberSettings(this.zk, id, text);
   }
 
-  async #read(path: string): Promise<{ text: string; version: number }> {
+  async #read(): Promise<{ text: string; version: number }> {
     try {
-      const { data, stat } = await this.zk.getData(path);
+      const { data, stat } = await this.zk.getData(recordPath);
       return { text: Buffer.from(data ?? []).toString(), version: stat.version };
     } catch (error) {
       if (error instanceof NoNodeError) return { text: '', version: 0 };
@@ -111,15 +115,25 @@ export class EnsembleRecord {
     }
   }
 
-  /** Creates an empty znode that only superusers can use. Returns the version of an empty one. */
-  async #create(path: string): Promise<number> {
-    const acl = [{ scheme: 'world', id: 'anyone', perms: 0 }];
-    await this.zk.create(path, null, { acl }).catch((error: unknown) => {
+  /**
+   * Creates an empty record that only superusers can change. Returns the version of an empty one.
+   */
+  async #create(): Promise<number> {
+    await this.zk.create(recordPath, null, { acl: readAcl }).catch((error: unknown) => {
       if (!(error instanceof NodeExistsError)) throw error;
     });
-    const { text, version } = await this.#read(path);
+    const { text, version } = await this.#read();
     return text === '' ? version : 0;
   }
+}
+
+/** Others would read the settings without their secrets. @throws NoAuthError */
+async function requireSuperuser(zk: ZooKeeper): Promise<void> {
+  if ((await zk.whoAmI()).some(({ scheme }) => scheme === 'super')) return;
+  // With skipACL, every client has the rights of one. A write with a wrong version shows that.
+  await zk.setData(recordPath, null, { version: 2 ** 31 - 1 }).catch((error: unknown) => {
+    if (!(error instanceof BadVersionError || error instanceof NoNodeError)) throw error;
+  });
 }
 
 /** Says why the record cannot be used. */
@@ -127,11 +141,6 @@ export function unrecordedText(error: unknown): string {
   return error instanceof NoAuthError
     ? 'the ensemble does not know the superuser yet. Run meerkat set-up on all members'
     : reasonOf(error).replace(/\.$/, '');
-}
-
-/** The znode with the `SettingsRecord` of a member. */
-export function settingsPath(id: number): string {
-  return `${recordPath}/${id}`;
 }
 
 /** Names the certificates in the text of a trust store. */

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
+import { isPublicSetting, isSecretKey } from '@meerkat/server/offline';
 import { memberChangeLimits } from '../base/limits.ts';
 import { InitError } from './init-error.ts';
 import { writePrivateFile } from './init-folder.ts';
@@ -21,6 +22,8 @@ export interface SettingsRecord {
   readonly values: Readonly<Record<string, string>>;
   /** The values that revisions have replaced, oldest first; null for a key that was absent. */
   readonly replaced: readonly (readonly [revision: number, key: string, value: string | null])[];
+  /** Whether it has only the keys that every client may read, and says nothing about others. */
+  readonly isPartial?: boolean | undefined;
 }
 
 /** The name of the copy beside a zoo.cfg. */
@@ -55,7 +58,7 @@ export function outdatedKeys(
   const values = recordedValues(settings);
   const later = record.replaced.filter(([revision]) => revision > (base?.revision ?? 0));
   const edited = base && differingKeys(new Map(Object.entries(base.values)), values);
-  return differingKeys(new Map(Object.entries(record.values)), values).filter(
+  return keysUnlike(record, values).filter(
     (key) =>
       edited?.includes(key) === false ||
       later.some(([, name, value]) => name === key && value === (values.get(key) ?? null)),
@@ -65,25 +68,31 @@ export function outdatedKeys(
 /** Gives keys their values of the record. A secret stays, since the record has only its hash. */
 export function withRecorded(
   settings: readonly Setting[],
-  { values }: SettingsRecord,
-  keys: readonly string[] = differingKeys(
-    new Map(Object.entries(values)),
-    recordedValues(settings),
-  ),
+  record: SettingsRecord,
+  keys: readonly string[] = keysUnlike(record, recordedValues(settings)),
 ): readonly Setting[] {
+  const { values } = record;
   return keys.reduce((result, key) => {
     const value = Object.hasOwn(values, key) ? values[key] : undefined;
-    if (value !== undefined && isSecret(key)) return result;
+    if (value !== undefined && isSecretKey(key)) return result;
     const lines = value === undefined ? [] : [settingOf(key, value)];
     return replaceSettings(result, (name) => name === key, lines);
   }, settings);
+}
+
+/** The keys for which a record knows other values. */
+function keysUnlike(record: SettingsRecord, values: ReadonlyMap<string, string>): string[] {
+  const keys = differingKeys(new Map(Object.entries(record.values)), values);
+  return record.isPartial ? keys.filter((key) => isPublicSetting(key, values.get(key))) : keys;
 }
 
 /** The values of settings as a record has them. */
 export function recordedValues(settings: readonly Setting[]): Map<string, string> {
   const entries = [...valuesOf(settings)].filter(([key]) => !isMembersKey(key));
   const hashOf = (key: string, value: string) => scryptSync(value, key, 16).toString('hex');
-  return new Map(entries.map(([key, value]) => [key, isSecret(key) ? hashOf(key, value) : value]));
+  return new Map(
+    entries.map(([key, value]) => [key, isSecretKey(key) ? hashOf(key, value) : value]),
+  );
 }
 
 /** The keys that have different values, or that one side lacks. */
@@ -99,16 +108,12 @@ export function differingKeys(
 /** A value for a message. */
 export function valueText(key: string, value: string | undefined): string {
   if (value === undefined) return 'not set';
-  return isSecret(key) ? 'a secret' : JSON.stringify(value);
+  return isSecretKey(key) ? 'a secret' : JSON.stringify(value);
 }
 
 /** Whether a server moves this key to its dynamic file. */
 export function isMembersKey(key: string): boolean {
   return /^(server\.|group|weight|dynamicConfigFile|peerType)/.test(key);
-}
-
-export function isSecret(key: string): boolean {
-  return /(password|superDigest|secret|token)$/i.test(key);
 }
 
 /** Reads the copy in a directory; null if it has none. @throws InitError */
@@ -121,13 +126,13 @@ export function writeRevision(directory: string, record: SettingsRecord): Promis
   return writePrivateFile(join(directory, revisionName), formatRevision(record));
 }
 
-export function formatRevision({ revision, values, replaced }: SettingsRecord): string {
-  return `${JSON.stringify({ format: sideFormat, revision, values, replaced })}\n`;
+export function formatRevision({ revision, values, replaced, isPartial }: SettingsRecord): string {
+  return `${JSON.stringify({ format: sideFormat, revision, values, replaced, isPartial })}\n`;
 }
 
 /** @throws InitError */
 export function parseRevision(text: string, place: string): SettingsRecord {
-  const { format, revision, values, replaced } = parseFields(text) ?? {};
+  const { format, revision, values, replaced, isPartial } = parseFields(text) ?? {};
   const problem = unknownFormatText(format);
   if (problem !== null) throw new InitError(`${place} ${problem}. Upgrade Meerkat`);
   const isValid =
@@ -136,6 +141,12 @@ export function parseRevision(text: string, place: string): SettingsRecord {
     Object.values(values).every((value) => typeof value === 'string') &&
     Array.isArray(replaced) &&
     replaced.every(Array.isArray);
-  if (isValid) return { revision, values, replaced } as unknown as SettingsRecord;
+  if (isValid)
+    return {
+      revision,
+      values,
+      replaced,
+      ...(isPartial === true && { isPartial }),
+    } as unknown as SettingsRecord;
   throw new InitError(`Cannot read ${place}: it is damaged. Delete it, and run the command again`);
 }

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { BadVersionError } from '@meerkat/client';
 import { hostAsJavaPrintsIt, type QuorumConfig } from '@meerkat/engine';
+import { isSecretKey } from '@meerkat/server/offline';
 import { setMembers } from './change-ensemble.ts';
 import { type EnsembleRecord, type StoredManifest, trustHash } from './ensemble-record.ts';
 import { InitError } from './init-error.ts';
@@ -14,7 +15,6 @@ import { formatManifest, type Manifest, type Member, memberOfLine } from './mani
 import { modelOf, writeMemberDirectory } from './member-files.ts';
 import { readSettings, valuesOf, writeSettings } from './settings-file.ts';
 import {
-  isSecret,
   outdatedKeys,
   readRevision,
   type SettingsRecord,
@@ -131,7 +131,7 @@ async function updateSettings(
   const recorded = new Map(Object.entries(record.values));
   const keys = outdatedKeys(record, settings, base);
   if (keys.length > 0) await writeSettings(path, withRecorded(settings, record, keys));
-  const secrets = keys.filter((key) => isSecret(key) && recorded.has(key));
+  const secrets = keys.filter((key) => isSecretKey(key) && recorded.has(key));
   for (const key of keys) {
     const [old, now] = [valuesOf(settings), recorded].map((each) => valueText(key, each.get(key)));
     print(

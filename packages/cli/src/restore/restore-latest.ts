@@ -1,6 +1,6 @@
 import { ArchiveError, RestoredLine, resolvePoint, subtreeAt } from '@meerkat/archive';
 import { isVoter, readCurrentEpoch, versionDirectory } from '@meerkat/engine';
-import { NodeDisk, readConfigurationFile } from '@meerkat/server';
+import { NodeDisk, readConfigurationFile, settingsPaths, settingsTextOf } from '@meerkat/server';
 import { poll } from '../base/poll.ts';
 import { printLine } from '../base/run-operation.ts';
 import {
@@ -79,11 +79,23 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
   );
 }
 
-/** Returns the latest data of znodes below /zookeeper in the `backup.store`; '' if absent. */
-export async function storedTexts(file: string, paths: readonly string[]): Promise<string[]> {
+/** Returns the latest members in the `backup.store`, and the settings of one; '' if absent. */
+export async function storedTexts(
+  file: string,
+  id: number,
+): Promise<[members: string, settings: string]> {
   const { store, keyFile } = readConfigurationFile(file, process.env).config.backup;
   const source = await storeSource((await openLine(store ?? '', keyFile)).line);
   const { zxid } = await resolvePoint(source, { kind: 'latest' });
   const znodes = await subtreeAt(source, '/zookeeper', zxid, { depth: 2 });
-  return paths.map((path) => Buffer.from(znodes.get(path)?.data ?? []).toString());
+  const settings = settingsPaths(id)
+    .flatMap((path) => znodes.get(path) ?? [])
+    .map(({ data, acl }) =>
+      settingsTextOf(
+        data,
+        acl.map((entry) => entry.id),
+      ),
+    )
+    .find((text) => text !== '');
+  return [Buffer.from(znodes.get('/zookeeper/config')?.data ?? []).toString(), settings ?? ''];
 }

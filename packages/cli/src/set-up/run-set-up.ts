@@ -5,8 +5,8 @@ import { join, resolve } from 'node:path';
 import { parseQuorumConfig } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hasSlowOpenSsl } from '@meerkat/server';
+import { settingsPath } from '@meerkat/server/members';
 import { printLine, printNote, runOperation } from '../base/run-operation.ts';
-import { settingsPath } from '../init/ensemble-record.ts';
 import { valuesOf } from '../init/settings-file.ts';
 import { parseRevision } from '../init/settings-record.ts';
 import { asService } from '../service/as-service.ts';
@@ -155,7 +155,7 @@ async function restore(
 ): Promise<void> {
   const { restoreLatest, storedTexts } = await import('../restore/restore-latest.ts');
   if (!installation.hasJoined) {
-    const [members, settings] = await storedTexts(zooCfg, ['/zookeeper/config', settingsPath(id)]);
+    const [members, settings] = await storedTexts(zooCfg, id);
     if (members) installation.compareRestoredMembers(parseQuorumConfig(members));
     if (settings)
       await installation.compareRestored(parseRevision(settings, settingsPath(id)), options);

@@ -1,5 +1,6 @@
 import { isLoopback } from '../base/loopback.ts';
 import { fullVersion } from '../four-letter-words/version.ts';
+import { hasFormerRecord } from '../members/ensemble-znodes.ts';
 import type { SecurityEnvironment } from '../security/security-environment.ts';
 import { TlsEndpoint } from '../security/tls/tls-endpoint.ts';
 import type { AdminContext, ServerParts } from './access/admin-context.ts';
@@ -72,6 +73,7 @@ export class AdminServer {
     this.#heartbeat = setInterval(() => {
       this.#beat();
       this.#thread?.onHeartbeat();
+      this.#checkRecord();
     }, adminLimits.heartbeatMs);
     this.url = this.#openPorts();
     if (this.#ports.some(({ isRequired }) => isRequired)) await this.url;
@@ -111,6 +113,13 @@ export class AdminServer {
     this.health.beat(this.#state());
     this.health.syncOverdueMs = this.#context.words.syncOverdueMs?.() ?? 0;
     this.health.waitText = this.#context.view.waitText ?? '';
+  }
+
+  /** An upgrade, a restore or a command of an earlier release can bring such a record. */
+  #checkRecord(): void {
+    const { view, commits, replica, notify } = this.#context;
+    if (commits.isLive && view.serving && hasFormerRecord(replica.state.tree))
+      notify('formerRecord', null);
   }
 
   #state(): HealthState {

@@ -42,6 +42,16 @@ main.on('memberQuestion', ({ ticket, question }) => {
     .then((answer) => main.tell('answerMember', ticket, answer));
 });
 
+let isMigrating = false;
+main.on('formerRecord', () => {
+  if (isMigrating) return;
+  isMigrating = true;
+  void import('./record/migrate-record.ts').then(async ({ migrateRecord }) => {
+    await migrateRecord(admin);
+    isMigrating = false;
+  });
+});
+
 // In a thread, `exit` ends only the thread.
 main.on('close', () => void services.close().finally(() => process.exit()));
 main.on('ping', () => main.tell('pong'));

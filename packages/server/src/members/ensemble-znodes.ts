@@ -2,11 +2,42 @@
  * The znodes in which an ensemble keeps what its operators do. `docs/internals/formats.md` has
  * them.
  */
-import { noNode, parseFields, type Tree } from '@meerkat/engine';
+import { noNode, parseFields, recordPath, type Tree } from '@meerkat/engine';
 import { decodeUtf8, utf8 } from '@meerkat/protocol';
 
-/** Has the members and users, as in `ensemble.json`. Its children have the members' settings. */
-export const recordPath = '/zookeeper/ensemble';
+/** Has the settings of a member. */
+export function settingsPath(id: number): string {
+  return `${recordPath}/server.${id}`;
+}
+
+/** 0.5.0 writes them here, with the hashes of passwords. So this znode must never be readable. */
+export function formerSettingsPath(id: number): string {
+  return `${recordPath}/${id}`;
+}
+
+/** The inverse of `formerSettingsPath`; null for any other path. */
+export function memberOfFormerPath(path: string): number | null {
+  const id = Number.parseInt(path.slice(recordPath.length + 1), 10);
+  return id >= 0 && path === formerSettingsPath(id) ? id : null;
+}
+
+/** Whether an ACL lets in only superusers. */
+export function isClosedAcl(acl: readonly { readonly perms: number }[]): boolean {
+  return acl.every(({ perms }) => perms === 0);
+}
+
+/** Whether the record has znodes as 0.5.0 writes them, which stop a walk of the tree. */
+export function hasFormerRecord({ znodes, acls }: Tree): boolean {
+  const record = znodes.findString(recordPath);
+  if (record === noNode || znodes.childCount(record) > recordChildrenMax) return false;
+  for (let node = znodes.firstChild(record); node !== noNode; node = znodes.nextSibling(node)) {
+    if (memberOfFormerPath(znodes.pathOf(node)) !== null) return true;
+  }
+  return isClosedAcl(acls.get(znodes.aclId(record)));
+}
+
+/** Two for each id. A znode with more is that of an application. */
+const recordChildrenMax = 512;
 
 /** Has the last permit for a restart. */
 export const permitPath = '/zookeeper/restart-permit';

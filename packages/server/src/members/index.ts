@@ -3,5 +3,5 @@ export { spawnOwnExecutable } from '../backup/own-executable.ts';
 export { hostOf, isOneMachine } from '../base/member-names.ts';
 export { askWord } from './ask-member.ts';
 export { compareSettings } from './compare-settings.ts';
-export { recordPath } from './ensemble-znodes.ts';
+export { settingsPath } from './ensemble-znodes.ts';
 export { parseMntr, parseSrvr } from './member-report.ts';

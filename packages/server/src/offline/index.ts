@@ -1,5 +1,6 @@
 // For commands that read a server's files. Loads much less code than the whole package.
 export { readConfigurationFile } from '../configuration/read-configuration.ts';
+export { isPublicSetting, isSecretKey } from '../configuration/secret-keys.ts';
 export { ConfigurationError } from '../configuration/settings/configuration-error.ts';
 export { escapeValue } from '../configuration/static-configuration.ts';
 export { DataDirectoryLock, DirectoryLockedError } from '../directory-lock/data-directory-lock.ts';

@@ -44,6 +44,10 @@ export const adminLimits = {
   restMsMax: 100,
   /** Time between two heartbeats of the main thread, ms. */
   heartbeatMs: 200,
+  /** Time that a command gets to fill a znode of the record that it has created, ms. */
+  recordWriteMs: 2000,
+  /** Pause after a failed migration of the record, ms. */
+  recordRetryMs: 10_000,
   /** Time without a heartbeat of the main thread after which it counts as stuck, ms. */
   stuckMs: 30_000,
   /** Size of the text in which a probe says what an election waits for, bytes. */

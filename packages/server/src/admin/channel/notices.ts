@@ -9,6 +9,8 @@ export interface Notices {
   memberHosts: readonly string[];
   /** The files of the TLS keys with a prefix have changed, and are valid. */
   tlsReloaded: { readonly prefix: string; readonly files: 'certificates' | 'revocation lists' };
+  /** The record needs `migrateRecord`. Repeated with each heartbeat. */
+  formerRecord: null;
   /** The server stops. */
   close: null;
   /** Bytes for a client connection of the admin thread. Null is the end of the connection. */

@@ -2,6 +2,7 @@ import { ConnectionLossError, nodePorts, ZooKeeper } from '@meerkat/client';
 import type { FastifyRequest } from 'fastify';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Identities } from '../identity/identities.ts';
 import { ThreadTransport } from './thread-transport.ts';
@@ -32,24 +33,34 @@ export class WriteSessions {
     work: (zk: ZooKeeper) => Promise<Result>,
   ): Promise<Result> {
     const credential = request && this.#identities.credentialOf(request);
-    const transport = new ThreadTransport(this.#admin.main, request?.visitor ?? null);
-    const options = {
-      auth: credential === null ? [] : [credential],
-      requestBytesMax: this.#admin.settings.frameBytesMax,
-      requestTimeoutMs: adminLimits.writeTimeoutMs,
-    };
-    const { clock, random } = nodePorts;
-    let zk: ZooKeeper | undefined;
-    try {
-      zk = new ZooKeeper('localhost', options, { transport, clock, random });
-      await zk.connected({ signal: transport.lost, timeoutMs: adminLimits.writeTimeoutMs });
-      return await work(zk);
-    } catch (error) {
-      const isRefused = error === transport.lost.reason && !(error instanceof ApiError);
-      throw writeError(isRefused ? sessionRefused() : error);
-    } finally {
-      await zk?.close();
-    }
+    return runSession(this.#admin, request?.visitor ?? null, credential, work);
+  }
+}
+
+/** See `WriteSessions.run`. @param visitor null for the server itself */
+export async function runSession<Result>(
+  admin: Admin,
+  visitor: Visitor | null,
+  credential: ReturnType<Identities['credentialOf']>,
+  work: (zk: ZooKeeper) => Promise<Result>,
+): Promise<Result> {
+  const transport = new ThreadTransport(admin.main, visitor);
+  const options = {
+    auth: credential === null ? [] : [credential],
+    requestBytesMax: admin.settings.frameBytesMax,
+    requestTimeoutMs: adminLimits.writeTimeoutMs,
+  };
+  const { clock, random } = nodePorts;
+  let zk: ZooKeeper | undefined;
+  try {
+    zk = new ZooKeeper('localhost', options, { transport, clock, random });
+    await zk.connected({ signal: transport.lost, timeoutMs: adminLimits.writeTimeoutMs });
+    return await work(zk);
+  } catch (error) {
+    const isRefused = error === transport.lost.reason && !(error instanceof ApiError);
+    throw writeError(isRefused ? sessionRefused() : error);
+  } finally {
+    await zk?.close();
   }
 }
 
