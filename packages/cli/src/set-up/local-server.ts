@@ -1,12 +1,15 @@
 /** Asks the server on this machine, and its ensemble. */
+import { existsSync } from 'node:fs';
 import { Cluster } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
+import { NoAuthError } from '@meerkat/client';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
-import { printLine } from '../base/run-operation.ts';
+import { printLine, printNote } from '../base/run-operation.ts';
 import { Connection } from '../connection/connection.ts';
 import { EnsembleRecord } from '../init/ensemble-record.ts';
-import { InitError } from '../init/init-error.ts';
+import { InitError, reasonOf } from '../init/init-error.ts';
+import type { SettingsRecord } from '../init/settings-record.ts';
 import { isActive } from '../service/service.ts';
 import { AdminClient, AdminError } from '../status/admin-client.ts';
 import { askToStop } from '../status/ask-to-stop.ts';
@@ -72,25 +75,70 @@ export class LocalServer {
     return reason;
   }
 
-  /**
-   * Runs an action on the record. Returns null if that is out of reach, as before the founding.
-   *
-   * @param isOwnOnly whether only this member is asked: the others may not know the superuser yet
-   */
-  withRecord<T>(
-    action: (record: EnsembleRecord) => Promise<T>,
-    isOwnOnly = false,
-  ): Promise<T | null> {
-    const use = async (): Promise<T> => {
-      const connection = this.#connection();
-      const all = connection.server ?? '';
-      const server = isOwnOnly ? all.replace(/,.*/, '') : all;
-      return EnsembleRecord.use(server, connection.clientOptions(), action);
-    };
-    return use().catch((error: unknown) => {
+  /** Reads the record. Returns null if that is out of reach, as before the founding. */
+  withRecord<T>(action: (record: EnsembleRecord) => Promise<T>): Promise<T | null> {
+    return this.#useRecord(action, false).catch((error: unknown) => {
       if (error instanceof InitError) throw error;
       return null;
     });
+  }
+
+  /**
+   * Writes the settings of this member into the record, and tries again after a failure.
+   *
+   * @param hasServed otherwise it may wait for a quorum that only further set-ups can bring
+   * @throws Error
+   */
+  async recordSettings(settings: SettingsRecord, hasServed: boolean): Promise<void> {
+    const unrecorded = (why: string, remedy: string): string =>
+      `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${why}. So other folders and the backup may keep older ones. ${remedy}, and run this command again`;
+    if (!existsSync(this.#file)) {
+      return printNote(
+        `Note: ${unrecorded(`${this.#file} is missing`, 'Renew the certificates')}.`,
+      );
+    }
+    let failure: unknown;
+    const write = (): Promise<boolean> =>
+      // The other members may not know the superuser yet.
+      this.#useRecord((record) => record.writeSettings(this.#id, settings), true).then(
+        () => true,
+        (error: unknown) => {
+          failure = error;
+          return false;
+        },
+      );
+    const { joinMs, settleMsMax } = memberChangeLimits;
+    const isExcused = async (): Promise<boolean> => {
+      if (hasServed || !(await this.#isWaiting())) return false;
+      printNote(`Note: ${unrecorded('it does not serve', 'Wait until it does')}.`);
+      return true;
+    };
+    // The first attempts outlast an election.
+    if (await poll(Math.min(this.#waitMs, joinMs), write)) return;
+    if (await poll(Math.min(this.#waitMs, settleMsMax), async () => (await isExcused()) || write()))
+      return;
+    throw new Error(
+      failure instanceof NoAuthError
+        ? unrecorded(`the identity in ${this.#file} is no superuser`, 'Correct it in the directory')
+        : unrecorded(reasonOf(failure).replace(/\.$/, ''), 'Check meerkat status'),
+    );
+  }
+
+  /** Whether the server says that it does not serve. */
+  async #isWaiting(): Promise<boolean> {
+    const cluster = await answerOf(this.#admin().get('/cluster', Cluster));
+    if (cluster instanceof AdminError) return false;
+    return !cluster.members.some(({ self, state }) => self && isServing(state));
+  }
+
+  async #useRecord<T>(
+    action: (record: EnsembleRecord) => Promise<T>,
+    isOwnOnly: boolean,
+  ): Promise<T> {
+    const connection = this.#connection();
+    const all = connection.server ?? '';
+    const server = isOwnOnly ? all.replace(/,.*/, '') : all;
+    return EnsembleRecord.use(server, connection.clientOptions(), action);
   }
 
   #connection(): Connection {

@@ -115,13 +115,11 @@ async function install(
 ): Promise<void> {
   const wasActive = isActive();
   const mustServe = wasActive && installation.hasJoined;
-  const publish = () =>
-    server.withRecord((record) => record.writeSettings(id, installation.record), true);
   await asUser(user, () => installation.removeFormerOwner().then(() => installation.writeFiles()));
   if (wasActive && !needsStop(installation, options)) {
     if (options.start) systemctl('enable');
     await asUser(user, () => installation.writeRecord());
-    await publish();
+    await server.recordSettings(installation.record, false);
     if (options.restore) printLine('Nothing is restored, because this member has data.');
     return printLine(`Member ${id} runs with these settings. It needs no restart.`);
   }
@@ -141,7 +139,7 @@ async function install(
   }
   systemctl('start');
   const wait = await server.untilStarted(mustServe);
-  if (wait === null) await publish();
+  if (wait === null) await server.recordSettings(installation.record, true);
   if (mustServe) return printLine(`Member ${id} has restarted, and serves.`);
   printLine(`Member ${id} is set up in ${home}, and runs as the service meerkat.`);
   printLine(wait ?? 'It serves.');
