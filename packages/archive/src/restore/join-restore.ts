@@ -4,6 +4,7 @@ import { ArchiveError } from '../base/archive-error.ts';
 import { loadSnapshot } from '../source/load-snapshot.ts';
 import type { SourceFile } from '../source/source.ts';
 import { HighestNumbers } from './highest-numbers.ts';
+import { LaterAccess } from './later-access.ts';
 import { LaterHistory } from './later-history.ts';
 import { memberLines, membersDifference } from './members.ts';
 import type { RestoredSnapshot } from './plan-restore.ts';
@@ -15,7 +16,8 @@ import type { StoppedMember } from './stopped-member.ts';
  * Checks that a further member can take the snapshot of the first one. Writes nothing.
  *
  * @param facts null for a file that was copied by hand
- * @throws ArchiveError when the member knows an epoch or a number that the snapshot would repeat
+ * @throws ArchiveError when the member knows an epoch or a number that the snapshot would repeat,
+ *   or a rule that it lacks
  */
 export async function joinRestore(
   member: StoppedMember,
@@ -40,7 +42,8 @@ export async function joinRestore(
   }
   const numbers = facts === null || facts.exact ? null : new HighestNumbers(database.tree);
   const targetZxid = facts?.targetZxid ?? file.zxid;
-  const own = new LaterHistory(targetZxid, numbers);
+  const access = facts && new LaterAccess();
+  const own = new LaterHistory(targetZxid, numbers, access);
   for (const source of member.histories()) await own.readLogs(source);
   const knownEpoch = Math.max(member.acceptedEpoch(), epochOf(asZxid(own.highestZxid)));
   if (knownEpoch > epoch || own.highestZxid > file.zxid) throw epochTooEarly(epoch, knownEpoch);
@@ -49,6 +52,12 @@ export async function joinRestore(
     throw new ArchiveError(
       `Cannot join the restore: this member has changes of ${path} that the first one lacks, so ` +
         `numbers would repeat. Begin again on this member, with --at ${formatZxid(targetZxid)}.`,
+    );
+  }
+  if (access?.hasRuleBeyond(database.tree, facts?.lastTimeMs ?? 0)) {
+    throw new ArchiveError(
+      'Cannot join the restore: this member has rules that the first one lacks, so a removed user ' +
+        `could get in. Begin again on this member, with --at ${formatZxid(targetZxid)}.`,
     );
   }
   const lastTimeMs = Math.max(facts?.lastTimeMs ?? 0, own.last?.timeMs ?? 0);

@@ -3,12 +3,14 @@ import { JuteError, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Stamp } from '../base/point.ts';
 import { decodeTransaction } from '../base/transaction.ts';
+import type { PastZnode } from '../base/znode.ts';
 import { loadSnapshot } from '../source/load-snapshot.ts';
 import { damageAtEnd, type LogRecord, openLogs } from '../source/read-records.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
 import type { Source, SourceLog } from '../source/source.ts';
 import { returnDamage } from '../store/store-errors.ts';
 import type { HighestNumbers } from './highest-numbers.ts';
+import type { LaterAccess } from './later-access.ts';
 
 /** Reads the history that a restore takes back, from sources that may have gaps and damage. */
 export class LaterHistory {
@@ -24,14 +26,24 @@ export class LaterHistory {
   hasGap = false;
   readonly #afterZxid: Zxid;
   readonly #numbers: HighestNumbers | null;
+  readonly #access: LaterAccess | null;
   readonly #wanted: Stamp | null;
   /** The snapshots of the current source that its logs have not led to. */
   #unreached = new Set<number>();
 
-  /** @param numbers receives the changes after `afterZxid`; null to read only the end */
-  constructor(afterZxid: Zxid, numbers: HighestNumbers | null, wanted: Stamp | null = null) {
+  /**
+   * `numbers` and `access` receive the changes after `afterZxid`. Without both, it reads only the
+   * end.
+   */
+  constructor(
+    afterZxid: Zxid,
+    numbers: HighestNumbers | null,
+    access: LaterAccess | null,
+    wanted: Stamp | null = null,
+  ) {
     this.#afterZxid = afterZxid;
     this.#numbers = numbers;
+    this.#access = access;
     this.#wanted = wanted;
   }
 
@@ -47,18 +59,14 @@ export class LaterHistory {
     const snapshots = await source.snapshots();
     this.#unreached = new Set(snapshots.map(({ zxid }) => zxid));
     await this.readLogs(source);
-    const numbers = this.#numbers;
-    if (numbers === null) return;
+    if (!this.#needsChanges) return;
     for (const [index, file] of snapshots.entries()) {
       if (file.zxid <= this.#afterZxid || (index > 0 && !this.#unreached.has(file.zxid))) continue;
       this.hasGap ||= index > 0 && file.zxid > (this.#wanted?.zxid ?? 0);
       // The checksum is at the end, and the numbers of a damaged file must not count.
       await this.#attempt(async () => {
         await loadSnapshot(file, new SnapshotDecoder({ onZnode() {} }, '/', 0));
-        await loadSnapshot(
-          file,
-          new SnapshotDecoder({ onZnode: (each) => numbers.addZnode(each) }),
-        );
+        await loadSnapshot(file, new SnapshotDecoder({ onZnode: (each) => this.#addZnode(each) }));
       });
     }
   }
@@ -69,7 +77,7 @@ export class LaterHistory {
     for (const files of [all, await source.snapshots()]) {
       this.highestZxid = Math.max(this.highestZxid, files.at(-1)?.zxid ?? 0);
     }
-    const logs = this.#numbers === null ? all.slice(-1) : logsFrom(all, this.#afterZxid);
+    const logs = this.#needsChanges ? logsFrom(all, this.#afterZxid) : all.slice(-1);
     for (let next = 0; next < logs.length; next++) {
       next += await this.#readUntilDamage(logs.slice(next), source.readAhead);
     }
@@ -95,9 +103,21 @@ export class LaterHistory {
     this.highestZxid = Math.max(this.highestZxid, zxid);
     this.hasWanted ||= zxid === this.#wanted?.zxid && timeMs === this.#wanted.timeMs;
     this.#unreached.delete(zxid);
-    if (zxid <= this.#afterZxid || this.#numbers === null) return;
-    for (const change of decodeTransaction(bytes, start, end).changes)
-      this.#numbers.addChange(change);
+    if (zxid <= this.#afterZxid || !this.#needsChanges) return;
+    for (const change of decodeTransaction(bytes, start, end).changes) {
+      this.#numbers?.addChange(change);
+      if ('data' in change) this.#access?.addWrite(change.path, change.data, zxid, timeMs);
+    }
+  }
+
+  #addZnode(znode: PastZnode): void {
+    const { path, data, mzxid, mtime } = znode;
+    this.#numbers?.addZnode(znode);
+    if (mzxid > this.#afterZxid) this.#access?.addWrite(path, data, mzxid, mtime);
+  }
+
+  get #needsChanges(): boolean {
+    return this.#numbers !== null || this.#access !== null;
   }
 
   async #attempt(read: () => Promise<void>): Promise<void> {

@@ -10,6 +10,7 @@ import type { RangeGap } from '../store/line.ts';
 import type { Chunks } from '../store/ports.ts';
 import { type Ephemeral, editTree, listEphemerals, type TreeEdits } from './edit-tree.ts';
 import { HighestNumbers } from './highest-numbers.ts';
+import { hasAccessZnodes, type KeptAccess, LaterAccess } from './later-access.ts';
 import { LaterHistory } from './later-history.ts';
 import { loadTarget, type Target } from './load-target.ts';
 import { memberLines, membersDifference } from './members.ts';
@@ -34,7 +35,14 @@ export async function planRestore(
   const target = await loadTarget(request.source, request.point, database, request.fuzzyIsFine);
   if (!request.newMembers) requireSameMembers(member, tree, target.zxid, request.recordedMembers);
   const numbers = request.exact ? null : new HighestNumbers(tree);
-  const future = await readFuture(member, request, target.zxid, numbers);
+  const access = new LaterAccess();
+  const future = await readFuture(
+    member,
+    request,
+    target.zxid,
+    numbers,
+    request.clone ? null : access,
+  );
   const nowMs = member.ports.clock.wallMs();
   if (!request.ignoreClock) requireLaterClock(nowMs, future.lastTimeMs);
   const epoch = request.epoch ?? epochAfter(future.epoch);
@@ -48,6 +56,7 @@ export async function planRestore(
   const ephemerals = listEphemerals(tree);
   database.removeSessions(zxid);
   const expiringCount = editTree(tree, request, zxid, nowMs);
+  const kept = access.keepIn(tree, zxid);
   const skipAhead = request.skipAhead ?? (future.isComplete ? 0 : defaultSkipAhead);
   const raised = numbers && { count: numbers.raise(skipAhead), skipAhead };
   const members =
@@ -63,6 +72,7 @@ export async function planRestore(
     ephemerals,
     expiringCount,
     raised,
+    access: hasAccessZnodes(tree) ? { ...kept, isComplete: future.isComplete } : null,
     lastTimeMs: future.lastTimeMs,
     unstored: future.unstored,
     gap: request.gaps?.findLast(({ beforeZxid }) => beforeZxid <= target.zxid) ?? null,
@@ -91,6 +101,8 @@ export interface RestoreRequest extends TreeEdits {
   readonly recordedMembers?: readonly string[] | undefined;
   /** Whether the members may differ from those of the source. */
   readonly newMembers?: boolean | undefined;
+  /** Keeps the rules and the record as they were at the point, so that it can be repeated. */
+  readonly clone?: boolean | undefined;
   /** Keeps versions and counters as they were at the point. */
   readonly exact?: boolean | undefined;
   /** Added to all numbers. Default: 0 if the member has the end of the history, else 1,000. */
@@ -123,6 +135,8 @@ export interface RestorePlan extends RestoredSnapshot {
   readonly expiringCount: number;
   /** The number of znodes with raised numbers; null for an exact restore. */
   readonly raised: { readonly count: number; readonly skipAhead: number } | null;
+  /** Null for a tree without rules and record. It is complete if no history is missing. */
+  readonly access: (KeptAccess & { readonly isComplete: boolean }) | null;
   /** The time of the last known transaction, ms since 1970; 0 without one. */
   readonly lastTimeMs: number;
   /** The end of the member's own files, if they continue the source. */
@@ -144,16 +158,17 @@ async function readFuture(
   request: RestoreRequest,
   targetZxid: Zxid,
   numbers: HighestNumbers | null,
+  access: LaterAccess | null,
 ) {
-  const stored = new LaterHistory(targetZxid, numbers);
+  const stored = new LaterHistory(targetZxid, numbers, access);
   for (const source of [request.source, ...(request.otherSources ?? [])]) await stored.read(source);
   if (stored.damage !== null && numbers !== null && request.skipAhead === undefined) {
     throw new ArchiveError(
-      `${stored.damage.message}\nThe restore needs that file only for the versions after its target. ` +
+      `${stored.damage.message}\nThe restore needs that file only for the versions and rules after its target. ` +
         `To do without it, pass --skip-ahead ${defaultSkipAhead}.`,
     );
   }
-  const own = new LaterHistory(targetZxid, numbers, stored.last);
+  const own = new LaterHistory(targetZxid, numbers, access, stored.last);
   for (const source of member.histories()) await own.read(source);
   const configVersion = member.config.ensemble?.members.version ?? 0;
   const zxid = Math.max(targetZxid, stored.highestZxid, own.highestZxid, configVersion);

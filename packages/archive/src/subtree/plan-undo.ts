@@ -1,3 +1,4 @@
+import { recordPath, rulesRoot } from '@meerkat/engine';
 import { formatZxid, isInSubtree, OpCode, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
@@ -19,7 +20,7 @@ import { type LiveTree, Present } from './live-tree.ts';
 export interface UndoRequest {
   readonly firstZxid: Zxid;
   readonly lastZxid: Zxid;
-  /** Only the changes in this subtree. Default: all. */
+  /** Only the changes in this subtree. Default: all but those of the rules and the record. */
   readonly path?: string;
   /** Only the transactions of this session, in hexadecimal. Default: all. */
   readonly session?: string;
@@ -121,12 +122,14 @@ async function changedPaths(
   pathsMax: number,
 ): Promise<Set<string>> {
   const paths = new Set<string>();
+  let keptRoot: string | undefined;
   await readRecords(source, range, ({ bytes, start, end }) => {
     const transaction = decodeTransaction(bytes, start, end);
     if (transaction.type === OpCode.closeSession && request.firstZxid === request.lastZxid) {
       throw refusal(request, 'it has ended a session. Its client creates the ephemerals again');
     }
     for (const path of selectedPaths(transaction, request)) paths.add(path);
+    for (const { path } of transaction.changes) keptRoot ??= keptRootOf(path, request);
     if (paths.has('/zookeeper/config')) {
       throw refusal(
         request,
@@ -139,6 +142,12 @@ async function changedPaths(
     }
   });
   if (paths.size > 0) return paths;
+  if (keptRoot !== undefined && isInSubtree(keptRoot, request.path ?? '/')) {
+    throw refusal(
+      request,
+      `an undo leaves ${keptRoot} alone, so that removed users stay out. To take that back, pass --path ${keptRoot}`,
+    );
+  }
   throw refusal(
     request,
     'no selected znode was changed. Find the zxid in the history of the znode',
@@ -147,7 +156,18 @@ async function changedPaths(
 
 function selectedPaths({ session, changes }: Transaction, request: UndoRequest): string[] {
   if (request.session !== undefined && request.session !== session) return [];
-  return changes.map(({ path }) => path).filter((path) => isInSubtree(path, request.path ?? '/'));
+  return changes
+    .map(({ path }) => path)
+    .filter(
+      (path) => isInSubtree(path, request.path ?? '/') && keptRootOf(path, request) === undefined,
+    );
+}
+
+/** The rules and the record go back only if the request names them: a removed user would get in. */
+function keptRootOf(path: string, request: UndoRequest): string | undefined {
+  return [rulesRoot, recordPath].find(
+    (root) => isInSubtree(path, root) && !isInSubtree(request.path ?? '/', root),
+  );
 }
 
 /** Returns an edit that keeps later changes of other JSON keys, if there are any, and notes it. */

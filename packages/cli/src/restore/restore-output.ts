@@ -11,6 +11,7 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { splitJson, splitOf, splitWarning } from '../source/split-deletion.ts';
 import { storeCommand } from '../source/store-commands.ts';
+import { accessNotes } from './access-notes.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
 /** Prints the plan or the result of a restore, and the next step. */
@@ -77,6 +78,7 @@ function planNotes(plan: RestorePlan, { file, options }: Report): (string | fals
     `${counted(plan.znodeCount, 'znode')} in epoch ${plan.epoch}; ${digestTexts[target.digest]}`,
     `${counted(plan.sessionCount, 'session')} and ${counted(plan.ephemerals.length, 'ephemeral')} left out`,
     raisedText(plan),
+    ...accessNotes(plan, options.clone === true),
     plan.splitDeletion !== null && splitWarning(splitOf(plan.splitDeletion)),
     gap !== null &&
       `the backup has a gap between ${formatZxid(gap.afterZxid)} and ${formatZxid(gap.beforeZxid)}; ` +
@@ -238,5 +240,6 @@ function planJson(plan: RestorePlan): object {
     expiringCount,
     raised,
     products,
+    access: plan.access,
   };
 }

@@ -12,13 +12,22 @@ import {
   type RestoreRequest,
   type Source,
 } from '@meerkat/archive';
-import { type ReplicaConfig, snapshotChunks } from '@meerkat/engine';
-import { asZxid, CreateFlag, OpCode, openAclUnsafe } from '@meerkat/protocol';
+import {
+  defaultReplicaConfig,
+  formatRules,
+  type ReplicaConfig,
+  type Rule,
+  rulesPath,
+  rulesRoot,
+  snapshotChunks,
+} from '@meerkat/engine';
+import { asZxid, CreateFlag, OpCode, openAclUnsafe, Secret } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { filesOf, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { statOf } from '../model/model-tree.ts';
-import { acl, create, type Operation, remove, setAcl, setData } from '../model/operations.ts';
+import { acl, auth, create, type Operation, remove, setAcl, setData } from '../model/operations.ts';
+import { credentials, digestId } from '../model/random-requests.ts';
 import { archivedMember } from './archived-member.ts';
 import { beginFirstLine, MemoryStore, simulatedCodec } from './memory-store.ts';
 import { install, stageInMemory, stoppedMember, withClock } from './restore-operator.ts';
@@ -28,6 +37,7 @@ import { restoredTree } from './restored-tree-checker.ts';
 async function setUp(operations: Operation[], config: Partial<ReplicaConfig> = {}) {
   const cluster = new ScriptedCluster({ config }).start();
   const client = cluster.open(cluster.leader);
+  if (config.digestAuth) client.call(...auth('digest', credentials), -4);
   const store = new MemoryStore();
   const repository = await Repository.create(store, simulatedCodec(new SeededRandom(1)), {
     packing: 'none',
@@ -117,6 +127,42 @@ test('a further member refuses a snapshot that repeats a number or an epoch of i
   cluster.member(1).beginIn(199);
   await assert.rejects(join(2, 1), /knows epoch 199.*--epoch 300/);
   await assert.rejects(plan({ epoch: 199 }), /knows epoch 199/);
+});
+
+const withSuperuser = {
+  digestAuth: { ...defaultReplicaConfig.digestAuth, superDigest: new Secret(digestId) },
+};
+const block = (name: string): Rule => ({ kind: 'block', client: `x509:CN=${name}` });
+const setRules = (...names: string[]) => setData(rulesPath, formatRules(names.map(block)));
+const firstRules = [create(rulesRoot), create(rulesPath, { data: formatRules([block('a')]) })];
+
+test('a restore has the last rules and those of its point, and a clone only the latter', async () => {
+  const { cluster, archiver, zxid, write, plan } = await setUp(firstRules, withSuperuser);
+  cluster.member(1).crash('kill');
+  write(setRules('a', 'lifted'), setRules('b'), remove(rulesPath));
+  await archiver.archiveNow();
+  const point = { kind: 'zxid', zxid } as const;
+  for (const exact of [false, true]) {
+    const { access } = await plan({ point, exact });
+    assert.deepEqual(
+      [access?.keptRules, access?.returnedRules, access?.isComplete],
+      [[block('b')], [block('a')], false],
+    );
+  }
+  assert.deepEqual((await plan({ point, clone: true })).access?.keptRules, []);
+});
+
+test('a further member refuses a snapshot that lacks its rule, unless that was removed later', async () => {
+  const { cluster, repository, write, plan } = await setUp(firstRules, withSuperuser);
+  write(setRules('a', 'lifted'));
+  cluster.member(1).crash('kill');
+  write(setRules('a', 'b'));
+  const join = async (firstId: number, id: number) => {
+    const line = await RestoredLine.begin(repository, await plan({}, firstId), 0);
+    return joinRestore(stoppedMember(cluster, id), await line.snapshot(stageInMemory), line.facts);
+  };
+  await assert.rejects(join(1, 2), /has rules that the first one lacks/);
+  for (const id of [1, 3]) assert.equal((await join(2, id)).epoch, 100);
 });
 
 test('a clock behind the last transaction is refused', async () => {

@@ -32,8 +32,8 @@ export const restoreMutants: readonly Mutant[] = [
     fault: 'a restore raises numbers only above those in the store',
     detectedBy: { seed: 29 },
     file: 'archive/restore/plan-restore.js',
-    find: 'new LaterHistory(targetZxid, numbers, stored.last)',
-    replace: 'new LaterHistory(targetZxid, null, stored.last)',
+    find: 'new LaterHistory(targetZxid, numbers, access, stored.last)',
+    replace: 'new LaterHistory(targetZxid, null, access, stored.last)',
   },
   {
     name: 'restore-without-allowance',
