@@ -17,7 +17,7 @@ import {
 } from '@meerkat/server';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
-import { printLine } from '../base/run-operation.ts';
+import { printLine, printNote } from '../base/run-operation.ts';
 import { probeDataFiles } from '../doctor/probes/data-files.ts';
 import { findOwnServer } from '../restore/running-members.ts';
 
@@ -25,6 +25,9 @@ import { findOwnServer } from '../restore/running-members.ts';
 export interface AcceptLossOptions {
   readonly discard?: true;
 }
+
+const lostRulesNote =
+  'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat init --update if you have an ensemble folder.';
 
 /**
  * Leaves a decision in the data directory. A running server takes it only while it has no leader;
@@ -44,6 +47,7 @@ export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions
   const effect = discard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
   const marker = lossMarkerPath(resolve(replica.dataDir), discard ? 'discard' : 'accept');
   writeFileSync(marker, '');
+  if (!discard) printNote(lostRulesNote);
   if (!isRunning) {
     printLine(`At its next start, ${effect}.`);
     return printLine(`To withdraw this before, remove ${marker}.`);

@@ -10,6 +10,7 @@ import {
 } from './authorities.ts';
 import { certificatesIn } from './certificates.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
+import { EnsembleRecord } from './ensemble-record.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import {
@@ -34,7 +35,7 @@ import {
 import { asSuperuser } from './root-acl.ts';
 import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
 import { checkOwnHost } from './shared-hosts.ts';
-import { admit, expel } from './user-access.ts';
+import { admit, expel, readAccess } from './user-access.ts';
 import { writeInstructions, writeUserCertificate, writeUserDirectory } from './user-files.ts';
 
 /*
@@ -102,6 +103,7 @@ export async function addUsers(
 
 /**
  * Blocks a user in the running ensemble, and takes it out of the manifest. Its directory stays.
+ * It can be repeated, and also takes a name that only the ACL of `/` has.
  *
  * @throws InitError when it is unknown, or the ensemble cannot be reached
  */
@@ -110,8 +112,13 @@ export async function removeUser(
   name: string,
   connectString: string,
 ): Promise<void> {
-  const { users, subtrees } = await folder.readManifest();
-  if (!users.includes(name)) {
+  const { users, subtrees, removed = [] } = await folder.readManifest();
+  const isAdmitted = (): Promise<boolean> =>
+    EnsembleRecord.use(connectString, folder.connectOptions(), ({ zk }) => readAccess(zk)).then(
+      ({ admitted }) => admitted.users.includes(name),
+      () => false,
+    );
+  if (![...users, ...removed].includes(name) && !(await isAdmitted())) {
     const expected =
       users.length === 0 ? 'but there are no users' : `expected one of ${users.join(', ')}`;
     throw new InitError(`Cannot remove a user: the name is "${name}", ${expected}`);
@@ -126,6 +133,7 @@ export async function removeUser(
   const { [name]: _removed, ...rest } = subtrees ?? {};
   await folder.updateManifest({
     users: users.filter((each) => each !== name),
+    removed: [...new Set([...removed, name])],
     ...(subtrees && { subtrees: rest }),
   });
 }

@@ -28,6 +28,8 @@ export interface StoredManifest {
   readonly trust: unknown;
   /** That of the znode. */
   readonly version: number;
+  /** Whether a restore has written it. The ACLs are then older than its users. */
+  readonly isRestored: boolean;
 }
 
 /** Reads and writes the record in a session of a superuser. Methods throw ZooKeeperError. */
@@ -68,11 +70,11 @@ export class EnsembleRecord {
 
   /** Null until a folder has written one. */
   async manifest(): Promise<StoredManifest | null> {
-    const { text, version } = await this.#read();
+    const { text, version, isRestored } = await this.#read();
     if (text === '') return null;
     try {
       const { trust } = JSON.parse(text) as { trust: unknown };
-      return { manifest: parseManifest(text), trust, version };
+      return { manifest: parseManifest(text), trust, version, isRestored };
     } catch (error) {
       if (error instanceof InitError) throw error;
       throw new InitError(
@@ -88,7 +90,10 @@ export class EnsembleRecord {
     before: StoredManifest | null,
   ): Promise<void> {
     const version = before?.version ?? (await this.#create());
-    await this.zk.setData(recordPath, formatManifest({ ...manifest, trust }), { version });
+    // Even an empty list shows that removals are recorded.
+    await this.zk.setData(recordPath, formatManifest({ removed: [], ...manifest, trust }), {
+      version,
+    });
   }
 
   /** Null until `meerkat set-up` has reached the ensemble on that member. */
@@ -105,12 +110,14 @@ export class EnsembleRecord {
     await writeMemberSettings(this.zk, id, text);
   }
 
-  async #read(): Promise<{ text: string; version: number }> {
+  async #read(): Promise<{ text: string; version: number; isRestored: boolean }> {
     try {
       const { data, stat } = await this.zk.getData(recordPath);
-      return { text: Buffer.from(data ?? []).toString(), version: stat.version };
+      // No transaction has the first zxid of an epoch.
+      const isRestored = BigInt.asUintN(32, BigInt(stat.mzxid)) === 0n;
+      return { text: Buffer.from(data ?? []).toString(), version: stat.version, isRestored };
     } catch (error) {
-      if (error instanceof NoNodeError) return { text: '', version: 0 };
+      if (error instanceof NoNodeError) return { text: '', version: 0, isRestored: false };
       throw error;
     }
   }

@@ -15,6 +15,8 @@ export interface Manifest {
   readonly users: readonly string[];
   /** The subtrees of those users that are confined, for a new database. Default: none. */
   readonly subtrees?: Readonly<Record<string, string>>;
+  /** The users that were ever removed. One that was added again is also in `users`. */
+  readonly removed?: readonly string[];
   /** The latest step of a replacement of the authorities; null when none is in progress. */
   readonly rotation: Rotation | null;
   /** The members that were removed. Their ids are not used again. */
@@ -212,6 +214,10 @@ export function checkSubtrees(subtrees: Manifest['subtrees'] = {}): void {
   }
 }
 
+export function revisionOf({ revision = 0 }: Pick<Manifest, 'revision'>): number {
+  return revision;
+}
+
 /** Some users, with their subtrees. */
 export type Users = Pick<Manifest, 'users' | 'subtrees'>;
 
@@ -246,13 +252,14 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
  */
 export function parseManifest(text: string): Manifest {
   const { format, ...fields } = fieldsOf(JSON.parse(text));
-  const { members, users, subtrees, rotation, former = [], revision = 0 } = fields;
+  const { members, users, subtrees, rotation, removed = [], former = [], revision = 0 } = fields;
   if (typeof format === 'string') throw new Error('the field "format" is no number');
   const problem = format === observersFormat ? null : unknownFormatText(format, adoptedFormat);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
   const isValid = {
     members: Array.isArray(members) && members.length > 0 && members.every(isMember),
     users: Array.isArray(users) && users.every(isUserName),
+    removed: Array.isArray(removed) && removed.every(isUserName),
     subtrees: Object.values(fieldsOf(subtrees)).every(isSubtree),
     rotation: rotation === null || isBetween(fieldsOf(rotation).step, 1, 3),
     former: Array.isArray(former) && former.every((each) => isHost(fieldsOf(each).host)),
@@ -311,7 +318,7 @@ function isHost(value: unknown): boolean {
 }
 
 /** Such a name needs no escapes in a path, a subject or an ACL. */
-function isUserName(value: unknown): boolean {
+export function isUserName(value: unknown): boolean {
   return typeof value === 'string' && /^[a-z\d][a-z\d._-]{0,63}$/.test(value);
 }
 

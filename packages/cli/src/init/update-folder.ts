@@ -11,7 +11,13 @@ import { setMembers } from './change-ensemble.ts';
 import { type EnsembleRecord, type StoredManifest, trustHash } from './ensemble-record.ts';
 import { InitError } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
-import { formatManifest, type Manifest, type Member, memberOfLine } from './manifest.ts';
+import {
+  formatManifest,
+  type Manifest,
+  type Member,
+  memberOfLine,
+  revisionOf,
+} from './manifest.ts';
 import { modelOf, writeMemberDirectory } from './member-files.ts';
 import { readSettings, valuesOf, writeSettings } from './settings-file.ts';
 import {
@@ -22,7 +28,7 @@ import {
   withRecorded,
   writeRevision,
 } from './settings-record.ts';
-import { admittedUsers } from './user-access.ts';
+import { updateUsers } from './update-users.ts';
 import { writeUserDirectory } from './user-files.ts';
 
 /**
@@ -45,9 +51,7 @@ export async function updateFolder(
       `Cannot use ${folder.path}: another copy of it has replaced the authorities since. Use that copy, or see docs/guides/maintenance.md#rebuild-a-lost-folder`,
     );
   }
-  const users =
-    stored === null && !own.members[0]?.adopted ? await admittedUsers(record.zk, own) : {};
-  const latest = isBehind ? stored.manifest : { ...own, ...users };
+  const latest = await updateUsers(folder, record.zk, stored, print);
   const config = await record.config();
   // Without a record, only the configuration shows that another folder has removed a member.
   const members = withRunning(latest, config).filter(
@@ -87,7 +91,7 @@ async function publish(
 ): Promise<void> {
   const own = await folder.readManifest();
   const trust = trustHash(folder.trusted(own, 'members'));
-  if (stored?.trust === trust && isEqual(stored.manifest, own)) return;
+  if (stored?.trust === trust && !stored.isRestored && isEqual(stored.manifest, own)) return;
   const conflict = new InitError(
     'Cannot record the change: another operator has just made one. Run the same command again',
   );
@@ -144,12 +148,8 @@ async function updateSettings(
   if (secrets.length === 0) await writeRevision(folder.member(id), record);
 }
 
-function revisionOf({ revision = 0 }: Manifest): number {
-  return revision;
-}
-
 function isEqual(one: Manifest, other: Manifest): boolean {
   const plain = (manifest: Manifest): unknown =>
-    JSON.parse(formatManifest({ ...manifest, revision: 0 }));
+    JSON.parse(formatManifest({ removed: [], ...manifest, revision: 0 }));
   return isDeepStrictEqual(plain(one), plain(other));
 }

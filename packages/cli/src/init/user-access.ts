@@ -4,7 +4,7 @@ import type { Rule } from '@meerkat/engine';
 import { parentOf } from '@meerkat/protocol';
 import { changeRules, readRules, withRule } from '@meerkat/server';
 import { InitError } from './init-error.ts';
-import { isSubtree, subtreeOf, superuser, type Users } from './manifest.ts';
+import { isSubtree, isUserName, subtreeOf, superuser, type Users } from './manifest.ts';
 
 /** Closes a new database to all but the superuser. */
 export async function restrict(zk: ZooKeeper): Promise<void> {
@@ -32,8 +32,23 @@ export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
   }
   for (const name of users) {
     const subtree = subtreeOf(name, added);
+    if (subtree !== undefined) await confine(zk, name, subtree);
+  }
+  await grant(zk, added);
+}
+
+/** Sets the rule that keeps a user in its subtree. */
+export function confine(zk: ZooKeeper, name: string, subtree: string): Promise<void> {
+  const rule: Rule = { kind: 'confine', client: clientOf(name), write: [subtree], read: [] };
+  return changeRules(zk, (rules) => withRule(rules, rule));
+}
+
+/** Adds users to the ACLs of `/` and of their subtrees, which it creates. */
+export async function grant(zk: ZooKeeper, added: Users): Promise<void> {
+  const { users } = added;
+  for (const name of users) {
+    const subtree = subtreeOf(name, added);
     if (subtree === undefined) continue;
-    await changeRules(zk, (rules) => withRule(rules, confinementOf(name, subtree)));
     await createWithAncestors(zk, subtree, [owner]);
     await addEntries(zk, subtree, [entryOf(name, 'cdrwa')]);
   }
@@ -45,19 +60,31 @@ export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
   );
 }
 
-/** Returns the users of a manifest, with those that the ACL of `/` and the rules show. */
-export async function admittedUsers(zk: ZooKeeper, known: Users): Promise<Users> {
-  const names = (await zk.getAcl('/')).acl.flatMap(({ scheme, id }) =>
-    scheme === 'x509' ? (/^CN=([a-z\d][a-z\d._-]{0,63})$/.exec(id)?.[1] ?? []) : [],
+/** The users as a database shows them. */
+export interface Access {
+  /** Those in the ACL of `/`. */
+  readonly admitted: Users;
+  /** Those with a block that does not end. */
+  readonly blocked: readonly string[];
+  readonly confined: readonly string[];
+}
+
+export async function readAccess(zk: ZooKeeper): Promise<Access> {
+  const users = (await zk.getAcl('/')).acl.flatMap(
+    ({ scheme, id }) => userOf(`${scheme}:${id}`) ?? [],
   );
-  const added = names.filter((name) => name !== superuser && !known.users.includes(name));
-  const confined = (await readRules(zk)).flatMap((rule) => {
-    const name = added.find((each) => clientOf(each) === rule.client);
-    const [subtree] = rule.kind === 'confine' ? rule.write.filter(isSubtree) : [];
-    return name === undefined || subtree === undefined ? [] : [[name, subtree] as const];
-  });
-  const subtrees = { ...known.subtrees, ...Object.fromEntries(confined) };
-  return { users: [...known.users, ...added], ...(confined.length > 0 && { subtrees }) };
+  const [blocked, confined]: [string[], string[]] = [[], []];
+  const subtrees: Record<string, string> = {};
+  for (const rule of await readRules(zk)) {
+    const name = userOf(rule.client);
+    if (name === null) continue;
+    if (rule.kind === 'block' && rule.untilMs === undefined) blocked.push(name);
+    if (rule.kind !== 'confine') continue;
+    confined.push(name);
+    const subtree = rule.write.find(isSubtree);
+    if (subtree !== undefined) subtrees[name] = subtree;
+  }
+  return { admitted: { users: [...new Set(users)], subtrees }, blocked, confined };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */
@@ -85,8 +112,10 @@ async function addEntries(zk: ZooKeeper, path: string, entries: AclEntry[]): Pro
   if (added.length > 0) await zk.setAcl(path, [...acl, ...added], { version: stat.aversion });
 }
 
-function confinementOf(name: string, subtree: string): Rule {
-  return { kind: 'confine', client: clientOf(name), write: [subtree], read: [] };
+/** The inverse of `clientOf`; null for the superuser, and for what cannot be a user. */
+function userOf(client: string): string | null {
+  const name = client.slice(clientOf('').length);
+  return client === clientOf(name) && isUserName(name) && name !== superuser ? name : null;
 }
 
 function clientOf(name: string): string {

@@ -106,6 +106,11 @@ export class BackupAnswers {
         address: run.visitor.address,
         previousFiles,
       });
+      if (replica.state.rules.inForce.hidesZnodes) {
+        log.warn(
+          'the rules are now those of the snapshot, so a removed user may get in. Check meerkat rules, and run meerkat init --update if you have an ensemble folder',
+        );
+      }
     } catch (error) {
       throw failure('SYSTEMERROR', 'Cannot replace the files of the database', error, seeLog);
     }

@@ -1,0 +1,133 @@
+/**
+ * Keeps users out, or confined, after the data or a folder has gone back in time. Their
+ * certificates stay valid, so a removal counts whichever side knows of it.
+ *
+ * A command writes the rule of a user before the record. So if the record has a change and the rule
+ * is missing, an operator has removed the rule. That is reported, but not taken back.
+ */
+import { existsSync } from 'node:fs';
+import type { ZooKeeper } from '@meerkat/client';
+import { shellWord } from '@meerkat/protocol';
+import { commandName } from '../base/invocation.ts';
+import type { StoredManifest } from './ensemble-record.ts';
+import type { InitFolder } from './init-folder.ts';
+import { type Manifest, revisionOf, subtreeOf } from './manifest.ts';
+import { type Access, confine, expel, grant, readAccess } from './user-access.ts';
+
+/** The three places that know of users. */
+interface Sides {
+  /** That of the folder. */
+  readonly own: Manifest;
+  readonly stored: StoredManifest | null;
+  readonly access: Access;
+  /** Whether the ensemble has lost revisions that the folder has. */
+  readonly isAhead: boolean;
+}
+
+/**
+ * Gives the ensemble the rules and ACL entries that it has lost.
+ *
+ * @returns the later manifest, with the users that all sides together show
+ */
+export async function updateUsers(
+  folder: InitFolder,
+  zk: ZooKeeper,
+  stored: StoredManifest | null,
+  print: (line: string) => void,
+): Promise<Manifest> {
+  const own = await folder.readManifest();
+  const lead = revisionOf(own) - revisionOf(stored?.manifest ?? {});
+  const latest = stored !== null && lead < 0 ? stored.manifest : own;
+  if (own.members[0]?.adopted) return latest;
+  const sides = { own, stored, access: await readAccess(zk), isAhead: lead > 0 };
+  const manifest = withAllUsers(latest, sides, (name) => existsSync(folder.user(name)));
+  await repairAccess(zk, manifest, sides, print);
+  for (const line of warnings(folder, manifest, await readAccess(zk))) print(line);
+  return manifest;
+}
+
+function withAllUsers(
+  latest: Manifest,
+  { own, stored, access, isAhead }: Sides,
+  hasDirectory: (name: string) => boolean,
+): Manifest {
+  const known = latest.removed ?? [];
+  const ofEnsemble = stored?.manifest ?? access.admitted;
+  const others = (isAhead || stored === null ? ofEnsemble.users : []).filter(
+    (name) => !own.users.includes(name) && !known.includes(name),
+  );
+  const out = [
+    ...[own, stored?.manifest ?? own].flatMap(removedUsers).filter((name) => !known.includes(name)),
+    // 0.5.0 has listed no removals. They show as a block, or as a user that the folder has dropped.
+    ...access.blocked.filter((name) => ![...latest.users, ...access.admitted.users].includes(name)),
+    ...others.filter(
+      (name) => isAhead && (stored?.manifest.removed === undefined || hasDirectory(name)),
+    ),
+  ];
+  const users = [...latest.users, ...others].filter((name) => !out.includes(name));
+  const subtrees = users.flatMap((name) => {
+    const subtree = subtreeOf(name, others.includes(name) ? ofEnsemble : latest);
+    return subtree === undefined ? [] : [[name, subtree] as const];
+  });
+  return {
+    ...latest,
+    users,
+    ...((latest.subtrees || subtrees.length > 0) && { subtrees: Object.fromEntries(subtrees) }),
+    ...(out.length > 0 && { removed: [...new Set([...known, ...out])] }),
+  };
+}
+
+async function repairAccess(
+  zk: ZooKeeper,
+  manifest: Manifest,
+  { own, stored, access, isAhead }: Sides,
+  print: (line: string) => void,
+): Promise<void> {
+  const { admitted, blocked, confined } = access;
+  const removed = removedUsers(manifest);
+  const recorded = stored === null ? [] : removedUsers(stored.manifest);
+  for (const name of removed) {
+    const isSettled = blocked.includes(name) || recorded.includes(name);
+    if (isSettled && !admitted.users.includes(name)) continue;
+    await expel(zk, name);
+    print(
+      blocked.includes(name)
+        ? `Took the removed user CN=${name} out of the ACL of /.`
+        : `Blocked the removed user CN=${name} again.`,
+    );
+  }
+  for (const name of new Set([...manifest.users, ...own.users])) {
+    if ([admitted.users, removed, blocked].some((names) => names.includes(name))) continue;
+    const isUser = manifest.users.includes(name);
+    const subtree = subtreeOf(name, isUser ? manifest : own);
+    if (subtree !== undefined && !confined.includes(name)) {
+      await confine(zk, name, subtree);
+      print(`Confined CN=${name} to ${subtree} again.`);
+    }
+    // Otherwise an operator has taken the entry away.
+    const isLost = stored?.isRestored || (isAhead && !stored?.manifest.users.includes(name));
+    if (!isUser || !isLost) continue;
+    await grant(zk, { ...manifest, users: [name] });
+    print(`Added CN=${name} to the ACL of / again.`);
+  }
+}
+
+function* warnings(
+  folder: InitFolder,
+  manifest: Manifest,
+  { admitted, blocked, confined }: Access,
+): Generator<string> {
+  for (const name of new Set([...removedUsers(manifest), ...admitted.users])) {
+    if (blocked.includes(name)) continue;
+    const subtree = subtreeOf(name, manifest);
+    if (!manifest.users.includes(name)) {
+      yield `Warning: CN=${name} is not among the users, but no rule blocks it. To keep it out: ${commandName} init --remove-user ${name} ${shellWord(folder.path)}`;
+    } else if (subtree !== undefined && !confined.includes(name)) {
+      yield `Warning: no rule confines CN=${name}. To confine it: ${commandName} rules confine x509:CN=${name} ${shellWord(subtree)}`;
+    }
+  }
+}
+
+function removedUsers({ users, removed = [] }: Manifest): string[] {
+  return removed.filter((name) => !users.includes(name));
+}

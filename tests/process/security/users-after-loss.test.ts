@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { connect, NoAuthError, type ZooKeeper } from '@meerkat/client';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { patienceMs } from '../../harness/until.ts';
+
+/* The user `old` was removed, and `next` added. Each test lets the data or a folder forget that. */
+
+const cwd = temporaryDirectory('users');
+const env = {
+  MEERKAT_CLIENT_CONFIGURATION: join(cwd, 'cluster/clients/admin/client.properties'),
+  XDG_STATE_HOME: cwd,
+};
+const expectedRules = ['block x509:CN=old', 'confine x509:CN=next'];
+const ports: number[] = [];
+let server: RunningProgram | undefined;
+let damageZxid = '';
+
+async function meerkat(line: string): Promise<string> {
+  return (await runMeerkatOk(line.split(' '), { cwd, env: line.startsWith('init') ? {} : env }))
+    .stdout;
+}
+
+function copy(from: string, to: string): void {
+  rmSync(join(cwd, to), { recursive: true, force: true });
+  cpSync(join(cwd, from), join(cwd, to), { recursive: true });
+}
+
+/** Starts the member from a copy of its disk. `folder` is then the latest one. */
+async function start(disk: string, whileStopped?: () => Promise<void>): Promise<void> {
+  await server?.close();
+  copy(disk, 'machine');
+  copy('cluster', 'folder');
+  await whileStopped?.();
+  server = new RunningProgram(['server', 'zoo.cfg'], join(cwd, 'machine'));
+  await server.printed(/serves clients/);
+}
+
+async function as<T>(name: string, action: (zk: ZooKeeper) => Promise<T>): Promise<T> {
+  const [ca, cert] = ['ca.pem', 'client.pem'].map((file) =>
+    readFileSync(join(cwd, 'cluster/clients', name, file), 'utf8'),
+  ) as [string, string];
+  const zk = await connect(`127.0.0.1:${ports[0]}`, {
+    tls: { ca, cert, key: cert },
+    connectTimeoutMs: patienceMs,
+  });
+  return action(zk).finally(() => zk.close());
+}
+
+async function rules(): Promise<string[]> {
+  const { data } = await as('admin', (zk) => zk.getData('/zookeeper/rules/table'));
+  const table = JSON.parse(Buffer.from(data ?? []).toString()) as {
+    rules: { kind: string; client: string }[];
+  };
+  return table.rules.map(({ kind, client }) => `${kind} ${client}`).sort();
+}
+
+async function assertRepaired(): Promise<void> {
+  assert.deepEqual(await rules(), expectedRules);
+  await as('next', async (zk) => {
+    await zk.setData('/next', 'own');
+    await assert.rejects(zk.create('/other'), NoAuthError);
+  });
+}
+
+function manifestOf(folder: string): { users: string[] } {
+  return JSON.parse(readFileSync(join(cwd, folder, 'ensemble.json'), 'utf8')) as {
+    users: string[];
+  };
+}
+
+before(async () => {
+  while (ports.length < 4) ports.push(await freePort());
+  await meerkat(`init --members 127.0.0.1:${ports.join(':')} --user old`);
+  writeFileSync(join(cwd, 'cluster/zk1/zoo.cfg'), 'preAllocSize=64\n', { flag: 'a' });
+  await start('cluster/zk1');
+  await meerkat('init --update');
+  await server?.close();
+  copy('machine', 'old-disk');
+  copy('cluster', 'old-folder');
+  await start('old-disk');
+  const { mzxid } = await as('old', (zk) => zk.setData('/', 'damage'));
+  damageZxid = `0x${mzxid.toString(16)}`;
+  await meerkat('init --remove-user old');
+  await meerkat('init --add-user next=/next');
+  await server?.close();
+  copy('machine', 'disk');
+});
+after(() => server?.close());
+
+test('a restore keeps the rules and the users, also for an older copy of the folder', async () => {
+  await start('disk', async () => {
+    const output = await meerkat(
+      `restore machine/zoo.cfg --source machine/zoo.cfg --before ${damageZxid} --apply`,
+    );
+    assert.match(output, /later rules stay: block "x509:CN=old", confine "x509:CN=next"/);
+  });
+  assert.deepEqual(await rules(), expectedRules);
+  copy('old-folder', 'older');
+  assert.match(await meerkat('init --update older'), /Users: next\./);
+  await assertRepaired();
+  assert.equal(await meerkat('init --update folder'), 'folder is up to date.\n');
+});
+
+test('an undo takes rules back only if it names them', async () => {
+  await start('disk');
+  const stat = await as('admin', (zk) => zk.exists('/zookeeper/rules/table'));
+  const zxid = `0x${stat?.mzxid.toString(16)}`;
+  assert.match(await meerkat(`undo ${zxid} --path /zookeeper/rules`), /change 1/);
+  const { stderr } = await runMeerkat(['undo', zxid, '--apply'], { env });
+  assert.match(stderr, /pass --path \/zookeeper\/rules/);
+  const { mzxid } = await as('admin', (zk) => zk.setData('/', 'more damage'));
+  await meerkat(`undo ${damageZxid}..0x${mzxid.toString(16)} --apply`);
+  assert.deepEqual(await rules(), expectedRules);
+});
+
+test('after an old disk, the folder brings the rules back, but spares a user added since', async () => {
+  await start('old-disk');
+  copy('old-folder', 'older');
+  await meerkat('init --add-user other older');
+  assert.match(await meerkat('init --update folder'), /Blocked the removed user CN=old again/);
+  await assertRepaired();
+  assert.deepEqual(manifestOf('folder').users, ['next', 'other']);
+});
+
+test('a removal counts even if an older copy has got a higher revision', async () => {
+  await start('old-disk');
+  copy('old-folder', 'older');
+  writeFileSync(
+    join(cwd, 'older/ensemble.json'),
+    JSON.stringify({ ...manifestOf('older'), revision: 9 }),
+  );
+  await meerkat('init --add-user other older');
+  await meerkat('init --update folder');
+  assert.deepEqual(await rules(), expectedRules);
+});
+
+test('a folder without a list of removed users repairs the bootstrap data', async () => {
+  await start('old-folder/zk1');
+  writeFileSync(
+    join(cwd, 'folder/ensemble.json'),
+    JSON.stringify({ ...manifestOf('folder'), removed: undefined }),
+  );
+  rmSync(join(cwd, 'folder/clients/old'), { recursive: true });
+  await meerkat('init --update folder');
+  await assertRepaired();
+});
+
+test('rules that an operator has removed stay removed, and the name can be used again', async () => {
+  await start('disk');
+  const clear = () =>
+    as('admin', (zk) => zk.setData('/zookeeper/rules/table', '{"format":1,"rules":[]}'));
+  await clear();
+  const output = await meerkat('init --remove-user old folder');
+  assert.match(output, /CN=old is not among the users.*\n.*no rule confines CN=next/);
+  assert.deepEqual(await rules(), ['block x509:CN=old']);
+  await clear();
+  copy('folder', 'older');
+  await meerkat('init --add-user old folder');
+  assert.match(await meerkat('init --update older'), /Users: next, old\./);
+  assert.deepEqual(await rules(), []);
+});
