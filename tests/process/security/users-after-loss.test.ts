@@ -49,7 +49,11 @@ async function as<T>(name: string, action: (zk: ZooKeeper) => Promise<T>): Promi
     tls: { ca, cert, key: cert },
     connectTimeoutMs: patienceMs,
   });
-  return action(zk).finally(() => zk.close());
+  try {
+    return await action(zk);
+  } finally {
+    await zk.close();
+  }
 }
 
 async function rules(): Promise<string[]> {

@@ -83,7 +83,7 @@ function publicPart(text: string): string {
     revision,
     values: Object.fromEntries(Object.entries(values ?? {}).filter((each) => isPublic(...each))),
     replaced: Array.isArray(replaced)
-      ? replaced.filter((each) => isPublic(each?.[1], each?.[2]))
+      ? replaced.filter((each: unknown[] | null) => isPublic(each?.[1], each?.[2]))
       : [],
   };
   if (`${JSON.stringify(fields)}\n` === text) return text;
