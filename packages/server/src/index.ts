@@ -1,10 +1,4 @@
 export type { AuthClient, AuthProvider } from '@meerkat/engine';
-export {
-  readMemberSettings,
-  settingsPaths,
-  settingsTextOf,
-  writeMemberSettings,
-} from './admin/record/settings-znodes.ts';
 export { changeRules, readRules, withRule } from './admin/rules/change-rules.ts';
 export { renderConfigurationPage } from './configuration/configuration-page.ts';
 export { ConfigurationError } from './configuration/settings/configuration-error.ts';

@@ -11,8 +11,8 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { parseQuorumConfig, type QuorumConfig, recordPath } from '@meerkat/engine';
-import { readMemberSettings, writeMemberSettings } from '@meerkat/server';
 import { settingsPath } from '@meerkat/server/members';
+import { readMemberSettings, writeMemberSettings } from '@meerkat/server/record';
 import { memberChangeLimits } from '../base/limits.ts';
 import { parseHosts } from '../connection/dial.ts';
 import { dialPort } from '../connection/dial-port.ts';

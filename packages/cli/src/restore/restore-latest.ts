@@ -1,6 +1,7 @@
 import { ArchiveError, RestoredLine, resolvePoint, subtreeAt } from '@meerkat/archive';
 import { isVoter, readCurrentEpoch, versionDirectory } from '@meerkat/engine';
-import { NodeDisk, readConfigurationFile, settingsPaths, settingsTextOf } from '@meerkat/server';
+import { NodeDisk, readConfigurationFile } from '@meerkat/server';
+import { settingsPaths, settingsTextOf } from '@meerkat/server/record';
 import { poll } from '../base/poll.ts';
 import { printLine } from '../base/run-operation.ts';
 import {

@@ -12,7 +12,7 @@ const packages = ['client', 'testing', 'server'];
  * cover.
  */
 const internalEntries = [
-  ...['kit', 'members', 'offline', 'static'].map((name) => `@meerkat/server/${name}`),
+  ...['kit', 'members', 'offline', 'record', 'static'].map((name) => `@meerkat/server/${name}`),
   '@meerkat/testing/hooks',
 ];
 
