@@ -1,7 +1,7 @@
 #!/bin/bash
 # Stands in for systemctl on the machines of the journey. It runs the ExecStart of the real units in
-# /etc/systemd/system or $UNITS with their variables, from /, and keeps process ids, logs and marks
-# of enabled units in $RUN. It neither confines nor restarts them.
+# /etc/systemd/system or $UNITS as their user, with their variables, from /, and keeps process ids,
+# logs and marks of enabled units in $RUN. It neither confines nor restarts them.
 set -eu
 verb=$1
 unit=${*: -1}
@@ -19,11 +19,15 @@ start() (
     case $key in
       Environment) declare "$value" ;;
       EnvironmentFile) [[ $value == -* && ! -e ${value#-} ]] || . "${value#-}" ;;
+      User) user=$value ;;
+      Group) group=$value ;;
       ExecStart) command=${value/#\/usr\/bin\/meerkat/meerkat} ;;
     esac
   done <"$file"
   cd /
-  setsid bash -c "exec $command" </dev/null >>"$RUN/$unit.log" 2>&1 &
+  umask 022
+  setsid setpriv --reuid "$user" --regid "$group" --init-groups bash -c "exec $command" \
+    </dev/null >>"$RUN/$unit.log" 2>&1 &
   echo $! >"$RUN/$unit.pid"
 )
 
@@ -35,7 +39,7 @@ stop() {
 
 case $verb in
   daemon-reload) ;;
-  show) [[ ! -e $file ]] || echo "$file" ;;
+  show) [[ ! -e $file || $2 != --property=FragmentPath ]] || echo "$file" ;;
   is-active) is_active ;;
   enable) cp "$file" "$RUN/$unit.enabled" ;;
   disable) rm "$RUN/$unit.enabled" ;;

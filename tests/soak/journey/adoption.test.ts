@@ -11,10 +11,11 @@ import { hasPackage, type Machines, operator } from '../../support/journey/machi
 const ids = [1, 2, 3];
 const unit = join(repositoryRoot, 'deploy/systemd/meerkat.service');
 const zooCfg = '/etc/zookeeper/conf/zoo.cfg';
+const handOver = 'chown -R zookeeper: /etc/zookeeper /var/lib/zookeeper';
 
 peerTest(
   'an ensemble of ZooKeeper is migrated and adopted, and gets a backup, a new member and an undo',
-  ['network-namespaces', 'curl', 'bash', 'java', 'zookeeper.jar'],
+  ['network-namespaces', 'util-linux', 'curl', 'bash', 'java', 'zookeeper.jar'],
   async (t) => {
     const journey = new Journey([...ids, 4]);
     const { machines } = journey;
@@ -43,7 +44,7 @@ peerTest(
         const configure = `mkdir -p /etc/default; echo ZOOCFG=${zooCfg} >/etc/default/meerkat`;
         // A machine without the package gets a unit of the operator.
         if (!hasPackage(id)) cpSync(unit, machines.path(id, 'etc/systemd/system/meerkat.service'));
-        await machines.run(id, `${configure}; systemctl enable --now meerkat`);
+        await machines.run(id, `${configure}; ${handOver}; systemctl enable --now meerkat`);
         for (const each of ids) await untilServing(machines, each, /Mode:/);
       }
     });

@@ -8,7 +8,7 @@ import { Machines } from '../../support/journey/machines.ts';
 
 peerTest(
   'root restores and examines a member whose encrypted store is in S3, without its variables',
-  ['network-namespaces', 'bash'],
+  ['network-namespaces', 'util-linux', 'bash'],
   async (t) => {
     const machines = new Machines([1]);
     t.after(machines.close);

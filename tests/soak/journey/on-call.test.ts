@@ -8,7 +8,7 @@ const ids = [1, 2, 3];
 
 peerTest(
   'the commands of the guides for users, busy clients and lost data work with an encrypted backup',
-  ['network-namespaces', 'bash', 'openssl'],
+  ['network-namespaces', 'util-linux', 'bash', 'openssl'],
   async (t) => {
     const journey = new Journey(ids);
     t.after(journey.machines.close);

@@ -4,7 +4,7 @@ import { Journey, onCallHeadings } from '../../support/journey/journey.ts';
 
 peerTest(
   'the commands of the guides work from set-up to recovery, and lose no write',
-  ['network-namespaces', 'curl', 'bash'],
+  ['network-namespaces', 'util-linux', 'curl', 'bash'],
   async (t) => {
     const journey = new Journey([1, 2, 3, 4, 5, 6, 7]);
     t.after(journey.machines.close);

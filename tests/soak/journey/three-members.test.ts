@@ -3,7 +3,7 @@ import { Journey } from '../../support/journey/journey.ts';
 
 peerTest(
   'an ensemble is set up, watched, backed up and restarted as the guides say',
-  ['network-namespaces', 'curl', 'bash'],
+  ['network-namespaces', 'util-linux', 'curl', 'bash'],
   async (t) => {
     const journey = new Journey([1, 2, 3]);
     t.after(journey.machines.close);

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
+import { shellWord } from '@meerkat/protocol';
 import { NamespaceNetwork } from '../../chaos/namespace-network.ts';
 import { type ProgramResult, runProgram, track } from '../../harness/child-processes.ts';
 import {
@@ -33,8 +36,8 @@ export function hasPackage(id: number): boolean {
 
 /**
  * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt` on another file
- * system. They know each other as `zk<id>.example`. The user `zookeeper` is another name of root,
- * who can read the clone.
+ * system. They know each other as `zk<id>.example`. Scripts run as root, with a private home and
+ * umask. Services run as the user `zookeeper`, which has no privileges.
  */
 export class Machines {
   readonly #root = temporaryDirectory('journey');
@@ -51,17 +54,18 @@ export class Machines {
     const files = {
       'etc/hosts': `127.0.0.1 localhost\n${hosts}`,
       'etc/nsswitch.conf': 'hosts: files\n',
-      'etc/passwd': 'root:x:0:0::/:/bin/sh\nzookeeper:x:0:0::/:/bin/sh\n',
-      'etc/group': 'root:x:0:\n',
+      'etc/passwd': 'root:x:0:0::/:/bin/sh\nzookeeper:x:970:970::/:/bin/sh\n',
+      'etc/group': 'root:x:0:\nzookeeper:x:970:\n',
       'bin/meerkat': `#!/bin/sh\nexec "${process.execPath}" "${meerkatPath}" "$@"\n`,
-      'bin/sudo': '#!/bin/sh\nshift 2\nexec "$@"\n',
       'bin/systemctl': readFileSync(join(programsDirectory, 'systemctl.sh'), 'utf8'),
     };
     mkdirSync(join(this.#shared, 'backup'), { recursive: true });
+    for (const path of [this.#root, this.#shared]) chmodSync(path, 0o755);
     for (const id of this.#ids) {
       for (const name of ['home', 'run', 'var/lib']) {
         mkdirSync(this.path(id, name), { recursive: true });
       }
+      chmodSync(this.path(id, 'home'), 0o700);
       for (const [name, text] of Object.entries(files)) {
         mkdirSync(dirname(this.path(id, name)), { recursive: true });
         writeFileSync(this.path(id, name), text, { mode: 0o755 });
@@ -121,8 +125,9 @@ export class Machines {
       UNITS: hasPackage(id) ? join(repositoryRoot, 'deploy/systemd') : '/nonexistent',
       ...env,
     };
-    const enter = `mount --bind "$3" /mnt && mount --bind "$1/var/lib" /var/lib &&
-      mount --bind "$1/etc" /etc && cd "$HOME" && exec bash -ec "$2"`;
+    const enter = `${exposing([repositoryRoot, process.execPath, this.#root])}
+      mount --bind "$3" /mnt && mount --bind "$1/var/lib" /var/lib &&
+      mount --bind "$1/etc" /etc && cd "$HOME" && umask 077 && exec bash -ec "$2"`;
     const { launcher = [] } = this.#network.addressOf(id);
     const assignments = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
     const root = this.path(id, '');
@@ -132,7 +137,7 @@ export class Machines {
       '-i',
       ...assignments,
       'sh',
-      '-c',
+      '-ec',
       enter,
       'sh',
       root,
@@ -147,4 +152,30 @@ export class Machines {
     const tail = (name: string) => readFileSync(join(folder, name), 'utf8').slice(-3000);
     return names.map((name) => `\n--- ${name}\n${tail(name)}`).join('');
   }
+}
+
+/**
+ * Returns a script that lets all users reach paths below a private directory, such as a clone in
+ * /root. In its mount namespace, it covers that directory with one that has only these paths.
+ */
+function exposing(paths: readonly string[]): string {
+  const closed = new Set(paths.flatMap((path) => privateAncestorOf(path) ?? []));
+  const scripts = [...closed].map((directory) => {
+    const inside = paths.filter((path) => path.startsWith(`${directory}/`));
+    const mounts = inside.map((path) => {
+      const kept = statSync(path).isDirectory() ? path : dirname(path);
+      const [from, to] = [`./${relative(directory, kept)}`, kept].map(shellWord);
+      return `mkdir -p ${to}; mount --no-canonicalize --bind ${from} ${to}`;
+    });
+    const word = shellWord(directory);
+    return [`cd ${word}; mount -t tmpfs -o mode=755 none ${word}`, ...mounts].join('\n');
+  });
+  return scripts.join('\n');
+}
+
+/** The outermost one. */
+function privateAncestorOf(path: string): string | null {
+  const parent = dirname(path);
+  if (parent === path) return null;
+  return privateAncestorOf(parent) ?? ((statSync(parent).mode & 0o001) === 0 ? parent : null);
 }
