@@ -53,9 +53,10 @@ function init(): Command {
       ).conflicts(['packing', 'onlyFrom']),
     )
     .action((place: string, options: InitOptions) =>
-      runOperation({ ...options, member: place }, async () =>
-        (await import('./init-backup.ts')).initBackup(place, options),
-      ),
+      runOperation({ ...options, member: place }, async () => {
+        const { asArchiver, initBackup } = await import('./init-backup.ts');
+        await asArchiver(place, options, () => initBackup(place, options));
+      }),
     );
 }
 
@@ -65,9 +66,10 @@ function join(): Command {
     .argument('<member>', memberHelp)
     .option('--new-line', 'make the history of this member the latest one in the store')
     .action((place: string, options: JoinOptions) =>
-      runOperation({ ...options, member: place }, async () =>
-        (await import('./init-backup.ts')).joinBackup(place, options),
-      ),
+      runOperation({ ...options, member: place }, async () => {
+        const { asArchiver, joinBackup } = await import('./init-backup.ts');
+        await asArchiver(place, options, () => joinBackup(place, options));
+      }),
     );
 }
 
@@ -100,9 +102,10 @@ function now(): Command {
     .argument('[member]', memberHelp)
     .option('--source <member>', 'the same as the argument')
     .action((place: string | undefined, options: NowOptions) =>
-      runOperation({ ...options, member: place ?? options.source }, async () =>
-        (await import('./init-backup.ts')).backUpNow(place, options),
-      ),
+      runOperation({ ...options, member: place ?? options.source }, async () => {
+        const { asArchiver, backUpNow } = await import('./init-backup.ts');
+        await asArchiver(place ?? options.source, options, () => backUpNow(place, options));
+      }),
     );
 }
 

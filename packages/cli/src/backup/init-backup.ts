@@ -26,6 +26,7 @@ import { counterOf } from '@meerkat/protocol';
 import { commandLine } from '../base/command-line.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
+import { asService } from '../service/as-service.ts';
 import { openCodec, openRepository } from '../source/open-repository.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
@@ -48,6 +49,20 @@ export interface InitOptions extends JoinOptions {
 /** The options of `backup now`. */
 export interface NowOptions extends JoinOptions {
   readonly source?: string;
+}
+
+/**
+ * Lets root use the `backup.store` of the service as its archiver does, which could not use files
+ * of root. With a store, key or identity of its own, the command keeps its user.
+ */
+export function asArchiver(
+  place: string | undefined,
+  { store, keyFile, clientConfiguration }: JoinOptions,
+  action: () => Promise<void>,
+): Promise<void> {
+  const configured = place ? new LocalMember(place).configured : null;
+  const isSameStore = configured !== null && (store ?? configured.store) === configured.store;
+  return isSameStore && !keyFile && !clientConfiguration ? asService(place, action) : action();
 }
 
 /** Creates a repository, or a new line in one. The server need not be running. */

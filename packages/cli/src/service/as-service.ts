@@ -18,5 +18,11 @@ export function asService<T>(
   for (const [, name = '', , value] of text.matchAll(/^\s*(\w+)\s*=\s*(["']?)(.*?)\2\s*$/gm)) {
     process.env[name] ??= value;
   }
-  return asUser(user, action);
+  return asUser(user, action).catch((error: unknown) => {
+    if (!(error instanceof Error) || !error.message.includes('EACCES')) throw error;
+    throw new Error(
+      `${error.message}\nFor ${file}, this command acts as the user of the service, which has the id ${user.uid}. Put the file where that user can reach it`,
+      { cause: error },
+    );
+  });
 }

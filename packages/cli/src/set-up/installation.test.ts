@@ -53,6 +53,14 @@ class Machine {
     return [...changedFiles, ...changedKeys];
   }
 
+  /** Prepares a restore of these members, without access to the directory. */
+  restore(...lines: string[]): Promise<void> {
+    const directory = this.copy('of-root');
+    const installation = new Installation(this.path(), readMemberDirectory(directory));
+    fs.rmSync(directory, { recursive: true });
+    return installation.takeRestoredMembers(parseQuorumConfig(lines.join('\n')));
+  }
+
   /** Leaves the files of a server that has served, and whose members are now 1 and 7. */
   serve(): void {
     fs.writeFileSync(this.path('data/version-2/currentEpoch'), '3');
@@ -214,18 +222,30 @@ test('a client port changes with zoo.cfg, unless the line of the member has it',
 
 test('a restore needs the voters, groups and weights of the backup', async (t) => {
   const machine = await Machine.create(t);
-  const installation = new Installation(
-    machine.path(),
-    readMemberDirectory(machine.folder.member(1)),
-  );
-  const compare = (...more: string[]) => {
-    const lines = ['server.1=zk1:2888:3888', 'server.2=zk2:2888:3888', ...more];
-    installation.compareRestoredMembers(parseQuorumConfig(lines.join('\n')));
-  };
+  await machine.setUp();
   const third = 'server.3=zk3:2888:3888';
-  compare(third, 'server.4=zk4:2888:3888:observer');
-  assert.throws(compare, /other voters than the backup.*\nserver.1=.*\nserver.2=.*$/);
-  assert.throws(() => compare(third, 'group.1=1:2:3'), /\ngroup.1=1:2:3\n/);
+  const compare = (...more: string[]) =>
+    machine.restore('server.1=zk1:2888:3888', 'server.2=zk2:2888:3888', ...more);
+  await compare(third, 'server.4=zk4:2888:3888:observer');
+  await assert.rejects(compare(), /other voters than the backup.*\nserver.1=.*\nserver.2=.*$/);
+  await assert.rejects(compare(third, 'group.1=1:2:3'), /\ngroup.1=1:2:3\n/);
+});
+
+test('a restore takes the observers and client ports of the backup', async (t) => {
+  const machine = await Machine.create(t);
+  fs.appendFileSync(
+    machine.folder.member(1, 'zoo.cfg'),
+    'server.1=zk1:2888:3888;2181;2281\nclientPort=2181\nserver.4=zk4:2888:3888:observer\n',
+  );
+  await machine.setUp();
+  const linesAt = (host: string) =>
+    [1, 2, 3].map((id) => `server.${id}=${host}${id}:2888:3888;;2282`);
+  await machine.restore(...linesAt('elsewhere'), 'version=100000007');
+  await machine.restore(...linesAt('zk'), 'version=0');
+  assert.deepEqual(machine.memberIds, [1, 2, 3, 4]);
+  await machine.restore(...linesAt('zk'), 'server.5=zk5:2888:3888:observer', 'version=100000007');
+  const { port, secure } = readConfigurationFile(machine.path('zoo.cfg')).config.listener;
+  assert.deepEqual([machine.memberIds, port, secure?.port], [[1, 2, 3, 5], null, 2282]);
 });
 
 test('an adopted directory has its own id, also beside the data of another member', async (t) => {

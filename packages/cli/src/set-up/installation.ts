@@ -30,12 +30,8 @@ import {
   writeRevision,
 } from '../init/settings-record.ts';
 import type { MemberDirectory } from './member-directory.ts';
-import {
-  type Consent,
-  changeLines,
-  refusalOfMembers,
-  refusalOfSettings,
-} from './settings-change.ts';
+import { membersOf, refusalOfMembers, withStoredMembers } from './restored-members.ts';
+import { type Consent, changeLines, refusalOfSettings } from './settings-change.ts';
 
 /** The zoo.cfg of the last set-up. It tells changes on the machine from those in the directory. */
 const lastName = 'zoo.cfg.set-up';
@@ -105,11 +101,20 @@ export class Installation {
     await this.writeRecord();
   }
 
-  /** @throws Error when the backup has other voters than this member */
-  compareRestoredMembers(stored: QuorumConfig): void {
-    const dynamicFile = valuesOf(this.#installed()).get('dynamicConfigFile');
-    const file = dynamicFile ? this.#path(dynamicFile) : join(this.#source.path, 'zoo.cfg');
-    this.#refuse(refusalOfMembers(file, stored));
+  /**
+   * Gives the installed zoo.cfg the members of the backup. It reads only installed files, since the
+   * user of the service has no access to the directory.
+   *
+   * @throws Error when the backup has other voters than this member
+   */
+  async takeRestoredMembers(stored: QuorumConfig): Promise<void> {
+    const settings = this.#settings('zoo.cfg');
+    const dynamicFile = valuesOf(settings).get('dynamicConfigFile');
+    const own = membersOf(dynamicFile ? this.#settings(dynamicFile) : settings);
+    const origin = dynamicFile ? this.#path(dynamicFile) : join(this.#source.path, 'zoo.cfg');
+    this.#refuse(refusalOfMembers(origin, own, stored));
+    const next = withStoredMembers(this.#source.id, settings, own, stored);
+    if (next !== null) await writeSettings(this.#path('zoo.cfg'), next);
   }
 
   /** Whether this member has run or been set up here before. */

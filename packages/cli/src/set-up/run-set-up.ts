@@ -154,7 +154,7 @@ async function restore(
   const { restoreLatest, storedTexts } = await import('../restore/restore-latest.ts');
   if (!installation.hasJoined) {
     const [members, settings] = await storedTexts(zooCfg, id);
-    if (members) installation.compareRestoredMembers(parseQuorumConfig(members));
+    if (members) await installation.takeRestoredMembers(parseQuorumConfig(members));
     if (settings)
       await installation.compareRestored(parseRevision(settings, settingsPath(id)), options);
   }

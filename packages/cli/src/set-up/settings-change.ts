@@ -1,5 +1,4 @@
-import { formatQuorumConfig, type QuorumConfig, quorumConfigOf, votersOf } from '@meerkat/engine';
-import { readSettings, type Setting, valuesOf } from '../init/settings-file.ts';
+import { type Setting, valuesOf } from '../init/settings-file.ts';
 import {
   isMembersKey,
   outdatedKeys,
@@ -50,26 +49,6 @@ export function refusalOfSettings(
   }
   if (removed.length === 0) return null;
   return `its zoo.cfg lacks keys that this member has. Nothing was written.\n${changes}\nCorrect it. To remove them on purpose, pass --remove ${keys.join()}`;
-}
-
-/** Returns why a restore must not begin with the voters in a file; null if it may. */
-export function refusalOfMembers(file: string, stored: QuorumConfig): string | null {
-  const own = quorumConfigOf(
-    new Map(
-      [...valuesOf(readSettings(file))].filter(([key]) => /^(server|group|weight)\./.test(key)),
-    ),
-  );
-  const linesOf = (config: QuorumConfig) => formatQuorumConfig(config).split('\n').slice(0, -1);
-  // Addresses are checked by the restore itself.
-  const votesOf = (config: QuorumConfig): string =>
-    [
-      ...votersOf(config).map(String),
-      ...linesOf(config).filter((line) => !line.startsWith('server.')),
-    ]
-      .sort()
-      .join();
-  if (votesOf(own) === votesOf(stored)) return null;
-  return `${file} has other voters than the backup. Nothing was restored. Put these lines into it, in place of its members:\n${linesOf(stored).join('\n')}`;
 }
 
 /** Returns a line with the old and the new value of each key. */
