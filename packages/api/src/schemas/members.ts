@@ -95,6 +95,12 @@ export const ClusterMember = Type.Object({
   isJoining: Type.Optional(
     Type.Boolean({ description: 'True if `meerkat member` has not finished adding it' }),
   ),
+  isHiddenFromCurator: Type.Optional(
+    Type.Boolean({
+      description:
+        'True if Curator takes its servers from the server.N lines, and finds no usable address in that of this member',
+    }),
+  ),
   sync: Type.Optional(
     Type.Object(
       {

@@ -196,11 +196,10 @@ export function newMembers(
   const { adopted, clientPort, quorumPort, electionPort, adminPort = 8080 } = first;
   if (adopted === undefined) return parseMembers(text, others, id, subject);
   const ports = { clientPort, quorumPort, electionPort, adminPort };
-  const model = readSettings(folder.member(first.id, 'zoo.cfg'));
   return parseMembers(text, others, id, subject, ports).map((member) => ({
     ...member,
     adopted,
-    clientPart: clientPartLike(first, model, member),
+    clientPart: clientPartLike(first, member),
   }));
 }
 

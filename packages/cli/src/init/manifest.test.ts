@@ -10,20 +10,19 @@ import {
   parseMembers,
 } from './manifest.ts';
 import { clientPartLike, memberLine } from './member-files.ts';
-import { parseSettings } from './settings-file.ts';
 
 test('adopted members keep their client addresses, and a new one gets the same kinds', () => {
   const [added] = parseMembers('b:2181:2888:3888') as [Member];
   const like = { clientPort: 2181, adminPort: 8080, adopted: 'plain' } as const;
-  for (const [part, keys, expected] of [
-    [';a:2181', '', ';b:2181'],
-    [';[0:0:0:0:0:0:0:1]:2181;a:2281', '', ';[0:0:0:0:0:0:0:1]:2181;b:2281'],
-    ['', 'clientPort=2181\nclientPortAddress=10.0.0.1', ';b:2181'],
-    ['', 'secureClientPort=2281', ';;0.0.0.0:2281'],
+  for (const [part, expected] of [
+    [';a:2181', ';b:2181'],
+    [';[0:0:0:0:0:0:0:1]:2181;a:2281', ';[0:0:0:0:0:0:0:1]:2181;b:2281'],
+    [';;0.0.0.0:2281', ';;0.0.0.0:2281'],
+    ['', ''],
   ] as const) {
     const member = memberOfLine(parseMember(1, `a:2888:3888${part}`), like) as Member;
     assert.equal(memberLine(member), `a:2888:3888${part}`);
-    assert.equal(clientPartLike(member, parseSettings(keys), added), expected);
+    assert.equal(clientPartLike(member, added), expected);
   }
 });
 

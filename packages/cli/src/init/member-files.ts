@@ -185,16 +185,11 @@ export function memberLine(member: Member): string {
 }
 
 /**
- * Returns the `clientPart` of a new member of an adopted ensemble. It listens on its own host where
- * the model does. A reconfiguration needs the ports in the line, also if the model has only keys.
+ * Returns the `clientPart` of a new member. It listens on its own host where the model does, and
+ * has no port in its line if the model has none: see `member/client-addresses.ts`.
  */
-export function clientPartLike(model: Member, settings: readonly Setting[], own: Member): string {
-  const values = valuesOf(settings);
-  const inKeys = ['clientPort', 'secureClientPort'].map((key) => {
-    const [host, port] = [values.get(`${key}Address`) || '0.0.0.0', values.get(key)];
-    return port ? `;${formatAddress(host, Number(port))}` : ';';
-  });
-  return (model.clientPart || inKeys.join('').replace(/;$/, '')).replace(
+export function clientPartLike(model: Member, own: Member): string {
+  return (model.clientPart ?? '').replace(
     /\[?([^;\]]+)\]?:(\d+)/g,
     (_, host: string, port: string) =>
       formatAddress(

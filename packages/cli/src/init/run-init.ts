@@ -6,7 +6,7 @@ import { ConfigurationError } from '@meerkat/server/offline';
 import { CliError } from '@meerkat/shell';
 import { commandName } from '../base/invocation.ts';
 import { adoptEnsemble } from './adopt-ensemble.ts';
-import { addressAdvice, setUpAdvice, tierAdvice } from './advice.ts';
+import { additionAdvice, addressAdvice, setUpAdvice, tierAdvice } from './advice.ts';
 import {
   addMembers,
   addUsers,
@@ -30,7 +30,6 @@ import {
   subtreeOf,
   superuser,
 } from './manifest.ts';
-import { memberLine } from './member-files.ts';
 import { settingOf } from './settings-file.ts';
 import { sharedHostWarnings } from './shared-hosts.ts';
 import { publishFolder, updateFolder } from './update-folder.ts';
@@ -257,7 +256,7 @@ async function grow(folder: InitFolder, text: string, options: InitOptions): Pro
   for (const member of added) {
     print(`Created ${folder.member(member.id)}: ${setUpAdvice(member)}`);
     print('Then add it to the ensemble, and wait until it follows:');
-    print(`  ${reconfig} -add ${shellWord(`${member.id}=${memberLine(member)}`)}`);
+    print(`  ${additionAdvice(folder.path, member, reconfig)}`);
   }
   print(addressAdvice);
 }

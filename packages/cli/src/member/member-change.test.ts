@@ -12,11 +12,13 @@ import {
   votersOf,
 } from '@meerkat/engine';
 import { readConfigurationFile } from '@meerkat/server/offline';
+import { additionAdvice } from '../init/advice.ts';
 import { addMembers, removeMember } from '../init/change-ensemble.ts';
 import { createEnsemble } from '../init/create-ensemble.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { parseMembers } from '../init/manifest.ts';
 import { settingOf } from '../init/settings-file.ts';
+import { adoptedFolder } from '../testing/adopted-folder.ts';
 import { MemberChange } from './member-change.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
 
@@ -52,12 +54,17 @@ class Ensemble implements RunningEnsemble {
     return new Set([...this.current.members.keys()].filter((id) => !this.down.has(id)));
   }
 
-  async reconfig({ joining = [], leaving = [], fromConfig }: Reconfiguration): Promise<void> {
+  async reconfig({
+    joining = [],
+    leaving = [],
+    newMembers,
+    fromConfig,
+  }: Reconfiguration): Promise<void> {
     this.onStep();
     const request = {
       joiningServers: [joining].flat().join(),
       leavingServers: [leaving].flat().join(),
-      newMembers: null,
+      newMembers: newMembers === undefined ? null : [newMembers].flat().join(),
       curConfigId: Number(fromConfig),
     };
     const options = { standaloneEnabled: false, multiAddressEnabled: false };
@@ -85,7 +92,20 @@ class Ensemble implements RunningEnsemble {
         voters,
       );
     }
-    assert.equal(this.serversOf('admin'), members.map(({ host }) => `${host}:2281`).join());
+    const port = members[0]?.adopted ? 2181 : 2281;
+    assert.equal(this.serversOf('admin'), members.map(({ host }) => `${host}:${port}`).join());
+  }
+
+  /** The plain client address in each line. */
+  get addresses(): (string | null)[] {
+    return [...this.current.members.values()].map(
+      ({ client }) => client && `${client.host}:${client.port}`,
+    );
+  }
+
+  /** Changes lines as an operator would. */
+  setLines(...joining: string[]): Promise<void> {
+    return this.reconfig({ joining, fromConfig: -1n });
   }
 
   serversOf(user: string): string | undefined {
@@ -102,7 +122,12 @@ async function resolve(host: string): Promise<string[]> {
 }
 
 function keptConfig(folder: InitFolder, id: number): QuorumConfig {
-  const { ensemble } = readConfigurationFile(folder.member(id, 'zoo.cfg')).config.replica;
+  const { ensemble } = readConfigurationFile(
+    folder.member(id, 'zoo.cfg'),
+    {},
+    {},
+    folder.member(id, 'data'),
+  ).config.replica;
   return ensemble?.members ?? assert.fail();
 }
 
@@ -325,4 +350,60 @@ test('an id that a command with another copy of the folder has taken is not prom
   const change = new MemberChange({ folder, ensemble, resolve, print, days: 30, waitMs: 0 });
   await assert.rejects(change.add('zk4', false), /the ensemble has member 4 at zk5/);
   assert.equal(isVoter(ensemble.current, 4), false);
+});
+
+test('lines without client addresses get none at any step of a change', async (t) => {
+  const ensemble = new Ensemble((await adoptedFolder(t)).folder);
+  const { change, folder } = ensemble;
+  ensemble.onStep = () => assert.deepEqual(ensemble.addresses.filter(Boolean), []);
+  ensemble.down.add(4);
+  await assert.rejects(change.add('zk4', false), /has not caught up yet/);
+  await change.remove(4);
+  await change.replace(1, 'zk5');
+  await change.add('zk6', true);
+  const [offline = assert.fail()] = await addMembers(folder, 'zk7', 30);
+  assert.match(additionAdvice('f', offline, ''), / member add zk7:2181:2888:3888 --folder f$/);
+  await change.add('zk7:2181:2888:3888', false);
+  await ensemble.assertMembers([2, 3, 5, 7], [6]);
+});
+
+test('a new member gets a client address if reconfig has given one to all others', async (t) => {
+  const adopted = new Ensemble((await adoptedFolder(t)).folder);
+  for (const [ensemble, tls] of [
+    [adopted, ''],
+    [await created(t), ';2281'],
+  ] as const) {
+    await ensemble.setLines(...[1, 2, 3].map((id) => `${id}=zk${id}:2888:3888;zk${id}:2181${tls}`));
+    ensemble.onStep = () => assert.ok(ensemble.addresses.every(Boolean));
+    await ensemble.change.replace(1, 'zk4');
+    assert.deepEqual(ensemble.addresses, ['zk2:2181', 'zk3:2181', 'zk4:2181']);
+  }
+});
+
+test('if only some lines have client addresses, a change first adds those in use', async (t) => {
+  const changes: ((change: MemberChange) => Promise<void>)[] = [
+    (change) => change.add('zk4', false),
+    (change) => change.add('zk5', true),
+    (change) => change.remove(4),
+  ];
+  for (const run of changes) {
+    const ensemble = new Ensemble((await adoptedFolder(t, 'clientPortAddress=zk1')).folder);
+    await ensemble.change.add('zk4', false);
+    await ensemble.setLines('4=zk4:2888:3888;zk4:2181');
+    fs.appendFileSync(ensemble.folder.member(2, 'zoo.cfg'), 'clientPortAddress=0.0.0.0\n');
+    await run(ensemble.change);
+    assert.deepEqual(
+      ensemble.addresses,
+      [...ensemble.current.members.keys()].map((id) => `zk${id}:2181`),
+    );
+  }
+});
+
+test('no member gets a plain port, or leaves loopback, because one line has an address', async (t) => {
+  const local = new Ensemble((await adoptedFolder(t, 'clientPortAddress=127.0.0.1')).folder);
+  for (const ensemble of [local, await created(t)]) {
+    await ensemble.setLines('3=zk3:2888:3888;2181;2281');
+    await ensemble.change.add('zk4', false);
+    assert.deepEqual(ensemble.addresses, [null, null, '0.0.0.0:2181', null]);
+  }
 });

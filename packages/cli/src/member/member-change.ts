@@ -12,8 +12,8 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Reconfiguration, ZooKeeperError } from '@meerkat/client';
-import { isVoter, type QuorumConfig } from '@meerkat/engine';
+import { ZooKeeperError } from '@meerkat/client';
+import { isVoter, parseMember, type QuorumConfig } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
@@ -22,6 +22,7 @@ import { memberWriter, newMembers, setMembers } from '../init/change-ensemble.ts
 import type { InitFolder } from '../init/init-folder.ts';
 import { hasPorts, isSameHost, type Member, parseMembers } from '../init/manifest.ts';
 import { memberLine } from '../init/member-files.ts';
+import { completionOf, type LineChange, requestOf, withAddressesLike } from './client-addresses.ts';
 import {
   checkAddress,
   checkManifest,
@@ -70,6 +71,7 @@ export class MemberChange {
     const state = await this.#read();
     const known = findMember(state.members, host);
     if (known?.stage === 'joined' && (known.isObserver ?? false) === isObserver) {
+      await this.#completeLines();
       return this.#finish(known);
     }
     await this.#join(state, host, isObserver);
@@ -89,7 +91,7 @@ export class MemberChange {
       if (!config.members.has(id)) return null;
       if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
       if (!isForced) checkRemoval(id, config, state.members, await this.#serving(config));
-      return { leaving: `${id}` };
+      return { leaving: id };
     }, id);
     await this.#finish(undefined, id);
   }
@@ -118,29 +120,36 @@ export class MemberChange {
     const { folder, ensemble, print } = this.#context;
     requireMajorities(state.config);
     const known = findMember(state.members, host);
-    const member = known?.stage === 'joining' ? known : await this.#newMember(state, host, known);
-    const { id } = member;
+    const added = known?.stage === 'joining' ? known : await this.#newMember(state, host, known);
+    const { id } = added;
+    const model = state.members.find((each) => each.id === folder.modelId(state)) ?? added;
+    const member = state.config.members.has(id)
+      ? added
+      : withAddressesLike(model, state.config, added);
     const serving = await ensemble.serving(state.config);
     if (!isObserver) checkQuorum(state.config, serving, { promoted: id, leaving });
     await this.#writeDirectory(
       member,
-      member === known ? state.members : [...state.members, member],
+      added === known
+        ? state.members.with(state.members.indexOf(known), member)
+        : [...state.members, member],
     );
     await this.#reconfigure(
-      async ({ members }) => (members.has(id) ? null : { joining: `${id}=${memberLine(member)}` }),
+      async ({ members }) =>
+        members.has(id) ? null : { joining: [parseMember(id, memberLine(member))] },
       leaving,
     );
     print(`Member ${id} (${member.host}) is in the ensemble as an observer.`);
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
     await this.#untilCaughtUp(id);
-    const voter = `${id}=${memberLine({ ...member, isObserver: false })}`;
     await this.#reconfigure(async (config) => {
-      if (!config.members.has(id)) throw new Error(`Cannot add member ${id}: it has been removed`);
+      const line = config.members.get(id);
+      if (line === undefined) throw new Error(`Cannot add member ${id}: it has been removed`);
       const isPromoted = !isObserver && !isVoter(config, id);
       const isLeaving = leaving !== undefined && config.members.has(leaving);
       if (isPromoted) await this.#requireQuorum(config, id, leaving);
       if (!isPromoted && !isLeaving) return null;
-      return { joining: isPromoted ? [voter] : [], leaving: isLeaving ? [`${leaving}`] : [] };
+      return { joining: isPromoted ? [{ ...line, type: 'participant' }] : [], leaving };
     }, leaving);
     await this.#finish(member, leaving);
   }
@@ -270,27 +279,36 @@ export class MemberChange {
   /**
    * Sends the reconfiguration that `plan` makes for the present configuration, unless that is null.
    * It fails for any other version, so an attempt with an unknown outcome is never applied twice.
+   * Missing client addresses come first, because Curator may know only the member that leaves.
    */
   async #reconfigure(
-    plan: (config: QuorumConfig) => Promise<Reconfiguration | null>,
+    plan: (config: QuorumConfig) => Promise<LineChange | null>,
     leaving?: number,
   ): Promise<void> {
-    const { ensemble, folder } = this.#context;
+    const { ensemble, folder, print } = this.#context;
     let before: ReadonlySet<number> = new Set();
     for (let attempt = 1; ; attempt++) {
       const config = await ensemble.config();
       checkManifest((await folder.readManifest()).members, config, leaving);
-      const change = await plan(config);
+      const planned = await plan(config);
+      const completion = completionOf(config, folder);
+      const change = completion ?? planned;
       if (change === null) return this.#settle(config, before);
       before = await this.#serving(config);
       try {
-        await ensemble.reconfig({ ...change, fromConfig: BigInt(config.version) });
+        await ensemble.reconfig(requestOf(config, change), change.leaving);
+        for (const { id } of completion?.joining ?? [])
+          print(`Added the client address to server.${id}, so that Curator finds that member.`);
       } catch (error) {
         const isPassing = error instanceof ZooKeeperError && passingErrors.includes(error.code);
         if (!isPassing || attempt >= memberChangeLimits.reconfigAttemptsMax) throw error;
         await delay(memberChangeLimits.pollIntervalMs);
       }
     }
+  }
+
+  #completeLines(): Promise<void> {
+    return this.#reconfigure(async () => null);
   }
 
   /** A new role or leader takes a moment, in which the next command would count too few voters. */

@@ -24,8 +24,8 @@ export interface RunningEnsemble {
   /** See `updateFolder` and `publishFolder`. */
   updateFolder(): Promise<void>;
   publishFolder(): Promise<void>;
-  /** @throws ZooKeeperError */
-  reconfig(change: Reconfiguration): Promise<void>;
+  /** @param leaving the member that it removes @throws ZooKeeperError */
+  reconfig(change: Reconfiguration, leaving?: number): Promise<void>;
 }
 
 /** Asks the members of a folder as the superuser. @param print gets the updates of the folder */
@@ -63,10 +63,10 @@ export function runningEnsemble(
       const serving = members.filter((member) => member.voter === isVoter(config, +member.id));
       return new Set(serving.filter(keepsUp).map(({ id }) => Number(id)));
     },
-    async reconfig(change) {
+    async reconfig(change, leaving) {
       // A member that leaves could not close the session, which would then be reported as expired.
       const { members } = await folder.readManifest();
-      const staying = members.filter(({ id }) => ![change.leaving].flat().includes(`${id}`));
+      const staying = members.filter(({ id }) => id !== leaving);
       await asSuperuser(folder, addressesOf(staying, superuser).server, async (zk) => {
         await zk.reconfig(change);
         await awaitReconnection(zk);

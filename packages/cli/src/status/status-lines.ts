@@ -14,6 +14,7 @@ import {
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import type { Tone } from '../terminal/style.ts';
 import { type Column, type Display, tableLines } from '../terminal/table.ts';
+import { curatorText } from './curator-text.ts';
 
 /** Returns the health of an ensemble, its members and its last events. */
 export function statusLines(cluster: Cluster, display: Display): string[] {
@@ -44,6 +45,8 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
   const backupLine = backup?.explanation ?? unreportedBackup(cluster);
   const loss = acceptsLossText(cluster.members, 'en');
+  const hidden = cluster.members.flatMap((each) => (each.isHiddenFromCurator ? each.name : []));
+  const curator = hidden.length === 0 ? null : curatorText(hidden).join('. ');
   return joinBlocks(
     [
       ...proseLines(title, display, tones[cluster.health.level]),
@@ -52,7 +55,9 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
       ...limits,
       ...memory.flatMap((each) => proseLines(memoryText(each, 'en'), display, tones[each.level])),
       ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
-      ...(loss === null ? [] : proseLines(loss, display, tones.warning)),
+      ...[loss, curator].flatMap((text) =>
+        text === null ? [] : proseLines(text, display, tones.warning),
+      ),
     ],
     tableLines(memberColumns('en').map(memberColumn), cluster.members, display),
   );

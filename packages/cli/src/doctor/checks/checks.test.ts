@@ -247,3 +247,16 @@ test('members whose Node.js is slow with TLS are named, without a warning', () =
     /Node.js of server.1, server.3 has OpenSSL 3.0.*24 or later/,
   );
 });
+
+test('lines are reported if Curator would take only some members from them', () => {
+  const check = (...ends: string[]) => {
+    const quorum = parseQuorumConfig(
+      ends.map((end, i) => `server.${i + 1}=zk${i}:1:2${end}`).join('\n'),
+    );
+    return checkConfiguration(surveyOf({}, { quorum }, {}), []);
+  };
+  expect(check('', ';;2281', ''));
+  expect(check(';2181', ';zk1:2181', ';[::]:2181;2281'));
+  expect(check('', ';;2281', ';2181'), /^warning Curator does not find server.1, server.2:/);
+  expect(check(';2181', ';2181', ';127.0.0.1:2181'), /^warning Curator does not find server.3:/);
+});

@@ -2,7 +2,9 @@ import { counted } from '@meerkat/api/text';
 import { configDifference, votersOf } from '@meerkat/engine';
 import type { ConfigurationNotice } from '@meerkat/server';
 import { compareSettings } from '@meerkat/server/members';
+import { hiddenFromCurator } from '@meerkat/server/offline';
 import { slowTlsText } from '../../service/node-advice.ts';
+import { curatorText } from '../../status/curator-text.ts';
 import type { Survey } from '../probes/survey.ts';
 import { critical, type Finding, lacksWord, namesOf, ok, orOk, warning } from './finding.ts';
 
@@ -19,7 +21,7 @@ export function checkConfiguration(
     if (own.state === 'standalone') return orOk(keys, 'a standalone server');
     return [...keys, ...lacksWord(members, 'conf')];
   }
-  const findings = [...wrongIds(survey), ...differences(survey)];
+  const findings = [...wrongIds(survey), ...differences(survey), ...hiddenMembers(survey)];
   const voters = votersOf(quorum).length;
   // The notices of a zoo.cfg have this warning already.
   if (notices === null && voters % 2 === 0 && quorum.groups === null) {
@@ -78,6 +80,14 @@ function* wrongIds({ members, own, ownId }: Survey): Generator<Finding> {
       );
     }
   }
+}
+
+/** Without reconfigurations, each member shows its clients the lines of its own file. */
+function* hiddenMembers(survey: Survey): Generator<Finding> {
+  const hidden = [survey, ...survey.members].flatMap(({ quorum }) =>
+    hiddenFromCurator([...(quorum?.members.values() ?? [])]).map(({ id }) => `server.${id}`),
+  );
+  if (hidden.length > 0) yield warning(...curatorText([...new Set(hidden)]));
 }
 
 function* differences({ quorum, members }: Survey): Generator<Finding> {

@@ -1,6 +1,7 @@
 import type { ClusterMember } from '@meerkat/api';
-import { bracketed } from '@meerkat/engine';
+import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
+import { hiddenFromCurator } from '../../base/curator-addresses.ts';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
 import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from './survey.ts';
@@ -8,6 +9,8 @@ import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from '.
 /** Describes the members of a survey for the API. */
 export function describeMembers(survey: Survey): ClusterMember[] {
   const leader = leaderOf(survey);
+  const lines = parseQuorumConfig(survey.facts.configurations[0] ?? '').members;
+  const hidden = hiddenFromCurator([...lines.values()]);
   return survey.members.map((member) => {
     const { id, name, host, state, zxid } = member;
     const figure = (key: string): number | null => member.figures.get(key) ?? null;
@@ -45,6 +48,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
       ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
+      ...(hidden.some((line) => line.id === id) && { isHiddenFromCurator: true }),
       ...(figure('meerkat_accepts_loss') === 1 && { acceptsLoss: true }),
     };
   });

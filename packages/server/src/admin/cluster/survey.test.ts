@@ -239,3 +239,15 @@ test("the console's headline is not green while the backup has a problem, and na
   assert.deepEqual([level, headline], ['warning', 'All 3 members serve. The backup is too old.']);
   assert.equal(summaryText(cluster, 'en').level, 'ok');
 });
+
+test('members that Curator does not find are marked, and stay healthy and free to stop', () => {
+  const configurations = [`${voters(2)}server.3=zk3:1:2;2181`];
+  const survey = surveyOf(['leader', 'follower', 'follower'], { configurations });
+  const members = describeMembers(survey);
+  assert.deepEqual(
+    members.map((each) => each.isHiddenFromCurator),
+    [true, true, undefined],
+  );
+  assert.equal(clusterHealth(members, survey.facts).level, 'ok');
+  assert.deepEqual(stoppable(survey), [1, 2, 3]);
+});
