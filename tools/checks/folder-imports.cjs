@@ -176,7 +176,7 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init member service ensemble source subtree backup restore
+    shell/friendly shell completion bench service init member ensemble source subtree backup restore
     set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness

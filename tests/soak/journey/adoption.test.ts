@@ -14,10 +14,10 @@ const zooCfg = '/etc/zookeeper/conf/zoo.cfg';
 const handOver = 'chown -R zookeeper: /etc/zookeeper /var/lib/zookeeper';
 
 peerTest(
-  'an ensemble of ZooKeeper is migrated and adopted, and gets a backup, a new member and an undo',
+  'an ensemble of ZooKeeper is migrated and adopted, and gets a backup, a new member, an undo and a restore',
   ['network-namespaces', 'util-linux', 'curl', 'bash', 'java', 'zookeeper.jar'],
   async (t) => {
-    const journey = new Journey([...ids, 4]);
+    const journey = new Journey([...ids, 4, 5]);
     const { machines } = journey;
     t.after(machines.close);
     const step = async (name: string, action: () => Promise<unknown>) => {
@@ -59,6 +59,8 @@ peerTest(
       ['2', '3', '4'],
     );
     assert.ok(existsSync(machines.path(4, 'var/lib/zookeeper/version-2/currentEpoch')));
+    await step('complete the lines for Curator', () => journey.completeLines());
+    await journey.recoverAdopted([2, 3, 4]);
   },
   { timeoutMs: 900_000 },
 );

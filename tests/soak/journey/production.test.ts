@@ -38,7 +38,8 @@ peerTest(
     await step('rebuild the folder', 1, () => journey.rebuildFolder([2, 3, 5, 6, 7]));
     await step('recover', 2, () => journey.recover([2, 3, 5], [6, 7]));
     await step('restart after the recovery', 2, () => journey.restart([7, 6, 5, 3, 2]));
-    assert.deepEqual(journey.unusedHeadings, [...onCallHeadings, 'Adopt the ensemble']);
+    const ofAdoption = ['Adopt the ensemble', 'Curator knows only some members'];
+    assert.deepEqual(journey.unusedHeadings.sort(), [...onCallHeadings, ...ofAdoption].sort());
   },
   { timeoutMs: 1_800_000 },
 );

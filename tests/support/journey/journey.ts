@@ -150,10 +150,9 @@ export class Journey {
     assert.match(await this.#try(1, 'meerkat set-up zk2'), /has the data of member 1/);
     await this.machines.run(3, 'systemctl stop meerkat');
     this.#copy(1, 1);
-    assert.match(
-      await this.#try(1, 'meerkat set-up zk1 --wait 1'),
-      /Cannot restart member 1 safely/,
-    );
+    const refused = await this.#try(1, 'meerkat set-up zk1 --wait 1');
+    assert.match(refused, /Cannot restart member 1 safely/);
+    assert.doesNotMatch(refused, /Changed/);
     assert.match(await this.#try(operator, 'meerkat member remove 2'), /First start.*member 3/);
     await this.setUpMachine(3);
     for (const id of [1, 2])
@@ -310,6 +309,44 @@ export class Journey {
     const script = this.script('Replace a machine').replace('zk5', 'zk4');
     assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
     await this.follow(1, 'Remove a member', 1);
+  }
+
+  /** Gives only member 4 of an adopted ensemble a client address, and follows the warning. */
+  async completeLines(): Promise<void> {
+    const warning = /Curator does not find (zk|server.)2, (zk|server.)3:/g;
+    const check = () =>
+      this.#try(2, 'meerkat doctor /var/lib/meerkat/zoo.cfg || :; meerkat status');
+    const ports = async () =>
+      (await this.run(2, 'meerkat shell config')).match(/^server.*:2181$/gm)?.length;
+    assert.equal(await ports(), undefined);
+    await this.run(2, "meerkat shell reconfig -add '4=zk4.example:2888:3888;2181'");
+    assert.equal((await check()).match(warning)?.length, 2);
+    await this.follow(operator, 'Curator knows only some members');
+    assert.doesNotMatch(await check(), /Curator/);
+    assert.equal(await ports(), 3);
+  }
+
+  /** Loses the machines of an adopted ensemble while member 5 is being added, and restores them. */
+  async recoverAdopted(ids: readonly number[]): Promise<void> {
+    assert.match(
+      await this.#try(operator, 'meerkat member add zk5.example --wait 0'),
+      /not caught up/,
+    );
+    const lines = async () => (await this.run(2, 'meerkat shell config')).match(/^server.*/gm);
+    const before = await lines();
+    await this.checkWrites(1);
+    await this.untilBackedUp();
+    for (const id of ids) {
+      await this.run(
+        id,
+        'systemctl stop meerkat; rm -rf /var/lib/{meerkat,zookeeper} /etc/{default,zookeeper}',
+      );
+      this.#copy(id, id);
+    }
+    await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
+    await this.checkWrites(2);
+    assert.deepEqual(await lines(), before);
+    assert.match(await this.#join('meerkat member add zk5.example', 5), /Member 5 .* is a voter/);
   }
 
   /** Moves the application to the observers 6 and 7. It notices no restart of the voters. */

@@ -14,13 +14,15 @@ import {
   serverKey,
 } from '../connection/client-file.ts';
 import { Connection } from '../connection/connection.ts';
+import { serviceOptions } from '../service/service-options.ts';
+import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
 import { changeSettings } from './change-ensemble.ts';
 import { addressesOf, addressLines, clientProperties } from './client-properties.ts';
 import { EnsembleRecord } from './ensemble-record.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
-import { type MemberModel, modelIn, toolWords, writeMemberDirectory } from './member-files.ts';
+import { type MemberModel, modelIn, writeMemberDirectory } from './member-files.ts';
 import {
   parseSettings,
   readMovedSettings,
@@ -39,6 +41,8 @@ export interface Adoption {
   readonly hasAuthorities: boolean;
   /** The keys that the folder has added or changed. */
   readonly addedKeys: readonly string[];
+  /** The consequences of the keys that it has left off. */
+  readonly notes: readonly string[];
 }
 
 /**
@@ -63,7 +67,8 @@ export async function adoptEnsemble(
   const members = membersIn(file, hasAuthorities, connection.tls !== undefined);
   const found = modelIn(file, hasAuthorities ? readSettings(file) : readMovedSettings(file));
   const identity = hasAuthorities ? toolsIdentity(beside) : identityOf(connection);
-  const added = hasAuthorities ? [] : missingSettings(found.settings, identity, connection);
+  const access = accessOf(valuesOf(found.settings), serviceOptions(file));
+  const added = hasAuthorities ? [] : missingSettings(found.settings, access, identity, connection);
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
   if (!hasAuthorities) addProperties(identity, connection, members);
   const model: MemberModel = {
@@ -87,7 +92,7 @@ export async function adoptEnsemble(
       throw error instanceof InitError ? error : notRecorded(error, file);
     });
   }
-  return { hasAuthorities, addedKeys: added.map(({ key }) => key) };
+  return { hasAuthorities, addedKeys: added.map(({ key }) => key), notes: [...notesOn(access)] };
 }
 
 async function writeFiles(
@@ -173,19 +178,20 @@ function addProperties(
   identity.set('client.properties', Buffer.from(text));
 }
 
-/** Returns the settings that the commands need. A new superuser gets into `identity`. */
+/**
+ * Returns the settings that the commands need, as far as they give no right to others than the
+ * superuser. A new one gets into `identity`.
+ */
 function missingSettings(
   settings: readonly Setting[],
+  { skipsAcls }: AccessSettings,
   identity: Map<string, Uint8Array>,
   { auth }: Connection,
 ): Setting[] {
   const values = new Map([...valuesOf(settings)].map(([key, value]) => [plainKey(key), value]));
-  const wanted = new Map([['reconfigEnabled', 'true']]);
+  const wanted = new Map<string, string>();
+  if (!skipsAcls) wanted.set('reconfigEnabled', 'true');
   if (!values.has('db.autocreate')) wanted.set('db.autocreate', 'false');
-  if (!values.has('4lw.commands.whitelist')) wanted.set('4lw.commands.whitelist', toolWords);
-  if (values.get('admin.enableServer') === 'false') {
-    wanted.set('admin.enableServer', 'true').set('admin.serverAddress', '127.0.0.1');
-  }
   if (
     auth === undefined &&
     ![...values.keys()].some((key) => /superDigest$|superUser$/.test(key))
@@ -206,8 +212,17 @@ function missingSettings(
   );
 }
 
-function plainKey(key: string): string {
-  return key.replace(/^zookeeper\./, '');
+function* notesOn({
+  skipsAcls,
+  allowsReconfig,
+  hasAdminServer,
+}: AccessSettings): Generator<string> {
+  if (skipsAcls && !allowsReconfig) {
+    yield `reconfigEnabled stays off: ${openReconfigText}. To use meerkat member, first remove skipACL, and then add that key.`;
+  }
+  if (!hasAdminServer) {
+    yield 'The admin server stays off, so there is no status and no permit. Run systemctl stop meerkat before each set-up, on one machine at a time.';
+  }
 }
 
 function notRecorded(error: unknown, file: string): InitError {

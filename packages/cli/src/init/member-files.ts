@@ -3,6 +3,7 @@ import { basename, dirname, join, normalize } from 'node:path';
 import { isWildcardHost } from '@meerkat/engine';
 import { fileLimits, readBytesSync } from '@meerkat/protocol/node';
 import { escapeValue } from '@meerkat/server/offline';
+import { plainKey } from './access-settings.ts';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties, updateAddresses } from './client-properties.ts';
@@ -102,9 +103,7 @@ export async function writeMemberDirectory(
   const path = (name: string): string => folder.member(member.id, name);
   const usual = member.adopted
     ? adoptedSettings(member, members, model.settings)
-    : model.settings
-        .filter(({ key }) => !/^((secureC|c)lientPort|admin\.(server|enableServer))/.test(key))
-        .reduce(withSetting, parseSettings(memberConfiguration(member, members)));
+    : securedSettings(member, members, model.settings);
   const settings = recorded === null ? usual : withRecorded(usual, recorded);
   await writeSettings(path('zoo.cfg'), settings);
   if (recorded !== null) {
@@ -119,6 +118,41 @@ export async function writeMemberDirectory(
   return settings;
 }
 
+/** The settings of `meerkat init` and of the model. Whatever the model has closed stays closed. */
+function securedSettings(
+  own: Member,
+  members: readonly Member[],
+  model: readonly Setting[],
+): Setting[] {
+  const keys = model.map(({ key }) => plainKey(key));
+  // On loopback, the addresses follow from the host, and are no choice of the operator.
+  const isLocal = members.some(({ host }) => isLoopback(host));
+  const isGenerated = (key: string): boolean =>
+    /^(clientPort|secureClientPort$|admin\.serverPort)/.test(key) ||
+    (isLocal && /^(secureClientPortAddress|admin\.(serverAddress|enableServer))$/.test(key));
+  // The model of a new ensemble has only further lines.
+  const isRemoved = (key: string): boolean =>
+    keys.includes('dataDir') && openingKeys.test(key) && !keys.includes(key) && !isGenerated(key);
+  const usual = parseSettings(memberConfiguration(own, members)).filter(
+    ({ key }) => !isRemoved(key),
+  );
+  return model
+    .filter(({ key }) => !isGenerated(key))
+    .map((setting) => onMachineOf(own, setting))
+    .reduce(withSetting, usual);
+}
+
+/** The keys of `meerkat init` whose defaults allow less. */
+const openingKeys =
+  /^(admin\.enableServer|4lw\.commands\.whitelist|X509AuthenticationProvider\.superUser)$/;
+
+/** Replaces an address of the model's machine with the host of a member. */
+function onMachineOf({ host }: Member, setting: Setting): Setting {
+  const { key, value } = setting;
+  const isAddress = /(PortA|^admin\.serverA)ddress$/.test(plainKey(key));
+  return isAddress && !isWildcardHost(value) && !isLoopback(value) ? settingOf(key, host) : setting;
+}
+
 /** Keeps the settings of the model, but not the addresses of its machine. */
 function adoptedSettings(
   own: Member,
@@ -126,12 +160,9 @@ function adoptedSettings(
   model: readonly Setting[],
 ): Setting[] {
   const portKey = own.adopted === 'tls' ? 'secureClientPort' : 'clientPort';
-  const settings = model.map((setting) => {
-    const { key, value } = setting;
-    if (key === portKey) return settingOf(key, `${own.clientPort}`);
-    const isOfMachine = /(PortA|^admin\.serverA)ddress$/.test(key) && !isWildcardHost(value);
-    return isOfMachine && !isLoopback(value) ? settingOf(key, own.host) : setting;
-  });
+  const settings = model.map((setting) =>
+    setting.key === portKey ? settingOf(portKey, `${own.clientPort}`) : onMachineOf(own, setting),
+  );
   const adminPort = `${adminPortOf(own, members)}`;
   const isUsual = (valuesOf(model).get('admin.serverPort') ?? '8080') === adminPort;
   return [

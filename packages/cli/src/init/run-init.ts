@@ -150,11 +150,7 @@ async function adopt(folder: InitFolder, file: string, options: InitOptions): Pr
   print('The set-up keeps the data where it is, and restarts one member at a time:');
   for (const member of manifest.members)
     print(`  ${folder.member(member.id)}  ${setUpAdvice(member)}`);
-  if (adoption.addedKeys.includes('admin.enableServer')) {
-    print(
-      'Without an admin server, no member can get a permit. So this first time, run systemctl stop meerkat before each set-up, on one machine at a time.',
-    );
-  }
+  for (const note of adoption.notes) print(note);
 }
 
 async function create(folder: InitFolder, options: InitOptions): Promise<void> {

@@ -6,10 +6,22 @@
  * some versions their chroot.
  */
 import type { Reconfiguration } from '@meerkat/client';
-import { formatMember, parseMember, type QuorumConfig, type QuorumMember } from '@meerkat/engine';
+import {
+  formatMember,
+  isWildcardHost,
+  parseMember,
+  type QuorumConfig,
+  type QuorumMember,
+} from '@meerkat/engine';
 import { hiddenFromCurator } from '@meerkat/server/offline';
 import type { InitFolder } from '../init/init-folder.ts';
-import { formatAddress, isSameHost, type Member, memberOfLine } from '../init/manifest.ts';
+import {
+  formatAddress,
+  isLoopback,
+  isSameHost,
+  type Member,
+  memberOfLine,
+} from '../init/manifest.ts';
 import { clientPartLike } from '../init/member-files.ts';
 import { readSettings, valuesOf } from '../init/settings-file.ts';
 import { readRevision } from '../init/settings-record.ts';
@@ -43,14 +55,20 @@ export function requestOf(
 /** Gives a new member the kinds of client addresses that its model has in the ensemble now. */
 export function withAddressesLike(model: Member, config: QuorumConfig, member: Member): Member {
   const line = config.members.get(model.id);
-  const running = line && memberOfLine(line, { ...model, adopted: model.adopted ?? 'tls' });
+  if (line === undefined) return member;
   // A member of `meerkat init` gets a plain port only if all have one, and its host has none.
   const needsPlainPort = [...config.members.values()].every(
     ({ client, addresses }) =>
       client !== null && !addresses.some(({ host }) => isSameHost(host, member.host)),
   );
-  if (!running || !(member.adopted || needsPlainPort)) return member;
-  return { ...member, clientPart: clientPartLike(running, member) };
+  const client = member.adopted || needsPlainPort ? line.client : null;
+  const isOnAllAddresses = line.secureClient !== null && isWildcardHost(line.secureClient.host);
+  const isUsual =
+    !member.adopted && client === null && (isOnAllAddresses || isLoopback(model.host));
+  const like = memberOfLine({ ...line, client }, { ...model, adopted: model.adopted ?? 'tls' });
+  return isUsual || like === null
+    ? member
+    : { ...member, clientPart: clientPartLike(like, member) };
 }
 
 /**

@@ -407,3 +407,28 @@ test('no member gets a plain port, or leaves loopback, because one line has an a
     assert.deepEqual(ensemble.addresses, [null, null, '0.0.0.0:2181', null]);
   }
 });
+
+test('a new member opens nothing that its model has closed', async (t) => {
+  const ensemble = await created(t);
+  const { folder, change } = ensemble;
+  const file = folder.member(1, 'zoo.cfg');
+  const usual = fs.readFileSync(file, 'utf8');
+  const add = async (id: number, text: string) => {
+    fs.writeFileSync(file, text);
+    await change.add(`zk${id}`, true);
+    const { admin, listener, words } = readConfigurationFile(folder.member(id, 'zoo.cfg')).config;
+    return [admin.enabled, admin.host, listener.secure?.host, words.whitelist.includes('cons')];
+  };
+  assert.deepEqual(await add(4, usual), [true, null, null, true]);
+  assert.deepEqual(await add(5, usual.replace(/^(admin.enableServer|4lw).*/gm, '')), [
+    null,
+    null,
+    null,
+    false,
+  ]);
+  const closed = 'admin.enableServer=false\nadmin.serverAddress=127.0.0.1';
+  await ensemble.setLines('1=zk1:2888:3888;;192.0.2.1:2281');
+  assert.deepEqual(await add(6, usual + closed), [false, '127.0.0.1', 'zk6', true]);
+  fs.writeFileSync(file, `${usual}skipACL=yes`);
+  await assertRefused(ensemble, () => change.add('zk7', true), /every client can add and remove/);
+});

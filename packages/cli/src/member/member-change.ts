@@ -26,6 +26,7 @@ import { completionOf, type LineChange, requestOf, withAddressesLike } from './c
 import {
   checkAddress,
   checkManifest,
+  checkModel,
   checkQuorum,
   checkRemoval,
   type Resolver,
@@ -161,6 +162,7 @@ export class MemberChange {
     const others = twin === undefined ? members : [];
     const layout = { ...(await folder.readManifest()), members };
     const [member] = newMembers(folder, layout, host, 'the host', others) as [Member];
+    checkModel(folder.member(folder.modelId(layout)));
     await checkAddress(member, hasPorts(host), members, resolve);
     return { ...member, isObserver: true, stage: 'joining' };
   }

@@ -1,7 +1,11 @@
 /** The checks before a change of the members. Each throws an error that says what to do. */
+import { join } from 'node:path';
 import { hostAsJavaPrintsIt, isVoter, type QuorumConfig, votersOf } from '@meerkat/engine';
+import { accessOf, openReconfigText } from '../init/access-settings.ts';
 import { reasonOf } from '../init/init-error.ts';
 import { adminPortOf, listedOf, type Member } from '../init/manifest.ts';
+import { readSettings, valuesOf } from '../init/settings-file.ts';
+import { readRevision } from '../init/settings-record.ts';
 
 /** Returns the addresses of a host. */
 export type Resolver = (host: string) => Promise<readonly string[]>;
@@ -59,6 +63,16 @@ export async function checkAddress(
       `Cannot add ${added.host}: member ${other.id} (${other.host}) has its address ${shared}. For a new disk or machine there, run \`meerkat member replace ${other.id}\`. Otherwise use another machine, or remove that member first`,
     );
   }
+}
+
+/** Refuses a model with a change that `set-up` would refuse: a new machine cannot tell. */
+export function checkModel(directory: string): void {
+  const [file, applied] = [join(directory, 'zoo.cfg'), readRevision(directory)];
+  if (applied === null || accessOf(Object.entries(applied.values)).isReconfigOpen) return;
+  if (!accessOf(valuesOf(readSettings(file))).isReconfigOpen) return;
+  throw new Error(
+    `Cannot add a member with the settings of ${file}: ${openReconfigText}. Take that change back, or first apply it with meerkat set-up`,
+  );
 }
 
 /** The members that a reconfiguration gives a vote, and takes out. */

@@ -74,7 +74,7 @@ export function runningEnsemble(
         if (!(error instanceof ZooKeeperError && error.code === ErrorCode.reconfigDisabled))
           throw error;
         throw new Error(
-          `Cannot change the members: they lack reconfigEnabled=true. Add it to each zoo.cfg in ${folder.path}, and run meerkat set-up on each machine, which restarts one at a time`,
+          `Cannot change the members: they lack reconfigEnabled=true. Add it to each zoo.cfg in ${folder.path}, and run meerkat set-up on each machine, which restarts one at a time. If they have skipACL=yes, remove that too, or every client could change the members`,
         );
       });
     },

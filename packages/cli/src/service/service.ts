@@ -1,13 +1,6 @@
 /** The unit `meerkat.service` of systemd, and its environment. */
 import { spawnSync } from 'node:child_process';
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { launcherArguments } from '../base/invocation.ts';
 import { serviceCommand } from './service-command.ts';
@@ -67,10 +60,19 @@ export function installUnit(user: User): string | null {
   return unitPath;
 }
 
+/** The file with the variables of the service; empty if it is missing, or only for root. */
+export function environmentText(): string {
+  try {
+    return readFileSync(environmentPath, 'utf8');
+  } catch (error) {
+    if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
+    throw error;
+  }
+}
+
 /** The zoo.cfg with which the service starts. */
 export function configuredFile(): string {
-  const text = existsSync(environmentPath) ? readFileSync(environmentPath, 'utf8') : '';
-  const last = [...text.matchAll(/^\s*ZOOCFG=["']?(.*?)["']?\s*$/gm)].at(-1);
+  const last = [...environmentText().matchAll(/^\s*ZOOCFG=["']?(.*?)["']?\s*$/gm)].at(-1);
   return last?.[1] ?? '/etc/meerkat/zoo.cfg';
 }
 

@@ -220,6 +220,17 @@ test('a client port changes with zoo.cfg, unless the line of the member has it',
   assert.deepEqual([next.changedKeys, next.ignoredKeys], [[], ['secureClientPort']]);
 });
 
+test('a plain port that a reconfiguration has closed is opened only on request', async (t) => {
+  const machine = await Machine.create(t);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'clientPort=2181\n');
+  await machine.setUp();
+  machine.serve();
+  assert.deepEqual(await machine.setUp(), []);
+  fs.writeFileSync(machine.path('zoo.cfg'), machine.read('zoo.cfg').replace('clientPort=2181', ''));
+  await assert.rejects(machine.setUp(), /it would open clientPort/);
+  assert.deepEqual(await machine.setUp(undefined, { revert: ['clientPort'] }), ['clientPort']);
+});
+
 test('a restore needs the voters, groups and weights of the backup', async (t) => {
   const machine = await Machine.create(t);
   await machine.setUp();
@@ -233,10 +244,9 @@ test('a restore needs the voters, groups and weights of the backup', async (t) =
 
 test('a restore takes the observers and client ports of the backup', async (t) => {
   const machine = await Machine.create(t);
-  fs.appendFileSync(
-    machine.folder.member(1, 'zoo.cfg'),
-    'server.1=zk1:2888:3888;2181;2281\nclientPort=2181\nserver.4=zk4:2888:3888:observer\n',
-  );
+  const file = machine.folder.member(1, 'zoo.cfg');
+  const text = fs.readFileSync(file, 'utf8').replace(';;', ';2181;');
+  fs.writeFileSync(file, `${text}clientPort=2181\nserver.4=zk4:2888:3888:observer\n`);
   await machine.setUp();
   const linesAt = (host: string) =>
     [1, 2, 3].map((id) => `server.${id}=${host}${id}:2888:3888;;2282`);

@@ -9,6 +9,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { parseMember, type QuorumConfig, readCurrentEpoch } from '@meerkat/engine';
 import { syncDirectory } from '@meerkat/protocol/node';
 import { NodeDisk } from '@meerkat/server/offline';
+import { type AccessSettings, accessOf, openReconfigText } from '../init/access-settings.ts';
 import { certificatesIn } from '../init/certificates.ts';
 import { writePrivateFile } from '../init/init-folder.ts';
 import {
@@ -29,6 +30,7 @@ import {
   type SettingsRecord,
   writeRevision,
 } from '../init/settings-record.ts';
+import type { ServiceOptions } from '../service/service-options.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { membersOf, refusalOfMembers, withStoredMembers } from './restored-members.ts';
 import { type Consent, changeLines, refusalOfSettings } from './settings-change.ts';
@@ -43,6 +45,9 @@ export class Installation {
   readonly #formerOwner: string | null;
   /** The zoo.cfg elsewhere with which an adopted member runs until its first set-up. */
   readonly #formerFile: string | null;
+  readonly #options: ServiceOptions;
+  /** The access to the member after the set-up. */
+  readonly access: AccessSettings;
   /** The revision with the settings of the directory. */
   record: SettingsRecord;
   readonly dataDirectory: string;
@@ -51,9 +56,17 @@ export class Installation {
 
   /**
    * @param serviceFile the zoo.cfg with which the service starts
+   * @param options those of the service
    * @throws Error when the directory must not replace the files in `home`
    */
-  constructor(home: string, source: MemberDirectory, serviceFile: string = join(home, 'zoo.cfg')) {
+  constructor(
+    home: string,
+    source: MemberDirectory,
+    serviceFile: string = join(home, 'zoo.cfg'),
+    options: ServiceOptions = new Map(),
+  ) {
+    this.#options = options;
+    this.access = accessOf(valuesOf(source.settings), options);
     this.#home = home;
     this.#source = source;
     this.record = revised(source.base, source.settings);
@@ -78,7 +91,7 @@ export class Installation {
    * Compares the settings with the latest revision, and makes the next one of them.
    *
    * @param recorded the revision in the ensemble, if that can be read
-   * @throws Error when they would remove a key or take a change back
+   * @throws Error when they would remove a key, take a change back, or open the member
    */
   compare(recorded: SettingsRecord | null, consent: Consent): void {
     const last = this.#formerOwner === null ? this.#settings(lastName) : [];
@@ -87,6 +100,9 @@ export class Installation {
     const known = [own, recorded, this.#source.base].filter((each) => each !== null);
     const [latest = null] = known.sort((a, b) => b.revision - a.revision);
     this.#refuse(refusalOfSettings(this.#source, this.#installed(), latest, consent));
+    this.#refuse(this.#refusalOfForeignKeys() ?? this.#refusalOfPlainPort(consent));
+    const elsewhere = recorded ? Object.entries(recorded.values) : valuesOf(this.#source.settings);
+    this.#keepReconfigClosed(this.isUpdate ? this.presentAccess : accessOf(elsewhere), consent);
     this.record = revised(latest, this.#source.settings);
   }
 
@@ -115,6 +131,11 @@ export class Installation {
     this.#refuse(refusalOfMembers(origin, own, stored));
     const next = withStoredMembers(this.#source.id, settings, own, stored);
     if (next !== null) await writeSettings(this.#path('zoo.cfg'), next);
+  }
+
+  /** The access with the settings that the member has now. */
+  get presentAccess(): AccessSettings {
+    return accessOf(valuesOf(this.#installed()), this.#options);
   }
 
   /** Whether this member has run or been set up here before. */
@@ -289,6 +310,37 @@ export class Installation {
     }
     if (logs === this.logDirectory || !hasLogs(logs)) return null;
     return `it changes dataLogDir, and the logs are in ${logs}. Run systemctl stop meerkat, and move log.* and a copy of historyId from version-2 there to version-2 in ${this.logDirectory}`;
+  }
+
+  /** An adoption gives all directories the keys of one member, which may be the most open one. */
+  #refusalOfForeignKeys(): string | null {
+    if (this.#formerFile === null || !this.hasJoined) return null;
+    const { base, path } = this.#source;
+    const [own, wanted] = [valuesOf(this.#installed()), recordedValues(this.#mergedSettings())];
+    const keys = [...wanted.keys()].filter(
+      (key) => !own.has(key) && wanted.get(key) === base?.values[key],
+    );
+    if (keys.length === 0) return null;
+    return `it has ${keys.join(', ')} from the member on which the ensemble was adopted, and ${this.#formerFile} has not. Delete these lines from ${join(path, 'zoo.cfg')} and the folder of meerkat init, or add them to that file`;
+  }
+
+  /** The directory keeps the key of a port that `reconfig` has closed. */
+  #refusalOfPlainPort({ revert = [] }: Consent): string | null {
+    const [last, present, next] = [
+      this.#settings(lastName),
+      this.#installed(),
+      this.#mergedSettings(),
+    ].map((settings) => valuesOf(settings).has('clientPort'));
+    if (!last || present || !next || !this.#keysOfServer() || revert.includes('clientPort'))
+      return null;
+    return 'it would open clientPort, which this member has closed. Delete that key from its zoo.cfg. To open it on purpose, pass --revert clientPort';
+  }
+
+  #keepReconfigClosed(before: AccessSettings, { openReconfig }: Consent): void {
+    if (before.isReconfigOpen || !this.access.isReconfigOpen || openReconfig) return;
+    this.#refuse(
+      `${openReconfigText}. Remove skipACL from zoo.cfg and the options of the service, or set reconfigEnabled=false for all members. To allow that on purpose, pass --open-reconfig`,
+    );
   }
 
   /** A folder that was updated or rebuilt has no keys for some members. */

@@ -19,6 +19,7 @@ import {
   isActive,
   systemctl,
 } from '../service/service.ts';
+import { serviceOptions } from '../service/service-options.ts';
 import {
   asUser,
   handOver,
@@ -26,6 +27,7 @@ import {
   serviceUser,
   type User,
 } from '../service/service-user.ts';
+import { isConfigWritable, untilStarted } from './client-port.ts';
 import { Installation } from './installation.ts';
 import { LocalServer } from './local-server.ts';
 import { type MemberDirectory, readMemberDirectory } from './member-directory.ts';
@@ -57,15 +59,16 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
     if (options.restore && !valuesOf(settings).get('backup.store')) {
       throw new Error(`Cannot restore ${path}: its zoo.cfg has no backup.store. Add that key`);
     }
-    const installation = new Installation(home, directory, configuredFile());
+    const installation = new Installation(home, directory, configuredFile(), serviceOptions());
     await checkMachine(directory);
     const serverWith = (place: string) =>
       new LocalServer(id, join(place, 'client.properties'), options.wait * 1000);
     // The machine's identity works also if the directory has older keys, or none.
     const asked = serverWith(installation.hasOwnTools ? home : path);
     installation.compare(await asked.withRecord((record) => record.settings(id)), options);
-    printPlan(id, installation, options);
-    if (options.dryRun) return;
+    await checkAccess(path, installation, options);
+    printNotes(id, installation);
+    if (options.dryRun) return printPlan(id, installation, options);
     const user = serviceUser();
     await prepareDirectories(directory, installation, user);
     const unit = installUnit(user);
@@ -74,26 +77,65 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
   });
 }
 
-function printPlan(id: number, installation: Installation, options: SetUpOptions): void {
-  const { isUpdate, changedFiles, changedKeys, changeLines, hasNewerFiles } = installation;
-  const [updated, changed] = options.dryRun
-    ? ['Would update', 'Would change']
-    : ['Updated', 'Changed'];
+/** Refuses to enable `reconfig` for all clients, and a restart that can get no permit. */
+async function checkAccess(
+  path: string,
+  installation: Installation,
+  options: SetUpOptions,
+): Promise<void> {
+  const { access, presentAccess, isUpdate, hasJoined } = installation;
+  if (!isUpdate || !hasJoined) return;
+  const enablesReconfig = access.allowsReconfig && !presentAccess.allowsReconfig;
+  if (
+    enablesReconfig &&
+    !options.openReconfig &&
+    (await isConfigWritable(join(path, 'client.properties')))
+  ) {
+    throw new Error(
+      `Cannot set up ${path}: it adds reconfigEnabled, and the ACL of /zookeeper/config then lets every client add and remove members. Run setAcl /zookeeper/config world:anyone:r in meerkat shell, or set reconfigEnabled=false for all members. To allow that on purpose, pass --open-reconfig`,
+    );
+  }
+  if (
+    !presentAccess.hasAdminServer &&
+    !options.dryRun &&
+    isActive() &&
+    needsStop(installation, options)
+  ) {
+    throw new Error(
+      `Cannot set up ${path}: without an admin server, the member gets no permit to restart. When all other members serve, run systemctl stop meerkat, and then this command again`,
+    );
+  }
+}
+
+function printNotes(id: number, installation: Installation): void {
   for (const key of installation.ignoredKeys) {
     printNote(
       `Warning: the change of ${key} has no effect, because the ensemble has this port in server.${id}. Change that line with reconfig in meerkat shell.`,
     );
   }
-  if (hasNewerFiles) printLine('This machine keeps its certificates, which are newer.');
-  if (isUpdate && changedFiles.length > 0)
-    printLine(`${updated} ${changedFiles.join(', ')} in ${home}.`);
-  if (isUpdate && changedKeys.length > 0) {
-    for (const line of [`${changed} settings: ${changedKeys.join(', ')}.`, ...changeLines])
-      printLine(line);
-  }
-  if (!options.dryRun) return;
+  if (installation.hasNewerFiles)
+    printLine('This machine keeps its certificates, which are newer.');
+}
+
+/** Describes the changes of an update. Call it before they are written. */
+function changesOf(
+  { isUpdate, changedFiles, changedKeys, changeLines }: Installation,
+  [updated, changed]: readonly [string, string],
+): Record<'files' | 'settings', string[]> {
+  const [files, keys] = [changedFiles, changedKeys].map((names) =>
+    isUpdate ? names.join(', ') : '',
+  );
+  return {
+    files: files ? [`${updated} ${files} in ${home}.`] : [],
+    settings: keys ? [`${changed} settings: ${keys}.`, ...changeLines] : [],
+  };
+}
+
+function printPlan(id: number, installation: Installation, options: SetUpOptions): void {
+  const { files, settings } = changesOf(installation, ['Would update', 'Would change']);
+  for (const line of [...files, ...settings]) printLine(line);
   const steps = [
-    !isUpdate && `be set up in ${home}`,
+    !installation.isUpdate && `be set up in ${home}`,
     options.restore && !installation.hasJoined && 'be restored from its backup.store',
     isActive() && (needsStop(installation, options) ? 'restart' : 'need no restart'),
     !isActive() && (options.start ? 'start' : 'stay stopped'),
@@ -113,9 +155,11 @@ async function install(
   { user, server }: { user: User; server: LocalServer },
   options: SetUpOptions,
 ): Promise<void> {
+  const changes = changesOf(installation, ['Updated', 'Changed']);
   const wasActive = isActive();
   const mustServe = wasActive && installation.hasJoined;
   await asUser(user, () => installation.removeFormerOwner().then(() => installation.writeFiles()));
+  for (const line of changes.files) printLine(line);
   if (wasActive && !needsStop(installation, options)) {
     if (options.start) systemctl('enable');
     await asUser(user, () => installation.writeRecord());
@@ -128,6 +172,7 @@ async function install(
   systemctl('stop');
   await asUser(user, () => installation.writeSettings());
   configureFile(zooCfg);
+  for (const line of changes.settings) printLine(line);
   if (options.restore && !mustServe)
     await asService(zooCfg, () => restore(id, installation, options));
   // With --no-start, a reboot before a restore by hand must not start the member.
@@ -138,7 +183,9 @@ async function install(
     );
   }
   systemctl('start');
-  const wait = await server.untilStarted(mustServe);
+  const wait = installation.access.hasAdminServer
+    ? await server.untilStarted(mustServe)
+    : await untilStarted(join(home, 'client.properties'), options.wait * 1000, mustServe);
   if (wait === null) await server.recordSettings(installation.record, true);
   if (mustServe) return printLine(`Member ${id} has restarted, and serves.`);
   printLine(`Member ${id} is set up in ${home}, and runs as the service meerkat.`);

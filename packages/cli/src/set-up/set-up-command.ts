@@ -26,6 +26,7 @@ export function setUpCommand(): Command {
     .option('--dry-run', 'show the changes, and write nothing')
     .option('--remove <key,...>', 'let the zoo.cfg remove these keys', appendKeys)
     .option('--revert <key,...>', 'let it take later changes of these keys back', appendKeys)
+    .option('--open-reconfig', 'let it allow reconfig to every client, as with skipACL=yes')
     .option('--restore', 'give a member without data the latest state in backup.store')
     .option('--force', "restart in spite of another member's permit, or as the last observer")
     .option('--no-start', 'neither enable the service, nor start it if it is stopped')

@@ -7,12 +7,14 @@ import {
 } from '../init/settings-record.ts';
 import type { MemberDirectory } from './member-directory.ts';
 
-/** The keys that the operator has named on purpose. */
+/** The changes that the operator has named on purpose. */
 export interface Consent {
   /** The directory may lack these. */
   readonly remove?: readonly string[];
   /** It may have an earlier value of these. */
   readonly revert?: readonly string[];
+  /** It may let every client change the members. */
+  readonly openReconfig?: boolean;
 }
 
 /**

@@ -9,7 +9,6 @@ interface AdoptedFolder extends Adoption {
   readonly folder: InitFolder;
   /** The zoo.cfg of member 1. */
   readonly file: string;
-  readonly printed: readonly string[];
 }
 
 /** Adopts the members zk1 to zk3, which do not run, with further lines in their zoo.cfg. */
@@ -24,7 +23,6 @@ export async function adoptedFolder(t: TestContext, ...lines: string[]): Promise
   const usual = [`dataDir=${data}`, 'initLimit=10', 'syncLimit=5', 'clientPort=2181'];
   writeFileSync(file, [...usual, ...members, ...lines, ''].join('\n'));
   const folder = new InitFolder(join(root, 'cluster'));
-  const printed: string[] = [];
-  const adoption = await adoptEnsemble(folder, file, undefined, (line) => printed.push(line));
-  return { ...adoption, folder, file, printed };
+  const adoption = await adoptEnsemble(folder, file, undefined, () => {});
+  return { ...adoption, folder, file };
 }

@@ -1,10 +1,13 @@
 import { type Acl, Perms } from '@meerkat/protocol';
 import type { ServerConfig } from '@meerkat/server';
+import { accessOf, openReconfigText } from '../../init/access-settings.ts';
+import { readSettings, valuesOf } from '../../init/settings-file.ts';
+import { serviceOptions } from '../../service/service-options.ts';
 import { type Finding, orOk, skipped, warning } from './finding.ts';
 
-/** Checks the ACL of the root, the four-letter words, and ports without TLS. */
+/** Checks the ACL of the root, the four-letter words, `reconfig`, and ports without TLS. */
 export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | null): Finding[] {
-  const findings = [...plainPorts(config)];
+  const findings = [...plainPorts(config), ...openReconfig(config)];
   if (config.words.whitelist.split(',').some((word) => word.trim() === '*')) {
     findings.push(
       warning(
@@ -32,6 +35,12 @@ export function checkSecurity(config: ServerConfig, rootAcl: readonly Acl[] | nu
 /** A client with ADMIN can grant itself CREATE. */
 function letsAnyoneCreate({ id, perms }: Acl): boolean {
   return id.scheme === 'world' && (perms & (Perms.create | Perms.admin)) !== 0;
+}
+
+function* openReconfig({ file, replica }: ServerConfig): Generator<Finding> {
+  if (file === null || replica.ensemble === null) return;
+  if (!accessOf(valuesOf(readSettings(file)), serviceOptions(file)).isReconfigOpen) return;
+  yield warning(openReconfigText, 'Remove skipACL, or set reconfigEnabled=false, on all members.');
 }
 
 function* plainPorts({

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { peerTest } from '../../harness/peers.ts';
+import { until } from '../../harness/until.ts';
+import { Machines } from '../../support/journey/machines.ts';
+
+const zooCfg = `dataDir=/var/lib/zookeeper
+initLimit=10
+syncLimit=5
+clientPort=2181
+standaloneEnabled=false
+admin.enableServer=false
+server.1=zk1.example:2888:3888`;
+
+peerTest(
+  'an adopted member opens no port, word or reconfig, and root leaves no files of its own',
+  ['network-namespaces', 'util-linux', 'bash'],
+  async (t) => {
+    const machines = new Machines([1]);
+    t.after(machines.close);
+    const run = (script: string) => machines.run(1, script);
+    const setUp = 'meerkat set-up cluster/zk1 --wait 60';
+    const edit = (line: string) => run(`echo ${line} >>cluster/zk1/zoo.cfg`);
+    await run(`mkdir /etc/{meerkat,default} /var/lib/zookeeper
+      echo '${zooCfg}' >/etc/meerkat/zoo.cfg; echo 1 >/var/lib/zookeeper/myid
+      echo MEERKAT_OPTS=-Dzookeeper.skipACL=yes >/etc/default/meerkat
+      chown -R zookeeper: /etc/meerkat /var/lib/zookeeper; systemctl start meerkat`);
+    const openAcl = 'meerkat shell setAcl /zookeeper/config world:anyone:rw';
+    await until('it serves', async () => (await machines.try(1, openAcl)).code === 0);
+    assert.match(
+      await run('meerkat init --adopt /etc/meerkat/zoo.cfg'),
+      /reconfigEnabled stays off/,
+    );
+    await edit('backup.store=/mnt/backup/zk');
+    assert.match(await run(`! ${setUp}`), /gets no permit/);
+    assert.match(await run(`systemctl stop meerkat; ${setUp}`), /Changed settings.*It serves/s);
+    await run('! (: </dev/tcp/127.0.0.1/8080)');
+    assert.match(
+      await run('exec 3<>/dev/tcp/127.0.0.1/2181; echo cons >&3; cat <&3'),
+      /not executed/,
+    );
+
+    await edit('reconfigEnabled=true');
+    assert.match(await run(`! ${setUp}`), /with skipACL=yes and reconfigEnabled=true/);
+    await edit('skipACL=no');
+    assert.match(await run(`! ${setUp}`), /the ACL of .zookeeper.config then lets every client/);
+    await run(
+      `sed -i /skipACL/d cluster/zk1/zoo.cfg; systemctl stop meerkat; ${setUp} --open-reconfig; ${setUp}`,
+    );
+    const file = '/var/lib/meerkat/zoo.cfg';
+    assert.match(await run(`! meerkat doctor ${file}`), /^warning +security +with skipACL/m);
+
+    await run(`until meerkat show / --store /mnt/backup/zk; do sleep 1; done
+      meerkat backup join ${file}; meerkat backup now ${file}; meerkat drill --store /mnt/backup/zk
+      meerkat history / --source ${file}; systemctl stop meerkat`);
+    assert.equal(await run('find /var/lib/{meerkat,zookeeper} /mnt/backup/zk -user root'), '');
+    await run('touch snapshot.500000000');
+    assert.match(
+      await run(`! meerkat restore ${file} --as snapshot.500000000`),
+      /acts as the user of the service/,
+    );
+  },
+  { timeoutMs: 300_000 },
+);
