@@ -118,7 +118,7 @@ export async function writeMemberDirectory(
   return settings;
 }
 
-/** The settings of `meerkat init` and of the model. Whatever the model has closed stays closed. */
+/** The settings of `meerkat init` and of the model, with all restrictions of the model. */
 function securedSettings(
   own: Member,
   members: readonly Member[],

@@ -42,14 +42,17 @@ export async function isConfigWritable(file: string): Promise<boolean> {
     ...connection.clientOptions(),
     connectTimeoutMs: memberChangeLimits.recordTimeoutMs,
   };
+  const zk = await connect(connection.server ?? '', options).catch(() => null);
+  if (zk === null) return false;
   try {
-    const zk = await connect(connection.server ?? '', options);
-    const { acl } = await zk.getAcl('/zookeeper/config').finally(() => zk.close());
+    const { acl } = await zk.getAcl('/zookeeper/config');
     return acl.some(
       ({ scheme, perms }) => scheme === 'world' && (perms & (Perms.write | Perms.admin)) !== 0,
     );
   } catch {
     return false;
+  } finally {
+    await zk.close();
   }
 }
 

@@ -231,6 +231,18 @@ test('a plain port that a reconfiguration has closed is opened only on request',
   assert.deepEqual(await machine.setUp(undefined, { revert: ['clientPort'] }), ['clientPort']);
 });
 
+test('a new ensemble may begin with skipACL, but a new disk or a restore does not add it', async (t) => {
+  const machine = await Machine.create(t);
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'skipACL=yes\n');
+  const directory = readMemberDirectory(machine.folder.member(1));
+  const installation = new Installation(machine.path(), directory);
+  const closed = directory.base ?? assert.fail();
+  installation.compare(null, {});
+  assert.throws(() => installation.compare(closed, {}), /every client can/);
+  await assert.rejects(installation.compareRestored(closed, {}), /every client can/);
+  await installation.compareRestored(installation.record, {});
+});
+
 test('a restore needs the voters, groups and weights of the backup', async (t) => {
   const machine = await Machine.create(t);
   await machine.setUp();

@@ -113,6 +113,7 @@ export class Installation {
   async compareRestored(recorded: SettingsRecord, consent: Consent): Promise<void> {
     await writeRevision(this.#home, recorded);
     this.#refuse(refusalOfSettings(this.#source, null, recorded, consent));
+    this.#keepReconfigClosed(accessOf(Object.entries(recorded.values)), consent);
     this.record = revised(recorded, this.#source.settings);
     await this.writeRecord();
   }
