@@ -546,7 +546,10 @@ export const pathDepthMax = 10_000;
 
 /** Limits for the watches that a client sets again after a reconnect. */
 export const restoredWatchLimits = {
-  /** They may exceed `watchesMax` and `watchBytesMax` by this factor, so that a leak closes no other client. */
+  /**
+   * They may exceed `watchesMax` and `watchBytesMax` by this factor, so that a leak closes no other
+   * client.
+   */
   totalFactor: 1.125,
   /** Time for which a refused connection stays open after its last list of watches, ms. */
   nextListMs: 500,

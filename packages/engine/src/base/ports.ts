@@ -96,7 +96,10 @@ export interface PeerNetwork {
   ): PeerListenerId;
   /** Closes a listener. Accepted streams stay open. */
   stopListening(listener: PeerListenerId): void;
-  /** Opens a stream. `onPeerOpened` or `onPeerClosed` follows; after `timeoutMs`, with `dialTimedOut`. */
+  /**
+   * Opens a stream. `onPeerOpened` or `onPeerClosed` follows; after `timeoutMs`, with
+   * `dialTimedOut`.
+   */
   dial(target: DialTarget, timeoutMs: number, events: PeerStreamEvents): PeerStreamId;
   /**
    * Checks that the peer of a stream has proved to be the server that it has named.
@@ -174,7 +177,9 @@ export interface PeerStreamEvents {
   onPeerClosed(stream: PeerStreamId, reason: string): void;
 }
 
-/** Why a dial has ended without any answer. The system uses the same code for its own time limit. */
+/**
+ * Why a dial has ended without any answer. The system uses the same code for its own time limit.
+ */
 export const dialTimedOut = 'ETIMEDOUT';
 
 /** Seeded random numbers. Not for secrets. */

@@ -38,8 +38,8 @@ export function areDigestsWrong(difference: Difference, recovered: Recovered): b
 }
 
 /**
- * Whether the running tree had the same difference, so that neither memory nor files have caused it.
- * The leader has to run Meerkat, which compares the trees when a member joins.
+ * Whether the running tree had the same difference, so that neither memory nor files have caused
+ * it. The leader has to run Meerkat, which compares the trees when a member joins.
  */
 function wasSeenInMemory(
   { firstZxid, lastZxid }: Difference,

@@ -11,7 +11,8 @@ import { parseClaimFields } from './wire/history-claim.ts';
 
 /**
  * Returns the claim for a vote, with the proposed configuration if only that has the candidate. An
- * observer adds its last transaction, which its vote does not show, because it may be a former voter.
+ * observer adds its last transaction, which its vote does not show, because it may be a former
+ * voter.
  */
 export function claimTextOf(
   { leader }: Candidate,

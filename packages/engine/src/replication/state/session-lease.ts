@@ -111,7 +111,9 @@ export class SessionLease implements TimerListener {
   }
 }
 
-/** The shortest timeout for which a leader's rounds are frequent enough. It has two in each tick. */
+/**
+ * The shortest timeout for which a leader's rounds are frequent enough. It has two in each tick.
+ */
 export function reportedTimeoutMsMin({ minSessionTimeoutMs, tickTimeMs }: ReplicaConfig): number {
   return Math.min(minSessionTimeoutMs, 2 * tickTimeMs);
 }

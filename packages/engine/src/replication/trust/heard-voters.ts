@@ -123,8 +123,8 @@ export class HeardVoters {
 
   /**
    * Records the files of a former voter. Only data that it has served from counts, because the
-   * members of a new list do not remember whether it has joined. It cannot lead, so it cannot accept
-   * a loss either.
+   * members of a new list do not remember whether it has joined. It cannot lead, so it cannot
+   * accept a loss either.
    *
    * @param lastZxid null while a learner has not sent it
    */

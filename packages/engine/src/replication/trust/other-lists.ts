@@ -60,8 +60,8 @@ export function isListKnown({ lists }: HistoryClaim, synced: ReadonlySet<number>
 type History = HistoryClaim & { readonly lastZxid: number };
 
 /**
- * Whether a former voter may have writes that this member lacks (4.6). A later epoch alone has none:
- * voters that stop in turn hand the leadership over.
+ * Whether a former voter may have writes that this member lacks (4.6). A later epoch alone has
+ * none: voters that stop in turn hand the leadership over.
  */
 export function mayHaveMoreWrites(former: History, own: History): boolean {
   if (former.epoch > own.epoch) {

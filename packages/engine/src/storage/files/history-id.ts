@@ -58,7 +58,9 @@ export interface HistoryRecord extends HistoryIdentity {
   readonly durableZxids: readonly number[];
   /** A snapshot from a leader, which may be ahead of the log; -1 when the log has caught up. */
   readonly fuzzyZxid: number;
-  /** The zxid at which an operator or a recovery has accepted a tree against its log; -1 for none. */
+  /**
+   * The zxid at which an operator or a recovery has accepted a tree against its log; -1 for none.
+   */
   readonly acceptedZxid: number;
   /** The server whose acknowledgements these files keep, or `noOwner`; null when it is unknown. */
   readonly owner: number | null;

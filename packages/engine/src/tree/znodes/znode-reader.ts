@@ -199,7 +199,9 @@ export class ZnodeReader {
     return this.#store.nodes.pzxid(node);
   }
 
-  /** Returns the last change of the list of children. The pzxid misses creates at a full counter. */
+  /**
+   * Returns the last change of the list of children. The pzxid misses creates at a full counter.
+   */
   childListZxid(node: NodeId): number {
     const newest = this.firstChild(node);
     return Math.max(this.pzxid(node), newest === noNode ? 0 : this.czxid(newest));
