@@ -54,11 +54,13 @@ function eventsOf({ changes, zxid }: ModelVersion): string[] {
  * @throws Violation when one of them stays
  */
 export function checkCleanup(copy: RecoveredCopy, history: ModelHistory, lastZxid: number): void {
-  const { tree } = history.at(history.indexAt(lastZxid));
+  const { tree, sessions } = history.at(history.indexAt(lastZxid));
   const { config, state } = copy.replica;
   const { checkIntervalMs, maxNeverUsedIntervalMs } = config.container;
   const wallMs = copy.clock.wallMs();
-  const waitMs = config.maxSessionTimeoutMs + 2 * config.tickTimeMs;
+  // Another member may have granted a timeout above the maximum of this one.
+  const timeoutsMs = [...sessions].map((session) => history.timeoutOf(session));
+  const waitMs = Math.max(config.maxSessionTimeoutMs, ...timeoutsMs) + 2 * config.tickTimeMs;
   copy.advance(waitMs);
   for (const [path, { owner, isContainer, ttlMs }] of tree) {
     const mayBeUnused = (isContainer || ttlMs > 0) && 2 * checkIntervalMs < waitMs;
