@@ -29,11 +29,21 @@ export interface KeptAccess {
  */
 export class LaterAccess {
   readonly #last = new Map<string, Stamp & { readonly data: Uint8Array }>();
+  readonly #pointMs: number;
 
-  /** Takes a write after the point into account. Order and repetitions do not matter. */
+  /** @param pointMs the time of the point, if it is known */
+  constructor(pointMs = 0) {
+    this.#pointMs = pointMs;
+  }
+
+  /**
+   * Takes a write into account, in any order. Its time decides, because an abandoned line, or an
+   * earlier attempt at this restore, has older rules under higher zxids.
+   */
   addWrite(path: string, data: Uint8Array | null, zxid: Zxid, timeMs: number): void {
     if ((path !== rulesPath && path !== recordPath) || !data?.length) return;
-    if (zxid < (this.#last.get(path)?.zxid ?? 0)) return;
+    const last = this.#last.get(path) ?? { zxid: 0, timeMs: this.#pointMs };
+    if ((timeMs - last.timeMs || zxid - last.zxid) < 0) return;
     this.#last.set(path, { zxid, timeMs, data: Uint8Array.from(data) });
   }
 

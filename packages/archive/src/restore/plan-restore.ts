@@ -35,7 +35,7 @@ export async function planRestore(
   const target = await loadTarget(request.source, request.point, database, request.fuzzyIsFine);
   if (!request.newMembers) requireSameMembers(member, tree, target.zxid, request.recordedMembers);
   const numbers = request.exact ? null : new HighestNumbers(tree);
-  const access = new LaterAccess();
+  const access = new LaterAccess(target.lastIn?.timeMs);
   const future = await readFuture(
     member,
     request,

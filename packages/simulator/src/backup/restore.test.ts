@@ -165,6 +165,27 @@ test('a further member refuses a snapshot that lacks its rule, unless that was r
   for (const id of [1, 3]) assert.equal((await join(2, id)).epoch, 100);
 });
 
+test('older rules under a higher zxid, as of an earlier attempt, do not count', async () => {
+  const { cluster, repository, archiver, zxid, write, plan } = await setUp(
+    firstRules,
+    withSuperuser,
+  );
+  write(setRules('a', 'lifted'));
+  cluster.member(1).crash('kill');
+  write(setRules('a', 'b'));
+  await archiver.archiveNow();
+  const point = { kind: 'zxid', zxid } as const;
+  const [source] = stoppedMember(cluster, 1).histories() as [Source];
+  const first = await plan({ source, point });
+  assert.deepEqual(first.access?.keptRules, [block('lifted')]);
+  await RestoredLine.begin(repository, first, 0);
+  const otherSources = await Promise.all(
+    (await repository.lines()).slice(1).map((line) => lineSource(line, stageInMemory)),
+  );
+  assert.deepEqual((await plan({ point, otherSources }, 2)).access?.keptRules, [block('b')]);
+  assert.deepEqual((await plan({ otherSources }, 2)).access?.keptRules, []);
+});
+
 test('a clock behind the last transaction is refused', async () => {
   const { cluster, write, plan } = await setUp([]);
   cluster.leader.jumpWallClock(3_600_000);
