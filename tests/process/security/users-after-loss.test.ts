@@ -72,9 +72,10 @@ async function assertRepaired(): Promise<void> {
   });
 }
 
-function manifestOf(folder: string): { users: string[] } {
+function manifestOf(folder: string) {
   return JSON.parse(readFileSync(join(cwd, folder, 'ensemble.json'), 'utf8')) as {
     users: string[];
+    revision: number;
   };
 }
 
@@ -140,8 +141,21 @@ test('a removal counts even if an older copy has got a higher revision', async (
     JSON.stringify({ ...manifestOf('older'), revision: 9 }),
   );
   await meerkat('init --add-user other older');
-  await meerkat('init --update folder');
+  assert.match(await meerkat('init --update folder'), /CN=next is not among the users/);
   assert.deepEqual(await rules(), expectedRules);
+  await meerkat('init --remove-user next folder');
+  assert.ok((await rules()).includes('block x509:CN=next'));
+});
+
+test('users that two copies have added under the same revision all stay', async () => {
+  await start('old-disk');
+  copy('old-folder', 'older');
+  await meerkat('init --add-user other older');
+  await meerkat('init --add-user third older');
+  assert.equal(manifestOf('older').revision, manifestOf('folder').revision);
+  await meerkat('init --update folder');
+  await assertRepaired();
+  assert.deepEqual(manifestOf('folder').users, ['next', 'other', 'third']);
 });
 
 test('a folder without a list of removed users repairs the bootstrap data', async () => {

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import {
   type Authorities,
   createAuthorities,
@@ -118,7 +118,9 @@ export async function removeUser(
       ({ admitted }) => admitted.users.includes(name),
       () => false,
     );
-  if (![...users, ...removed].includes(name) && !(await isAdmitted())) {
+  // Only the certificate is left of a user whose addition the ensemble has lost.
+  const hasCertificate = name !== superuser && readdirSync(folder.user('')).includes(name);
+  if (![...users, ...removed].includes(name) && !hasCertificate && !(await isAdmitted())) {
     const expected =
       users.length === 0 ? 'but there are no users' : `expected one of ${users.join(', ')}`;
     throw new InitError(`Cannot remove a user: the name is "${name}", ${expected}`);

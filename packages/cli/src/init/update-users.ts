@@ -42,7 +42,7 @@ export async function updateUsers(
   const sides = { own, stored, access: await readAccess(zk), isAhead: lead > 0 };
   const manifest = withAllUsers(latest, sides, (name) => existsSync(folder.user(name)));
   await repairAccess(zk, manifest, sides, print);
-  for (const line of warnings(folder, manifest, await readAccess(zk))) print(line);
+  for (const line of warnings(folder, own, manifest, await readAccess(zk))) print(line);
   return manifest;
 }
 
@@ -53,7 +53,7 @@ function withAllUsers(
 ): Manifest {
   const known = latest.removed ?? [];
   const ofEnsemble = stored?.manifest ?? access.admitted;
-  const others = (isAhead || stored === null ? ofEnsemble.users : []).filter(
+  const others = (latest === own ? ofEnsemble.users : []).filter(
     (name) => !own.users.includes(name) && !known.includes(name),
   );
   const out = [
@@ -105,7 +105,9 @@ async function repairAccess(
       print(`Confined CN=${name} to ${subtree} again.`);
     }
     // Otherwise an operator has taken the entry away.
-    const isLost = stored?.isRestored || (isAhead && !stored?.manifest.users.includes(name));
+    const isLost =
+      stored?.isRestored ||
+      ((isAhead || stored !== null) && !stored?.manifest.users.includes(name));
     if (!isUser || !isLost) continue;
     await grant(zk, { ...manifest, users: [name] });
     print(`Added CN=${name} to the ACL of / again.`);
@@ -114,10 +116,11 @@ async function repairAccess(
 
 function* warnings(
   folder: InitFolder,
+  own: Manifest,
   manifest: Manifest,
   { admitted, blocked, confined }: Access,
 ): Generator<string> {
-  for (const name of new Set([...removedUsers(manifest), ...admitted.users])) {
+  for (const name of new Set([...removedUsers(manifest), ...admitted.users, ...own.users])) {
     if (blocked.includes(name)) continue;
     const subtree = subtreeOf(name, manifest);
     if (!manifest.users.includes(name)) {
