@@ -1,5 +1,6 @@
 /** The commands that connect a member with a store: `init`, `join` and `now`. */
 
+import { statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -27,6 +28,7 @@ import { commandLine } from '../base/command-line.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { asService } from '../service/as-service.ts';
+import { findServiceUser } from '../service/service-user.ts';
 import { openCodec, openRepository } from '../source/open-repository.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
@@ -53,16 +55,21 @@ export interface NowOptions extends JoinOptions {
 
 /**
  * Lets root use the `backup.store` of the service as its archiver does, which could not use files
- * of root. With a store, key or identity of its own, the command keeps its user.
+ * of root. The command keeps its user with a store, key or identity of its own, and if the data
+ * belongs to another user.
  */
 export function asArchiver(
   place: string | undefined,
   { store, keyFile, clientConfiguration }: JoinOptions,
   action: () => Promise<void>,
 ): Promise<void> {
-  const configured = place ? new LocalMember(place).configured : null;
-  const isSameStore = configured !== null && (store ?? configured.store) === configured.store;
-  return isSameStore && !keyFile && !clientConfiguration ? asService(place, action) : action();
+  const member = place ? new LocalMember(place) : null;
+  const hasIdentity = clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION;
+  if (!member?.configured || keyFile || hasIdentity) return action();
+  const isSameStore = store === undefined || store === member.configured.store;
+  const isOfService =
+    statSync(member.dataDir, { throwIfNoEntry: false })?.uid === findServiceUser()?.uid;
+  return isSameStore && isOfService ? asService(place, action) : action();
 }
 
 /** Creates a repository, or a new line in one. The server need not be running. */

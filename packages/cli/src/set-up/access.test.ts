@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { optionsIn } from '../service/service-options.ts';
@@ -63,6 +63,14 @@ test('a set-up opens reconfig only on request, wherever skipACL comes from', asy
   appendFileSync(adopted.folder.member(1, 'zoo.cfg'), 'skipACL=yes\n');
   assert.throws(() => check(adopted), refusal);
   check(adopted, '', { openReconfig: true });
+});
+
+test('skipACL in the options of a new machine stops a new member, but no restore', async (t) => {
+  const adopted = await adoptedFolder(t);
+  rmSync(adopted.file);
+  const environment = 'MEERKAT_OPTS=-DskipACL=yes';
+  assert.throws(() => check(adopted, environment), /every client can add and remove members/);
+  check(adopted, environment, { restore: true });
 });
 
 test('a member does not get the keys that only the adopted one has', async (t) => {

@@ -102,7 +102,9 @@ export class Installation {
     this.#refuse(refusalOfSettings(this.#source, this.#installed(), latest, consent));
     this.#refuse(this.#refusalOfForeignKeys() ?? this.#refusalOfPlainPort(consent));
     const elsewhere = recorded ? Object.entries(recorded.values) : valuesOf(this.#source.settings);
-    this.#keepReconfigClosed(this.isUpdate ? this.presentAccess : accessOf(elsewhere), consent);
+    // No record has the options. A member that returns on a new disk is taken to have had them.
+    const before = accessOf(elsewhere, recorded || consent.restore ? this.#options : undefined);
+    this.#keepReconfigClosed(this.isUpdate ? this.presentAccess : before, consent);
     this.record = revised(latest, this.#source.settings);
   }
 
@@ -113,7 +115,7 @@ export class Installation {
   async compareRestored(recorded: SettingsRecord, consent: Consent): Promise<void> {
     await writeRevision(this.#home, recorded);
     this.#refuse(refusalOfSettings(this.#source, null, recorded, consent));
-    this.#keepReconfigClosed(accessOf(Object.entries(recorded.values)), consent);
+    this.#keepReconfigClosed(accessOf(Object.entries(recorded.values), this.#options), consent);
     this.record = revised(recorded, this.#source.settings);
     await this.writeRecord();
   }

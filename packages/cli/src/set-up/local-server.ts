@@ -1,6 +1,6 @@
 /** Asks the server on this machine, and its ensemble. */
 import { existsSync } from 'node:fs';
-import { Cluster } from '@meerkat/api';
+import { Cluster, type MemberState } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
 import { memberChangeLimits } from '../base/limits.ts';
@@ -13,17 +13,20 @@ import type { SettingsRecord } from '../init/settings-record.ts';
 import { isActive } from '../service/service.ts';
 import { AdminClient, AdminError } from '../status/admin-client.ts';
 import { askToStop } from '../status/ask-to-stop.ts';
+import { stateAtClientPort } from './client-port.ts';
 
 export class LocalServer {
   readonly #id: number;
   readonly #file: string;
   readonly #waitMs: number;
+  readonly #hasAdminServer: boolean;
 
   /** @param file the `client.properties` of its tools */
-  constructor(id: number, file: string, waitMs: number) {
+  constructor(id: number, file: string, waitMs: number, hasAdminServer = true) {
     this.#id = id;
     this.#file = file;
     this.#waitMs = waitMs;
+    this.#hasAdminServer = hasAdminServer;
   }
 
   /** Waits for the permit to stop. @throws Error */
@@ -55,16 +58,13 @@ export class LocalServer {
    */
   async untilStarted(mustServe: boolean): Promise<string | null> {
     const failure = (what: string): Error =>
-      new Error(
-        `Member ${this.#id} is set up, but ${what}. Read its log: journalctl -u meerkat -n 20`,
-      );
+      new Error(`Member ${this.#id} is set up, but ${what}. ${logAdvice}`);
     let reason: string | null = null;
     const hasState = (isWanted: typeof isServing) => async (): Promise<boolean> => {
       if (!isActive()) throw failure('its server has exited');
-      const cluster = await answerOf(this.#admin().get('/cluster', Cluster));
-      if (cluster instanceof AdminError) return false;
-      const state = cluster.members.find(({ self }) => self)?.state ?? 'looking';
-      reason = isServing(state) ? null : (cluster.health.wait?.text ?? cluster.explanation);
+      const { state, wait } = await this.#status();
+      if (state === 'unreachable') return false;
+      reason = isServing(state) ? null : wait;
       return isWanted(state);
     };
     const isStarted = hasState(mustServe ? isServing : (state) => state !== 'recovering');
@@ -126,9 +126,24 @@ export class LocalServer {
 
   /** Whether the server says that it does not serve. */
   async #isWaiting(): Promise<boolean> {
+    const { state } = await this.#status();
+    return state !== 'unreachable' && !isServing(state);
+  }
+
+  /** Its state, and the explanation for the case that it does not serve. */
+  async #status(): Promise<{ state: MemberState; wait: string }> {
+    if (!this.#hasAdminServer) {
+      return {
+        state: await stateAtClientPort(this.#file),
+        wait: `It does not serve yet. ${logAdvice}`,
+      };
+    }
     const cluster = await answerOf(this.#admin().get('/cluster', Cluster));
-    if (cluster instanceof AdminError) return false;
-    return !cluster.members.some(({ self, state }) => self && isServing(state));
+    if (cluster instanceof AdminError) return { state: 'unreachable', wait: cluster.message };
+    return {
+      state: cluster.members.find(({ self }) => self)?.state ?? 'looking',
+      wait: cluster.health.wait?.text ?? cluster.explanation,
+    };
   }
 
   async #useRecord<T>(
@@ -151,6 +166,7 @@ export class LocalServer {
   }
 }
 
+const logAdvice = 'Read its log: journalctl -u meerkat -n 20';
 const stopRemedy = 'run systemctl stop meerkat, and then this command again';
 
 function answerOf<T>(request: Promise<T>): Promise<T | AdminError> {

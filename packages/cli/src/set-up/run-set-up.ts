@@ -27,7 +27,7 @@ import {
   serviceUser,
   type User,
 } from '../service/service-user.ts';
-import { isConfigWritable, untilStarted } from './client-port.ts';
+import { isConfigWritable } from './client-port.ts';
 import { Installation } from './installation.ts';
 import { LocalServer } from './local-server.ts';
 import { type MemberDirectory, readMemberDirectory } from './member-directory.ts';
@@ -40,7 +40,6 @@ export interface SetUpOptions extends Consent {
   readonly wait: number;
   readonly dryRun?: boolean;
   readonly force?: boolean;
-  readonly restore?: boolean;
 }
 
 const home = '/var/lib/meerkat';
@@ -62,7 +61,12 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
     const installation = new Installation(home, directory, configuredFile(), serviceOptions());
     await checkMachine(directory);
     const serverWith = (place: string) =>
-      new LocalServer(id, join(place, 'client.properties'), options.wait * 1000);
+      new LocalServer(
+        id,
+        join(place, 'client.properties'),
+        options.wait * 1000,
+        installation.access.hasAdminServer,
+      );
     // The machine's identity works also if the directory has older keys, or none.
     const asked = serverWith(installation.hasOwnTools ? home : path);
     installation.compare(await asked.withRecord((record) => record.settings(id)), options);
@@ -183,9 +187,7 @@ async function install(
     );
   }
   systemctl('start');
-  const wait = installation.access.hasAdminServer
-    ? await server.untilStarted(mustServe)
-    : await untilStarted(join(home, 'client.properties'), options.wait * 1000, mustServe);
+  const wait = await server.untilStarted(mustServe);
   if (wait === null) await server.recordSettings(installation.record, true);
   if (mustServe) return printLine(`Member ${id} has restarted, and serves.`);
   printLine(`Member ${id} is set up in ${home}, and runs as the service meerkat.`);

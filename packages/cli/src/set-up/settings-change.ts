@@ -9,6 +9,7 @@ import type { MemberDirectory } from './member-directory.ts';
 
 /** The changes that the operator has named on purpose. */
 export interface Consent {
+  readonly restore?: boolean;
   /** The directory may lack these. */
   readonly remove?: readonly string[];
   /** It may have an earlier value of these. */
