@@ -219,7 +219,14 @@ export async function memberWriter(
   const expires = authorities && expiryAfter(days, authorities);
   const model = modelOf(folder, manifest);
   return async (member, members) => {
-    if (!folder.hasMember(member.id)) await writeMemberDirectory(folder, member, members, model);
+    // The model keeps the key of a plain port that `reconfig` has closed.
+    const isTlsOnly = member.adopted === 'tls' && member.clientPart?.startsWith(';;');
+    const settings = model.settings.filter(
+      ({ key }) => !(isTlsOnly && /^clientPort(Address)?$/.test(key)),
+    );
+    if (!folder.hasMember(member.id)) {
+      await writeMemberDirectory(folder, member, members, { ...model, settings });
+    }
     if (authorities && expires) await writeMemberCertificates(folder, member, authorities, expires);
   };
 }

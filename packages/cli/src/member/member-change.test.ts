@@ -432,3 +432,18 @@ test('a new member opens nothing that its model has closed', async (t) => {
   fs.writeFileSync(file, `${usual}skipACL=yes`);
   await assertRefused(ensemble, () => change.add('zk7', true), /every client can add and remove/);
 });
+
+test('a new member of an adopted ensemble gets no plain port that reconfig has closed', async (t) => {
+  const ensemble = new Ensemble((await adoptedFolder(t)).folder);
+  const { folder, change } = ensemble;
+  const { members } = await folder.readManifest();
+  await folder.updateManifest({
+    members: members.map((member) => ({ ...member, adopted: 'tls', clientPort: 2281 })),
+  });
+  const hasPlainKey = (id: number) =>
+    /^clientPort=/m.test(fs.readFileSync(folder.member(id, 'zoo.cfg'), 'utf8'));
+  await change.add('zk4', false);
+  await ensemble.setLines(...[1, 2, 3, 4].map((id) => `${id}=zk${id}:2888:3888;;2281`));
+  await change.add('zk5', false);
+  assert.deepEqual([4, 5].map(hasPlainKey), [true, false]);
+});

@@ -73,7 +73,10 @@ test('a new member advises its reconfig, and not to start the others', () => {
     waitOf({ failure: 'noReturn' }, { hasJoined: false }),
     waitOf(voteOf(PeerState.following, 1, 2), { hasJoined: false }),
   ]) {
-    assert.match(leaderWaitText(wait), /reconfig -add '3=zk3:2888:3888:participant;<clientPort>'/);
+    assert.match(
+      leaderWaitText(wait),
+      /reconfig -add '3=zk3:2888:3888:participant;<clientPort>'.* or Curator uses only/,
+    );
     assert.doesNotMatch(leaderWaitText(wait), /Start /);
   }
   assert.equal(seemsUnlisted(waitOf({ failure: 'ECONNREFUSED' }, { hasJoined: false })), false);

@@ -119,7 +119,10 @@ function additionText(self: QuorumMember): string {
   const line = `${self.id}=${formatMember(self)}`;
   // A reconfiguration needs the client port, which a `zoo.cfg` may have in a key of its own.
   const word = shellWord(line.includes(';') ? line : `${line};<clientPort>`);
-  return `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add ${word} against the running members. Without reconfigEnabled, add its line to their zoo.cfg and restart them.`;
+  const curator = line.includes(';')
+    ? ''
+    : ' First give their lines a client port too, or Curator uses only this server.';
+  return `If server ${self.id} is new, it waits to be added: run meerkat shell reconfig -add ${word} against the running members.${curator} Without reconfigEnabled, add its line to their zoo.cfg and restart them.`;
 }
 
 function needText({ view, self, phase, leaderId }: LeaderWait): string {
