@@ -194,3 +194,16 @@ test('a linearizable read returns before the event of its watch, and before late
   ]);
   assert.deepEqual(seen, ['old', 'event', 'write', 'new']);
 });
+
+test('a client is connected again when the next leader is found', async () => {
+  await using ensemble = await TestEnsemble.start({ members: 3 });
+  const zk = await ensemble.client();
+  for (let round = 0; round < 5; round++) {
+    const leader = await ensemble.leader();
+    await ensemble.kill(leader);
+    await ensemble.leader();
+    assert.equal(zk.state.status, 'connected');
+    await ensemble.restart(leader);
+    await ensemble.ready();
+  }
+});

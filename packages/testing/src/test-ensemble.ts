@@ -104,7 +104,9 @@ export class TestEnsemble implements AsyncDisposable {
     const find = (): Member | undefined =>
       this.#members.find(({ ownsSessions: isDeciding }) => isDeciding);
     await this.#waitUntil(() => find() !== undefined, 'find the leader');
-    return find() as Member;
+    const leader = find() as Member;
+    if (this.#isRealTime) await this.#letClientsReconnect();
+    return leader;
   }
 
   /**
@@ -150,7 +152,7 @@ export class TestEnsemble implements AsyncDisposable {
     const { chroot = '', connectTimeoutMs, signal, ...clientOptions } = options;
     this.#checkOpen('make a client');
     signal?.throwIfAborted();
-    const settings = { retryDelayMs: 10, reconnectJitterMs: 0, ...clientOptions };
+    const settings = { retryDelayMs, reconnectJitterMs: 0, ...clientOptions };
     let owner: ZooKeeper | null = null;
     const ports = this.#links.portsFor(() => owner);
     const zk = new ZooKeeper(this.connectString + chroot, settings, ports);
@@ -318,6 +320,16 @@ export class TestEnsemble implements AsyncDisposable {
     if (!condition()) throw timeoutError(action);
   }
 
+  /**
+   * Gives the own clients a moment after an election. A round of attempts that has begun during it
+   * could still fail, and with it their next call.
+   */
+  async #letClientsReconnect(): Promise<void> {
+    if (this.#members.length === 1) return;
+    if (![...this.#clients].some(({ state }) => state.status === 'disconnected')) return;
+    await this.#time.advance(2 * retryDelayMs, () => this.#links.pingForExternalClients());
+  }
+
   /** Skips time in small steps until the condition holds. */
   async #skipTimeUntil(condition: () => boolean): Promise<void> {
     for (let ms = 0; !condition() && ms < testLimits.waitMsMax; ms += skipMs) {
@@ -364,3 +376,6 @@ function halvesOf(id: bigint): { hi: number; lo: number } {
 
 /** Step in which time is skipped while waiting, ms. */
 const skipMs = 10;
+
+/** The pause of a client after all members have failed, ms. */
+const retryDelayMs = 10;
