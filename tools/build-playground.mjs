@@ -9,7 +9,7 @@ import { replaceFiles } from './built-files.mjs';
 import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
 import { licenses, pageOptions } from './static-files.mjs';
-import { buildWorker, withEqualLists, withShortAssertions } from './worker-build.mjs';
+import { buildWorker, withEqualLists, withoutAudit, withShortAssertions } from './worker-build.mjs';
 
 // The options are for `npm run simulate -- --open`.
 const { values } = parseArgs({
@@ -32,7 +32,7 @@ const worker = await buildWorker(
   {
     ...options,
     entryPoints,
-    plugins: [withEqualLists(), withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)],
+    plugins: [withEqualLists(), withoutAudit(), withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)],
   },
   page.outputFiles,
   // Only a seed writes its settings, limits and times into a trace.

@@ -34,7 +34,13 @@ const quantities = /(Max|Min|Ms|Ticks|Bytes|Kb|Units|Count|Length|Enabled|File)$
  * @param {RegExp} [innerKeys] see `renamableMembers`
  */
 export async function buildWorker(options, page, innerKeys) {
-  const plugins = [withoutWebAssembly(), withoutRules(), withoutSasl(), ...(options.plugins ?? [])];
+  const plugins = [
+    withoutWebAssembly(),
+    withoutRules(),
+    withoutSasl(),
+    withoutSrv(),
+    ...(options.plugins ?? []),
+  ];
   const { outputFiles, metafile } = await build({ ...options, plugins, metafile: true });
   const inputs = Object.keys(metafile.inputs).map((path) =>
     resolve(options.absWorkingDir ?? '', path),
@@ -67,11 +73,18 @@ export function withShortAssertions(filter) {
  */
 export function withEqualLists() {
   const contents = 'export const configDifference = () => null;';
-  return {
-    name: 'with-equal-lists',
-    setup: (plugin) =>
-      plugin.onLoad({ filter: /[\\/]config-difference\.js$/ }, () => ({ contents })),
-  };
+  return replacing(/[\\/]config-difference\.js$/, contents);
+}
+
+/**
+ * Leaves out the audit records, which a lesson discards. In a seed, their size can delay a write.
+ * @returns {import('esbuild').Plugin}
+ */
+export function withoutAudit() {
+  const contents = `export class AuditTrail {
+    onSubmitted() {} onApplied() {} onRefused() {} onEphemeralDeleted() {} start() {} stop() {} flush() {}
+  }`;
+  return replacing(/[\\/]audit-trail\.js$/, contents);
 }
 
 /** @param {readonly string[]} inputs the paths of the files of a seed's worker */
@@ -154,10 +167,7 @@ function namesIn(files) {
  */
 function withoutWebAssembly() {
   const contents = "export const checksumsModuleHex = '';";
-  return {
-    name: 'without-web-assembly',
-    setup: (plugin) => plugin.onLoad({ filter: /simd[\\/]generated\.js$/ }, () => ({ contents })),
-  };
+  return replacing(/simd[\\/]generated\.js$/, contents);
 }
 
 /**
@@ -168,27 +178,40 @@ function withoutRules() {
   const contents = `
     export class RuleTable { covers() {} forbids() {} }
     export class RuleEnforcement { refresh() {} onOpened() {} onSignedIn() {} }`;
-  return {
-    name: 'without-rules',
-    setup: (plugin) =>
-      plugin.onLoad({ filter: /[\\/]rule-(table|enforcement)\.js$/ }, () => ({ contents })),
-  };
+  return replacing(/[\\/]rule-(table|enforcement)\.js$/, contents);
 }
 
 /**
- * Leaves out the client's mechanisms for SASL. No client of a lesson or a seed has that option.
+ * Leaves out SASL in client and server. No client of a lesson or a seed has that option.
  * @returns {import('esbuild').Plugin}
  */
 function withoutSasl() {
-  const contents =
-    "export function createMechanism() { throw new Error('This page has no SASL'); }";
-  return {
-    name: 'without-sasl',
-    setup: (plugin) =>
-      plugin.onLoad({ filter: /client[\\/]dist[\\/]sasl[\\/]mechanism\.js$/ }, () => ({
-        contents,
-      })),
-  };
+  const contents = `
+    export function createMechanism() { throw new Error('This page has no SASL'); }
+    export class SaslExchange {}
+    export class SimulatedAuthenticator {}
+    export const saslStepMs = 0;
+    export class SaslRequests { handle() { createMechanism(); } closeOverdue() {} forget() {} close() {} }`;
+  const filter = /[\\/](sasl[\\/]mechanism|sasl-(exchange|requests)|simulated-authenticator)\.js$/;
+  return replacing(filter, contents);
+}
+
+/**
+ * Leaves out the client's lookup of SRV records. A simulated network has no DNS.
+ * @returns {import('esbuild').Plugin}
+ */
+function withoutSrv() {
+  return replacing(/[\\/]srv-servers\.js$/, 'export class SrvServers {}');
+}
+
+/**
+ * Replaces the files that match with other code.
+ * @param {RegExp} filter
+ * @param {string} contents
+ * @returns {import('esbuild').Plugin}
+ */
+function replacing(filter, contents) {
+  return { name: 'replacing', setup: (plugin) => plugin.onLoad({ filter }, () => ({ contents })) };
 }
 
 /**

@@ -12,7 +12,7 @@ import { faultsPlugin } from './faults-plugin.mjs';
 /**
  * Returns the workers for ensembles, for recipes, and for the experiments of the fault lab.
  * @param {string} outdir
- * @param {Variant} extra one more simulation that the build must be able to run
+ * @param {Variant & { outdir?: string | undefined }} extra one more simulation that the build must be able to run
  * @param {readonly import('esbuild').OutputFile[]} page
  */
 export async function buildSeedWorkers(outdir, extra, page) {
@@ -20,16 +20,16 @@ export async function buildSeedWorkers(outdir, extra, page) {
   const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
   // A shared chunk would get the code of both kinds of simulations, and a page needs only one.
   const options = { ...pageOptions, outdir, splitting: false };
-  const folders =
-    'tree|storage|election|access|quorum|connections|watches|sessions|requests|audit|replication.(wire|state)';
-  const short = withShortAssertions(RegExp(`engine[\\\\/]dist[\\\\/](${folders})[\\\\/].*\\.js$`));
+  // Checkers find the faults of the lab. Any other simulation may need the text of an assertion.
+  const short =
+    extra.outdir === undefined ? [withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)] : [];
   const results = await Promise.all([
     buildWorker(
-      { ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]), plugins: [short] },
+      { ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]), plugins: short },
       page,
     ),
     buildWorker(
-      { ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults), short] },
+      { ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults), ...short] },
       page,
     ),
   ]);
