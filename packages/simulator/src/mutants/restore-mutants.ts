@@ -38,7 +38,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-without-allowance',
     fault: 'a restore without old disks does not skip ahead',
-    detectedBy: { seed: 14 },
+    detectedBy: { seed: 3 },
     file: 'archive/restore/plan-restore.js',
     find: 'const defaultSkipAhead = 1000;',
     replace: 'const defaultSkipAhead = 0;',

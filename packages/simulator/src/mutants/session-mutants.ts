@@ -8,7 +8,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'leader-shortens-timeout',
     fault: "a leader applies its own maxSessionTimeout to a learner's sessions",
-    detectedBy: { seed: 17 },
+    detectedBy: { seed: 30 },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'return Math.max(timeoutMs, ',
     replace: 'return Math.max(Math.min(timeoutMs, this.#context.config.maxSessionTimeoutMs), ',
