@@ -130,7 +130,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     this.#greedy = greedy as SimulatedClient;
     this.#greedy.isGreedy = true;
     this.#greedyWorkload = new GreedyWorkload(this.#variety, this.settings, hasEphemerals);
-    if (this.settings.hasOldCounters === true) this.#raiser = this.clients[0] ?? null;
+    if (this.settings.beginsWithOldCounters === true) this.#raiser = this.clients[0] ?? null;
     if (admin !== undefined) this.#admin = admin;
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
     this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
@@ -473,8 +473,8 @@ export function drawnSettings(
   const rare = drawRareSettings(new SeededRandom(seed + rareSeed), tuning);
   const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
   const keeperExtensions = new SeededRandom(seed + keeperSeed).percent(20);
-  const hasOldCounters = new SeededRandom(seed + countersSeed).percent(10);
-  const modes = { linearizableReads, keeperExtensions, hasOldCounters };
+  const beginsWithOldCounters = new SeededRandom(seed + countersSeed).percent(10);
+  const modes = { linearizableReads, keeperExtensions, beginsWithOldCounters };
   const room = (overrides.keeperExtensions ?? keeperExtensions) ? withRoomForLists(limits) : {};
   const settings = { ...drawnOnes, tuning, rare, ...modes, ...room, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);

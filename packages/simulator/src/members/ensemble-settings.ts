@@ -48,7 +48,7 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   /** The same applies. */
   readonly keeperExtensions?: boolean;
   /** Whether the first client brings the counters of busy znodes close to their ends. */
-  readonly hasOldCounters?: boolean;
+  readonly beginsWithOldCounters?: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
   readonly containerCheckMs: number;
   /** How long a container may wait for its first child, ms; 0 for no limit. */
