@@ -12,7 +12,8 @@ import { faultsPlugin } from './faults-plugin.mjs';
 /**
  * Returns the workers for ensembles, for recipes, and for the experiments of the fault lab.
  * @param {string} outdir
- * @param {Variant & { outdir?: string | undefined }} extra one more simulation that the build must be able to run
+ * @param {Variant & { outdir?: string | undefined }} extra one more simulation that the build must
+ * be able to run
  * @param {readonly import('esbuild').OutputFile[]} page
  */
 export async function buildSeedWorkers(outdir, extra, page) {
