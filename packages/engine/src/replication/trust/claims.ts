@@ -61,8 +61,8 @@ export class Claims {
     // its own.
     const isMarked = record.isFinal || (record !== noRecord && record.address === ownAddress);
     const isOwner = (record.owner ?? ensemble.myId) === ensemble.myId;
-    return {
-      ...identityOf(record),
+    // Node.js 20 makes a new shape for each `{ ...identity, more }`, which slows all its readers.
+    return Object.assign(identityOf(record), {
       // Files that were copied from another member, or changed outside of their ensemble, may begin
       // an ensemble with other ids.
       lists: isOwner ? record.lists : noIdentity.lists,
@@ -70,6 +70,6 @@ export class Claims {
       epoch,
       ownEpoch: isOwner ? epoch : 0,
       acceptsLoss: hasData && this.isLossDecided,
-    };
+    } as const);
   }
 }

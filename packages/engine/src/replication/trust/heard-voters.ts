@@ -90,7 +90,7 @@ export class HeardVoters {
   hearVote(sid: number, said: Notification, list: Heard['list'], isElecting: boolean): void {
     const { clock, trust } = this.#member;
     const last = this.get(sid);
-    const vote = { ...said, number: ++this.#voteCount, heardMs: clock.monotonicMs() };
+    const vote = { number: ++this.#voteCount, heardMs: clock.monotonicMs(), ...said };
     assert(vote.heardMs >= (last.vote?.heardMs ?? vote.heardMs), 'votes are recorded in order');
     const made = claimIn(parseClaimFields(vote.claimText));
     const isLooking = vote.state === PeerState.looking;
@@ -101,11 +101,11 @@ export class HeardVoters {
     const isOurs = claim !== null && !areForeign(trust.claim, claim);
     const leader = !isLooking ? vote.leader : isOurs ? null : last.leader;
     this.#update(sid, {
-      ...this.#evidenceOf(sid, { claim, leader, list }),
-      runs: senderOf(vote),
+      runs: senderOf(vote, made),
       vote,
       lookingVote: isLooking ? vote : last.lookingVote,
       hasNewDisk: last.hasNewDisk || (isLooking && isEmpty),
+      ...this.#evidenceOf(sid, { claim, leader, list }),
     });
   }
 
@@ -113,11 +113,12 @@ export class HeardVoters {
   hearObserver(sid: number, vote: Notification): void {
     const { view, trust, ensemble } = this.#member;
     if (view.member(sid) === null) return;
-    this.#update(sid, { runs: senderOf(vote) });
-    if (!trust.isFormerVoter(sid)) return;
     const fields = parseClaimFields(vote.claimText);
+    const claim = claimIn(fields);
+    this.#update(sid, { runs: senderOf(vote, claim) });
+    if (!trust.isFormerVoter(sid)) return;
     if (vote.state === PeerState.looking && typeof fields.lastZxid === 'number') {
-      this.hearFormerVoter(sid, claimIn(fields), fields.lastZxid);
+      this.hearFormerVoter(sid, claim, fields.lastZxid);
     } else if (vote.leader !== ensemble.myId) this.hearNothing(sid);
   }
 
@@ -181,8 +182,7 @@ export class HeardVoters {
 }
 
 /** Returns the program that has sent a vote. A claim that cannot be read is a later release's. */
-function senderOf({ claimText }: Notification): Program {
-  const claim = claimIn(parseClaimFields(claimText));
+function senderOf({ claimText }: Notification, claim: HistoryClaim | null): Program {
   return claim === null && claimText !== undefined ? 'meerkat' : programOf(claim);
 }
 

@@ -208,14 +208,14 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
   });
   const isFounding = witnesses.every(({ epoch }) => epoch === 0);
   const rowOf = (sid: number, said: Heard): Standing => {
-    const { claim } = said;
+    const { claim, leader, list, isPresent, isAhead = false } = said;
     const isIntended = evidence.dbAutocreate ? isFounding : claim?.files === 'empty';
-    const files = said.isAhead ? 'ahead' : filesOf(sid, claim, witnesses, areAllHere || isIntended);
+    const files = isAhead ? 'ahead' : filesOf(sid, claim, witnesses, areAllHere || isIntended);
     const isForeign = isAlien(claim);
     const isIntact = !isForeign && (files === 'kept' || files === 'outside');
     const isChosen = claim?.acceptsLoss === true && files !== 'lost';
     const mayLead = !isForeign && (files === 'kept' || isChosen);
-    return { ...said, sid, files, isForeign, isIntact, mayLead };
+    return { sid, claim, leader, list, isPresent, isAhead, files, isForeign, isIntact, mayLead };
   };
   const former = [...heard].flatMap(([sid, row]) => (row.isPresent || row.claim ? sid : []));
   const sids = [...new Set([myId, ...view.voters, ...former])];

@@ -42,13 +42,12 @@ export function claimIn(fields: ClaimFields): HistoryClaim | null {
   const { epoch, ownEpoch, acceptsLoss } = fields;
   const files = fileKinds.find((kind) => kind === fields.files);
   if (identity === null || files === undefined || typeof epoch !== 'number') return null;
-  return {
-    ...identity,
+  return Object.assign(identity, {
     files,
     epoch,
     ownEpoch: typeof ownEpoch === 'number' ? ownEpoch : null,
     acceptsLoss: acceptsLoss === true,
-  };
+  });
 }
 
 /**
