@@ -46,16 +46,19 @@ export class ManualClock implements Clock {
     const handle = this.#nextHandle++;
     const dueMs = this.#nowMs + delayMs;
     const due = this.#due;
-    const added = { handle, dueMs, action };
-    let index = due.length;
-    due.push(added);
-    // Most new actions are due soon, so few elements have to move.
-    for (; index > 0; index--) {
-      const sooner = due[index - 1] as DueAction;
-      if (sooner.dueMs > dueMs) break;
-      due[index] = sooner;
+    let [low, high] = [0, due.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((due[middle] as DueAction).dueMs > dueMs) low = middle + 1;
+      else high = middle;
     }
-    due[index] = added;
+    const added = { handle, dueMs, action };
+    // Most new actions are due soon, and a loop moves few elements faster than `splice`.
+    if (due.length - low > 32) due.splice(low, 0, added);
+    else {
+      for (let index = due.length; index > low; index--) due[index] = due[index - 1] as DueAction;
+      due[low] = added;
+    }
     return handle;
   }
 
