@@ -14,9 +14,10 @@ import { parse } from 'acorn';
 export function keepConstants(code) {
   const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
   const { assigned, declarations } = namesIn(program);
-  let kept = code;
-  // From the end, so that earlier offsets are still correct.
-  for (const node of program.body.toReversed()) {
+  /** @type {string[]} */
+  const parts = [];
+  let copied = 0;
+  for (const node of program.body) {
     if (node.type !== 'VariableDeclaration' || node.kind !== 'var') continue;
     const isConstant = node.declarations.every(
       ({ id, init }) =>
@@ -27,9 +28,10 @@ export function keepConstants(code) {
         declarations.get(id.name) === 1,
     );
     if (!isConstant) continue;
-    kept = `${kept.slice(0, node.start)}const${kept.slice(node.start + 'var'.length)}`;
+    parts.push(code.slice(copied, node.start));
+    copied = node.start + 'var'.length;
   }
-  return kept;
+  return [...parts, code.slice(copied)].join('const');
 }
 
 /**
