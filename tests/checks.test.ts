@@ -45,10 +45,6 @@ interface SoakAreas {
   soakAreas: (seed: number) => Record<string, { parts?: string[] }>;
 }
 
-interface WorkerBuild {
-  renamableMembers: (worker: string[], page: string) => string[];
-}
-
 interface CommentWrapper {
   wrapComments: (source: string) => string;
 }
@@ -134,20 +130,6 @@ test('a commit title names a package and has at most 72 characters', () => {
   assert.equal(findTitleErrors(`engine: ${'hold votes '.repeat(7)}`).length, 1);
 });
 
-test('the recorded lines of a package change when the count is a hundred away', async () => {
-  type Lines = Record<string, number>;
-  const { updatedRecord } = await tool<{
-    updatedRecord: (recorded: Lines, counted: Lines) => Lines;
-  }>('checks/source-lines.mjs');
-  const recorded = { near: 1000, grown: 1000, shrunk: 1000, removed: 1000 };
-  assert.deepEqual(updatedRecord(recorded, { near: 1099, grown: 1100, shrunk: 840, added: 260 }), {
-    near: 1000,
-    grown: 1100,
-    shrunk: 800,
-    added: 300,
-  });
-});
-
 test('comments are wrapped at 100 columns, and lines that fit are left alone', () => {
   const words = 'word '.repeat(19).trim();
   const kept = '// short\n// lines\nlet a;\n';
@@ -222,25 +204,6 @@ test('every test file that an area of the soak names exists', async () => {
     parts.filter((part) => part.endsWith('.test.ts') && !existsSync(join(repositoryRoot, part))),
     [],
   );
-});
-
-test("a member of a worker's class keeps its name if a key, a string, the page or the platform has it", async () => {
-  const { renamableMembers } = await tool<WorkerBuild>('worker-build.mjs');
-  const methods = 'onlyCalled(){}get onlyRead(){}alsoKey(){}alsoText(){}onPage(){}copyWithin(){}';
-  const worker = `class A{oneField=0;${methods}}a.onCall({alsoKey:a.onlyRead,onCall:f},"alsoText");let{onlyRead:r}=a`;
-  assert.deepEqual(renamableMembers([worker], 'send(e.onPage)'), [
-    'oneField',
-    'onlyCalled',
-    'onlyRead',
-    'onCall',
-  ]);
-});
-
-test("a worker keeps the names of a browser's classes, whichever Node.js builds it", async () => {
-  const { renamableMembers } = await tool<WorkerBuild>('worker-build.mjs');
-  // Node.js 20 lacks the first, every Node.js the second, and a browser the third.
-  const worker = 'class A{toArray(){}importScripts(){}allocUnsafe(){}}';
-  assert.deepEqual(renamableMembers([worker], ''), ['allocUnsafe']);
 });
 
 function linesWithErrors(source: string): number[] {

@@ -2,14 +2,11 @@
 // console, which is published and installed with every server.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { minifySync as minifyWithSwc } from '@swc/core';
 import { build } from 'esbuild';
-import { minifySync } from 'oxc-minify';
 import { replaceFiles } from './built-files.mjs';
 import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
 import { root } from './set-up.mjs';
 import { licenses, pageOptions } from './static-files.mjs';
-import { buildWorker, withEqualLists, withoutAudit, withShortAssertions } from './worker-build.mjs';
 
 // The options are for `npm run simulate -- --open`.
 const { values } = parseArgs({
@@ -28,34 +25,10 @@ const page = await build({
 });
 // A chunk shared with the page would bring all of the protocol to pages that run other workers.
 const entryPoints = [{ in: 'src/worker/main.ts', out: 'worker' }];
-const worker = await buildWorker(
-  {
-    ...options,
-    entryPoints,
-    plugins: [withEqualLists(), withoutAudit(), withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)],
-  },
-  page.outputFiles,
-  // Only a seed writes its settings, limits and times into a trace.
-  /^(on|is(?!Final)|has|may|can)[A-Z]|(Max|Min|Ms|Ticks|Bytes|Enabled|Units|Count|Kb|Hi|Lo|Directory|Addresses|Weight|Beat|Turn|Names|Records|Znodes|Second|Factor|Autocreate|ProcessedZxid)$/,
-);
-const seedWorkers = await buildSeedWorkers(outdir, values, page.outputFiles);
+const worker = await build({ ...options, entryPoints });
 replaceFiles(outdir, [
-  ...[...page.outputFiles, ...worker.outputFiles, ...seedWorkers].map(minifiedAgain),
+  ...page.outputFiles,
+  ...worker.outputFiles,
+  ...(await buildSeedWorkers(outdir, values)),
   { path: join(outdir, 'licenses.txt'), contents: licenses() },
 ]);
-
-/**
- * Oxc's minifier saves another two percent after esbuild's, and SWC's one more.
- * @param {{ path: string, contents: Uint8Array | string }} file
- */
-function minifiedAgain({ path, contents }) {
-  if (!path.endsWith('.js')) return { path, contents };
-  const options = { module: true, compress: { target: pageOptions.target } };
-  const source = Buffer.from(contents).toString();
-  // Statements compress better than sequences with commas.
-  const compress = { passes: 3, sequences: false };
-  const text = minifyWithSwc(source, { module: true, ecma: 2022, compress }).code;
-  const { code, errors } = minifySync(path, text, options);
-  if (errors.length > 0) throw new Error(`Cannot minify ${path}: ${errors[0]?.message}`);
-  return { path, contents: code };
-}

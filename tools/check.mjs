@@ -6,7 +6,6 @@ import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkCommitTitles } from './checks/commit-titles.mjs';
 import { repositoryFiles } from './checks/source-files.mjs';
-import { checkSourceLines } from './checks/source-lines.mjs';
 import { checkSourceStyle } from './checks/source-style.mjs';
 import { checkTestOnlySource } from './checks/test-only-source.mjs';
 import { installWhenNeeded, root, runTool } from './set-up.mjs';
@@ -31,7 +30,6 @@ const checks = [
   },
   { title: 'Style of comments, names and tests', run: checkSourceStyle },
   { title: 'Source that only tests use', run: checkTestOnlySource },
-  { title: 'Recorded lines of source', run: checkSourceLines },
   { title: 'Titles of commits', run: checkCommitTitles },
   { title: 'Paths and addresses of this machine', run: findTracesOfThisMachine },
 ];

@@ -1,10 +1,10 @@
 // Builds the workers of the seed player. Deliberate faults are in workers of their own.
 import { join } from 'node:path';
+import { build } from 'esbuild';
 import { experiments } from '#packages/playground/dist/seeds/lab.js';
 import { workerNameOf } from '#packages/playground/dist/seeds/seed-run.js';
 import { root } from '../set-up.mjs';
 import { pageOptions } from '../static-files.mjs';
-import { buildWorker, withShortAssertions } from '../worker-build.mjs';
 import { faultsPlugin } from './faults-plugin.mjs';
 
 /** @typedef {{ fault?: string | undefined, recipe?: string | undefined }} Variant */
@@ -12,27 +12,16 @@ import { faultsPlugin } from './faults-plugin.mjs';
 /**
  * Returns the workers for ensembles, for recipes, and for the experiments of the fault lab.
  * @param {string} outdir
- * @param {Variant & { outdir?: string | undefined }} extra one more simulation that the build must
- * be able to run
- * @param {readonly import('esbuild').OutputFile[]} page
+ * @param {Variant} extra one more simulation that the build must be able to run
  */
-export async function buildSeedWorkers(outdir, extra, page) {
+export async function buildSeedWorkers(outdir, extra) {
   const faults = [...experiments, extra].flatMap(({ fault }) => fault ?? []);
   const withFaults = extra.fault === undefined ? experiments : [...experiments, extra];
   // A shared chunk would get the code of both kinds of simulations, and a page needs only one.
   const options = { ...pageOptions, outdir, splitting: false };
-  // Checkers find the faults of the lab. Any other simulation may need the text of an assertion.
-  const short =
-    extra.outdir === undefined ? [withShortAssertions(/engine[\\/]dist[\\/].*\.js$/)] : [];
   const results = await Promise.all([
-    buildWorker(
-      { ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]), plugins: short },
-      page,
-    ),
-    buildWorker(
-      { ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults), ...short] },
-      page,
-    ),
+    build({ ...options, entryPoints: entriesOf([{}, { recipe: 'mutex' }]) }),
+    build({ ...options, entryPoints: entriesOf(withFaults), plugins: [faultsPlugin(faults)] }),
   ]);
   return results.flatMap(({ outputFiles }) => outputFiles);
 }

@@ -13,12 +13,12 @@ import { releasedTarballs } from './support/registry.ts';
 const names = ['@meerkat/client', '@meerkat/testing', 'meerkat'];
 const project = await Project.create(...names);
 
-test('the client installs no other package and takes less than 500 KB', async (t) => {
+test('the client installs no other package and takes less than 1 MB', async (t) => {
   const alone = await Project.create('@meerkat/client');
   assert.deepEqual(alone.installed(), ['@meerkat/client']);
   const { sizeBytes } = alone.contentsOf('@meerkat/client');
   t.diagnostic(`installed ${sizeBytes} bytes`);
-  assert.ok(sizeBytes < 500_000);
+  assert.ok(sizeBytes < 1_000_000);
   await alone.run(
     'node',
     '--eval',

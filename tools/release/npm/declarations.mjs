@@ -31,16 +31,8 @@ export async function writeDeclarations(entries, peers, dist) {
       .map(({ attribute }) => `/// <reference ${attribute} />\n`);
     const entry = fileName === `${name}.d.ts` ? entries[name] : undefined;
     const body = entry === undefined ? code : await markTypeExports(code, entry);
-    writeFileSync(join(dist, fileName), header.join('') + withTabs(body));
+    writeFileSync(join(dist, fileName), header.join('') + body);
   }
-}
-
-/**
- * Indents by tabs instead of the compiler's four spaces, which keeps the packages small.
- * @param {string} code
- */
-function withTabs(code) {
-  return code.replace(/^( {4})+/gm, (indent) => '\t'.repeat(indent.length / 4));
 }
 
 /**
