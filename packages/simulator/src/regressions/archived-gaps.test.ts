@@ -11,6 +11,7 @@ import {
   lineSource,
   memberSource,
   rebuildTree,
+  replayRecords,
   resolvePoint,
   segmentReader,
   selectSubtree,
@@ -223,6 +224,45 @@ test('a backup of a member that joined a new ensemble late proves its elections'
   const source = await lineSource(line, stageInMemory);
   assert.equal(await checkElection(source, { lastZxid: lastZxid + 1, firstZxid }), 'proved');
   assert.equal((await subtreeAt(source, '/a', lastZxid)).size, 1);
+});
+
+test('a full backup from the start of an epoch is no gap between the stored transactions', async () => {
+  const cluster = new ScriptedCluster().start();
+  const { line, openRepository } = await scriptedBackup();
+  const archive = (member: EnsembleMember) =>
+    new Archiver({
+      member: archivedMember(member, true),
+      clock: cluster.clock,
+      openRepository,
+    }).archiveNow();
+  cluster.open(cluster.leader).call(...create('/a'));
+  const lastZxid = asZxid(cluster.leader.lastProcessedZxid);
+  await archive(cluster.leader);
+  cluster.crash(cluster.members, 'kill');
+  const { leader } = cluster.start();
+  const [follower] = cluster.followers;
+  // It gets the leader's tree before the first transaction of the epoch.
+  cluster.wipe(follower);
+  cluster
+    .start()
+    .open(leader)
+    .call(...create('/a/b'));
+  const throughZxid = asZxid(leader.lastProcessedZxid);
+  for (const member of [leader, follower]) await archive(member);
+
+  const source = await lineSource(line, stageInMemory);
+  const between = (await source.snapshots()).filter(
+    ({ zxid }) => zxid > lastZxid && zxid < firstZxid,
+  );
+  assert.notDeepEqual(between, [], 'the store has such a backup');
+  const { elections } = await replayRecords(
+    source,
+    { afterZxid: asZxid(0), throughZxid },
+    () => {},
+  );
+  assert.deepEqual(elections.at(-1), { lastZxid, firstZxid });
+  assert.equal((await subtreeAt(source, '/a', lastZxid)).size, 1);
+  assert.equal((await subtreeAt(source, '/a', throughZxid)).size, 2);
 });
 
 /** Runs `act` while the tree of a member has a digest that its log does not lead to. */
