@@ -180,7 +180,7 @@ const layers = {
     set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness
-    branches recorded regressions recipes/world recipes/scenarios recipes subtree mutants backup explorer`,
+    branches recorded regressions recipes/world recipes/scenarios recipes subtree backup series mutants explorer`,
 };
 
 /** @type {Record<string, Record<string, readonly string[]>>} */

@@ -1,7 +1,8 @@
 /** The options of `npm run simulate`, for `parseArgs`. */
 export const simulateOptions = {
   seed: { type: 'string' },
-  seeds: { type: 'string', default: '100' },
+  seeds: { type: 'string' },
+  seconds: { type: 'string' },
   from: { type: 'string', default: '1' },
   jobs: { type: 'string' },
   voters: { type: 'string' },

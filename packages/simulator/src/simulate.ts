@@ -1,19 +1,16 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { simulateBackups } from './backup/simulate-backups.ts';
+import { errorText } from '@meerkat/protocol';
 import { chosenSettings } from './ensemble/chosen-settings.ts';
-import { EnsembleSimulation } from './ensemble/ensemble-simulation.ts';
-import type { SeedRuns } from './ensemble/seed-runs.ts';
-import { runSeries, type SeedOutcome } from './ensemble/seed-series.ts';
-import { summarize } from './ensemble/series-summary.ts';
-import { traceTraffic } from './ensemble/traffic-trace.ts';
-import { simulateLiveness } from './liveness/liveness-simulation.ts';
-import { isOfSubtrees } from './mutants/mutant.ts';
-import { mutants } from './mutants/mutants.ts';
+import { simulationOf } from './mutants/mutant.ts';
+import { mutantNamed } from './mutants/mutants.ts';
 import { MutationRun } from './mutants/mutation-run.ts';
-import { simulateRecipe, simulateRecipes } from './recipes/simulate-recipes.ts';
+import { factoryOf, scenarioOf } from './recipes/recipe-scenarios.ts';
+import type { SeedOutcome, SimulationOptions } from './series/seed-job.ts';
+import { runSeries, wholeNumber } from './series/seed-series.ts';
+import { describeReport, summarize } from './series/series-summary.ts';
+import { createSimulation } from './series/simulations.ts';
 import { simulateOptions } from './simulate-options.ts';
-import { simulateSubtrees } from './subtree/simulate-subtrees.ts';
 
 // `npm run simulate -- --seed N` runs one ensemble and prints its trace; `--seeds 1000 --from K`
 // runs many.
@@ -23,6 +20,7 @@ const usage = `npm run simulate -- --seed N              runs one seed and print
   --open                                   then shows it in a browser
   --hashes                                 also prints every packet and disk operation
 npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that fails and a summary
+  --seconds N                              begins no seed after this time; without --seeds, runs that long
   --jobs N                                 so many seeds at a time; as many as there are cores by default
   --hashes                                 prints only a hash for each seed, to compare two builds
   --recipes                                processes that use recipes, each seed one of them
@@ -38,33 +36,20 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --keeper                                 every seed with the operations of ClickHouse Keeper
   --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
 
-const overrides = chosenSettings(values);
-const jobs = Number(values.jobs ?? availableParallelism());
-const isTraced = values.seed !== undefined;
-const runs: SeedRuns = {
-  from: Number(values.seed ?? values.from),
-  count: isTraced ? 1 : Number(values.seeds),
-  untilFailure: values['until-failure'],
-  isTraced,
-  print: console.log,
-};
-
-if (values.help) console.log(usage);
-else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
-else if (!(await simulate())) process.exitCode = 1;
+try {
+  if (values.help) console.log(usage);
+  else if (values.fault !== undefined) process.exitCode = runWithFault(values.fault);
+  else if (values.seed === undefined) process.exitCode = await runMany(chosenSimulation());
+  else process.exitCode = await runOne(chosenSimulation(), wholeNumber('seed', values.seed, 0));
+} catch (error) {
+  console.error(errorText(error));
+  process.exitCode = 2;
+}
 
 function runWithFault(name: string): number {
-  const mutant = mutants.find((each) => each.name === name);
-  if (mutant === undefined) {
-    console.error(
-      `Cannot simulate: --fault is ${name}, expected a name from packages/simulator/src/mutants/`,
-    );
-    return 2;
-  }
-  const subtree = values.subtree || isOfSubtrees(mutant);
-  const backup = values.backup || (mutant.file.startsWith('archive/') && !subtree);
-  const liveness = values.liveness || mutant.isOfLiveness;
-  const options = { recipe: mutant.recipe, ...values, backup, subtree, liveness, fault: undefined };
+  const mutant = mutantNamed(name, '--fault');
+  const { kind, recipe } = simulationOf(mutant);
+  const options = { recipe, ...values, [kind]: kind !== 'ensemble', fault: undefined };
   const args = Object.entries(options).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
@@ -72,89 +57,62 @@ function runWithFault(name: string): number {
   return MutationRun.simulate(mutant, args);
 }
 
-/** Returns whether all seeds have passed. */
-async function simulate(): Promise<boolean> {
-  const { recipe } = values;
-  if (
-    values.hashes &&
-    (values.subtree || values.backup || values.liveness || values.recipes || recipe !== undefined)
-  ) {
-    console.error(
+function chosenSimulation(): SimulationOptions {
+  const { recipe, hashes } = values;
+  const flag = (['liveness', 'subtree', 'backup', 'recipes'] as const).find((name) => values[name]);
+  const kind = flag ?? (recipe === undefined ? 'ensemble' : 'recipes');
+  // Refuses an unknown name once, instead of in each seed.
+  if (recipe !== undefined) factoryOf(recipe);
+  if (hashes && kind !== 'ensemble') {
+    throw new Error(
       'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees or --liveness',
     );
-    return false;
   }
-  if (values.liveness) return (await simulateLiveness(runs, overrides)) === 0;
-  if (values.subtree) return (await simulateSubtrees(runs)).failed === 0;
-  if (values.backup) return (await simulateBackups(runs, overrides)) === 0;
-  if (values.recipes || recipe !== undefined) {
-    if (isTraced) return simulateRecipe(runs.from, recipe, runs.print);
-    return (await simulateRecipes(runs, recipe)) === 0;
-  }
-  if (isTraced) return runOne(runs.from);
-  return values.hashes ? printHashes(runs.from, runs.count) : runMany(runs.from, runs.count);
+  return { kind, recipe, overrides: chosenSettings(values), tracesTraffic: hashes };
 }
 
-function runOne(seed: number): boolean {
-  const simulation = new EnsembleSimulation(seed, overrides);
-  if (values.hashes) traceTraffic(simulation);
+/** Prints the trace of a seed. Returns the exit code. */
+async function runOne(options: SimulationOptions, seed: number): Promise<number> {
+  const simulation = createSimulation({ options, seed });
+  if (options.kind === 'recipes') console.log(`recipe ${options.recipe ?? scenarioOf(seed)}`);
   simulation.trace.follow(console.log);
   try {
-    const report = simulation.run();
-    const faults = [...report.faults].map(([kind, count]) => `${count} ${kind}`).join(', ');
-    console.log(
-      `seed ${seed} keeps all promises: ${report.transactions} transactions, ${report.replies} replies, ` +
-        `${report.events} watch events, ${report.epochs} epochs, healed after ${report.healedAfterMs} ms; ` +
-        `faults: ${faults}; hash ${report.hash}`,
-    );
-    return true;
+    const report = describeReport(await simulation.run());
+    console.log(`seed ${seed} keeps all promises: ${report}; hash ${simulation.trace.hash}`);
+    return 0;
   } catch (error) {
     console.log(`seed ${seed} fails: ${error instanceof Error ? error.stack : String(error)}`);
     console.log(`hash ${simulation.trace.hash}`);
-    return false;
+    return 1;
   }
 }
 
-async function runMany(from: number, count: number): Promise<boolean> {
-  const beganMs = performance.now();
-  const secondsPassed = (): number => (performance.now() - beganMs) / 1000;
-  const untilFailure = values['until-failure'];
+/** Prints the failures and a summary, or the hashes. Returns the exit code. */
+async function runMany(options: SimulationOptions): Promise<number> {
+  const { seeds, seconds, hashes } = values;
+  const defaultCount = seconds === undefined ? 100 : Infinity;
+  const series = {
+    from: wholeNumber('from', values.from, 0),
+    count: seeds === undefined ? defaultCount : wholeNumber('seeds', seeds),
+    secondsMax: seconds === undefined ? Infinity : wholeNumber('seconds', seconds),
+    jobs: wholeNumber('jobs', values.jobs ?? `${availableParallelism()}`),
+    untilFailure: values['until-failure'],
+  };
+  const elapsed = (): string => `${process.uptime().toFixed(0)} s`;
   let failed = 0;
   const onDone = ({ seed, failure }: SeedOutcome, done: number): void => {
-    if (failure !== undefined) {
-      failed += 1;
-      console.log(`seed ${seed} fails: ${failure.message}`);
-    }
-    progress(done, count, failed, secondsPassed());
-  };
-  const outcomes = await runSeries({ from, count, overrides, jobs, untilFailure, onDone });
-  for (const line of summarize(outcomes)) console.log(line);
-  const simulatedMs = outcomes.reduce((sum, { report }) => sum + (report?.simulatedMs ?? 0), 0);
-  const seconds = secondsPassed();
-  const ratio = (simulatedMs / 1000 / seconds).toFixed(0);
-  console.log(`${ratio} x real time: ${seconds.toFixed(0)} s, jobs: ${jobs}`);
-  return failed === 0;
-}
-
-/** Prints `seed hash` for each seed, in their order. Progress goes to the standard error. */
-async function printHashes(from: number, count: number): Promise<boolean> {
-  const beganMs = performance.now();
-  let failed = 0;
-  const onDone = ({ failure }: SeedOutcome, done: number): void => {
     if (failure !== undefined) failed += 1;
-    progress(done, count, failed, (performance.now() - beganMs) / 1000);
+    const recipe = options.kind === 'recipes' ? ` (${options.recipe ?? scenarioOf(seed)})` : '';
+    if (failure !== undefined && !hashes)
+      console.log(`seed ${seed}${recipe} fails: ${failure.message}`);
+    const progress = `${done} seeds, ${failed} failed, ${elapsed()}`;
+    if (process.stderr.isTTY) process.stderr.write(`${progress}\r`);
+    else if (done % 100 === 0) console.error(progress);
   };
-  const outcomes = await runSeries({ from, count, overrides, jobs, tracesTraffic: true, onDone });
-  for (const { seed, report, failure } of outcomes) {
-    console.log(`${seed} ${failure === undefined ? report.hash : `${failure.hash} fails`}`);
-  }
-  return failed === 0;
-}
-
-function progress(done: number, count: number, failed: number, seconds: number): void {
-  if (!process.stderr.isTTY && done % 100 !== 0) return;
-  const end = process.stderr.isTTY ? '\r' : '\n';
-  process.stderr.write(
-    `${done} of ${count} seeds, ${failed} failed, ${seconds.toFixed(0)} s${end}`,
-  );
+  const outcomes = await runSeries(options, { ...series, onDone });
+  const lines = hashes
+    ? outcomes.map(({ seed, hash, failure }) => `${seed} ${hash}${failure ? ' fails' : ''}`)
+    : [...summarize(outcomes), `${elapsed()}, jobs: ${series.jobs}`];
+  console.log(lines.join('\n'));
+  return failed === 0 ? 0 : 1;
 }

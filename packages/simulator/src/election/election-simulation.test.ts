@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { seedRange } from '../testing/seed-range.ts';
+import { forEachSeed } from '../testing/seed-range.ts';
 import { type ElectionReport, ElectionSimulation } from './election-simulation.ts';
-
-const { first, last, count: seeds } = seedRange('ELECTION_SEEDS', 500);
 
 function run(seed: number): ElectionReport {
   const simulation = new ElectionSimulation(seed);
@@ -15,17 +13,17 @@ function run(seed: number): ElectionReport {
   }
 }
 
-test(`${seeds} ensembles keep the rules of elections and find a leader after the faults`, (t) => {
+test('ensembles keep the rules of elections and find a leader after the faults', (t) => {
   const healedMs: number[] = [];
   let elections = 0;
-  for (let seed = first; seed <= last; seed++) {
+  const seeds = forEachSeed('ELECTION_SEEDS', 500, (seed) => {
     const report = run(seed);
     healedMs.push(report.healedAfterMs);
     elections += report.elections;
-  }
+  });
   healedMs.sort((a, b) => a - b);
   t.diagnostic(
-    `${elections} decisions; healed after ${healedMs[seeds >> 1]} ms, at most ${healedMs.at(-1)}`,
+    `${seeds} seeds, ${elections} decisions; healed after ${healedMs[seeds >> 1]} ms, at most ${healedMs.at(-1)}`,
   );
   assert.ok(elections > seeds);
 });

@@ -444,7 +444,9 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     // A leader or standalone server may just be deleting a container, which counts as a request.
     const writer = this.leader ?? this.members[0];
     const untilMs = this.nowMs() + this.tickTimeMs;
-    while (this.nowMs() < untilMs && (writer?.replica?.intake.inProcess ?? 0) > 0) this.runFor(1);
+    const isDeleting = (): boolean => (writer?.replica?.intake.inProcess ?? 0) > 0;
+    if (isDeleting()) this.logEvent('the last check waits for a deletion');
+    while (this.nowMs() < untilMs && isDeleting()) this.runFor(1);
     const members = this.members.filter(({ id }) => this.configurations.has(id));
     checkNothingLeft(members, this.history.last.tree);
   }

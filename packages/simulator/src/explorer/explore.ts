@@ -3,7 +3,8 @@ import { parseArgs } from 'node:util';
 import { missingRules } from './missing-rules.ts';
 import { gatePlans, soakPlans } from './plans.ts';
 
-// `npm run explore` runs the given plans, or those of the gate or the soak. See CONTRIBUTING.md.
+// `npm run explore` runs the given plans, or those of the gate or the soak. See
+// docs/internals/explorer.md.
 const { values, positionals } = parseArgs({
   options: {
     soak: { type: 'boolean', default: false },

@@ -1,7 +1,7 @@
-import type { Mutant } from '../mutants/mutant.ts';
+import type { Mutation } from '../mutants/mutant.ts';
 
 /** A rule about the disks of voters, taken out of the engine, and a search that notices it. */
-export interface MissingRule extends Mutant {
+export interface MissingRule extends Mutation {
   /** It names the kinds of steps, but not their order. */
   readonly plan: string;
   /** The fault that the search has to report. */
@@ -11,14 +11,12 @@ export interface MissingRule extends Mutant {
 const standings = 'engine/replication/trust/standings.js';
 const claims = 'engine/replication/trust/claims.js';
 const heardVoters = 'engine/replication/trust/heard-voters.js';
-const detectedBy = { script: 'explorer-mutants.test.ts' };
 const lostWrite = 'an acknowledged write is lost';
 
 export const missingRules: readonly MissingRule[] = [
   {
     name: 'first-files-vote',
     fault: 'a voter that has joined still votes with the first files of meerkat init',
-    detectedBy,
     file: standings,
     find: "'lost' : 'older'",
     replace: "'lost' : 'kept'",
@@ -28,7 +26,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'epochs-not-remembered',
     fault: 'a copy from an earlier epoch than the others remember counts as intact',
-    detectedBy,
     file: standings,
     find: 'witnesses.some(isBehind)',
     replace: 'false',
@@ -38,7 +35,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'clones-vote',
     fault: "a copy of another member's files counts as intact",
-    detectedBy,
     file: claims,
     find: 'isOwner ? epoch : 0',
     replace: 'epoch',
@@ -48,7 +44,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'new-voters-always-count',
     fault: 'a voter that no witness remembers counts while another one is down',
-    detectedBy,
     file: standings,
     find: 'areAllHere || isIntended',
     replace: 'true',
@@ -58,7 +53,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'accepted-loss-does-not-fork',
     fault: 'a member that was absent at accept-loss can erase the writes after it',
-    detectedBy,
     file: standings,
     find: "? waiverOf(rows, view, lists) : 'refused'",
     replace: "? waiverOf(rows, view, lists).replace('forks', 'continues') : 'refused'",
@@ -68,7 +62,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'forks-are-not-foreign',
     fault: 'members of different forks elect each other',
-    detectedBy,
     file: 'engine/replication/trust/lineage.js',
     find: 'return other.marks.some(',
     replace: 'return [].some(',
@@ -78,7 +71,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'outvoted-for-ever',
     fault: 'a member stays outvoted by a quorum that has given up its data',
-    detectedBy,
     file: heardVoters,
     find: 'isOurs ? null : last.leader',
     replace: 'last.leader',
@@ -88,7 +80,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'intact-voters-are-a-quorum',
     fault: 'two intact voters of four are not enough',
-    detectedBy,
     file: standings,
     find: 'view.meetsEveryQuorum(intactOf(rows), [...lists.stored, ...lists.shown])',
     replace: 'view.isQuorum(intactOf(rows))',
@@ -98,7 +89,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'other-lists-ignored',
     fault: 'a quorum of a new list elects without the voters that have the writes of the old one',
-    detectedBy,
     file: claims,
     find: 'isOwner ? record.lists : noIdentity.lists',
     replace: 'noIdentity.lists',
@@ -108,7 +98,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'new-disks-keep-the-id',
     fault: 'a voter that ZooKeeper has synchronised on a new disk is taken for lost',
-    detectedBy,
     file: heardVoters,
     find: 'last.hasNewDisk || (isLooking && isEmpty)',
     replace: 'false',
@@ -118,7 +107,6 @@ export const missingRules: readonly MissingRule[] = [
   {
     name: 'sessions-are-data',
     fault: 'servers that were tried alone by clients that only read form no ensemble',
-    detectedBy,
     file: claims,
     find: ' || state.tree.isUnchanged',
     replace: '',

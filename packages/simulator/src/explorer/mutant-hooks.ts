@@ -1,11 +1,11 @@
 /** Hooks of Node's module loader, which apply a deliberate fault to a file as it is loaded. */
 import { readFileSync } from 'node:fs';
 import type { InitializeHook, LoadHook } from 'node:module';
-import { compiledPathOf, type Mutant, mutate } from '../mutants/mutant.ts';
+import { compiledPathOf, type Mutation, mutate } from '../mutants/mutant.ts';
 
-let mutant: Mutant | null = null;
+let mutant: Mutation | null = null;
 
-export const initialize: InitializeHook<Mutant> = (data) => {
+export const initialize: InitializeHook<Mutation> = (data) => {
   mutant = data;
 };
 

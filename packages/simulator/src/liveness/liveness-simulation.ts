@@ -14,7 +14,6 @@ import {
 } from '@meerkat/world';
 import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { OtherLists } from '../ensemble/other-lists.ts';
-import { runSeeds, type SeedRuns } from '../ensemble/seed-runs.ts';
 import { healthyBytesPerMs, healthySyncMs, slowSeed } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
@@ -418,25 +417,6 @@ export class LivenessSimulation extends EnsembleWorld {
     const describe = (): string => this.describeMembers();
     this.runUntil(areAllServing, 2 * this.#boundMs, 'all members serve without faults', describe);
   }
-}
-
-/** Runs seeds, and prints a summary. Returns how many have failed. */
-export async function simulateLiveness(
-  runs: SeedRuns,
-  overrides: Partial<EnsembleSettings> = {},
-): Promise<number> {
-  let longestShare = 0;
-  const { seeds, failed } = await runSeeds(
-    runs,
-    (seed) => new LivenessSimulation(seed, overrides),
-    async (simulation) => {
-      simulation.run();
-      longestShare = Math.max(longestShare, simulation.longestShare);
-    },
-  );
-  const percent = Math.round(100 * longestShare);
-  runs.print(`${seeds} seeds, ${failed} failed; the longest wait took ${percent} % of its bound`);
-  return failed;
 }
 
 /** Whether a voter has seen two elections fail while another still follows (`guarantees.md`). */

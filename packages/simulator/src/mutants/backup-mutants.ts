@@ -5,7 +5,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-past-commit',
     fault: 'the archiver stores all logged transactions, also those that are not committed',
-    detectedBy: { seed: 6 },
+    detectedBy: { violation: 'a backup has only committed transactions' },
     file: 'archive/archiver/archiver.js',
     find: 'let segments = this.#log.segments(position, progress);',
     replace:
@@ -14,7 +14,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-without-comparison',
     fault: 'the archiver does not compare the last stored transaction with its own',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a backup has only committed transactions' },
     file: 'archive/archiver/member.js',
     find: 'throw forkAt(zxid);',
     replace: '',
@@ -22,7 +22,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-trusts-new-epoch',
     fault: 'the archiver takes the first transaction of an epoch for the successor of any other',
-    detectedBy: { seed: 36 },
+    detectedBy: { violation: 'The history has forked' },
     file: 'archive/base/gaps.js',
     find: 'newest === undefined ? snapshots.length === 0 : newest.zxid <= last',
     replace: 'true',
@@ -30,7 +30,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-damaged-end',
     fault: 'the archiver takes a damaged record at the end of an epoch for the end of its log',
-    detectedBy: { seed: 27 },
+    detectedBy: { violation: 'The history has forked' },
     file: 'archive/archiver/member-log.js',
     find: '!ended.some(isDamaged)',
     replace: 'true',
@@ -38,7 +38,10 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-digests',
     fault: 'the archiver crosses an election although the digests show a gap',
-    detectedBy: { script: 'archived-gaps.test.ts' },
+    detectedBy: {
+      script: 'archived-gaps.test.ts',
+      test: 'an archiver does not cross a hidden gap, and begins a range at the next snapshot',
+    },
     file: 'archive/archiver/member-log.js',
     find: "result === 'gap'",
     replace: 'false',
@@ -46,7 +49,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'prune-removes-needed-segment',
     fault: 'a prune removes the segment in which the oldest full backup lies',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a drill restores a sound store' },
     file: 'archive/store/prune.js',
     find: 'else if (previousKey !== undefined)\n                yield previousKey;',
     replace: 'else\n                yield key;',
@@ -54,7 +57,10 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'archive-ignores-lost-race',
     fault: 'the archiver continues after its own segment although the store has refused it',
-    detectedBy: { script: 'archived-gaps.test.ts' },
+    detectedBy: {
+      script: 'archived-gaps.test.ts',
+      test: 'an archiver that loses the race for a segment continues behind that of the winner',
+    },
     file: 'archive/store/chain.js',
     find: 'isStored ? segment : await this.read(key)',
     replace: 'segment',
@@ -62,7 +68,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'spool-without-limit',
     fault: 'the spool grows beyond its limit',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a full spool takes no more disk space' },
     file: 'archive/archiver/spool.js',
     find: 'this.sizeBytes >= space.bytesMax',
     replace: 'false',

@@ -8,7 +8,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'ring-loses-its-newest',
     fault: 'a growing ring of transactions loses the origin of the newest one',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/requests/writes/pending-transactions.js',
     find: 'for (let i = this.#head; i < this.#tail; i++) {',
     replace: 'for (let i = this.#head; i < this.#tail - 1; i++) {',
@@ -16,7 +16,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'purge-takes-a-log-more',
     fault: 'a purge removes the log in which the oldest snapshot that is kept was taken',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a purge deletes all unneeded files, and no others' },
     file: 'engine/storage/purge.js',
     find: 'logs.findLast((log) => log.zxid <= zxid)?.zxid ?? zxid',
     replace: 'logs.find((log) => log.zxid > zxid)?.zxid ?? zxid',
@@ -24,7 +24,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'quota-counts-up-only',
     fault: 'znodes that are deleted stay in the count of their quota',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'trees agree' },
     file: 'engine/tree/quotas/quotas.js',
     find: 'this.changed(path, start, end, -dataBytes, -1);',
     replace: '',
@@ -32,7 +32,7 @@ export const boundMutants: readonly Mutant[] = [
   {
     name: 'own-syncs-unconfirmed',
     fault: 'a leader answers the syncs of its own clients without asking whether it still leads',
-    detectedBy: { seed: 36 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: 'return this.#rounds.request();',
     replace: 'return 0;',

@@ -8,7 +8,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'sessions-of-learners-stay',
     fault: 'a leader expires only the sessions of its own clients',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a silent session expires' },
     file: 'engine/sessions/session-expirer.js',
     find: 'this.#expire(session);',
     replace: 'if (session.owner === null) this.#expire(session);',
@@ -16,7 +16,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'useless-looked-for-once',
     fault: 'a leader looks for unused containers and TTL znodes only once',
-    detectedBy: { seed: 5 },
+    detectedBy: { violation: 'an unused znode is deleted' },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#nextContainerCheckMs = nowMs + container.checkIntervalMs;\n            this',
     replace: 'this.#nextContainerCheckMs = Infinity;\n            this',
@@ -24,7 +24,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'watches-of-the-dead-stay',
     fault: 'the watches of a connection that has ended stay',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'nothing is left of clients that are gone' },
     file: 'engine/connections/connection-table.js',
     find: 'this.#closedSlots.push(connection.slot);',
     replace: '',
@@ -32,7 +32,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'read-behind-a-write-forgotten',
     fault: 'a read that waits for a write of its connection is answered only with a later write',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'replies come in the order of the requests' },
     file: 'engine/requests/client-intake.js',
     find: 'else if (connection.deferredCount > 0)\n            this.#dispatcher.waiting.drain(connection);',
     replace:
@@ -41,7 +41,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'learners-let-go',
     fault: 'a leader disconnects learners that responded in time',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/replication/learner-master/learner-deadlines.js',
     find: 'this.extend(link);',
     replace: 'void link;',
@@ -49,7 +49,7 @@ export const deadlineMutants: readonly Mutant[] = [
   {
     name: 'moved-client-costs-the-link',
     fault: 'a leader disconnects a learner that revalidates a session',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/replication/wire/session-packets.js',
     find: 'data.remaining < sessionReportBytes',
     replace: 'data.remaining <= sessionReportBytes',

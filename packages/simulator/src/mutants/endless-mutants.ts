@@ -8,7 +8,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'expiry-without-close',
     fault: 'the leader counts sessions that time out, and does not close them',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a silent session expires' },
     file: 'engine/requests/leader-duties.js',
     find: 'intake.closeSession(session);',
     replace: '',
@@ -16,7 +16,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'touched-for-longer',
     fault: 'a session that a learner has touched lives for ten times its timeout',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a silent session expires' },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'session.heardMs, session.connectionTimeoutMs)',
     replace: 'session.heardMs, 10 * session.connectionTimeoutMs)',
@@ -24,7 +24,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'pause-rounded-up',
     fault: 'a pause of the leader gives every session more time than it took',
-    detectedBy: { seed: 5 },
+    detectedBy: { violation: 'a silent session expires' },
     file: 'engine/sessions/running-time.js',
     find: 'this.#pausedMs += passedMs - runMs;',
     replace: 'this.#pausedMs += Math.ceil(Math.round(passedMs - runMs) / 2000) * 2000;',
@@ -32,7 +32,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'first-useless-stays',
     fault: 'each check skips the first unused znode',
-    detectedBy: { seed: 7 },
+    detectedBy: { violation: 'a recovered server cleans up' },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat)',
     replace: 'this.#uselessContainers.splice(0, limits.containersDeletedPerBeat).slice(1)',
@@ -40,7 +40,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'ttl-never-over',
     fault: 'TTL znodes outlive their TTL',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'an unused znode is deleted' },
     file: 'engine/tree/expiring-znodes.js',
     find: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > ttlMs)',
     replace: 'if (ttlMs !== 0 && nowMs - znodes.mtime(node) > 1000 * ttlMs)',
@@ -48,7 +48,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'paused-clients-stay-paused',
     fault: 'the server never resumes reading from a throttled client',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a connected majority serves' },
     file: 'engine/connections/backpressure.js',
     find: 'this.#network.setReading(connection.id, true);',
     replace: '',
@@ -56,7 +56,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'follower-bytes-never-fall',
     fault: 'requests that a follower has forwarded count as pending forever',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'nothing is left of clients that are gone' },
     file: 'engine/replication/learner/forwarded-writes.js',
     find: 'this.pendingBytes -= this.#sizes[this.#sizesHead++];\n        assert(sizeCount > 1 || this.pendingBytes === 0,',
     replace: 'this.#sizesHead++;\n        assert(true,',
@@ -64,7 +64,10 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'searching-learner-is-late',
     fault: 'a leader drops a learner while it searches its logs for that learner',
-    detectedBy: { script: 'synchronisation.test.ts' },
+    detectedBy: {
+      script: 'synchronisation.test.ts',
+      test: 'a learner that accepted the epoch late stays connected while the logs are searched for it',
+    },
     file: 'engine/replication/learner-master/learner-master.js',
     find: 'learner.isPaused || this.sync.isSearching(learner)',
     replace: 'learner.isPaused',
@@ -72,7 +75,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'idle-follower-is-late',
     fault: 'a leader drops a follower that has acknowledged everything, as if it answered nothing',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/replication/learner-master/learner-deadlines.js',
     find: 'if (link.ackedZxid >= times.paceZxid || times.paceZxid <= link.ackFromZxid) {',
     replace: 'if (link.ackedZxid > times.paceZxid) {',
@@ -80,7 +83,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'committed-counts-as-outstanding',
     fault: 'a learner counts committed bytes as pending, and leaves a busy leader',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'nothing is left of clients that are gone' },
     file: 'engine/replication/state/recent-transactions.js',
     find: 'return this.#bytes - this.#committedBytes;',
     replace: 'return this.#bytes;',
@@ -88,7 +91,7 @@ export const endlessMutants: readonly Mutant[] = [
   {
     name: 'heard-for-ever',
     fault: 'a learner reports a session as active in every ping after one packet',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'votes and packets are whole' },
     file: 'engine/connections/touched-sessions.js',
     find: 'if (!session.wasTouched)\n                continue;\n            session.wasTouched = false;',
     replace: 'this.#own.push(session);',

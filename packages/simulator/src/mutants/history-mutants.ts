@@ -5,7 +5,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'empty-voter-counts',
     fault: 'a voter that has joined and comes back empty still votes',
-    detectedBy: { script: 'history-id.test.ts' },
+    detectedBy: {
+      script: 'history-id.test.ts',
+      test: 'an empty majority begins another history, and the last copy stays as it is',
+    },
     file: 'engine/replication/trust/standings.js',
     find: 'joined.includes(sid)',
     replace: 'false',
@@ -13,7 +16,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'forgetful-voter-joins-at-once',
     fault: 'a voter that has lost its files gives a quorum to a leader that was replaced',
-    detectedBy: { script: 'forgotten-epoch.test.ts' },
+    detectedBy: {
+      script: 'forgotten-epoch.test.ts',
+      test: 'an emptied voter gives no quorum to a replaced leader, db.autocreate=false',
+    },
     file: 'engine/replication/leader/learner-admission.js',
     find: '!this.#mayHaveForgotten(link)',
     replace: 'true',
@@ -21,7 +27,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'history-ids-ignored',
     fault: 'members with different history ids elect each other',
-    detectedBy: { script: 'standings.test.ts' },
+    detectedBy: { script: 'standings.test.ts', test: 'row 1.6:' },
     file: 'engine/replication/trust/lineage.js',
     find: '(a.isFinal && b.isFinal) || ',
     replace: '',
@@ -29,7 +35,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'tree-not-proved',
     fault: 'a recovered tree is not compared with the digests in its log',
-    detectedBy: { script: 'hidden-gaps.test.ts' },
+    detectedBy: {
+      script: 'hidden-gaps.test.ts',
+      test: 'a member whose tree contradicts its log does not vote, and takes the state of the leader',
+    },
     file: 'engine/database/history-proof.js',
     find: 'difference === null || ',
     replace: 'true || ',
@@ -37,7 +46,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'replaced-files-deleted',
     fault: 'files that a snapshot of the leader replaces are deleted',
-    detectedBy: { script: 'hidden-gaps.test.ts' },
+    detectedBy: {
+      script: 'hidden-gaps.test.ts',
+      test: 'a member whose tree contradicts its log does not vote, and takes the state of the leader',
+    },
     file: 'engine/storage/set-aside.js',
     find: 'this.#changer.rename(path, this.#placeFor(path, name));',
     replace: 'this.#changer.remove(path);',
@@ -45,7 +57,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'foreign-votes-count',
     fault: 'a vote for a history of another ensemble counts like any other',
-    detectedBy: { script: 'foreign-disk.test.ts' },
+    detectedBy: {
+      script: 'foreign-disk.test.ts',
+      test: 'nor does one that has joined as ZooKeeper, so that only the list of foreign voters shows it',
+    },
     file: 'engine/replication/trust/standings.js',
     find: 'if (isProvedForeign(vote, standings.evidence.listed))',
     replace: 'if (false)',
@@ -54,7 +69,10 @@ export const historyMutants: readonly Mutant[] = [
     name: 'foreign-without-a-quorum',
     fault:
       'a follower calls a voter foreign without knowing whether a quorum still follows its leader',
-    detectedBy: { script: 'foreign-disk.test.ts' },
+    detectedBy: {
+      script: 'foreign-disk.test.ts',
+      test: 'a voter that is legitimately ahead of a follower cut off from its ensemble keeps its vote',
+    },
     file: 'engine/replication/learner/learner.js',
     find: 'this.#forwardedWrites.sync(onConfirmed);',
     replace: 'onConfirmed();',
@@ -62,7 +80,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'digests-not-compared',
     fault: 'a learner with matching zxids is accepted regardless of its digest',
-    detectedBy: { script: 'foreign-disk.test.ts' },
+    detectedBy: {
+      script: 'foreign-disk.test.ts',
+      test: 'a disk of another ensemble is replaced where zxids and epochs do not tell the two apart',
+    },
     file: 'engine/replication/wire/tree-digest.js',
     find: 'return a !== null && b !== null && (a.hi !== b.hi || a.lo !== b.lo);',
     replace: 'return false;',
@@ -70,7 +91,10 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'later-history-believed',
     fault: 'a leader steps down for a voter with a history that the ensemble never had',
-    detectedBy: { script: 'foreign-disk.test.ts' },
+    detectedBy: {
+      script: 'foreign-disk.test.ts',
+      test: 'a foreign member cannot depose a leader whose follower answers late',
+    },
     file: 'engine/replication/leader/later-epoch-reports.js',
     find: 'if (isAhead)',
     replace: 'if (false)',

@@ -5,7 +5,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-write-applied-twice',
     fault: 'a pending write is submitted again although it is in the history',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: "a session's writes happen once, in its order" },
     file: 'engine/replication/settle-history.js',
     find: 'if (hold.route === null)',
     replace: 'if (true)',
@@ -13,7 +13,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-write-dropped',
     fault: 'a pending write that is not in the history is forgotten',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'replies come in the order of the requests' },
     file: 'engine/requests/write-dispatcher.js',
     find: 'if (connection.phase === ConnectionPhase.closed)',
     replace: 'if (connection.phase === ConnectionPhase.closed || write.type === OpCode.setData)',
@@ -21,7 +21,7 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-event-missed',
     fault: 'the transactions of a synchronisation cause no events for held connections',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'each watch fires once, in order' },
     file: 'engine/requests/event-delivery.js',
     find: 'if (connection === null || connection.phase !== ConnectionPhase.open)',
     replace: 'if (connection?.phase !== ConnectionPhase.open || this.#host.isHolding)',
@@ -29,7 +29,10 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'held-replies-sent-at-once',
     fault: 'a held connection gets the replies to proposals that are not committed',
-    detectedBy: { script: 'election-hold.test.ts' },
+    detectedBy: {
+      script: 'election-hold.test.ts',
+      test: 'a write in the history is answered from it, and a lost one is submitted again',
+    },
     file: 'engine/requests/client-intake.js',
     find: 'this.isHolding = true;',
     replace: '',
@@ -37,7 +40,10 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'move-not-logged',
     fault: 'a write is submitted again after its client has moved to another member',
-    detectedBy: { script: 'election-hold.test.ts' },
+    detectedBy: {
+      script: 'election-hold.test.ts',
+      test: 'the write of a connection is dropped after a move that only the old leader has seen',
+    },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: 'if (!hold.areMovesLogged || !mayLive)',
     replace: 'if (true)',
@@ -45,7 +51,10 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'hold-counted-from-its-start',
     fault: 'a member that was cut off holds its connections while their sessions expire',
-    detectedBy: { script: 'held-sessions.test.ts' },
+    detectedBy: {
+      script: 'held-sessions.test.ts',
+      test: 'neither does an observer behind a follower that is cut off',
+    },
     file: 'engine/replication/state/election-hold.js',
     find: 'clock.monotonicMs() - this.#countFromMs',
     replace: 'elapsedMs',

@@ -5,7 +5,7 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'java-gap-not-repaired',
     fault: 'a leader believes the zxid that a Java follower reports',
-    detectedBy: { seed: 30 },
+    detectedBy: { violation: 'a disk that lost nothing is trusted' },
     file: 'engine/replication/learner-master/java-logs.js',
     find: 'ensemble.repairJavaFollowers === false',
     replace: 'true',
@@ -13,7 +13,7 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'java-follower-known-once',
     fault: 'a leader believes a Java follower that it has synchronised before',
-    detectedBy: { seed: 30 },
+    detectedBy: { violation: 'a disk that lost nothing is trusted' },
     file: 'engine/replication/learner-master/java-logs.js',
     find: 'this.#ends.get(sid) !== peerLastZxid',
     replace: '!this.#ends.has(sid)',
@@ -21,7 +21,10 @@ export const javaMutants: readonly Mutant[] = [
   {
     name: 'stop-without-waiting',
     fault: 'a leader ends the links of Java followers that have proposals to log',
-    detectedBy: { script: 'java-followers.test.ts' },
+    detectedBy: {
+      script: 'java-followers.test.ts',
+      test: 'a leader that is stopped lets a slow Java follower finish, and proposes nothing meanwhile',
+    },
     file: 'engine/replication/leader/follower-wait.js',
     find: 'return link.ackedZxid < zxid && link.syncedZxid < zxid;',
     replace: 'return false;',

@@ -5,7 +5,7 @@ export const keeperMutants: readonly Mutant[] = [
   {
     name: 'removal-answers-each-deletion',
     fault: 'the reply to a recursive removal has a result for each of its deletions',
-    detectedBy: { seed: 13 },
+    detectedBy: { violation: 'the reply has no body' },
     file: 'engine/transactions/keeper-receipt.js',
     find: 'return changeCount;',
     replace: 'return Math.min(1, changeCount);',
@@ -13,7 +13,7 @@ export const keeperMutants: readonly Mutant[] = [
   {
     name: 'removal-exceeds-its-limit',
     fault: 'the root of a subtree does not count towards the limit of a recursive removal',
-    detectedBy: { seed: 13 },
+    detectedBy: { violation: 'each watch fires once, in order' },
     file: 'engine/requests/writes/subtree-removal.js',
     find: 'if (count > limit)',
     replace: 'if (count > limit + 1)',
@@ -21,7 +21,7 @@ export const keeperMutants: readonly Mutant[] = [
   {
     name: 'filtered-list-sets-no-watch',
     fault: 'a filtered list loses its watch',
-    detectedBy: { seed: 13 },
+    detectedBy: { violation: 'each watch fires once, in order' },
     file: 'engine/requests/reads/keeper-lists.js',
     find: 'state.watches.addChild(connection.slot, bytes, start, end);',
     replace: '',
@@ -29,7 +29,10 @@ export const keeperMutants: readonly Mutant[] = [
   {
     name: 'keeper-writes-announced-early',
     fault: "Keeper's writes are announced although a voter cannot lead with them",
-    detectedBy: { script: 'keeper-writes.test.ts' },
+    detectedBy: {
+      script: 'keeper-writes.test.ts',
+      test: 'the writes are announced while every voter can lead with them, also if one is down',
+    },
     file: 'engine/replication/state/keeper-members.js',
     find: 'view.voters.every(',
     replace: 'view.voters.some(',

@@ -7,7 +7,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-links-trusted',
     fault: 'a member that looks for a leader keeps links that a firewall has forgotten',
-    detectedBy: { seed: 5 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/election/elector.js',
     find: 'this.#links.replaceSilent();',
     replace: '',
@@ -16,7 +16,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'proxy-taken-for-leader',
     fault: 'a stream that ends before the handshake ends the role',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a proxy that accepts in the place of a leader that does not listen yet costs no election',
+    },
     file: 'engine/replication/learner/learner.js',
     find: "this.#phase === 'registering' && this.#heardMs === 0",
     replace: 'false',
@@ -25,7 +28,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'failed-leader-stands-again',
     fault: 'a member whose leadership has failed wins the next election too',
-    detectedBy: { seed: 7 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/state/backoff.js',
     find: 'this.#turns === 0 || this.#isNeeded',
     replace: 'true',
@@ -34,7 +37,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'failed-leader-never-stands',
     fault: 'a member backs off although the others need its history',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a leader that has failed is elected again if no other running voter has its last commit',
+    },
     file: 'engine/replication/state/backoff.js',
     find: 'this.#isNeeded = true;',
     replace: '',
@@ -43,7 +49,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'vain-election-unnoticed',
     fault: 'a candidate that hears too few voters to lead does not back off',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a candidate that hears only one of five voters does not keep the others from electing',
+    },
     file: 'engine/replication/state/backoff.js',
     find: 'hasFollowed && ',
     replace: 'false && ',
@@ -52,7 +61,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'uncommitted-proposals-count',
     fault: 'a failed leader supports no candidate that lacks its uncommitted proposals',
-    detectedBy: { seed: 18 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/state/backoff.js',
     find: 'return Math.min(lastZxid, zxid);',
     replace: 'return lastZxid;',
@@ -61,7 +70,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joining-waits-for-init-limit',
     fault: 'members wait for a silent leader as long as ZooKeeper does',
-    detectedBy: { seed: 18 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/trust/heard-voters.js',
     find: 'return this.#member.view.voters.some(',
     replace: 'return true || this.#member.view.voters.some(',
@@ -70,7 +79,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'timeout-not-shared',
     fault: 'each faulty candidate gets the whole of syncLimit',
-    detectedBy: { seed: 60 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/state/join-timeout.js',
     find: 'failures.all < suspects',
     replace: 'false',
@@ -79,7 +88,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'unreachable-candidate-stays-linked',
     fault: 'the votes of a candidate that hears no healthy voter win each election',
-    detectedBy: { script: 'partial-partitions.test.ts' },
+    detectedBy: {
+      script: 'partial-partitions.test.ts',
+      test: 'a candidate that hears only another faulty voter does not win again and again',
+    },
     file: 'engine/replication/member.js',
     find: 'this.#elector.disconnect(leader);',
     replace: ';',
@@ -88,7 +100,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'voters-give-up-apart',
     fault: 'voters wait for a faulty candidate while another one already elects',
-    detectedBy: { script: 'partial-partitions.test.ts' },
+    detectedBy: {
+      script: 'partial-partitions.test.ts',
+      test: 'voters give up a candidate together, although the lost leader was silent only to some',
+    },
     file: 'engine/replication/state/join-timeout.js',
     find: 'hasOneLeft ? faultyVotersMax(view) : suspects',
     replace: 'suspects',
@@ -97,7 +112,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'missed-candidate-ignored',
     fault: 'a late voter does not vote for the leader that its round has elected',
-    detectedBy: { script: 'partial-partitions.test.ts' },
+    detectedBy: {
+      script: 'partial-partitions.test.ts',
+      test: 'late voters join a leader although they cannot hear those that have elected it',
+    },
     file: 'engine/election/fast-leader-election.js',
     find: '!isMissed ||',
     replace: 'true ||',
@@ -106,7 +124,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'withdrawn-candidate-leads',
     fault: 'a candidate leads although its followers have heard it withdraw',
-    detectedBy: { script: 'partial-partitions.test.ts' },
+    detectedBy: {
+      script: 'partial-partitions.test.ts',
+      test: 'a candidate that has withdrawn does not wait for the followers that leave it',
+    },
     file: 'engine/election/fast-leader-election.js',
     find: ' && !isLeft',
     replace: '',
@@ -115,7 +136,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'handshake-not-padded',
     fault: 'a member with a wrong MTU begins to lead',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a candidate whose large packets are lost fails in the handshake, before it leads',
+    },
     file: 'engine/replication/wire/history-claim.js',
     find: 'isPadded ? ethernetFrameBytes : 0',
     replace: '0',
@@ -124,7 +148,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-quorum-noticed-late',
     fault: 'a leader notices a silent quorum only when it has dropped its followers',
-    detectedBy: { seed: 79 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'onSilent() {',
     replace: 'onSilent() { if (this.#leader.servingSinceMs > 0) return;',
@@ -133,7 +157,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'joiner-does-not-count-itself',
     fault: 'a member joins no leader whose other followers it cannot hear',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a member joins a leader whose other follower it cannot hear',
+    },
     file: 'engine/election/fast-leader-election.js',
     find: 'isSupporter: this.#wouldVoteFor(vote)',
     replace: 'isSupporter: false',
@@ -142,7 +169,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'silent-leader-joined-again',
     fault: 'followers return in turns to a leader that was silent to all of them',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'a follower gives the others time to leave a silent leader too, before it joins that again',
+    },
     file: 'engine/election/fast-leader-election.js',
     find: 'vote.leader === silentLeader && !this.#isLate',
     replace: 'false',
@@ -151,7 +181,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'progress-not-reported',
     fault: 'a learner on a slow link is dropped while it receives',
-    detectedBy: { script: 'unclean-failures.test.ts' },
+    detectedBy: {
+      script: 'unclean-failures.test.ts',
+      test: 'an observer stays connected while the PINGs wait behind a burst on its slow link',
+    },
     file: 'engine/replication/learner/progress-reports.js',
     find: 'this.#hasProgressed && !isShown',
     replace: 'this.#hasProgressed && !isServing',
@@ -159,7 +192,10 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'clients-kept-far-behind',
     fault: 'a learner answers a client while the end of its session waits behind the data',
-    detectedBy: { script: 'slow-links.test.ts' },
+    detectedBy: {
+      script: 'slow-links.test.ts',
+      test: 'a client of a follower is disconnected before a long burst costs it its lock',
+    },
     file: 'engine/replication/learner/progress-reports.js',
     find: 'this.#behindHalfTicks ?? 0',
     replace: '0',
@@ -167,7 +203,7 @@ export const livenessMutants: readonly Mutant[] = [
   {
     name: 'hung-disk-ignored',
     fault: 'a member collects all transactions for a disk that hangs',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a leader whose disk hangs gives way' },
     file: 'engine/replication/state/member-context.js',
     find: '!isOverdue && pendingBytes <= unloggedBytesMax',
     replace: 'true',

@@ -5,7 +5,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-old-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the old voters alone',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
     replace: 'const both = asZxid(newestOf(acked, new QuorumView(view.current)));',
@@ -13,7 +13,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-counts-new-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the new voters alone',
-    detectedBy: { seed: 90 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'const both = asZxid(newestOf(acked, view));',
     replace:
@@ -22,7 +22,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'joint-quorum-left-out',
     fault: 'a configuration that was proposed, and may be active elsewhere, does not count',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/quorum/quorum-view.js',
     find: 'isPending ? [current, lastSeen] : [current]',
     replace: '[current]',
@@ -30,7 +30,10 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'new-config-served-before-commit',
     fault: 'a learner that joins during a reconfiguration serves with the proposed configuration',
-    detectedBy: { script: 'membership.test.ts' },
+    detectedBy: {
+      script: 'membership.test.ts',
+      test: 'a learner that joins during a change serves with the active configuration, also via a follower',
+    },
     file: 'engine/replication/leader/learner-admission.js',
     find: 'this.#leader.isEstablished ? current : lastSeen',
     replace: 'lastSeen',
@@ -38,7 +41,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'removed-leader-stays',
     fault: 'a removed leader keeps leading',
-    detectedBy: { seed: 41 },
+    detectedBy: { violation: 'an isolated member stops serving' },
     file: 'engine/replication/leader/leader-membership.js',
     find: 'return leader;',
     replace: 'return ensemble.myId;',
@@ -46,7 +49,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'reconfig-version-not-checked',
     fault: 'a reconfiguration is accepted regardless of its expected version',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'the result of a write follows from the previous state' },
     file: 'engine/quorum/reconfigure.js',
     find: 'if (curConfigId !== -1 && curConfigId !== lastSeen.version)',
     replace: 'if (curConfigId < -1)',
@@ -54,7 +57,10 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'observers-make-the-quorum',
     fault: 'observers that are being promoted count as connected voters',
-    detectedBy: { script: 'membership.test.ts' },
+    detectedBy: {
+      script: 'membership.test.ts',
+      test: 'observers do not make a quorum of the configuration that promotes them',
+    },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: "stage >= LearnerStage.synced && type === 'participant'",
     replace: 'stage >= LearnerStage.synced',
@@ -62,7 +68,10 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'members-forgotten',
     fault: 'the proposed configuration is deleted before a restart can find the active one',
-    detectedBy: { script: 'membership.test.ts' },
+    detectedBy: {
+      script: 'membership.test.ts',
+      test: 'a member remembers its active configuration at every crash point',
+    },
     file: 'engine/replication/state/membership.js',
     find: 'this.#files.select(config);',
     replace: 'this.#removeNext(); this.#files.select(config);',
@@ -70,7 +79,10 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'moved-member-does-not-answer',
     fault: 'a member whose election address changes forgets the leader',
-    detectedBy: { script: 'membership.test.ts' },
+    detectedBy: {
+      script: 'membership.test.ts',
+      test: 'a follower that becomes a member listens for observers',
+    },
     file: 'engine/replication/member.js',
     find: 'this.#elector.election.continueFrom(former.election);',
     replace: '',
@@ -78,7 +90,10 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'dead-proposal-kept',
     fault: 'a member never discards a configuration that only it has proposed',
-    detectedBy: { script: 'membership.test.ts' },
+    detectedBy: {
+      script: 'membership.test.ts',
+      test: 'a member that proposed a change alone joins the others, which continued without it',
+    },
     file: 'engine/replication/learner/learner-membership.js',
     find: 'membership.discardProposed();',
     replace: '',
@@ -86,7 +101,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'second-reconfig-taken',
     fault: 'a reconfiguration is accepted while another one is in progress',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a member serves with the configuration that it has applied' },
     file: 'engine/replication/leader/leader-membership.js',
     find: 'if (membership.isChanging)',
     replace: 'if (false)',

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { compiledPathOf } from './mutant.ts';
 import { mutants } from './mutants.ts';
-import { MutationRun } from './mutation-run.ts';
 
 test('there are enough deliberate faults, and their names are unique', () => {
   assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);
@@ -9,19 +10,18 @@ test('there are enough deliberate faults, and their names are unique', () => {
 });
 
 test('every deliberate fault applies to the compiled packages', () => {
-  const run = new MutationRun();
-  try {
-    for (const mutant of mutants) {
-      assert.equal(run.placesOf(mutant), 1, mutant.name);
-    }
-  } finally {
-    run.close();
+  for (const mutant of mutants) {
+    const source = readFileSync(
+      new URL(`../../../${compiledPathOf(mutant)}`, import.meta.url),
+      'utf8',
+    );
+    assert.equal(source.split(mutant.find).length - 1, 1, mutant.name);
   }
 });
 
-test('every deliberate fault names a seed or a script that detects it', () => {
+test('every deliberate fault names the violation or the test that detects it', () => {
   for (const { name, detectedBy } of mutants) {
     if ('script' in detectedBy) assert.match(detectedBy.script, /^[\w-]+\.test\.ts$/, name);
-    else assert.ok(Number.isInteger(detectedBy.seed) && detectedBy.seed > 0, name);
+    assert.notEqual('script' in detectedBy ? detectedBy.test : detectedBy.violation, '', name);
   }
 });

@@ -1,56 +1,62 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { type SeedRange, seedsOf } from '../series/seed-series.ts';
 import type { Mutant } from './mutant.ts';
 import { type MutantOutcome, MutationRun } from './mutation-run.ts';
 
-/** A deliberate fault and the budget for detecting it. */
-export interface MutantTrial {
-  readonly mutant: Mutant;
-  /** Maximum number of seeds; 0 runs only the scripts. */
-  readonly seedsMax: number;
-  /** The first seed of this fault; default: that of the series. */
-  readonly from?: number;
-  /** The file of the script that notices the fault; all scripts are tried by default. */
-  readonly script?: string | null;
-}
-
 /** Options of a series of deliberate faults. */
 export interface MutantSeries {
-  readonly trials: readonly MutantTrial[];
-  /** The first seed; 1 by default. */
-  readonly from?: number;
-  /** Number of processes, each with its own copy of the packages; default: one per core. */
+  /**
+   * The seeds to search for each fault. Default: the one that has caught it last, then 1 to 300.
+   */
+  readonly seeds?: SeedRange | undefined;
+  /** Number of threads, each with its own copy of the packages; default: one per core. */
   readonly jobs?: number;
   /** Called with each outcome, in order of completion. */
   readonly onOutcome?: (mutant: Mutant, outcome: MutantOutcome) => void;
 }
 
-/** Runs all deliberate faults. Returns their outcomes by name. */
-export async function runMutants(series: MutantSeries): Promise<Map<string, MutantOutcome>> {
-  const { trials, from = 1, jobs = availableParallelism() } = series;
-  const outcomes = new Map<string, MutantOutcome>();
-  // The slowest run first, so that all cores finish at about the same time.
-  const waiting = trials.toSorted((a, b) => costOf(a) - costOf(b));
+export const searchedSeeds: SeedRange = { from: 1, count: 300 };
+
+/** The seed that has caught each fault. Changes of the code shift them, so they are not in git. */
+const cacheUrl = new URL('../../../../.build/mutant-seeds.json', import.meta.url);
+
+/** Runs deliberate faults. Returns those that were not caught, each with what happened instead. */
+export async function runMutants(
+  mutants: readonly Mutant[],
+  { seeds, jobs = availableParallelism(), onOutcome }: MutantSeries = {},
+): Promise<string[]> {
+  const missed: string[] = [];
+  const waiting = mutants.values();
   const work = async (): Promise<void> => {
     const run = new MutationRun();
     try {
-      for (let trial = waiting.pop(); trial !== undefined; trial = waiting.pop()) {
-        const outcome = await run.run(
-          trial.mutant,
-          trial.seedsMax,
-          trial.from ?? from,
-          trial.script,
-        );
-        outcomes.set(trial.mutant.name, outcome);
-        series.onOutcome?.(trial.mutant, outcome);
+      for (const mutant of waiting) {
+        const range = seeds ?? searchedSeeds;
+        const first = seeds?.from ?? readCache()[mutant.name] ?? range.from;
+        const outcome = await run.run(mutant, new Set([first, ...seedsOf(range)]));
+        if (!outcome.isCaught) missed.push(`${mutant.name}: ${outcome.finding}`);
+        if (outcome.seed !== undefined) writeCache({ ...readCache(), [mutant.name]: outcome.seed });
+        onOutcome?.(mutant, outcome);
       }
     } finally {
       run.close();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(jobs, trials.length) }, work));
-  return outcomes;
+  await Promise.all(Array.from({ length: Math.min(jobs, mutants.length) }, work));
+  return missed;
 }
 
-function costOf({ seedsMax }: MutantTrial): number {
-  return seedsMax === 0 ? Number.POSITIVE_INFINITY : seedsMax;
+function readCache(): Record<string, number> {
+  try {
+    return JSON.parse(readFileSync(cacheUrl, 'utf8')) as Record<string, number>;
+  } catch {
+    // Without the cache, the search only takes longer.
+    return {};
+  }
+}
+
+function writeCache(seeds: Readonly<Record<string, number>>): void {
+  mkdirSync(new URL('.', cacheUrl), { recursive: true });
+  writeFileSync(cacheUrl, JSON.stringify(seeds, null, 2));
 }

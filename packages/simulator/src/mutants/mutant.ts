@@ -1,34 +1,46 @@
-/** A deliberate fault: one text replacement in a compiled package. */
-export interface Mutant {
+import type { SimulationOptions } from '../series/seed-job.ts';
+
+/** One text replacement in a compiled package. */
+export interface Mutation {
   readonly name: string;
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
-  /**
-   * A seed that detects it, as `npm run simulate:mutants <name>` prints it. If the seeds miss the
-   * fault, the file name of a scripted scenario that detects it.
-   */
-  readonly detectedBy: { readonly seed: number } | { readonly script: string };
-  /**
-   * A package and a path in its `dist`. The simulation of backups must detect the faults of
-   * `archive`; see `isOfSubtrees`.
-   */
+  /** A package and a path in its `dist`. */
   readonly file: `${'engine' | 'client' | 'archive'}/${string}.js`;
   /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
+}
+
+/** A scripted test: the name of its file, and the beginning of its own name. */
+export interface Script {
+  readonly script: string;
+  readonly test: string;
+}
+
+/** A deliberate fault, and how it must be caught. */
+export interface Mutant extends Mutation {
+  /**
+   * A part of the message with which a seed must fail: the rule of a checker, or an assertion. If
+   * the seeds miss the fault, the test that must fail.
+   */
+  readonly detectedBy: { readonly violation: string } | Script;
   /** The recipe whose simulation must detect it; default: the ensemble simulation. */
   readonly recipe?: string;
   /** Whether the simulation of liveness must detect it instead. */
   readonly isOfLiveness?: true;
 }
 
-/** Whether the simulation of `restore --path` and `undo` must detect a mutant. */
-export function isOfSubtrees(mutant: Mutant): boolean {
-  return mutant.file.startsWith('archive/subtree/');
+/** Returns the simulation whose seeds must detect a mutant. */
+export function simulationOf({ file, recipe, isOfLiveness }: Mutant): SimulationOptions {
+  if (file.startsWith('archive/subtree/')) return { kind: 'subtree' };
+  if (file.startsWith('archive/')) return { kind: 'backup' };
+  if (recipe !== undefined) return { kind: 'recipes', recipe };
+  return { kind: isOfLiveness ? 'liveness' : 'ensemble' };
 }
 
 /** The path of a mutant's compiled file in the folder of the packages. */
-export function compiledPathOf({ file }: Mutant): string {
+export function compiledPathOf({ file }: Mutation): string {
   return file.replace('/', '/dist/');
 }
 
@@ -36,7 +48,7 @@ export function compiledPathOf({ file }: Mutant): string {
  * Returns the content of a mutant's file with the fault in it.
  * @throws Error when the text to replace does not occur exactly once
  */
-export function mutate(source: string, { name, file, find, replace }: Mutant): string {
+export function mutate(source: string, { name, file, find, replace }: Mutation): string {
   const parts = source.split(find);
   if (parts.length === 2) return parts.join(replace);
   throw new Error(

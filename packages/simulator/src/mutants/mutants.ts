@@ -29,7 +29,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ack-before-fsync',
     fault: 'a follower acknowledges proposals before they are durable',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/replication/learner/learner-broadcast.js',
     find: 'if (zxid > durable)\n                break;',
     replace: '',
@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'fsync-left-out',
     fault: 'the log is written and not synced before it is called durable',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/storage/log/transaction-log.js',
     find: 'this.#position, this.#options.sync, this.#onStepDone',
     replace: 'this.#position, false, this.#onStepDone',
@@ -45,7 +45,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'own-ack-before-fsync',
     fault: 'a leader counts itself before its own log is durable',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: '[ensemble.myId, durableZxid]',
     replace: '[ensemble.myId, this.#context.recent.newestZxid]',
@@ -53,7 +53,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'commit-on-minority',
     fault: 'one acknowledgement is enough to commit',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'if (tracker.hasAllQuorums(acked))\n            return number;',
     replace: 'return number;',
@@ -61,7 +61,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'oracle-outvotes-follower',
     fault: 'a leader that the oracle has chosen commits without its connected follower',
-    detectedBy: { seed: 125 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
     find: 'tracker.hasAllQuorums(acked)',
     replace: 'tracker.hasAllQuorums()',
@@ -69,7 +69,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'half-is-a-quorum',
     fault: 'half of the voters are enough',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/quorum/quorum-verifier.js',
     find: 'if (count > this.voters.length / 2)',
     replace: 'if (count >= this.voters.length / 2)',
@@ -77,7 +77,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshots-are-believed',
     fault: 'the checksum of a snapshot is not compared',
-    detectedBy: { seed: 42 },
+    detectedBy: { violation: 'the result of a write follows from the previous state' },
     file: 'engine/storage/snapshot/snapshot-reader.js',
     find: 'if (view.getInt32(at) !== 0 || view.getUint32(at + 4) !== checksum)',
     replace: 'if (view.getInt32(at) !== 0)',
@@ -85,7 +85,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'epoch-too-early',
     fault: 'currentEpoch is written when the epoch is promised, before its history is there',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a member that reaches a quorum serves' },
     file: 'engine/replication/state/member-context.js',
     find: 'updateLater(null, file);',
     replace:
@@ -94,7 +94,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'current-epoch-not-written',
     fault: 'currentEpoch changes in memory only',
-    detectedBy: { seed: 7 },
+    detectedBy: { violation: 'an epoch is durable before it is promised' },
     file: 'engine/replication/state/epoch-store.js',
     find: "epochFile(this.#directory, 'currentEpoch', epoch)",
     replace: 'undefined',
@@ -102,7 +102,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'accepted-epoch-not-written',
     fault: 'a promise to a leader is forgotten by a crash',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'an epoch is durable before it is promised' },
     file: 'engine/replication/state/member-context.js',
     find: 'this.storage.history.updateLater(null, file);',
     replace: '',
@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'new-leader-acked-at-once',
     fault: 'NEWLEADER is acknowledged before the history is durable',
-    detectedBy: { seed: 8 },
+    detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/replication/learner/learner.js',
     find: 'context.storage.barrier((error) => {\n            if (this.#phase !== ',
     replace: '((done) => done(null))((error) => {\n            if (this.#phase !== ',
@@ -118,7 +118,10 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncated-suffix-kept',
     fault: 'a learner that is ahead keeps transactions that the leader does not have',
-    detectedBy: { script: 'synchronisation.test.ts' },
+    detectedBy: {
+      script: 'synchronisation.test.ts',
+      test: 'one TRUNC removes what only a former leader has, also from a separate dataLogDir',
+    },
     file: 'engine/replication/learner-master/sync-plan.js',
     find: "return { kind: 'TRUNC', zxid: last, from: end, disk: false };",
     replace: "return { kind: 'DIFF', zxid: peer, from: end, disk: false };",
@@ -126,7 +129,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'truncation-in-memory-only',
     fault: 'TRUNC reloads the database without truncating the log',
-    detectedBy: { script: 'synchronisation.test.ts' },
+    detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-3701:' },
     file: 'engine/database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point, changer)',
     replace: 'point',
@@ -134,7 +137,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'diff-one-short',
     fault: 'a DIFF begins one transaction too late',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/replication/learner-master/sync-plan.js',
     find: 'return diffFrom(next + 1, last);',
     replace: 'return diffFrom(Math.min(next + 2, recent.committedEnd), last);',
@@ -142,7 +145,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshot-onto-old-tree',
     fault: 'a snapshot from the leader is loaded on top of the old state',
-    detectedBy: { seed: 8 },
+    detectedBy: { violation: 'sessions agree' },
     file: 'engine/database/database.js',
     find: 'this.#state.tree.reset();\n        this.#state.sessions.clear();',
     replace: 'this.#state.tree.reset();',
@@ -150,7 +153,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'uptodate-without-quorum',
     fault: 'a learner serves before a quorum has the history',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a learner serves after its leader' },
     file: 'engine/replication/leader/leader.js',
     find: 'return this.#serveWhenSynced();',
     replace: 'return this.#startServing(link), this.#serveWhenSynced();',
@@ -158,7 +161,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-leader-serves',
     fault: 'a leader that has lost its quorum keeps serving',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'an isolated member stops serving' },
     file: 'engine/replication/leader/leader.js',
     find: "return this.#end({ code: 'quorumLost' });",
     replace: 'return;',
@@ -166,7 +169,10 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-follower-serves',
     fault: 'a follower with a silent leader keeps serving',
-    detectedBy: { script: 'ended-sessions.test.ts' },
+    detectedBy: {
+      script: 'ended-sessions.test.ts',
+      test: 'a leader that is cut off tells no client that its session has expired',
+    },
     file: 'engine/replication/learner/learner.js',
     find: 'return ensemble.syncLimitTicks',
     replace: 'return 1000 * ensemble.syncLimitTicks',
@@ -174,7 +180,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'election-by-id',
     fault: 'votes are compared by id alone',
-    detectedBy: { seed: 53 },
+    detectedBy: { violation: 'a connected majority serves' },
     file: 'engine/election/vote.js',
     find: 'if (a.zxid !== b.zxid)\n        return a.zxid > b.zxid;',
     replace: '',
@@ -182,7 +188,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'proposals-dropped',
     fault: 'logged proposals do not count in the vote of a member',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a member stands for election with a settled history' },
     file: 'engine/replication/settle-history.js',
     find: 'while (recent.outstandingCount > 0) {',
     replace: 'while (recent.outstandingCount < 0) {',
@@ -190,7 +196,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'replay-one-short',
     fault: 'recovery leaves out the last transaction of a log that was closed cleanly',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a disk that lost nothing is trusted' },
     file: 'engine/storage/log/log-replay.js',
     find: 'if (zxid <= this.lastZxid) {',
     replace: 'if (zxid <= this.lastZxid || zxid % 16 === 15) {',
@@ -198,7 +204,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'sequence-off-by-one',
     fault: 'the numbers of sequential znodes begin one too low after the first',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'replies match the history' },
     file: 'engine/requests/writes/create-request.js',
     find: 'writeSequentialSuffix(counter, ',
     replace: 'writeSequentialSuffix(counter > 5 ? counter - 1 : counter, ',
@@ -206,7 +212,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'multi-by-halves',
     fault: 'a failed multi keeps the operations before its error',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'replies match the history' },
     file: 'engine/transactions/transaction-applier.js',
     find: 'failed = reader.readInt() === OpCode.error || failed;',
     replace: 'reader.readInt();',
@@ -214,7 +220,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'version-not-checked',
     fault: 'setData takes any version',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'the result of a write follows from the previous state' },
     file: 'engine/requests/writes/prepare-set.js',
     find: 'return ErrorCode.quotaExceeded;\n    if (version !== -1 && version !== record.version)',
     replace: 'return ErrorCode.quotaExceeded;\n    if (version < -1)',
@@ -222,7 +228,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'ephemerals-stay',
     fault: 'the ephemeral znodes of a session stay when it ends',
-    detectedBy: { seed: 47 },
+    detectedBy: { violation: 'no watch is lost' },
     file: 'engine/transactions/transaction-applier.js',
     find: 'const owned = tree.ephemerals.of(this.#sessionHi, this.#sessionLo);',
     replace: 'const owned = [];',
@@ -230,7 +236,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'learners-pings-unheard',
     fault: 'the leader ignores the active sessions that its learners report',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a session does not expire while its client is active' },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'touch(link, sessionHi, sessionLo, timeoutMs, reporter = null) {',
     replace: 'touch() {\n        return;',
@@ -238,7 +244,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'old-deadlines-count',
     fault: 'a new leader does not restart the session timeouts',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a session does not expire while its client is active' },
     file: 'engine/sessions/session-expirer.js',
     find: 'this.#sessions.expiry.touch(session, nowMs, session.timeoutMs);',
     replace: 'this.#sessions.expiry.touch(session, nowMs, 1);',
@@ -246,7 +252,10 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'useless-not-looked-at-again',
     fault: 'unused containers and TTL znodes are deleted despite pending writes',
-    detectedBy: { script: 'useless-znodes.test.ts' },
+    detectedBy: {
+      script: 'useless-znodes.test.ts',
+      test: 'a TTL znode that is being changed is not deleted for its age',
+    },
     file: 'engine/requests/writes/prepare-delete.js',
     find: 'if (!isUseless(record, context))',
     replace: 'if (false)',
@@ -254,7 +263,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'dead-session-revalidated',
     fault: 'a follower resumes a session that has ended',
-    detectedBy: { seed: 21 },
+    detectedBy: { violation: 'sessions agree' },
     file: 'engine/replication/learner/forwarded-writes.js',
     find: "result === 'lives' ? this.#sessions.track",
     replace: 'true ? this.#sessions.track',
@@ -262,7 +271,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'reads-overtake-writes',
     fault: "reads do not wait for the same connection's writes",
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'replies come in the order of the requests' },
     file: 'engine/requests/read-dispatcher.js',
     find: 'const isBehind = connection.pendingWrites > 0 || connection.deferredCount > 0;',
     replace: 'const isBehind = connection.deferredCount > 0;',
@@ -270,7 +279,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'sync-not-forwarded',
     fault: 'a learner answers a sync by itself',
-    detectedBy: { seed: 16 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/replication/learner/forwarded-writes.js',
     find: 'preparesSyncs = true',
     replace: 'preparesSyncs = false',
@@ -278,7 +287,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'watch-dropped-on-reconnect',
     fault: 'a server does not restore the data watches of a reconnecting client',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'no watch is lost' },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'writeNotification(events, event, bytes, start, end, -1);\n        else if (fits(start, end))\n            watches.addData(slot, bytes, start, end);',
     replace: 'writeNotification(events, event, bytes, start, end, -1);',
@@ -286,7 +295,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'missed-events-not-made-up',
     fault: 'a reconnecting client does not receive the events that it missed',
-    detectedBy: { seed: 13 },
+    detectedBy: { violation: 'restored watches report missed changes' },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'if (exists)\n                writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);\n            else if',
     replace: 'if',
@@ -294,7 +303,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'parent-not-told',
     fault: 'child watches do not fire on deletions',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'no watch is lost' },
     file: 'engine/watches/watch-table.js',
     find: 'this.#deliver(EventType.nodeDeleted, bytes, start, end, zxid, AclOf.node, sink);\n        this.#fireParent(bytes, start, end, zxid, sink);',
     replace: 'this.#deliver(EventType.nodeDeleted, bytes, start, end, zxid, AclOf.node, sink);',
@@ -302,7 +311,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'client-forgets-watches',
     fault: 'the client library does not set its watches again on a new connection',
-    detectedBy: { seed: 10 },
+    detectedBy: { violation: 'no watch is lost' },
     file: 'client/session/session-requests.js',
     find: 'if (rearmWatches)',
     replace: 'if (!rearmWatches)',
@@ -329,3 +338,15 @@ export const mutants: readonly Mutant[] = [
   ...restoreMutants,
   ...subtreeMutants,
 ];
+
+/**
+ * @param argument its name in the error
+ * @throws Error if no deliberate fault has this name
+ */
+export function mutantNamed(name: string, argument: string): Mutant {
+  const mutant = mutants.find((each) => each.name === name);
+  if (mutant !== undefined) return mutant;
+  throw new Error(
+    `Cannot simulate: ${argument} is ${name}, expected a name from packages/simulator/src/mutants/`,
+  );
+}

@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process';
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -12,17 +12,24 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compiledPathOf, isOfSubtrees, type Mutant, mutate } from './mutant.ts';
+import { SeedThread } from '../series/seed-thread.ts';
+import { compiledPathOf, type Mutant, mutate, type Script, simulationOf } from './mutant.ts';
 
 /** The outcome of a mutant. */
 export interface MutantOutcome {
-  /** Seeds that it took to catch it; null when none of them did. */
-  readonly seeds: number | null;
-  /** Whether anything caught it: a seed, or else one of the named regressions. */
   readonly isCaught: boolean;
-  /** The first error that the simulation reported. */
+  /** The seed that has caught it, unless a script has. */
+  readonly seed?: number;
+  /** The violation or the failed test; for a missed fault, what has happened instead. */
   readonly finding: string;
 }
+
+/**
+ * An error of the language. It shows a broken replacement or checker, and not that a rule has
+ * noticed the fault. A checker may quote only its message.
+ */
+const languageError =
+  /\b(Type|Reference|Range|Syntax)Error\b|Cannot read properties|is not (a function|defined|iterable)/;
 
 /**
  * A temporary copy of the compiled packages, to which deliberate faults are applied. The originals
@@ -63,32 +70,21 @@ export class MutationRun {
   }
 
   /**
-   * Runs seeds against one mutant until one of them fails, and the scripts when none does.
+   * Runs the script of a mutant, or these seeds until one fails with its violation.
    *
-   * @param seedsMax 0: the scripts alone
-   * @param script the file of the only script to run; all by default
    * @throws Error when the text to replace does not occur exactly once
    */
-  async run(
-    mutant: Mutant,
-    seedsMax: number,
-    from = 1,
-    script: string | null = null,
-  ): Promise<MutantOutcome> {
+  async run(mutant: Mutant, seeds: Iterable<number>): Promise<MutantOutcome> {
+    const { detectedBy } = mutant;
     const path = this.#pathOf(mutant);
     const source = readFileSync(path, 'utf8');
     writeFileSync(path, mutate(source, mutant));
     try {
-      if (seedsMax === 0) return await this.runScripts(script);
-      return await this.#simulate(mutant, seedsMax, from);
+      if ('script' in detectedBy) return await this.#runScript(detectedBy);
+      return await this.#search(mutant, detectedBy.violation, seeds);
     } finally {
       writeFileSync(path, source);
     }
-  }
-
-  /** Counts the occurrences of the text that a mutant replaces. */
-  placesOf(mutant: Mutant): number {
-    return readFileSync(this.#pathOf(mutant), 'utf8').split(mutant.find).length - 1;
   }
 
   /** Removes the copy. */
@@ -96,55 +92,46 @@ export class MutationRun {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  async #simulate(mutant: Mutant, seedsMax: number, from: number): Promise<MutantOutcome> {
-    const { recipe } = mutant;
-    const limits = [
-      '--seeds',
-      String(seedsMax),
-      '--from',
-      String(from),
-      '--until-failure',
-      '--jobs',
-      '1',
-    ];
-    if (recipe !== undefined) limits.push('--recipe', recipe);
-    if (mutant.isOfLiveness) limits.push('--liveness');
-    if (mutant.file.startsWith('archive/'))
-      limits.push(isOfSubtrees(mutant) ? '--subtree' : '--backup');
-    const { stdout, status } = await runNode([this.#main, ...limits]);
-    const failure = /seed (\d+)(?: \(.*?\))? fails: (.*)/.exec(stdout);
-    if (failure !== null) {
-      const seeds = Number(failure[1]) - from + 1;
-      return { seeds, isCaught: true, finding: failure[2] as string };
+  async #search(
+    mutant: Mutant,
+    violation: string,
+    seeds: Iterable<number>,
+  ): Promise<MutantOutcome> {
+    const thread = new SeedThread(this.#packageFolder('simulator/dist/series/seed-worker.js'));
+    const others: string[] = [];
+    try {
+      for (const seed of seeds) {
+        const { failure } = await thread.run({ options: simulationOf(mutant), seed });
+        if (failure === undefined) continue;
+        const finding = `${failure.name}: ${failure.message}`;
+        if (finding.includes(violation) && !languageError.test(finding)) {
+          return { isCaught: true, seed, finding };
+        }
+        others.push(`seed ${seed}: ${finding}`);
+      }
+    } finally {
+      await thread.close();
     }
-    // A copy that cannot even start must not count as a success of the checkers.
-    if (status !== 0) return { ...unnoticed, finding: `the run ended with ${status}` };
-    return recipe === undefined && !mutant.file.startsWith('archive/')
-      ? this.runScripts()
-      : unnoticed;
+    const finding = [`no seed violates "${violation}"`, ...others.slice(0, 3)].join('; ');
+    return { isCaught: false, finding };
   }
 
-  /**
-   * Runs the named regressions, then the other scripts of ensembles and of single servers, until
-   * one fails.
-   *
-   * @param only the file of the only script to run, for example `sync.test.ts`; all by default
-   */
-  async runScripts(only: string | null = null): Promise<MutantOutcome> {
-    for (const name of scriptFolders) {
-      const folder = this.#packageFolder(name);
-      const files = readdirSync(folder).filter(
-        (file) =>
-          file.endsWith('.test.js') && (only === null || file === only.replace('.ts', '.js')),
-      );
-      if (files.length === 0) continue;
-      const paths = files.map((file) => join(folder, file));
-      const { stdout } = await runNode(['--test', '--test-reporter=tap', ...paths]);
-      const failed = /^not ok \d+ - (.*)$/m.exec(stdout);
-      if (failed !== null)
-        return { seeds: null, isCaught: true, finding: `the script of ${failed[1]}` };
+  async #runScript({ script, test }: Script): Promise<MutantOutcome> {
+    const paths = scriptFolders
+      .map((folder) => join(this.#packageFolder(folder), script.replace(/ts$/, 'js')))
+      .filter(existsSync);
+    const pattern = `--test-name-pattern=^${test.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}`;
+    let finding = `no test "${test}" of ${script} has run`;
+    for (const path of paths) {
+      const tap = await runNode(['--test-reporter=tap', pattern, path]);
+      if (/^# pass [1-9]/m.test(tap)) finding = `"${test}" passes`;
+      for (const [report, name = ''] of tap.matchAll(/^not ok \d+ - (.*)\n(?: .*\n)*/gm)) {
+        const error = languageError.exec(report)?.[0];
+        if (error === undefined) return { isCaught: true, finding: name };
+        finding = `"${name}" fails with ${error}`;
+      }
     }
-    return unnoticed;
+    return { isCaught: false, finding };
   }
 
   get #main(): string {
@@ -160,7 +147,7 @@ export class MutationRun {
   }
 }
 
-/** The folders of the scripts, starting with those that run all checkers. */
+/** The folders of the scripts. */
 const scriptFolders: readonly string[] = [
   'simulator/dist/regressions',
   'simulator/dist/cluster',
@@ -179,8 +166,8 @@ function isNeeded(path: string): boolean {
   return isScript || !path.endsWith('.test.js');
 }
 
-/** Runs Node and waits for it to exit. */
-function runNode(args: readonly string[]): Promise<{ stdout: string; status: number | null }> {
+/** Runs Node to its end, and returns its output. */
+function runNode(args: readonly string[]): Promise<string> {
   // Set in a test run, where the tests of another process would report to ours.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
   const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'ignore'] });
@@ -188,8 +175,6 @@ function runNode(args: readonly string[]): Promise<{ stdout: string; status: num
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
   return new Promise((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (status) => resolve({ stdout, status }));
+    child.on('close', () => resolve(stdout));
   });
 }
-
-const unnoticed: MutantOutcome = { seeds: null, isCaught: false, finding: 'nothing was noticed' };

@@ -5,7 +5,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'vote-before-fsync',
     fault: 'a member stands for election before its log is durable',
-    detectedBy: { seed: 21 },
+    detectedBy: { violation: 'a vote names a durable history' },
     file: 'engine/replication/settle-history.js',
     find: 'storage.barrier((error) => (error === null ? onDurable() : undefined));',
     replace: 'onDurable();',
@@ -13,7 +13,10 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'foreign-voter-not-stored',
     fault: 'a foreign voter is remembered only until the next restart',
-    detectedBy: { script: 'foreign-disk.test.ts' },
+    detectedBy: {
+      script: 'foreign-disk.test.ts',
+      test: 'a foreign member wins no election when the leader fails or returns, or all members restart',
+    },
     file: 'engine/replication/trust/foreign-voters.js',
     find: 'this.#found === null ? [] : [this.#found]',
     replace: '[]',
@@ -21,7 +24,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'replaced-logs-stay',
     fault: 'the logs of a replaced history are looked for in the snapshot directory',
-    detectedBy: { seed: 5 },
+    detectedBy: { violation: 'no file of a replaced history is left' },
     file: 'engine/storage/adopt-snapshot.js',
     find: '[...files, ...logs].reverse()',
     replace: '[...files, ...listLogs(disk, snapshots)].reverse()',
@@ -29,7 +32,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'replay-from-inside-the-walk',
     fault: 'a recovered server replays events of transactions that its snapshot had in part',
-    detectedBy: { seed: 20 },
+    detectedBy: { violation: 'a recovered server replays all missed events, or none' },
     file: 'engine/transactions/transaction-applier.js',
     find: 'Math.max(fuzzyUpToZxid, this.#state.lastProcessedZxid)',
     replace: 'this.#state.lastProcessedZxid',
@@ -37,7 +40,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'container-check-by-wall-clock',
     fault: 'a leader stops looking for unused znodes when its wall clock goes back by hours',
-    detectedBy: { seed: 24 },
+    detectedBy: { violation: 'an unused znode is deleted' },
     file: 'engine/requests/leader-duties.js',
     find: 'this.#deleteContainers(nowMs));',
     replace: 'this.#deleteContainers(this.#clock.wallMs()));',
@@ -45,7 +48,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'flood-not-held',
     fault: 'a heavy client is never held',
-    detectedBy: { seed: 8 },
+    detectedBy: { violation: 'a light client does not wait for a heavy one' },
     file: 'engine/connections/fair-service.js',
     find: 'this.#delay(account, waitMs);',
     replace: ';',
@@ -53,7 +56,7 @@ export const promiseMutants: readonly Mutant[] = [
   {
     name: 'quota-too-large',
     fault: 'a heavy client gets twice its quota',
-    detectedBy: { seed: 8 },
+    detectedBy: { violation: 'a heavy client gets a quota per ms' },
     file: 'engine/connections/fair-service.js',
     find: 'this.#quota = limits.quotaUnits;',
     replace: 'this.#quota = 2 * limits.quotaUnits;',

@@ -8,7 +8,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'full-counter-mispredicted',
     fault: 'a leader predicts a new pzxid for a parent whose counter is full',
-    detectedBy: { seed: 14 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/requests/writes/prepare-create.js',
     find: 'if (counter > parent.createCounter)',
     replace: 'if (true)',
@@ -16,7 +16,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'replay-keeps-place',
     fault: 'a replayed creation leaves a znode of the snapshot in its place among its siblings',
-    detectedBy: { seed: 25 },
+    detectedBy: { violation: "a session's znodes are in the order of creation" },
     file: 'engine/tree/tree.js',
     find: 'this.#makeNewest(existing);',
     replace: ';',
@@ -24,7 +24,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'listed-name-stays',
     fault: 'a long list misses the deletion of the first child of a block',
-    detectedBy: { seed: 14 },
+    detectedBy: { violation: 'a list that is written is complete' },
     file: 'engine/tree/walks/long-list.js',
     find: 'czxid < block.czxidMin || czxid',
     replace: 'czxid <= block.czxidMin || czxid',
@@ -33,7 +33,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'window-drops-proposals',
     fault:
       'the window of recent transactions counts proposals too, and evicts committed ones early',
-    detectedBy: { seed: 30 },
+    detectedBy: { violation: 'the transaction is kept' },
     file: 'engine/replication/state/recent-transactions.js',
     find: 'while (this.#committed - this.#head > this.#countMax ||',
     replace: 'while (this.#tail - this.#head > this.#countMax ||',
@@ -41,7 +41,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'piece-loses-rest',
     fault: 'data that does not fit into a snapshot chunk for a learner is dropped',
-    detectedBy: { seed: 7 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/replication/wire/snapshot-stream.js',
     find: 'this.#handedOut += count;',
     replace: 'this.#handedOut += left;',
@@ -49,7 +49,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'long-transaction-logged',
     fault: 'a transaction may be twice as long as learners accept',
-    detectedBy: { seed: 15 },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/requests/writes/write-pipeline.js',
     find: 'if (writer.length <= context.lengthMax)',
     replace: 'if (writer.length <= 2 * context.lengthMax)',
@@ -57,7 +57,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'slot-reused-too-early',
     fault: 'a new client reuses a slot that still has watches, and receives their events',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'each watch fires once, in order' },
     file: 'engine/connections/connection-table.js',
     find: 'this.#closedSlots.push(connection.slot);',
     replace:
@@ -66,7 +66,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'snapshot-not-synced',
     fault: 'a snapshot gets its name before it is durable itself',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'a disk that lost nothing can be recovered' },
     file: 'engine/storage/snapshot/snapshot-writer.js',
     find: 'run.file.sync(this.#onSynced);',
     replace: 'this.#onSynced(null);',
@@ -74,7 +74,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'purge-keeps-newest-log',
     fault: 'a purge removes all logs but the newest one',
-    detectedBy: { seed: 9 },
+    detectedBy: { violation: 'a purge deletes all unneeded files, and no others' },
     file: 'engine/storage/purge.js',
     find: 'const firstKept = logs.findLast((log) => log.zxid <= zxid)?.zxid ?? zxid;',
     replace: 'const firstKept = logs.at(-1)?.zxid ?? zxid;',
@@ -82,7 +82,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'last-identity-counts',
     fault: 'a client that logs in again loses the identity that it had',
-    detectedBy: { seed: 15 },
+    detectedBy: { violation: 'trees agree' },
     file: 'engine/authentication/sign-in.js',
     find: 'const authIds = [...connection.authIds, ...added];',
     replace: 'const authIds = added;',
@@ -90,7 +90,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'identities-not-forwarded',
     fault: 'a learner forwards requests without the identities of their client',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'the result of a write follows from the previous state' },
     file: 'engine/replication/wire/forwarded-request.js',
     find: 'endPacket(writer, packet, request.authIds);',
     replace: 'endPacket(writer, packet, []);',
@@ -98,7 +98,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'stalled-not-resumed',
     fault: 'a client is not served again after it has read its backlog',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'replies come in the order of the requests' },
     file: 'engine/requests/waiting-requests.js',
     find: 'return this.stall(connection);',
     replace: 'return;',
@@ -106,7 +106,7 @@ export const rareStateMutants: readonly Mutant[] = [
   {
     name: 'closing-session-writes',
     fault: 'a session that is being closed may still write',
-    detectedBy: { seed: 25 },
+    detectedBy: { violation: 'only living sessions write' },
     file: 'engine/requests/writes/write-pipeline.js',
     find: 'if (session.closing)\n            return ErrorCode.sessionExpired;',
     replace: '',
@@ -115,7 +115,7 @@ export const rareStateMutants: readonly Mutant[] = [
     name: 'emptied-container-stays',
     fault:
       'a container that has lost its last child is deleted no sooner than one that never had any',
-    detectedBy: { seed: 9 },
+    detectedBy: { violation: 'an unused znode is deleted' },
     file: 'engine/tree/expiring-znodes.js',
     find: 'const isUsed = znodes.createCounter(node) > 0;',
     replace: 'const isUsed = false;',

@@ -5,7 +5,7 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'read-skips-its-round',
     fault: 'a linearizable read is answered without a round',
-    detectedBy: { seed: 26 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/requests/request-dispatcher.js',
     find: 'return this.isLinearizable(request) && !this.pipeline.isReadOnly;',
     replace: 'return false;',
@@ -13,7 +13,7 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'read-joins-round-under-way',
     fault: 'a linearizable read is answered by a round that began before it arrived',
-    detectedBy: { seed: 53 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/requests/read-rounds.js',
     find: 'return round;',
     replace: 'return this.#isUnderWay && this.#present.push(connection) ? this.#begun : round;',
@@ -21,7 +21,7 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'leader-confirms-reads-alone',
     fault: 'a leader that may be deposed answers linearizable reads without asking a quorum',
-    detectedBy: { seed: 26 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/requests/writes/write-pipeline.js',
     find: 'this.#proposals.confirmQuorum(onConfirmed);',
     replace: 'onConfirmed();',
@@ -29,7 +29,10 @@ export const readMutants: readonly Mutant[] = [
   {
     name: 'read-round-outlives-its-leader',
     fault: 'the reads of a member wait forever for the round of a lost leader',
-    detectedBy: { script: 'linearizable-reads.test.ts' },
+    detectedBy: {
+      script: 'linearizable-reads.test.ts',
+      test: 'a read whose leader is lost is answered under the next one, on its connection',
+    },
     file: 'engine/requests/request-dispatcher.js',
     find: 'this.waiting.rounds.abandon();',
     replace: '',

@@ -5,7 +5,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-reads-once',
     fault: 'a cache does not read a znode again that changed during a read',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a snapshot equals the state of the server' },
     file: 'client/recipes/caches/cached-znodes.js',
     find: 'if (this.#pendingReads.has(path))\n            this.#queue.push(path);',
     replace: 'this.#pendingReads.delete(path);',
@@ -14,7 +14,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-replaced-unlisted',
     fault: 'a cache does not watch the children of a znode that was replaced',
-    detectedBy: { seed: 26 },
+    detectedBy: { violation: 'a snapshot equals the state of the server' },
     file: 'client/recipes/caches/cached-znodes.js',
     find: "withChildren || (isNew && method === 'oneShot')",
     replace: 'withChildren',
@@ -23,7 +23,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-snapshot-early',
     fault: 'a snapshot does not wait until the cache is in sync',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'a snapshot equals the state of the server' },
     file: 'client/recipes/caches/znode-cache.js',
     find: 'await this.whenInStep(signal);\n            for (',
     replace: 'for (',
@@ -32,7 +32,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'cache-drops-silently',
     fault: 'changes are dropped without a `missed` event',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'each change follows from the previous ones' },
     file: 'client/recipes/primitives/event-queue.js',
     find: 'this.#events = [this.#missed];',
     replace: 'this.#events = [];',
@@ -41,7 +41,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'count-again',
     fault: 'an addition is repeated although it may have happened',
-    detectedBy: { seed: 20 },
+    detectedBy: { violation: 'an acknowledged addition counts once' },
     file: 'client/recipes/values/atomic-value.js',
     find: 'return;\n        throw error;',
     replace: 'return;',
@@ -50,7 +50,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'update-unchecked',
     fault: 'an update replaces the value unconditionally',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'an acknowledged word occurs once' },
     file: 'client/recipes/values/atomic-value.js',
     find: 'setData(this.path, after, { version })',
     replace: 'setData(this.path, after)',
@@ -59,7 +59,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'shared-value-goes-back',
     fault: 'an older value from the cache replaces the one just set',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a value never goes back' },
     file: 'client/recipes/values/shared-value.js',
     find: 'cached.stat.mzxid > this.#latest.mzxid',
     replace: 'cached.stat.mzxid !== this.#latest.mzxid',
@@ -68,7 +68,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'id-blocks-overlap',
     fault: 'a block of ids starts with the last id of the previous one',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'ids increase' },
     file: 'client/recipes/ids/id-sequence.js',
     find: 'this.#next = before + 1n;',
     replace: 'this.#next = before;',
@@ -77,7 +77,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'reserved-time-ignored',
     fault: 'the next holder of a worker id ignores the reserved time',
-    detectedBy: { seed: 34 },
+    detectedBy: { violation: 'ids are unique' },
     file: 'client/recipes/ids/snowflake-ids.js',
     find: 'Math.max(before.untilMs, epochMs)',
     replace: 'epochMs',
@@ -86,7 +86,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'given-back-unseen',
     fault: "a release deletes another client's znode",
-    detectedBy: { seed: 26 },
+    detectedBy: { violation: 'only the holder ends a lease' },
     file: 'client/recipes/primitives/znodes.js',
     find: 'if (!isOwn(await syncAndRead(zk, path)))',
     replace: 'if (false)',
@@ -95,7 +95,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'commit-unanimous-or-not',
     fault: 'a transaction commits without all votes',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a commit needs all votes' },
     file: 'client/recipes/transactions/transaction-record.js',
     find: "const canCommit = request !== 'abort' && votes.every((name) => read.children.has(name));\n        const checks = canCommit ? votes.map((name) => checkOf(path, name)) : [];",
     replace: "const canCommit = request !== 'abort';\n        const checks = [];",
@@ -104,7 +104,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'decided-twice',
     fault: 'a decision can be replaced',
-    detectedBy: { seed: 9 },
+    detectedBy: { violation: 'all or none' },
     file: 'client/recipes/transactions/transaction-record.js',
     find: "{ op: 'setData', path, data, version: 0 }",
     replace: "{ op: 'setData', path, data }",
@@ -113,7 +113,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'record-stays',
     fault: 'the znodes of a transaction remain if its coordinator fails',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'all processes finish' },
     file: 'client/recipes/transactions/transaction-participant.js',
     find: "=== 'unacknowledged'",
     replace: "=== 'never'",
@@ -122,7 +122,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'one-lock-kept',
     fault: 'a multi lock does not release its last lock',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a released lock node is deleted' },
     file: 'client/recipes/locks/multi-lock.js',
     find: '[...this.leases].reverse()',
     replace: '[...this.leases].reverse().slice(1)',
@@ -131,7 +131,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'taken-before-due',
     fault: 'items are taken before they are due',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'no item is taken before it is due' },
     file: 'client/recipes/queues/queue-nodes.js',
     find: 'if (this.layout.dueInMs(name) > 0) {',
     replace: 'if (this.layout.dueInMs(name) > 1000) {',
@@ -140,7 +140,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'barrier-removed-perhaps',
     fault: '`remove` resolves although the answer was lost',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'no process passes a set barrier' },
     file: 'client/recipes/barriers/barrier.js',
     find: 'await untilAnswered(this.#zk, () => this.#zk.delete(this.path));',
     replace: 'await this.#zk.delete(this.path).catch(() => { });',
@@ -149,7 +149,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'left-alone',
     fault: '`leave` of a double barrier does not wait for all processes',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'leave() waits for all processes' },
     file: 'client/recipes/barriers/double-barrier.js',
     find: 'while (await this.#waitForOthers(signal)) {',
     replace: 'if (await this.#waitForOthers(signal)) {',
@@ -158,7 +158,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'group-in-between',
     fault: 'members of a group are reported in the middle of a change',
-    detectedBy: { seed: 64 },
+    detectedBy: { violation: 'each reported group existed' },
     file: 'client/recipes/membership/group-member.js',
     find: "type === 'inStep' && this.#cache.isInStep",
     replace: "type === 'inStep'",
@@ -167,7 +167,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'kept-not-mended',
     fault: 'a persistent node keeps the data that another client wrote',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a persistent node exists with its data' },
     file: 'client/recipes/membership/persistent-node.js',
     find: 'if (!isEqual(data, this.#data)) {',
     replace: 'if (data === null) {',
@@ -176,7 +176,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'update-untold',
     fault: 'an update of a service instance does not reach the server',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'exactly the running instances are registered' },
     file: 'client/recipes/discovery/service-registration.js',
     find: 'this.#node?.setData(encodeInstance(this.#instance))',
     replace: 'undefined',
@@ -185,7 +185,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'config-overwritten',
     fault: 'a configuration overwrites unknown versions',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a version has the stored value' },
     file: 'client/recipes/config/config-history.js',
     find: 'data: json, version }',
     replace: 'data: json }',
@@ -194,7 +194,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'config-stored-twice',
     fault: 'a configuration is stored again if the answer was lost',
-    detectedBy: { seed: 14 },
+    detectedBy: { violation: 'values are stored once or not at all' },
     file: 'client/recipes/config/config-history.js',
     find: 'return record.id === id;',
     replace: 'return false;',
@@ -203,7 +203,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'one-lease-more',
     fault: 'a semaphore grants one lease too many',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'mutual exclusion' },
     file: 'client/recipes/locks/semaphore.js',
     find: 'children.length <= this.#options.leasesMax ?',
     replace: 'children.length <= this.#options.leasesMax + 1 ?',
@@ -212,7 +212,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'readers-pass-writers',
     fault: 'readers do not wait for writers',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'mutual exclusion' },
     file: 'client/recipes/locks/read-write-lock.js',
     find: 'return before.findLast((name) => name.includes(writeName)) ?? null;',
     replace: 'return null;',
@@ -221,7 +221,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-is-taken',
     fault: 'an item counts as taken although the answer was lost',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'no item is taken twice' },
     file: 'client/recipes/queues/queue-nodes.js',
     find: 'if (error instanceof NoNodeError || isUnanswered(error))\n                return null;',
     replace:
@@ -231,7 +231,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'taken-by-both',
     fault: 'an item counts as taken although another client has taken it',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'no item is taken twice' },
     file: 'client/recipes/queues/queue-nodes.js',
     find: 'if (error instanceof NoNodeError || isUnanswered(error))\n                return null;',
     replace:
@@ -241,7 +241,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-leads-too',
     fault: 'the second candidate leads, too',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'mutual exclusion' },
     file: 'client/recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
     replace: 'queue[queue.indexOf(own) - 2] ?? null',
@@ -250,7 +250,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-runs-too',
     fault: 'the second candidate runs the job, too',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'mutual exclusion' },
     file: 'client/recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
     replace: 'queue[queue.indexOf(own) - 2] ?? null',
@@ -259,7 +259,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'second-locks-too',
     fault: 'the second client in the queue acquires the lock, too',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'mutual exclusion' },
     file: 'client/recipes/locks/ordered-lock.js',
     find: 'queue[queue.indexOf(own) - 1] ?? null',
     replace: 'queue[queue.indexOf(own) - 2] ?? null',
@@ -268,7 +268,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'done-perhaps',
     fault: '`done` resolves although the answer was lost',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'finished work leaves the queue' },
     file: 'client/recipes/queues/queue-nodes.js',
     find: 'await untilAnswered(this.#zk, () => this.#zk.delete(path));',
     replace: 'await this.#zk.delete(path).catch(() => {});',

@@ -5,7 +5,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-starts-late',
     fault: 'a replay of watch events starts one transaction late',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a recovered server replays all missed events, or none' },
     file: 'engine/requests/reads/watch-replay.js',
     find: 'block.zxid(at) > afterZxid',
     replace: 'block.zxid(at) > afterZxid + 1',
@@ -14,7 +14,7 @@ export const replayMutants: readonly Mutant[] = [
     name: 'watch-set-after-replay',
     fault:
       'persistent watches are set after the next turn with a transaction, not with their replay',
-    detectedBy: { seed: 11 },
+    detectedBy: { violation: 'no watch is lost' },
     file: 'engine/requests/read-dispatcher.js',
     find: 'counters.watchReplays++;',
     replace: `{
@@ -35,7 +35,10 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-stops-at-limit',
     fault: 'a replay that exceeds a limit sends its first events',
-    detectedBy: { script: 'watch-replay.test.ts' },
+    detectedBy: {
+      script: 'watch-replay.test.ts',
+      test: 'a replay over the limit of events or bytes sends nothing, and the watch is set',
+    },
     file: 'engine/requests/reads/watch-replay.js',
     find: 'this.#events.length = this.#start;',
     replace: 'return false;',
@@ -43,7 +46,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-answered-with-zxid',
     fault: 'the reply after a replay has the zxid of the server',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'missed events in reach are replayed' },
     file: 'engine/requests/read-dispatcher.js',
     find: 'isReplayed ? replayedWatchesZxid : zxid',
     replace: 'zxid',
@@ -51,7 +54,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-ignores-acls',
     fault: 'a replay includes znodes that the client could not read',
-    detectedBy: { seed: 10 },
+    detectedBy: { violation: 'a recovered server replays all missed events, or none' },
     file: 'engine/requests/reads/watch-replay.js',
     find: 'acl !== undefined &&',
     replace: 'false &&',
@@ -59,7 +62,7 @@ export const replayMutants: readonly Mutant[] = [
   {
     name: 'replay-beyond-reach',
     fault: 'a replay starts with the oldest change that is left',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'a recovered server replays all missed events, or none' },
     file: 'engine/requests/reads/watch-replay.js',
     find: 'afterZxid < completeAfterZxid',
     replace: 'false',

@@ -5,7 +5,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-from-later-snapshot',
     fault: 'a restore takes a snapshot that covers more than its target',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'a replay begins before its target' },
     file: 'archive/restore/rebuild-tree.js',
     find: 'loadSnapshotFor(source, zxid, ',
     replace:
@@ -14,7 +14,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-keeps-sessions',
     fault: 'a restore keeps sessions and their ephemeral znodes',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a restored tree has no sessions' },
     file: 'archive/restore/plan-restore.js',
     find: 'database.removeSessions(zxid);',
     replace: 'database.settleAt(zxid);',
@@ -22,7 +22,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-keeps-epoch',
     fault: 'a restore stays in the epoch of its target',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a restore begins a later epoch' },
     file: 'archive/restore/plan-restore.js',
     find: 'epochAfter(future.epoch);\n    if (epoch <= future.epoch)',
     replace: 'epochOf(target.zxid);\n    if (false)',
@@ -30,7 +30,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-ignores-old-disk',
     fault: 'a restore raises numbers only above those in the store',
-    detectedBy: { seed: 29 },
+    detectedBy: { violation: 'a restore repeats no number' },
     file: 'archive/restore/plan-restore.js',
     find: 'new LaterHistory(targetZxid, numbers, access, stored.last)',
     replace: 'new LaterHistory(targetZxid, null, access, stored.last)',
@@ -38,7 +38,7 @@ export const restoreMutants: readonly Mutant[] = [
   {
     name: 'restore-without-allowance',
     fault: 'a restore without old disks does not skip ahead',
-    detectedBy: { seed: 3 },
+    detectedBy: { violation: 'a restore repeats no number' },
     file: 'archive/restore/plan-restore.js',
     find: 'const defaultSkipAhead = 1000;',
     replace: 'const defaultSkipAhead = 0;',

@@ -8,7 +8,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'leader-shortens-timeout',
     fault: "a leader applies its own maxSessionTimeout to a learner's sessions",
-    detectedBy: { seed: 30 },
+    detectedBy: { violation: 'a session does not expire while its client is active' },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'return Math.max(timeoutMs, ',
     replace: 'return Math.max(Math.min(timeoutMs, this.#context.config.maxSessionTimeoutMs), ',
@@ -16,7 +16,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'multi-does-not-upgrade',
     fault: 'a multi that creates an ephemeral znode leaves a local session local',
-    detectedBy: { seed: 15 },
+    detectedBy: { violation: 'replies match the history' },
     file: 'engine/requests/writes/local-session-rules.js',
     find: 'if (isEphemeral(readFlags(reader)))\n                    return true;',
     replace: 'readFlags(reader);',
@@ -24,7 +24,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'moved-session-locked-out',
     fault: 'the leader does not note to which learner a session has moved',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a session moves with its client' },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'session.owner = link;\n            state',
     replace: 'state',
@@ -32,7 +32,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'any-password-resumes',
     fault: 'a session is resumed with any password',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/requests/handshake.js',
     find: 'if (!isSessionPassword(sessionIdHi, sessionIdLo, request.passwd))',
     replace: 'if (request.passwd === null)',
@@ -40,7 +40,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'sync-of-followers-unconfirmed',
     fault: "a leader answers its followers' syncs without asking whether a quorum still follows",
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/replication/leader/learner-requests.js',
     find: 'const round = this.#isQuorumWith(link) ? 0 : this.#rounds.request();',
     replace: 'const round = 0;',
@@ -48,7 +48,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'sync-confirmed-by-older-ping',
     fault: 'an answer to a PING that was sent before a sync confirms the sync',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/replication/leader/quorum-rounds.js',
     find: 'this.#requested = this.#sent + 1;',
     replace: 'this.#requested = Math.max(1, this.#sent);',
@@ -57,7 +57,10 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'no-room-for-watches-untold',
     fault:
       'a client that comes back with more watches than there is room for is told that all are set',
-    detectedBy: { script: 'totals.test.ts' },
+    detectedBy: {
+      script: 'totals.test.ts',
+      test: 'a watch beyond the bound is SYSTEMERROR for its request, and existing watches stay',
+    },
     file: 'engine/requests/reads/watch-operations.js',
     find: 'isFull = true;\n        return false;',
     replace: 'return false;',
@@ -65,7 +68,10 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'half-a-throttle-queue',
     fault: 'requests that wait because the server is busy lose one when their queue is compacted',
-    detectedBy: { script: 'faults.test.ts' },
+    detectedBy: {
+      script: 'faults.test.ts',
+      test: 'the request throttle admits requests up to its limit, in order, and drops none',
+    },
     file: 'engine/requests/request-throttle.js',
     find: 'this.#queue = this.#queue.slice(this.#head);',
     replace: 'this.#queue = this.#queue.slice(this.#head + 1);',
@@ -73,7 +79,10 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'snapshot-with-unagreed-sessions',
     fault: 'a snapshot holds sessions that are not committed yet',
-    detectedBy: { script: 'sessions.test.ts' },
+    detectedBy: {
+      script: 'sessions.test.ts',
+      test: 'an uncommitted session is not restored from a snapshot',
+    },
     file: 'engine/database/database.js',
     find: 'if (!session.committed)\n                continue;',
     replace: '',
@@ -81,7 +90,10 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'past-is-shown',
     fault: 'a server accepts clients that have seen more than it has',
-    detectedBy: { script: 'sessions.test.ts' },
+    detectedBy: {
+      script: 'sessions.test.ts',
+      test: 'a client that has seen more than this server is refused without an answer',
+    },
     file: 'engine/requests/handshake.js',
     find: 'if (request.lastZxidSeen > state.lastProcessedZxid) {',
     replace: 'if (request.lastZxidSeen < 0) {',
@@ -89,7 +101,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'client-forgets-what-it-saw',
     fault: 'the client library tells new servers that it has seen nothing',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a client sends its last seen zxid to each server' },
     file: 'client/session/session.js',
     find: 'const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);',
     replace: 'const lastZxid = 0;',
@@ -97,7 +109,10 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'heard-and-gone-forgotten',
     fault: 'a learner does not report an active client that disconnected before the next ping',
-    detectedBy: { script: 'leases.test.ts' },
+    detectedBy: {
+      script: 'leases.test.ts',
+      test: 'a client that disconnects right after a ping is still reported',
+    },
     file: 'engine/requests/client-intake.js',
     find: 'this.connections.remove(connection);',
     replace:

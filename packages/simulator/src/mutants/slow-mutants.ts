@@ -7,7 +7,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-ignored',
     fault: 'a member answers its clients although no leader confirms their sessions',
-    detectedBy: { seed: 24 },
+    detectedBy: { violation: 'a client is disconnected before its session expires' },
     file: 'engine/replication/state/session-lease.js',
     find: 'if (leftMs > 0)',
     replace: 'if (true)',
@@ -16,7 +16,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-not-awaited',
     fault: 'a leader leaves the clients of a silent member no time to move',
-    detectedBy: { seed: 94 },
+    detectedBy: { violation: 'a live client keeps its session' },
     file: 'engine/sessions/session-expirer.js',
     find: 'if (leftMs > 0)',
     replace: 'if (false)',
@@ -25,7 +25,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-without-quorum',
     fault: 'a leader grants leases that no quorum has confirmed',
-    detectedBy: { seed: 27 },
+    detectedBy: { violation: 'a live client keeps its session' },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'return agreedRound(answered, view);',
     replace: 'return this.#roundMs;',
@@ -34,7 +34,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'sessions-behind-data',
     fault: 'sessions are reported in the answers to PINGs, which wait behind a burst',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/learner-master/lease-streams.js',
     find: 'this.onReport === null ||',
     replace: 'true ||',
@@ -43,7 +43,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'deaf-leader-expires',
     fault: 'a leader that hears no quorum proposes the end of its sessions',
-    detectedBy: { seed: 96 },
+    detectedBy: { violation: 'a live client keeps its session' },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'if (isUnheard)',
     replace: 'if (false)',
@@ -52,7 +52,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-leader-stays',
     fault: 'a leader on a slow link keeps a healthy quorum waiting',
-    detectedBy: { seed: 10 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/leader/leader-watch.js',
     find: 'if (this.#isTooSlow)',
     replace: 'if (false)',
@@ -61,7 +61,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'throttled-leader-stays',
     fault: 'followers stay with a leader that sends now and then, but commits too late',
-    detectedBy: { seed: 60 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/learner/lease-renewal.js',
     find: 'if (!round.isLate)',
     replace: 'if (true)',
@@ -70,7 +70,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-candidate-stays',
     fault: 'a candidate with a slow disk keeps a healthy quorum waiting',
-    detectedBy: { seed: 51 },
+    detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/leader/disk-wait.js',
     find: 'this.#onOverdue({',
     replace: 'void ({',
@@ -79,7 +79,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'slow-majority-gives-way',
     fault: 'each candidate gives way, although all disks are equally slow',
-    detectedBy: { seed: 161 },
+    detectedBy: { violation: 'a slow majority serves at its speed' },
     file: 'engine/replication/leader/disk-wait.js',
     find: 'Math.max(this.#followersMs, tookMs)',
     replace: '0',
@@ -88,7 +88,10 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'leader-without-followers-kept',
     fault: 'a member goes on joining a slow leader that its followers have left',
-    detectedBy: { script: 'leases.test.ts' },
+    detectedBy: {
+      script: 'leases.test.ts',
+      test: 'a member that is joining a leader which hardly runs leaves it with its last follower',
+    },
     file: 'engine/replication/state/join-timeout.js',
     find: 'left.length > 0 &&',
     replace: 'false &&',
@@ -97,7 +100,10 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'backlog-not-reported',
     fault: 'a follower is dropped while it logs the writes behind its snapshot',
-    detectedBy: { script: 'long-synchronisation.test.ts' },
+    detectedBy: {
+      script: 'long-synchronisation.test.ts',
+      test: 'a follower may take longer than syncLimit to log the writes behind its snapshot',
+    },
     file: 'engine/replication/learner/progress-reports.js',
     find: ' && !isCatchingUp',
     replace: '',
@@ -105,7 +111,10 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'reconfiguration-logged-first',
     fault: 'a follower acknowledges a reconfiguration before it has stored its members',
-    detectedBy: { script: 'reconfiguration.test.ts' },
+    detectedBy: {
+      script: 'reconfiguration.test.ts',
+      test: 'a reconfiguration whose file cannot be written ends only the leader, and is in no log',
+    },
     file: 'engine/replication/state/membership.js',
     find: 'this.#files.putBeforeLog();',
     replace: '',
@@ -113,7 +122,10 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'reconfiguration-answered-first',
     fault: 'a leader commits a reconfiguration before a restart would find it in force',
-    detectedBy: { script: 'reconfiguration.test.ts' },
+    detectedBy: {
+      script: 'reconfiguration.test.ts',
+      test: 'member 5 has stored a configuration as the one in force when it answers',
+    },
     file: 'engine/replication/leader/leader-broadcast.js',
     find: 'membership.store(membership.lastSeen);',
     replace: '',
@@ -121,7 +133,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'epoch-begun-before-stored',
     fault: 'a leader sends its history before it has stored the epoch',
-    detectedBy: { seed: 10 },
+    detectedBy: { violation: 'an epoch is durable before it is promised' },
     file: 'engine/replication/leader/disk-wait.js',
     find: 'if (!storage.files.isBusy)',
     replace: 'if (true)',
@@ -129,7 +141,7 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'epoch-promised-before-stored',
     fault: 'a learner answers before it has stored the epoch',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'an epoch is durable before it is promised' },
     file: 'engine/replication/learner/learner.js',
     find: 'if (!this.#context.storage.files.isBusy)',
     replace: 'if (true)',

@@ -8,7 +8,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'snapshot-named-late',
     fault: 'a snapshot is named after the last transaction at its end, not at its beginning',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'trees agree' },
     file: 'engine/storage/snapshot/snapshot-writer.js',
     find: '        this.ended = true;\n',
     replace: '        this.ended = true;\n        this.zxid = this.#source.lastZxid();\n',
@@ -16,7 +16,10 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'cursor-stops-at-the-deleted',
     fault: 'a snapshot ends at a znode that was deleted while it was written',
-    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
+    detectedBy: {
+      script: 'fuzzy-snapshots.test.ts',
+      test: 'snapshots written while znodes are created, changed and deleted can be recovered',
+    },
     file: 'engine/tree/walks/tree-cursor.js',
     find: 'if (node === this.#next)\n            this.#next = this.#walk.after(node);',
     replace: 'if (node === this.#next)\n            this.#next = noNode;',
@@ -25,7 +28,10 @@ export const storageMutants: readonly Mutant[] = [
     name: 'deletion-of-the-absent',
     fault:
       'a deletion that is replayed over a snapshot without that znode does not reach its parent',
-    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
+    detectedBy: {
+      script: 'fuzzy-snapshots.test.ts',
+      test: 'a snapshot continues behind deleted znodes, and their replay reaches the parent',
+    },
     file: 'engine/tree/tree.js',
     find: 'if (zxid > this.znodes.pzxid(parent)) {',
     replace:
@@ -34,7 +40,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'purge-forgets-log-folder',
     fault: 'a purge looks for logs where the snapshots are',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'a purge deletes all unneeded files, and no others' },
     file: 'engine/storage/purge.js',
     find: 'const logs = listLogs(disk, logDirectory);',
     replace: 'const logs = listLogs(disk, snapshotDirectory);',
@@ -42,7 +48,10 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'truncation-forgets-log-folder',
     fault: 'logs are truncated only in the snapshot directory',
-    detectedBy: { script: 'synchronisation.test.ts' },
+    detectedBy: {
+      script: 'synchronisation.test.ts',
+      test: 'one TRUNC removes what only a former leader has, also from a separate dataLogDir',
+    },
     file: 'engine/database/replica-storage.js',
     find: 'truncateLog(disk, snapshots, logs, point, changer)',
     replace: 'truncateLog(disk, snapshots, snapshots, point, changer)',
@@ -50,7 +59,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'hole-is-sent',
     fault: 'a DIFF is sent from logs with a hole before them',
-    detectedBy: { script: 'synchronisation.test.ts' },
+    detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-2418:' },
     file: 'engine/replication/learner-master/learner-sync.js',
     find: 'if (peer < storage.unbrokenFrom)',
     replace: 'if (peer < 0)',
@@ -58,7 +67,10 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'snapshot-before-its-log',
     fault: 'a snapshot gets its name before the log that it needs is durable',
-    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
+    detectedBy: {
+      script: 'fuzzy-snapshots.test.ts',
+      test: 'a snapshot gets its name only when the log has all transactions in it',
+    },
     file: 'engine/storage/snapshot/snapshot-writer.js',
     find: 'this.#options.beforeNaming(this.#onLogDurable);',
     replace: 'this.#onLogDurable(null);',
@@ -66,7 +78,10 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'replayed-acl-lost',
     fault: 'a creation that is replayed over a snapshot takes the ACL away from the znode there',
-    detectedBy: { script: 'fuzzy-snapshots.test.ts' },
+    detectedBy: {
+      script: 'fuzzy-snapshots.test.ts',
+      test: 'a member that replays a log over a fuzzy snapshot counts each use of an ACL once',
+    },
     file: 'engine/tree/tree.js',
     find: 'nodes.setAclId(existing, aclId);',
     replace: '',

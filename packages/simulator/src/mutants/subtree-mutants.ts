@@ -5,7 +5,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',
     fault: 'the writes of a plan expect any version',
-    detectedBy: { seed: 34 },
+    detectedBy: { violation: 'no write of another client is overwritten' },
     file: 'archive/subtree/schedule.js',
     find: 'const version = this.#plan.present.get(path)?.version ?? 0;',
     replace: 'const version = -1;',
@@ -13,7 +13,10 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-replacement',
     fault: 'a part is sent although one of its znodes was deleted and created again',
-    detectedBy: { script: 'interruptions.test.ts' },
+    detectedBy: {
+      script: 'interruptions.test.ts',
+      test: 'a restore stops at a znode that was replaced by one with the same version',
+    },
     file: 'archive/subtree/write-parts.js',
     find: 'if (replaced !== undefined)',
     replace: 'if (false)',
@@ -21,7 +24,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-deletes-siblings',
     fault: 'a restore takes the znodes beside its subtree for extra ones',
-    detectedBy: { seed: 1 },
+    detectedBy: { violation: 'nothing outside the subtree changes' },
     file: 'archive/subtree/plan-subtree.js',
     find: 'let paths = await present.readSubtree(path);',
     replace: 'let paths = (await present.readSubtree(parentOf(path))).slice(1);',
@@ -29,7 +32,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-leaves-counters',
     fault: 'a sequence counter that is one too low is not raised',
-    detectedBy: { seed: 2 },
+    detectedBy: { violation: 'no sequence number is given out twice' },
     file: 'archive/subtree/counters.js',
     find: 'if (missing <= 0)',
     replace: 'if (missing <= 1)',
@@ -37,7 +40,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'undo-overwrites',
     fault: 'an undo or a resume replaces data that has changed since',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'no write of another client is overwritten' },
     file: 'archive/subtree/edit-plan.js',
     find: "? null : 'has changed since'",
     replace: '? null : null',
@@ -45,7 +48,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'journal-after-part',
     fault: 'a part is recorded only after its reply',
-    detectedBy: { seed: 4 },
+    detectedBy: { violation: 'a roll-back gives the state before' },
     file: 'archive/subtree/write-parts.js',
     find: 'journal.save({ ...before, sent, marks });',
     replace: '',
@@ -53,7 +56,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-repeated',
     fault: 'a part without a reply counts as not written',
-    detectedBy: { seed: 12 },
+    detectedBy: { violation: 'a roll-back gives the state before' },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'true',
@@ -61,7 +64,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-dropped',
     fault: 'a part without a reply counts as written',
-    detectedBy: { seed: 36 },
+    detectedBy: { violation: 'only other clients make a command skip a znode' },
     file: 'archive/subtree/plan-rest.js',
     find: 'isUnwritten(edits, marks, present.znodes)',
     replace: 'false',
@@ -69,7 +72,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'skipped-forgotten',
     fault: 'a resume does not report what earlier runs have skipped',
-    detectedBy: { seed: 51 },
+    detectedBy: { violation: 'a roll-back gives the state before' },
     file: 'archive/subtree/plan-rest.js',
     find: 'progress.skipped ?? []',
     replace: '[]',
@@ -77,7 +80,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
-    detectedBy: { seed: 66 },
+    detectedBy: { violation: 'nothing is written after the end' },
     file: 'archive/subtree/run-plan.js',
     find: 'if (progress.session === undefined)',
     replace: 'if (true)',
@@ -85,7 +88,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'curtain-stays',
     fault: 'a roll-back does not open the curtain',
-    detectedBy: { seed: 14 },
+    detectedBy: { violation: 'no curtain stays' },
     file: 'archive/subtree/plan-rest.js',
     find: 'curtain: curtain?.isClosed ? curtain : null,',
     replace: 'curtain: null,',
@@ -93,7 +96,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'acl-versions-forgotten',
     fault: 'a resume does not raise the ACL versions of the znodes of earlier runs',
-    detectedBy: { seed: 22 },
+    detectedBy: { violation: 'an ACL version does not go back' },
     file: 'archive/subtree/schedule.js',
     find: 'plan.earlierEdits ?? []',
     replace: '[]',

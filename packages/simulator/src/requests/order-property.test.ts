@@ -12,9 +12,7 @@ import {
   readText,
   setData,
 } from '../model/operations.ts';
-import { seedRange } from '../testing/seed-range.ts';
-
-const { first, last } = seedRange('ORDER_SEEDS', 150);
+import { forEachSeed } from '../testing/seed-range.ts';
 
 const malformed: Operation = [OpCode.setData, (writer) => writer.writeInt(12_345)];
 
@@ -152,13 +150,5 @@ function run(seed: number): number {
 }
 
 test('each client is answered in the order of its requests, even when they have to wait', () => {
-  for (let seed = first; seed <= last; seed++) {
-    try {
-      assert.ok(run(seed) > 0);
-    } catch (error) {
-      throw new Error(`seed ${seed}: run again with ORDER_SEEDS=${seed}..${seed}`, {
-        cause: error,
-      });
-    }
-  }
+  forEachSeed('ORDER_SEEDS', 150, (seed) => assert.ok(run(seed) > 0));
 });

@@ -1,19 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { BackupSimulation } from '../backup/backup-simulation.ts';
-import { simulateBackups } from '../backup/simulate-backups.ts';
 import { chosenSettings } from '../ensemble/chosen-settings.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
-import { seedRange } from '../testing/seed-range.ts';
 
-const { first: from, last, count } = seedRange('BACKUP_SEEDS', 20);
 const plain = chosenSettings({ plain: true });
-
-test(`backups keep their guarantees under the faults of seeds ${from} to ${last}`, async () => {
-  const lines: string[] = [];
-  const print = (line: string) => lines.push(line);
-  assert.equal(await simulateBackups({ from, count, print }), 0, lines.join('\n'));
-});
 
 test('a seed gives the same backup each time', async () => {
   const [one, other] = [new BackupSimulation(1, plain), new BackupSimulation(1, plain)];

@@ -7,7 +7,6 @@ import { missingRules } from '../explorer/missing-rules.ts';
 import { compiledPathOf, mutate } from '../mutants/mutant.ts';
 
 const program = fileURLToPath(new URL('../explorer/explore.js', import.meta.url));
-const skip = process.env.MUTANTS !== 'all' && 'MUTANTS=all runs it';
 
 test('each rule that the explorer takes out is in the compiled engine', () => {
   for (const rule of missingRules) {
@@ -18,11 +17,13 @@ test('each rule that the explorer takes out is in the compiled engine', () => {
   }
 });
 
-test(`the explorer finds a fault without each of ${missingRules.length} rules`, { skip }, () => {
-  for (const { name, finding } of missingRules) {
-    const { stdout } = spawnSync(process.execPath, [program, '--without', name], {
-      encoding: 'utf8',
-    });
-    assert.ok(stdout.includes(`: ${finding}: --replay`), `${name}: ${stdout}`);
-  }
-});
+if (process.env.MUTANTS === 'all') {
+  test(`the explorer finds a fault without each of ${missingRules.length} rules`, () => {
+    for (const { name, finding } of missingRules) {
+      const { stdout } = spawnSync(process.execPath, [program, '--without', name], {
+        encoding: 'utf8',
+      });
+      assert.ok(stdout.includes(`: ${finding}: --replay`), `${name}: ${stdout}`);
+    }
+  });
+}

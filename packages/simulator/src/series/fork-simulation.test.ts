@@ -10,7 +10,7 @@ import { pick, ScriptedClient, SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
-import { seedRange } from '../testing/seed-range.ts';
+import { forEachSeed } from '../testing/seed-range.ts';
 
 class Fork {
   readonly #random: SeededRandom;
@@ -84,17 +84,11 @@ class Fork {
   }
 }
 
-const { first, last, count } = seedRange('FORK_SEEDS', 20);
-
-test(`no write after an accepted loss is lost in partitions: seeds ${first} to ${last}`, (t) => {
+test('no write after an accepted loss is lost in partitions', (t) => {
   let losses = 0;
-  for (let seed = first; seed <= last; seed++) {
-    try {
-      losses += Number(new Fork(seed).run());
-    } catch (cause) {
-      throw new Error(`FORK_SEEDS=${seed} fails`, { cause });
-    }
-  }
+  const count = forEachSeed('FORK_SEEDS', 20, (seed) => {
+    losses += Number(new Fork(seed).run());
+  });
   assert.ok(losses > 0 || count < 20, 'some seeds give up an acknowledged write');
-  t.diagnostic(`${losses} seeds have given up an acknowledged write`);
+  t.diagnostic(`${losses} of ${count} seeds have given up an acknowledged write`);
 });

@@ -2,54 +2,49 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Mutant } from '../mutants/mutant.ts';
 import { runMutants } from '../mutants/mutant-series.ts';
-import { mutants } from '../mutants/mutants.ts';
-import { MutationRun } from '../mutants/mutation-run.ts';
+import { mutantNamed, mutants } from '../mutants/mutants.ts';
 
-/** Caught by one of their first seeds; `MUTANTS=all` tries all of them, as the soak does. */
+/** Caught by one of the first seeds, or by a short script. `MUTANTS=all` tries all faults. */
 const quick = [
+  'client-forgets-watches',
   'fsync-left-out',
   'commit-on-minority',
   'reads-overtake-writes',
-  'client-forgets-watches',
   'cache-snapshot-early',
+  'missed-candidate-ignored',
+  'withdrawn-candidate-leads',
 ];
-const isShort = process.env.MUTANTS !== 'all' && 'MUTANTS=all runs it';
-const wanted = isShort === false ? mutants : mutants.filter(({ name }) => quick.includes(name));
+const named = (name: string): Mutant => mutantNamed(name, 'the fault');
+const wanted = process.env.MUTANTS === 'all' ? mutants : quick.map(named);
 
-test('no script fails in a copy without a fault', { skip: isShort }, async () => {
-  const run = new MutationRun();
-  try {
-    assert.equal((await run.runScripts()).finding, 'nothing was noticed');
-  } finally {
-    run.close();
-  }
-});
-
-test('a copy that cannot start counts as no finding', async () => {
-  const broken = { ...(mutants[0] as Mutant), replace: '(' };
-  const outcomes = await runMutants({ trials: [{ mutant: broken, seedsMax: 1 }] });
-  assert.equal(outcomes.get(broken.name)?.isCaught, false);
-});
-
-test(`the simulation notices ${wanted.length} deliberate faults at or soon after their recorded seeds`, async (t) => {
-  assert.ok(wanted.length >= quick.length);
-  const trials = wanted.map((mutant) => {
-    const { detectedBy } = mutant;
-    if ('script' in detectedBy) return { mutant, script: detectedBy.script, seedsMax: 0 };
-    // The recorded seed is usually the only one that has to run.
-    return { mutant, from: detectedBy.seed, seedsMax: detectedBy.seed * 2 + seedsMore };
+test('each deliberate fault causes the violation that it expects', async (t) => {
+  const missed = await runMutants(wanted, {
+    onOutcome: ({ name }, { seed }) => t.diagnostic(`${name}: ${seed ?? 'no seed'}`),
   });
-  const missed: string[] = [];
-  const outcomes = await runMutants({ trials });
-  for (const { mutant, seedsMax } of trials) {
-    const outcome = outcomes.get(mutant.name);
-    const bySeed = typeof outcome?.seeds === 'number';
-    if (!(bySeed || (seedsMax === 0 && outcome?.isCaught === true)))
-      missed.push(`${mutant.name} by ${seedsMax} seeds: ${outcome?.finding}`);
-  }
-  t.diagnostic([...outcomes].map(([name, { seeds }]) => `${name} ${seeds ?? 'script'}`).join(', '));
   assert.deepEqual(missed, []);
 });
 
-/** A change to the random draws changes which seed detects a fault. */
-const seedsMore = 30;
+test('a TypeError, another violation, a copy that cannot start and an unchanged one are no catch', async () => {
+  const [bySeed, byScript] = [named('commit-on-minority'), named('voter-without-database-counts')];
+  const { file, find } = byScript;
+  const crashing = { file, find, replace: 'if (null.files)' };
+  const anything = { violation: '' };
+  const cases: [Mutant, RegExp][] = [
+    [{ ...bySeed, ...crashing, detectedBy: anything }, /seed 1: TypeError/],
+    [{ ...byScript, ...crashing }, /fails with (TypeError|Cannot read)/],
+    [{ ...bySeed, detectedBy: { violation: 'watches fire' } }, /seed 1: Violation/],
+    [{ ...bySeed, replace: '(', detectedBy: anything }, /seed 1: SyntaxError/],
+    [{ ...byScript, replace: find }, /passes$/],
+  ];
+  const faults = cases.map(([mutant]) => mutant);
+  const missed = await runMutants(faults, { seeds: { from: 1, count: 1 }, jobs: 1 });
+  for (const [index, [, reason]] of cases.entries()) assert.match(missed[index] ?? '', reason);
+});
+
+if (wanted === mutants) {
+  test('no script fails in a copy without a fault', async () => {
+    const scripted = mutants.filter(({ detectedBy }) => 'script' in detectedBy);
+    const missed = await runMutants(scripted.map((each) => ({ ...each, replace: each.find })));
+    assert.equal(missed.filter((line) => line.endsWith('passes')).length, scripted.length);
+  });
+}

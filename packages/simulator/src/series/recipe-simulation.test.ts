@@ -1,31 +1,9 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { availableParallelism } from 'node:os';
 import test from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { type Lease, Mutex } from '@meerkat/client/recipes';
 import { recipeScenarios } from '../recipes/recipe-scenarios.ts';
 import { RecipeSimulation, type ScenarioFactory } from '../recipes/recipe-simulation.ts';
 import { type Acquire, MutexScenario } from '../recipes/scenarios/lock-scenarios.ts';
-import { seedRange } from '../testing/seed-range.ts';
-
-const { first, last } = seedRange('RECIPE_SIMULATION_SEEDS', 100);
-
-// In separate processes: the test runner's tracking of promises takes longer than the simulation.
-test(`recipes keep their guarantees under faults, seeds ${first} to ${last}`, async (t) => {
-  const simulate = fileURLToPath(new URL('../simulate.js', import.meta.url));
-  const share = Math.ceil((last - first + 1) / availableParallelism());
-  const run = async (from: number): Promise<string> => {
-    const seeds = ['--seeds', String(Math.min(share, last - from + 1)), '--from', String(from)];
-    const running = promisify(execFile)(process.execPath, [simulate, '--recipes', ...seeds]);
-    const ended = running.catch((error: { stdout: string }) => assert.fail(error.stdout));
-    return (await ended).stdout.trim();
-  };
-  const runs: Promise<string>[] = [];
-  for (let from = first; from <= last; from += share) runs.push(run(from));
-  for (const summary of await Promise.all(runs)) t.diagnostic(summary);
-});
 
 test('the same seed produces the same trace', async () => {
   const maker = recipeScenarios.mutex as ScenarioFactory;

@@ -1,21 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { errorText } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { CrashingStore, type StoreOptions } from '../testing/crashing-store.ts';
-import { seedRange } from '../testing/seed-range.ts';
+import { forEachSeed } from '../testing/seed-range.ts';
 
-const { first, last } = seedRange('STORAGE_SEEDS', 100);
-
-function forEachSeed(run: (random: SeededRandom, seed: number) => void): void {
-  for (let seed = first; seed <= last; seed++) {
-    try {
-      run(new SeededRandom(seed), seed);
-    } catch (error) {
-      const reason = errorText(error);
-      throw new Error(`${reason} (again: STORAGE_SEEDS=${seed}..${seed})`, { cause: error });
-    }
-  }
+function forEachRandom(run: (random: SeededRandom) => void): void {
+  forEachSeed('STORAGE_SEEDS', 100, (seed) => run(new SeededRandom(seed)));
 }
 
 function drawOptions(random: SeededRandom, sync: boolean): StoreOptions {
@@ -41,20 +31,20 @@ function liveThroughCrashes(random: SeededRandom, options: StoreOptions): Crashi
 }
 
 test('every transaction reported durable survives a crash at any point, and nothing is invented', () => {
-  forEachSeed((random) => {
+  forEachRandom((random) => {
     liveThroughCrashes(random, drawOptions(random, true));
   });
 });
 
 test('without forceSync a crash leaves a valid earlier state', () => {
-  forEachSeed((random) => {
+  forEachRandom((random) => {
     liveThroughCrashes(random, drawOptions(random, false));
   });
 });
 
 test('a failed sync or write is final, and loses nothing that was acknowledged', () => {
   let failures = 0;
-  forEachSeed((random) => {
+  forEachRandom((random) => {
     const store = new CrashingStore(random, drawOptions(random, true));
     store.start();
     const faultAt = random.below(200);
@@ -80,7 +70,7 @@ test('a failed sync or write is final, and loses nothing that was acknowledged',
 test('a full disk refuses writes, reports the error, and keeps acknowledged data', () => {
   let failures = 0;
   let snapshotFailures = 0;
-  forEachSeed((random) => {
+  forEachRandom((random) => {
     const options = { ...drawOptions(random, true), preAllocBytes: 4096 };
     const store = new CrashingStore(random, {
       ...options,

@@ -1,0 +1,51 @@
+import { Worker } from 'node:worker_threads';
+import type { SeedJob, SeedOutcome } from './seed-job.ts';
+
+/** Runs one seed at a time on a worker thread. An idle one does not keep the process alive. */
+export class SeedThread {
+  readonly #program: URL | string;
+  #worker: Worker | null = null;
+  #onEnd: (error: Error) => void = () => {};
+
+  /** @param program `seed-worker.js` of this build, or of a copy with a deliberate fault */
+  constructor(program: URL | string = new URL('./seed-worker.js', import.meta.url)) {
+    this.#program = program;
+  }
+
+  /** A seed that ends the thread has failed. The next one gets a new thread. */
+  async run(job: SeedJob): Promise<SeedOutcome> {
+    this.#worker ??= this.#start();
+    const worker = this.#worker;
+    worker.ref();
+    worker.postMessage(job);
+    const outcome = await new Promise<SeedOutcome>((resolve) => {
+      worker.once('message', resolve);
+      this.#onEnd = ({ name, message }) =>
+        resolve({ seed: job.seed, hash: '-', failure: { name, message, tail: [] } });
+    });
+    worker.unref();
+    return outcome;
+  }
+
+  async close(): Promise<void> {
+    await this.#worker?.terminate();
+  }
+
+  #start(): Worker {
+    const worker = new Worker(this.#program, {
+      // It prints no stack traces, so it needs no source maps.
+      execArgv: [],
+      // Most objects of a seed then die before they are copied or promoted.
+      resourceLimits: { maxYoungGenerationSizeMb: 192 },
+    });
+    let error = new Error('the simulation waits for a promise that never settles');
+    worker.on('error', (thrown) => {
+      error = thrown;
+    });
+    worker.on('exit', () => {
+      this.#worker = null;
+      this.#onEnd(error);
+    });
+    return worker;
+  }
+}

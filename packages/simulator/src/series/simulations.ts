@@ -1,0 +1,103 @@
+/** Gives the simulations one interface. */
+import type { Trace } from '@meerkat/world';
+import { BackupSimulation } from '../backup/backup-simulation.ts';
+import { RestoreSimulation } from '../backup/restore-simulation.ts';
+import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
+import { traceTraffic } from '../ensemble/traffic-trace.ts';
+import { LivenessSimulation } from '../liveness/liveness-simulation.ts';
+import { factoryOf, scenarioOf } from '../recipes/recipe-scenarios.ts';
+import { RecipeSimulation } from '../recipes/recipe-simulation.ts';
+import type { Attempt, Run } from '../subtree/job.ts';
+import { SubtreeSimulation } from '../subtree/subtree-simulation.ts';
+import type { SeedJob, SeedReport } from './seed-job.ts';
+
+export interface Simulation {
+  readonly trace: Trace;
+  /** @throws Violation when a guarantee was broken */
+  run(): Promise<SeedReport>;
+}
+
+export function createSimulation(job: SeedJob): Simulation {
+  return { ensemble, liveness, backup, subtree, recipes }[job.options.kind](job);
+}
+
+function ensemble({ seed, options }: SeedJob): Simulation {
+  const simulation = new EnsembleSimulation(seed, options.overrides);
+  if (options.tracesTraffic === true) traceTraffic(simulation);
+  const run = async (): Promise<SeedReport> => {
+    const report = simulation.run();
+    const { transactions, replies, events, epochs } = report;
+    return {
+      counts: { 's simulated': report.simulatedMs / 1000, transactions, replies, events, epochs },
+      faults: Object.fromEntries(report.faults),
+      peaks: { 'ms until all were served': report.healedAfterMs },
+    };
+  };
+  return { trace: simulation.trace, run };
+}
+
+function liveness({ seed, options }: SeedJob): Simulation {
+  const simulation = new LivenessSimulation(seed, options.overrides);
+  const run = async (): Promise<SeedReport> => {
+    simulation.run();
+    return {
+      counts: { transactions: simulation.agreed.length },
+      peaks: { '% of the promised time without a write': 100 * simulation.longestShare },
+    };
+  };
+  return { trace: simulation.trace, run };
+}
+
+function backup({ seed, options }: SeedJob): Simulation {
+  const simulation = new BackupSimulation(seed, options.overrides);
+  const run = async (): Promise<SeedReport> => {
+    const stored = await simulation.runBackup();
+    const counts = {
+      transactions: simulation.agreed.length,
+      objects: simulation.store.objects.size,
+      gaps: (await stored.line.ranges()).length - 1,
+    };
+    await new RestoreSimulation(simulation, stored).run();
+    return { counts };
+  };
+  return { trace: simulation.trace, run };
+}
+
+function subtree({ seed }: SeedJob): Simulation {
+  const simulation = new SubtreeSimulation(seed);
+  const run = async (): Promise<SeedReport> => {
+    await simulation.run();
+    const counts: Record<string, number> = {};
+    for (const attempt of simulation.world.attempts) {
+      const name = `plans ${endingOf(attempt)}`;
+      counts[name] = (counts[name] ?? 0) + 1;
+    }
+    return { counts };
+  };
+  return { trace: simulation.world.trace, run };
+}
+
+function endingOf({ runs }: Attempt): string {
+  const { mode, result, parts } = runs.at(-1) as Run;
+  if (result === null) return 'refused or lost';
+  if (mode === 'begin') return (parts ?? 0) > 1 ? 'written in parts' : 'written at once';
+  const ending = mode === 'resume' ? 'resumed' : 'rolled back';
+  return result.skipped.length > 0 ? `${ending} with skipped znodes` : ending;
+}
+
+function recipes({ seed, options }: SeedJob): Simulation {
+  const simulation = new RecipeSimulation(seed, factoryOf(options.recipe ?? scenarioOf(seed)));
+  const run = async (): Promise<SeedReport> => {
+    const { simulatedMs, processes, lives, counts, servedAfterMs } = await simulation.run();
+    return {
+      counts: {
+        's simulated': simulatedMs / 1000,
+        processes,
+        lives,
+        ...Object.fromEntries(counts),
+      },
+      peaks: { 'ms until all were served': servedAfterMs },
+    };
+  };
+  return { trace: simulation.trace, run };
+}
