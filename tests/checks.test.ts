@@ -1,21 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { pathToFileURL } from 'node:url';
 import { repositoryRoot } from './harness/paths.ts';
 import { renderCommandsPage } from './process/promises/surface/commands-page.ts';
+import { tool } from './support/tools.ts';
 
 interface StyleCheck {
   findDocumentErrors: (text: string) => { line: number }[];
@@ -34,15 +25,6 @@ interface MessageFinder {
 interface WatCompiler {
   compiledWatPath: string;
   compileWat: () => Promise<string>;
-}
-
-interface TestPhases {
-  levelOf: (source: string) => string;
-  planPhases: (tests: { source: string; compiled: string }[]) => { files: string[] }[];
-}
-
-interface SoakAreas {
-  soakAreas: (seed: number) => Record<string, { parts?: string[] }>;
 }
 
 interface CommentWrapper {
@@ -170,47 +152,6 @@ test('the compiled WebAssembly module is up to date with its text', async () => 
   assert.equal(readFileSync(compiledWatPath, 'utf8'), await compileWat(), 'run `npm run generate`');
 });
 
-test('the folder of a test decides its level, and no seeds run beside real servers', async () => {
-  const { levelOf, planPhases } = await tool<TestPhases>('test-phases.mjs');
-  const sources = [
-    'packages/engine/src/a.test.ts',
-    'packages/simulator/src/series/a.test.ts',
-    'tests/process/a.test.ts',
-    'tests/soak/admin/a.test.ts',
-    'tests/release/a.test.ts',
-  ];
-  assert.deepEqual(sources.map(levelOf), ['gate', 'gate', 'gate', 'soak', 'release']);
-  const phases = planPhases(sources.toReversed().map((source) => ({ source, compiled: source })));
-  assert.deepEqual(
-    phases.map(({ files }) => files.toReversed()),
-    [[sources[0]], [sources[1]], [sources[2]], sources.slice(3)],
-  );
-});
-
-test('every folder of the soak belongs to an area', async () => {
-  const { soakAreas } = await tool<SoakAreas>('soak-areas.mjs');
-  const parts = Object.values(soakAreas(1)).flatMap((area) => area.parts ?? []);
-  const names = readdirSync(join(repositoryRoot, 'tests/soak'));
-  assert.deepEqual(
-    names.filter((name) => !parts.includes(`tests/soak/${name}/`)),
-    [],
-  );
-});
-
-test('every test file that an area of the soak names exists', async () => {
-  const { soakAreas } = await tool<SoakAreas>('soak-areas.mjs');
-  const parts = Object.values(soakAreas(1)).flatMap((area) => area.parts ?? []);
-  assert.deepEqual(
-    parts.filter((part) => part.endsWith('.test.ts') && !existsSync(join(repositoryRoot, part))),
-    [],
-  );
-});
-
 function linesWithErrors(source: string): number[] {
   return findStyleErrors('example.test.ts', source).map(({ line }) => line);
-}
-
-async function tool<Exports>(path: string): Promise<Exports> {
-  const url = pathToFileURL(join(repositoryRoot, 'tools', path)).href;
-  return (await import(url)) as Exports;
 }

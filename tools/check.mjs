@@ -8,57 +8,45 @@ import { checkCommitTitles } from './checks/commit-titles.mjs';
 import { repositoryFiles } from './checks/source-files.mjs';
 import { checkSourceStyle } from './checks/source-style.mjs';
 import { checkTestOnlySource } from './checks/test-only-source.mjs';
-import { installWhenNeeded, root, runTool } from './set-up.mjs';
-
-/** All checks in order. The later ones need the output of the compiler. */
-const checks = [
-  { title: 'Types (tsc -b)', run: () => runTool('tsc', ['-b']) },
-  { title: 'Format (biome)', run: () => runTool('biome', ['format', '.']) },
-  {
-    title: 'Lint (biome)',
-    run: () => runTool('biome', ['lint', '--diagnostic-level=warn', '--error-on-warnings', '.']),
-  },
-  {
-    title: 'Lint with types (oxlint)',
-    run: () => runTool('oxlint', ['--type-aware', '--deny-warnings']),
-    needsTypes: true,
-  },
-  {
-    title: 'Import boundaries (dependency-cruiser)',
-    run: () =>
-      runTool('depcruise', ['packages', 'tests', 'bench', '--config', '.dependency-cruiser.cjs']),
-  },
-  { title: 'Style of comments, names and tests', run: checkSourceStyle },
-  { title: 'Source that only tests use', run: checkTestOnlySource },
-  { title: 'Titles of commits', run: checkCommitTitles },
-  { title: 'Paths and addresses of this machine', run: findTracesOfThisMachine },
-];
+import { installWhenNeeded, root, runTool, runToolQuietly } from './set-up.mjs';
 
 /**
- * Runs all checks and prints a summary of the failed ones.
- * @returns {boolean} whether all passed
+ * The checks by their titles. Each returns 0 if it passes. They run at the same time.
+ * @type {Record<string, () => number | Promise<number>>}
  */
-export function check() {
-  let typesFailed = false;
-  const failed = checks.filter(({ title, run, needsTypes }) => {
-    console.log(`\n== ${title}`);
-    if (needsTypes && typesFailed) {
-      console.log('Skipped: it would repeat the type errors.');
-      return false;
-    }
-    const passed = run() === 0;
-    if (title.startsWith('Types')) typesFailed = !passed;
-    return !passed;
+const checks = {
+  'Import boundaries (dependency-cruiser)': () =>
+    runToolQuietly('depcruise', [
+      'packages',
+      'tests',
+      'bench',
+      '--config',
+      '.dependency-cruiser.cjs',
+    ]),
+  'Lint with types (oxlint)': () => runToolQuietly('oxlint', ['--type-aware', '--deny-warnings']),
+  'Lint (biome)': () =>
+    runToolQuietly('biome', ['lint', '--diagnostic-level=warn', '--error-on-warnings', '.']),
+  'Format (npm run format)': () => runToolQuietly('biome', ['format', '.']),
+  'Style of comments, names and tests': checkSourceStyle,
+  'Source that only tests use': checkTestOnlySource,
+  'Titles of commits': checkCommitTitles,
+  'Paths and addresses of this machine': findTracesOfThisMachine,
+};
+
+/**
+ * Runs all checks, and prints a line for each. They need the output of the compiler.
+ * @returns {Promise<boolean>} whether all passed
+ */
+export async function check() {
+  console.log('Checking ...');
+  const results = Object.entries(checks).map(async ([title, run]) => {
+    const hasPassed = (await run()) === 0;
+    console.log(`  ${hasPassed ? '✔' : '✖'} ${title}`);
+    return hasPassed;
   });
-  if (failed.some(({ title }) => title.startsWith('Format'))) {
-    console.log(
-      '\
-To format all files: npm run format',
-    );
-  }
-  const titles = failed.map(({ title }) => title).join(', ');
-  console.log(failed.length === 0 ? '\nAll checks passed.' : `\nChecks that failed: ${titles}`);
-  return failed.length === 0;
+  const hasPassed = (await Promise.all(results)).every(Boolean);
+  console.log(hasPassed ? 'All checks passed.' : 'A check has failed.');
+  return hasPassed;
 }
 
 /**
@@ -83,7 +71,6 @@ function findTracesOfThisMachine() {
       found++;
     }
   }
-  if (found === 0) console.log('None found.');
   return found;
 }
 
@@ -103,5 +90,5 @@ function tracesOfThisMachine() {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   installWhenNeeded();
-  process.exitCode = check() ? 0 : 1;
+  process.exitCode = runTool('tsc', ['-b']) === 0 && (await check()) ? 0 : 1;
 }

@@ -1,6 +1,6 @@
 // Installs the dependencies and compiles the sources. Imports only Node modules, because it runs
 // before the installation.
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -25,12 +25,14 @@ const shippedPlayground = join(commandModules, '@meerkat', 'console', 'dist', 'p
 
 /**
  * A part of the build. Its stamp holds the hash of the sources that it was built from.
- * @typedef {{ stamp: string, outputs: readonly string[] }} Part
+ * @typedef {{ stamp: string, unused: readonly string[], outputs: readonly string[] }} Part `unused`
+ * names the packages that it is not built from
  */
 
 /** @type {Part} */
 const commandPart = {
   stamp: join(root, '.build', 'command-sources'),
+  unused: ['playground', 'simulator'],
   outputs: [
     join(root, 'packages', 'cli', 'dist', 'main.js'),
     join(pages, 'static', 'index.html'),
@@ -41,6 +43,7 @@ const commandPart = {
 /** @type {Part} */
 const playgroundPart = {
   stamp: join(root, '.build', 'playground-sources'),
+  unused: ['cli', 'server', 'testing'],
   outputs: [join(pages, 'playground', 'index.html'), join(shippedPlayground, 'index.html')],
 };
 
@@ -55,7 +58,14 @@ export function installWhenNeeded(folder = root) {
   if (isInstalled(folder)) return;
   console.error('Installing dependencies (npm ci) ...');
   const npm = process.env.npm_execpath;
-  const args = ['ci', '--no-progress', '--include=dev', '--include=optional'];
+  const args = [
+    'ci',
+    '--no-progress',
+    '--no-audit',
+    '--prefer-offline',
+    '--include=dev',
+    '--include=optional',
+  ];
   const status = npm?.endsWith('.js')
     ? runToEnd(process.execPath, [npm, ...args], false, folder)
     : runToEnd('npm', args, onWindows, folder);
@@ -84,19 +94,16 @@ export function linkClient() {
 
 /**
  * Builds the command with the console, if a source has changed.
- * @returns {string} the hash of the sources
  * @throws when a step fails
  */
 export function buildCommandWhenNeeded() {
-  const sources = sourcesHash();
-  buildPart(commandPart, sources, () => {
+  buildPart(commandPart, () => {
     console.error('Building the command ...');
-    makeCompilerReadSources();
+    makeCompilerReadSources(packagesOf(commandPart));
     compile('packages/cli');
     runBuildScript('build-console.mjs');
     runBuildScript('bundle.mjs');
   });
-  return sources;
 }
 
 /**
@@ -104,25 +111,27 @@ export function buildCommandWhenNeeded() {
  * @throws when a step fails
  */
 export function buildPlaygroundWhenNeeded() {
-  buildPart(playgroundPart, buildCommandWhenNeeded(), () => {
+  buildCommandWhenNeeded();
+  buildPart(playgroundPart, () => {
     console.error('Building the playground ...');
+    makeCompilerReadSources(commandPart.unused);
     compile('packages/playground');
     runBuildScript('build-playground.mjs');
     replaceFiles(shippedPlayground, copiesOf(join(pages, 'playground'), shippedPlayground));
   });
 }
 
-/** Whether the playground was built from the same sources as the command. */
+/** Whether the playground was built from the present sources. */
 export function isPlaygroundBuilt() {
-  return isBuilt(playgroundPart, readStamp(commandPart.stamp));
+  return isBuilt(playgroundPart, sourcesHash(playgroundPart));
 }
 
 /**
  * @param {Part} part
- * @param {string} sources their hash
  * @param {() => void} build
  */
-function buildPart(part, sources, build) {
+function buildPart(part, build) {
+  const sources = sourcesHash(part);
   if (isBuilt(part, sources)) return;
   rmSync(part.stamp, { force: true });
   build();
@@ -141,16 +150,21 @@ function isBuilt({ stamp, outputs }, sources) {
 /**
  * `tsc -b` skips a project whose sources are older than its last build, such as a file that was
  * restored from a copy. When its records are older than all sources, it compares the contents.
+ * @param {readonly string[]} names of packages
  */
-function makeCompilerReadSources() {
-  for (const name of readdirSync(join(root, 'packages'))) {
+function makeCompilerReadSources(names) {
+  for (const name of names) {
     const record = join(root, 'packages', name, 'dist', '.src.tsbuildinfo');
     if (existsSync(record)) utimesSync(record, 1, 1);
   }
 }
 
-/** @param {string[]} projects by default all */
-function compile(...projects) {
+/**
+ * Compiles projects and those that they reference.
+ * @param {string[]} projects by default all
+ * @throws when the compiler reports an error
+ */
+export function compile(...projects) {
   const status = runTool('tsc', ['-b', ...projects]);
   if (status !== 0) throw new Error(`Cannot build: tsc ended with ${status}`);
 }
@@ -169,6 +183,29 @@ function runBuildScript(name) {
  */
 export function runTool(name, args) {
   return runToEnd(join(root, 'node_modules', '.bin', name), args, onWindows);
+}
+
+/**
+ * Runs an installed development tool beside others.
+ * @param {string} name the command as in node_modules/.bin
+ * @param {readonly string[]} args
+ * @returns {Promise<number>} its exit status. Its output is printed only if it fails
+ */
+export function runToolQuietly(name, args) {
+  const command = join(root, 'node_modules', '.bin', name);
+  const child = onWindows
+    ? spawn([command, ...args].map(quoted).join(' '), { cwd: root, shell: true })
+    : spawn(command, args, { cwd: root });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text) => (output += text));
+  }
+  return new Promise((resolve, reject) => {
+    child.on('error', reject).on('close', (status) => {
+      if (status !== 0) console.log(output);
+      resolve(status ?? 1);
+    });
+  });
 }
 
 /**
@@ -228,11 +265,23 @@ function readStamp(file) {
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
 
-/** A hash of the sources of the command and the playground, and of the tools that build them. */
-function sourcesHash() {
+/** @param {Part} part */
+function packagesOf({ unused }) {
+  const entries = readdirSync(join(root, 'packages'), { withFileTypes: true });
+  return entries.flatMap((entry) =>
+    entry.isDirectory() && !unused.includes(entry.name) ? entry.name : [],
+  );
+}
+
+/**
+ * A hash of the sources of a part, and of the tools that build it.
+ * @param {Part} part
+ */
+function sourcesHash(part) {
+  const folders = ['tools', ...packagesOf(part).map((name) => join('packages', name))];
   const skipped = /^\.|^(node_modules|dist|testdata)$|\.(test\.tsx?|md)$/;
   return contentHash([
     ...['package-lock.json', 'tsconfig.base.json'].map((file) => join(root, file)),
-    ...['packages', 'tools'].flatMap((folder) => filesBelow(join(root, folder), skipped)),
+    ...folders.flatMap((folder) => filesBelow(join(root, folder), skipped)),
   ]);
 }

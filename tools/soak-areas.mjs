@@ -1,23 +1,24 @@
 // The areas of `npm run soak`.
 import { join } from 'node:path';
 import { root } from './set-up.mjs';
-import { processFolders } from './test-phases.mjs';
+import { filesIn, processFolders, seriesFiles } from './tests/levels.mjs';
 
 /**
  * @typedef {object} Area
  * @property {string[]} [parts] runs the test files whose path has one of these parts
  * @property {number} [concurrency] of these files. Default: 1
- * @property {string[]} [program] runs this script with its arguments instead
- * @property {Record<string, string>} [environment] additional variables
+ * @property {[string, ...string[]]} [program] runs this script with its arguments instead
+ * @property {NodeJS.ProcessEnv} [environment] additional variables
  * @property {{ project: string, name: string }} [node] another Node.js: an npm project, and its
  * package
  * @property {string[]} [projects] further npm projects that its tests need
+ * @property {boolean} [isForRelease] whether it runs only by its name, or with `--release`
  */
 
 const downloads = join(root, 'tools', 'release', 'downloads');
 
 /** Files of the soak that also run on the other versions of Node.js. */
-const onEveryNode = [
+const onEveryNode = filesIn('tests/soak', [
   'admin/api-ensemble',
   'admin/applications',
   'admin/long-recovery',
@@ -36,31 +37,77 @@ const onEveryNode = [
   'security/secure-restore',
   'security/tls-silent-clients',
   'server/differential',
-].map((name) => `tests/soak/${name}.test.ts`);
+]);
+
+/** The time of each test of a series in the nightly soak, s. */
+const seriesSeconds = {
+  ENSEMBLE_SEEDS: 240,
+  STANDALONE_SEEDS: 10,
+  LIVENESS_SEEDS: 80,
+  BACKUP_SEEDS: 50,
+  SUBTREE_SEEDS: 40,
+  RECIPE_SIMULATION_SEEDS: 60,
+  PARTITION_SEEDS: 30,
+  FORK_SEEDS: 40,
+  ELECTION_SEEDS: 10,
+  STORAGE_SEEDS: 5,
+  ORDER_SEEDS: 5,
+  MODEL_SEEDS: 10,
+};
+
+/** Before a release, each series gets so many times as long. */
+const releaseFactor = 8;
 
 /**
  * @param {number} seed the first seed of everything that takes one
+ * @param {boolean} isRelease whether the areas are whole. Some are a sample otherwise
  * @returns {Record<string, Area>} by name, in the order of a run
  */
-export function soakAreas(seed) {
-  /** @type {(name: string, concurrency?: number) => Area} */
-  const folder = (name, concurrency = 1) => ({ parts: [`tests/soak/${name}/`], concurrency });
+export function soakAreas(seed, isRelease) {
+  /** @type {(area: Area, sample: Area) => Area} */
+  const sampled = (area, sample) => (isRelease ? area : { ...area, ...sample });
+  /** @param {string} version */
+  const beside = (version) =>
+    sampled(folder('ensembles', 2, { ZOOKEEPER: version }), {
+      parts: filesIn('tests/soak/ensembles', ['rolling-replacement', 'ensemble-sync']),
+    });
+  const others = Object.entries(releaseAreas(seed));
+  return {
+    ensembles: folder('ensembles', 3),
+    'zookeeper-3.9': beside('3.9'),
+    'zookeeper-3.8': beside('3.8'),
+    upgrade: sampled(folder('upgrade', 2), { environment: { RELEASES: 'newest' } }),
+    server: folder('server', 3),
+    security: folder('security', 3),
+    admin: folder('admin', 3),
+    archive: folder('archive', 3),
+    journey: folder('journey', 2),
+    clients: folder('clients', 2),
+    applications: sampled(folder('applications', 1), {
+      parts: filesIn('tests/soak/applications', ['kafka', 'solr', 'hbase', 'dubbo']),
+      concurrency: 2,
+      environment: { APPLICATIONS_ON: 'meerkat' },
+    }),
+    browsers: sampled(folder('browsers', 2), {
+      parts: ['tests/soak/browsers/console/', 'tests/soak/browsers/playground/seeds.'],
+    }),
+    seeds: newSeeds(seed, isRelease ? releaseFactor : 1),
+    fuzz: folder('fuzz', 1, { FUZZ_SEED: `${seed}` }),
+    porcupine: folder('porcupine', 1),
+    chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
+    ...Object.fromEntries(others.map(([name, area]) => [name, { ...area, isForRelease: true }])),
+  };
+}
+
+/**
+ * @param {number} seed
+ * @returns {Record<string, Area>}
+ */
+function releaseAreas(seed) {
   const processes = { parts: [...processFolders, ...onEveryNode], concurrency: 2 };
   const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
-    ensembles: folder('ensembles'),
-    'zookeeper-3.9': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.9' } },
-    'zookeeper-3.8': { ...folder('ensembles'), environment: { ZOOKEEPER: '3.8' } },
-    upgrade: folder('upgrade'),
-    server: folder('server', 2),
-    security: folder('security', 2),
-    admin: folder('admin', 2),
-    archive: folder('archive', 2),
-    journey: folder('journey'),
-    clients: folder('clients', 2),
-    suites: folder('suites'),
-    applications: folder('applications'),
-    browsers: folder('browsers'),
+    suites: folder('suites', 1),
     'oldest-node': {
       ...processes,
       node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },
@@ -81,9 +128,8 @@ export function soakAreas(seed) {
       node: shippedNode,
       projects: [join(downloads, 'consumers')],
     },
-    'fixed-seeds': { parts: ['-simulation.test', 'storage-crash'] },
-    seeds: newSeeds(seed),
-    model: folder('model'),
+    'fixed-seeds': { parts: seriesFiles },
+    model: folder('model', 1),
     explore: { program: ['packages/simulator/dist/explorer/explore.js', '--soak'] },
     mutants: {
       parts: ['series/mutants.', 'series/explorer-mutants.'],
@@ -91,42 +137,29 @@ export function soakAreas(seed) {
     },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     speed: { program: ['bench/release.mjs'] },
-    fuzz: { ...folder('fuzz'), environment: { FUZZ_SEED: `${seed}` } },
-    porcupine: folder('porcupine'),
-    chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
   };
 }
 
 /**
- * @param {number} seed the first one
+ * @param {string} name in `tests/soak`
+ * @param {number} concurrency
+ * @param {NodeJS.ProcessEnv} [environment]
  * @returns {Area}
  */
-function newSeeds(seed) {
-  /** @param {number} count */
-  const seeds = (count) => `${seed}..${seed + count - 1}`;
-  return {
-    parts: [
-      '-simulation.test',
-      'storage-crash',
-      'order-property',
-      'model/model.',
-      'hostile/fuzz',
-      'client/src/recipes/faults.',
-    ],
-    environment: {
-      ENSEMBLE_SEEDS: seeds(1000),
-      RECIPE_SIMULATION_SEEDS: seeds(500),
-      BACKUP_SEEDS: seeds(60),
-      SUBTREE_SEEDS: seeds(300),
-      LIVENESS_SEEDS: seeds(500),
-      PARTITION_SEEDS: seeds(500),
-      FORK_SEEDS: seeds(300),
-      ELECTION_SEEDS: seeds(500),
-      STORAGE_SEEDS: seeds(100),
-      ORDER_SEEDS: seeds(150),
-      MODEL_SEEDS: seeds(25),
-      RECIPE_FIRST_SEED: `${seed}`,
-      FUZZ_SEED: `${seed}`,
-    },
-  };
+function folder(name, concurrency, environment = {}) {
+  return { parts: [`tests/soak/${name}/`], concurrency, environment };
+}
+
+/**
+ * @param {number} seed the first one
+ * @param {number} factor for the time of each series
+ * @returns {Area}
+ */
+function newSeeds(seed, factor) {
+  /** @type {NodeJS.ProcessEnv} */
+  const environment = { RECIPE_FIRST_SEED: `${seed}`, FUZZ_SEED: `${seed}` };
+  for (const [name, seconds] of Object.entries(seriesSeconds)) {
+    environment[name] = `${seed}+${seconds * factor}s`;
+  }
+  return { parts: [...seriesFiles, 'hostile/fuzz', 'client/src/recipes/faults.'], environment };
 }

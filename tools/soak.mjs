@@ -2,48 +2,54 @@
 // leaves.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { delimiter, dirname, join, relative } from 'node:path';
+import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildAll, installWhenNeeded, root } from './set-up.mjs';
 import { soakAreas } from './soak-areas.mjs';
+import { SoakRun } from './soak-run.mjs';
+import { describeFile, summarize, testsOf } from './tests/results.mjs';
+import { runTests } from './tests/run-tests.mjs';
+import { findTests } from './tests/test-files.mjs';
 
-/** @import { TestResult } from './run-tests.mjs' */
+/** @import { FileResult } from './tests/run-tests.mjs' */
 /** @import { Area } from './soak-areas.mjs' */
+/** @import { Plan } from './soak-run.mjs' */
 
 const seedMax = 1_000_000_000;
+const runsFolder = join(root, '.build', 'soak');
+const knownAreas = soakAreas(1, false);
+const allNames = Object.keys(knownAreas);
+const nightlyNames = allNames.filter((name) => !knownAreas[name]?.isForRelease);
 
 const usage = `Usage: npm run soak -- [options] [area ...]
+       npm run soak -- --resume [run]
 
   --seed <n>    the first seed, from 1 to ${seedMax}; default: a new one
   --except <a>  leaves out an area
+  --release     runs the whole of each area, and by default all areas
+  --resume      continues the last run, or one in .build/soak, with what has not passed yet
   --no-install  installs no peers, and skips the tests whose peers are missing
 
-Areas (default: all): ${Object.keys(soakAreas(1)).join(', ')}`;
+Areas: ${nightlyNames.join(', ')}
+Only by name or with --release: ${allNames.filter((name) => !nightlyNames.includes(name)).join(', ')}`;
 
 try {
-  process.exitCode = main();
+  process.exitCode = await main();
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 2;
 }
 
-/** @returns {number} the exit code */
-function main() {
+/** @returns {Promise<number>} the exit code */
+async function main() {
   const { values, positionals } = parseArgs({
     allowPositionals: true,
     options: {
-      // Above the seeds of the gate and of the deliberate faults.
-      seed: { type: 'string', default: `${randomInt(1_000_000, seedMax)}` },
+      seed: { type: 'string' },
       except: { type: 'string', multiple: true, default: [] },
+      release: { type: 'boolean', default: false },
+      resume: { type: 'boolean', default: false },
       'no-install': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -52,20 +58,14 @@ function main() {
     console.log(usage);
     return 0;
   }
-  const seed = Number(values.seed);
-  if (!Number.isInteger(seed) || seed < 1 || seed > seedMax) {
-    throw new Error(`Cannot run the soak: --seed is ${values.seed}\n\n${usage}`);
+  if (values.resume && (values.release || values.seed || values.except[0] || positionals[1])) {
+    throw new Error('Cannot resume the soak: a run keeps its seed and its areas. Omit them');
   }
-  const all = soakAreas(seed);
-  const unknown = [...positionals, ...values.except].find((name) => !Object.hasOwn(all, name));
-  if (unknown !== undefined) {
-    throw new Error(`Cannot run the soak: there is no area ${unknown}\n\n${usage}`);
-  }
-  const areas = Object.entries(all).filter(
-    ([name]) =>
-      (positionals.length === 0 || positionals.includes(name)) && !values.except.includes(name),
-  );
-  if (areas.length === 0) throw new Error('Cannot run the soak: --except leaves no area');
+  const run = values.resume
+    ? SoakRun.resume(runsFolder, positionals[0])
+    : SoakRun.begin(runsFolder, planOf(positionals, values));
+  const { seed, isRelease, names } = run.plan;
+  const areas = Object.entries(soakAreas(seed, isRelease)).filter(([name]) => names.includes(name));
   if (!values['no-install']) installPeers();
   installWhenNeeded();
   for (const [, { node, projects = [] }] of areas) {
@@ -73,7 +73,28 @@ function main() {
     for (const project of projects) installWhenNeeded(project);
   }
   buildAll();
-  return runAreas(areas, seed) ? 0 : 1;
+  return (await runAreas(areas, run)) ? 0 : 1;
+}
+
+/**
+ * @param {readonly string[]} given names of areas
+ * @param {{ seed?: string, except: string[], release: boolean }} options
+ * @returns {Plan}
+ */
+function planOf(given, { seed: text, except, release }) {
+  // A new one is above the seeds of the gate and of the deliberate faults.
+  const seed = Number(text ?? randomInt(1_000_000, seedMax));
+  if (!Number.isInteger(seed) || seed < 1 || seed > seedMax) {
+    throw new Error(`Cannot run the soak: --seed is ${text}\n\n${usage}`);
+  }
+  const unknown = [...given, ...except].find((name) => !allNames.includes(name));
+  if (unknown !== undefined) {
+    throw new Error(`Cannot run the soak: there is no area ${unknown}\n\n${usage}`);
+  }
+  const wanted = given.length > 0 ? given : release ? allNames : nightlyNames;
+  const names = wanted.filter((name) => !except.includes(name));
+  if (names.length === 0) throw new Error('Cannot run the soak: --except leaves no area');
+  return { seed, isRelease: release, names };
 }
 
 /** Installs the peers. Afterwards, a missing one is a failure. */
@@ -93,76 +114,94 @@ function installPeers() {
 /**
  * Prints a row as soon as its area has ended, and the failures below the table.
  * @param {readonly [string, Area][]} areas
- * @param {number} seed
- * @returns {boolean} whether all passed
+ * @param {SoakRun} run
+ * @returns {Promise<boolean>} whether all passed
  */
-function runAreas(areas, seed) {
-  const folder = join(root, '.build', 'soak', `${seed}`);
-  mkdirSync(folder, { recursive: true });
-  /** @type {string[]} */
-  const report = [];
+async function runAreas(areas, run) {
+  const { seed, isRelease, names } = run.plan;
+  const report = join(run.folder, 'report.txt');
+  writeFileSync(report, '');
   /** @param {string} line */
   const print = (line) => {
     console.log(line);
-    report.push(line);
-    writeFileSync(join(folder, 'report.txt'), `${report.join('\n')}\n`);
+    appendFileSync(report, `${line}\n`);
   };
-  /** @type {(name: string, result: TestResult, startMs: number) => void} */
-  const printRow = (name, { passed, failed, skipped }, startMs) => {
-    const minutes = ((performance.now() - startMs) / 60_000).toFixed(1);
-    print(row(name, passed, failed.length, skipped.length, minutes));
+  const types = /** @type {const} */ (['passed', 'failed', 'skipped']);
+  /** @type {(title: string, some: readonly string[]) => void} */
+  const printRow = (title, some) => {
+    const counts = types.map((type) => testsOf(run.resultsOf(some), type).length);
+    print(row(title, ...counts, (run.durationMsOf(some) / 60_000).toFixed(1)));
   };
-  print(`\nSoak with seed ${seed}. Logs: ${relative(root, folder)}\n`);
-  print(row('area', 'passed', 'failed', 'skipped', 'minutes'));
-  const startMs = performance.now();
-  const results = areas.map(([name, area]) => {
-    const areaStartMs = performance.now();
-    const result = runArea(area, join(folder, name));
-    printRow(name, result, areaStartMs);
-    return { name, ...result };
-  });
-  const passed = results.reduce((sum, result) => sum + result.passed, 0);
-  const failed = results.flatMap((result) => result.failed);
-  printRow('all', { passed, failed, skipped: results.flatMap(({ skipped }) => skipped) }, startMs);
-  for (const { name, failed: tests } of results) {
-    if (tests.length === 0) continue;
-    print(`\n${name} failed. Log and files: ${relative(root, join(folder, name))}`);
-    for (const test of tests) print(`  ${test}`);
-    print(`  To repeat it: npm run soak -- --seed ${seed} ${name}`);
+  print(`\nSoak with seed ${seed}. Logs: ${relative(root, run.folder)}`);
+  print(`To continue after a stop: npm run soak -- --resume ${basename(run.folder)}\n`);
+  print(row('area', ...types, 'minutes'));
+  for (const [name, area] of areas) {
+    await runArea(name, area, run);
+    printRow(name, [name]);
+  }
+  printRow('all', names);
+  for (const line of [...summarize(run.resultsOf(names)), ...run.caveats()]) print(line);
+  const failed = names.filter((name) => testsOf(run.resultsOf([name]), 'failed').length > 0);
+  for (const name of failed) {
+    print(`\n${name} failed. Log and files: ${relative(root, join(run.folder, name))}`);
+    print(`  To repeat it: npm run soak -- ${isRelease ? '--release ' : ''}--seed ${seed} ${name}`);
   }
   return failed.length === 0;
 }
 
 /**
+ * Runs those files of an area that have not passed in this run. Its folder receives the log, and
+ * the temporary directories of failed files.
+ * @param {string} name
  * @param {Area} area
- * @param {string} folder receives the log, and the temporary directories of failed test files
- * @returns {TestResult}
+ * @param {SoakRun} run
  */
-function runArea({ parts = [], concurrency = 1, program, environment, node }, folder) {
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
-  const resultFile = join(folder, 'result.json');
-  const args = program ?? ['tools/run-tests.mjs', resultFile, `${concurrency}`, ...parts];
-  // Test files inherit the flag. Programs that measure speed or coverage do not need it.
-  const flags = program ? [] : ['--enable-source-maps'];
-  const executable = node
-    ? join(node.project, 'node_modules', node.name, 'bin', 'node')
-    : process.execPath;
+async function runArea(name, { parts = [], concurrency = 1, program, node, ...area }, run) {
+  const folder = join(run.folder, name);
+  const log = join(folder, 'output.log');
+  mkdirSync(folder, { recursive: true });
+  const executable = node && join(node.project, 'node_modules', node.name, 'bin', 'node');
   // Scripts find the same Node.js through the PATH.
-  const PATH = `${dirname(executable)}${delimiter}${process.env.PATH}`;
-  const log = openSync(join(folder, 'output.log'), 'w');
-  const { status, signal, error } = spawnSync(executable, [...flags, ...args], {
-    cwd: root,
-    env: { ...process.env, ...environment, PATH, KEEP_FAILED: folder },
-    stdio: ['ignore', log, log],
-  });
-  closeSync(log);
-  if (existsSync(resultFile)) {
-    return /** @type {TestResult} */ (JSON.parse(readFileSync(resultFile, 'utf8')));
+  const PATH = `${dirname(executable ?? process.execPath)}${delimiter}${process.env.PATH}`;
+  const environment = { ...area.environment, PATH, KEEP_FAILED: folder };
+  let lastMs = performance.now();
+  /** @param {FileResult} result */
+  const onResult = (result) => {
+    appendFileSync(log, `${describeFile(result)}\n`);
+    run.add(name, result, performance.now() - lastMs);
+    lastMs = performance.now();
+  };
+  const tests = findTests(parts).filter(({ source }) => !run.hasPassed(name, source));
+  await runTests(tests, { concurrency, environment, node: executable, onResult });
+  if (program !== undefined && !run.hasPassed(name, program[0])) {
+    onResult(runProgram(program, environment, log));
   }
-  if (status === 0) return { passed: 1, failed: [], skipped: [] };
-  const ending = error?.message ?? signal ?? `exit code ${status}`;
-  return { passed: 0, failed: [`${args[0]} ended with ${ending}`], skipped: [] };
+}
+
+/**
+ * @param {readonly [string, ...string[]]} program
+ * @param {NodeJS.ProcessEnv} environment
+ * @param {string} log
+ * @returns {FileResult}
+ */
+function runProgram(program, environment, log) {
+  const startMs = performance.now();
+  const output = openSync(log, 'a');
+  const { status, signal, error } = spawnSync(process.execPath, program, {
+    cwd: root,
+    env: { ...process.env, ...environment },
+    stdio: ['ignore', output, output],
+  });
+  closeSync(output);
+  const durationMs = performance.now() - startMs;
+  const name = `it has ended with ${error?.message ?? signal ?? `exit code ${status}`}`;
+  const type = status === 0 ? 'passed' : 'failed';
+  return {
+    source: program[0],
+    durationMs,
+    output: '',
+    tests: [{ type, name, nesting: 0, durationMs, reason: '' }],
+  };
 }
 
 /** @type {(name: string, ...cells: (string | number)[]) => string} */

@@ -1,48 +1,67 @@
-// `npm test`: installs, builds, checks, then runs the tests of the gate.
-// `npm run test:all`: the same with the test files of the soak and of releases too.
-// `npm test -- <part of a path> ...`: builds, then runs the test files of any level whose path, as
-// source or compiled, contains one of the parts.
-// `npm test -- --name <text>`: builds, then runs the tests with that text in their name, from the
-// gate or from the given files.
+// `npm test`: installs, builds, checks, then runs the quick tests.
+// `npm run test:integration`: installs, builds, then runs the rest of the gate.
+// `npm run test:all`: like `npm test`, with the test files of all levels.
+// `npm test -- <part of a path> ...`: runs the test files of any level whose path, as source or
+// compiled, contains one of the parts. It builds only what they need.
+// `npm test -- --name <text>`: runs the tests with that text in their name, from the gate or from
+// the given files.
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { check } from './check.mjs';
-import { findTests, runTests } from './run-tests.mjs';
-import { buildAll, installWhenNeeded } from './set-up.mjs';
-import { gateSeeds, levelOf } from './test-phases.mjs';
+import { installWhenNeeded, root } from './set-up.mjs';
+import { environmentOf, isInGate, levelsOf } from './tests/levels.mjs';
+import { reportTests } from './tests/report-tests.mjs';
+import { buildFor, findTests } from './tests/test-files.mjs';
+
+const announcements = {
+  quick: 'The checks and the quick tests take about 5 minutes on two cores.',
+  integration:
+    'The integration tests take about 8 minutes on two cores. .ci/install-peers gate installs their peers.',
+  all: 'The tests of all levels take several hours.',
+};
 
 try {
   const { values, positionals: parts } = parseArgs({
     allowPositionals: true,
-    options: { all: { type: 'boolean', default: false }, name: { type: 'string' } },
+    options: {
+      all: { type: 'boolean' },
+      integration: { type: 'boolean' },
+      name: { type: 'string' },
+    },
   });
-  const { all, name } = values;
+  const { all, integration, name } = values;
   if (name === '') throw new Error('Cannot run tests: --name is empty, expected a part of a name');
-  installWhenNeeded();
-  if (parts.length === 0 && name === undefined && !check()) process.exit(1);
-  buildAll();
-  const isGate = parts.length === 0 && !all;
-  if (isGate) setGateEnvironment();
-  const tests = findTests(parts.length > 0 ? parts : undefined);
-  console.log('\n== Tests (node:test)');
-  const { failed, skipped } = await runTests(
-    isGate ? tests.filter(({ source }) => levelOf(source) === 'gate') : tests,
-    { name },
-  );
-  if (isGate && name === undefined) {
-    const lacksPeers = skipped.some((test) => test.includes('peer not installed'));
-    const install = lacksPeers ? ' .ci/run installs the peers of skipped tests.' : '';
-    console.log(`This was the gate. npm run soak runs the long tests.${install}`);
-  }
-  process.exitCode = failed.length === 0 ? 0 : 1;
+  const hasPassed =
+    parts.length > 0 || name !== undefined
+      ? await runSelected(all && parts.length === 0 ? [''] : parts, name)
+      : await runLevel(all ? 'all' : integration ? 'integration' : 'quick');
+  process.exitCode = hasPassed ? 0 : 1;
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 1;
 }
 
-/** Sets the variables that the test files of the gate inherit. */
-function setGateEnvironment() {
-  for (const [name, range] of Object.entries(gateSeeds)) process.env[name] ??= range;
-  // With this variable, Node.js 20 reads all root certificates at each start, which takes 0.1 s.
-  // The gate starts Node.js hundreds of times, and its tests connect to no other machine.
-  delete process.env.NODE_EXTRA_CA_CERTS;
+/** @param {keyof typeof announcements} level */
+async function runLevel(level) {
+  console.log(announcements[level]);
+  const tests = findTests().filter(
+    ({ source }) => level === 'all' || levelsOf(source).includes(level),
+  );
+  installWhenNeeded();
+  buildFor(tests);
+  if (level !== 'integration' && !(await check())) return false;
+  const environment = level === 'all' ? {} : environmentOf(level);
+  return reportTests(tests, { environment }, join(root, '.build', 'tests', `${level}.log`));
+}
+
+/**
+ * @param {readonly string[]} parts of paths; none for all files of the gate
+ * @param {string | undefined} name
+ */
+function runSelected(parts, name) {
+  const tests =
+    parts.length > 0 ? findTests(parts) : findTests().filter(({ source }) => isInGate(source));
+  installWhenNeeded();
+  buildFor(tests);
+  return reportTests(tests, { name });
 }

@@ -17,7 +17,7 @@ defaults:
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: ${{ github.ref_type == 'tag' && 360 || 150 }}
     # The tests use Debian's packages, and create namespaces and mounts.
     container:
       image: node:20-bookworm
@@ -28,7 +28,7 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - run: git config --global --add safe.directory "$PWD"
       # The races of ZooKeeper 3.8.0 and the noise of a shared runner do not stop a release.
-      - run: npm run soak -- ${{ github.ref_type == 'tag' && '--except zookeeper-3.8 --except speed' || '' }}
+      - run: npm run soak -- ${{ github.ref_type == 'tag' && '--release --except zookeeper-3.8 --except speed' || '' }}
       - if: failure() || cancelled()
         uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with: { name: soak, path: .build/soak, include-hidden-files: true }

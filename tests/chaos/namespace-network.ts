@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { networkInterfaces } from 'node:os';
 import {
   clients,
   type MemberAddress,
@@ -56,7 +57,7 @@ export class NamespaceNetwork implements MembersNetwork {
   private constructor(ids: readonly number[]) {
     this.#ids = ids;
     this.#places = [...ids, unusedPlace];
-    this.#subnet = `10.213.${process.pid % 256}`;
+    this.#subnet = freeSubnet();
     const slowness = slownesses.find(({ words }) => hasQueue(words));
     this.slowness = slowness?.what ?? null;
     this.#slowWords = slowness?.words ?? [];
@@ -225,4 +226,14 @@ function run(command: string, args: readonly string[]): string | null {
   const { status, stderr, error } = spawnSync(command, args, { encoding: 'utf8' });
   if (status === 0) return null;
   return error?.message ?? stderr.trim();
+}
+
+/** Begins at the id of the process, so that two tests that start together choose differently. */
+function freeSubnet(): string {
+  const used = Object.values(networkInterfaces()).flat();
+  for (let offset = 0; offset < 256; offset++) {
+    const subnet = `10.213.${(process.pid + offset) % 256}`;
+    if (!used.some((each) => each?.address.startsWith(`${subnet}.`))) return subnet;
+  }
+  throw new Error('Cannot create a network: all of 10.213.0.0/16 is in use');
 }

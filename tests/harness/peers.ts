@@ -181,7 +181,7 @@ export interface PeerTestOptions {
 
 /**
  * Registers a test that needs `peers`. The test is skipped when a peer is missing. With
- * `PEERS=required` in the environment it fails instead.
+ * `PEERS=required` in the environment it fails instead. `PEERS=none` allows no peer at all.
  */
 export function peerTest(
   name: string,
@@ -189,6 +189,11 @@ export function peerTest(
   fn: (context: TestContext) => Promise<void> | void,
   options: PeerTestOptions = {},
 ): void {
+  if (process.env.PEERS === 'none' && peers.length > 0) {
+    throw new Error(
+      `Cannot run "${name}": it needs ${peers.join(', ')}, and npm test may need only Node.js. Make it an integration test in tools/tests/levels.mjs.`,
+    );
+  }
   const missing = peers.filter((peer) => !hasPeer(peer));
   const timeout = options.timeoutMs ?? 120_000;
   if (missing.length === 0) {

@@ -14,6 +14,17 @@ export const releases: readonly string[] = readdirSync(storedDataPath, { withFil
   .map(({ name }) => name)
   .sort(new Intl.Collator('en', { numeric: true }).compare);
 
+/** The releases that `RELEASES` selects: the `newest`, the `earlier` ones, or by default `all`. */
+export function selectedReleases(): readonly string[] {
+  const selection = process.env.RELEASES ?? 'all';
+  if (selection === 'all') return releases;
+  if (selection === 'newest') return releases.slice(-1);
+  if (selection === 'earlier') return releases.slice(0, -1);
+  throw new Error(
+    `Cannot select releases: RELEASES is ${selection}, expected all, newest or earlier`,
+  );
+}
+
 /** Returns the tag of a release, or for one without a tag the commit that the changelog names. */
 export function revisionOf(release: string): string {
   const sections = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8').split(/^## /m);

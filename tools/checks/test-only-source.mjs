@@ -43,7 +43,6 @@ export function checkTestOnlySource() {
       found++;
     }
   }
-  if (found === 0) console.log('None found.');
   return found;
 }
 

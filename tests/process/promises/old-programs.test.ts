@@ -10,7 +10,7 @@ import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.
 import { runExample } from '../../examples/run-example.ts';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { isInHistory, releases, revisionOf } from '../../support/releases.ts';
+import { isInHistory, revisionOf, selectedReleases } from '../../support/releases.ts';
 
 /*
  * Compiles and runs the examples and the programs in the pages of each release, unchanged, with the
@@ -72,7 +72,7 @@ const guideLayout: Layout = {
 // Some programs write files.
 chdir(temporaryDirectory('old-programs'));
 
-for (const release of releases) {
+for (const release of selectedReleases()) {
   const revision = revisionOf(release);
   const isKnown = isInHistory(revision);
   const has = (path: string): boolean => isInHistory(`${revision}:${path}`);

@@ -41,7 +41,7 @@ import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
 import { logFiles } from '../../support/log-files.ts';
-import { releases, storedDataPath } from '../../support/releases.ts';
+import { releases, selectedReleases, storedDataPath } from '../../support/releases.ts';
 import {
   addressWithPorts,
   auditConfig,
@@ -98,7 +98,7 @@ test('each format has an example, and each example a check', () => {
   assert.deepEqual(new Set(releases.flatMap(formatsOf)), new Set(Object.keys(checks)));
 });
 
-for (const release of releases) {
+for (const release of selectedReleases()) {
   for (const format of formatsOf(release)) {
     test(`the folder ${format} of ${release} opens whole`, async (t) => {
       const folder = await openFiles(join(storedDataPath, release, format));

@@ -5,7 +5,7 @@ import { Ensemble } from '../../harness/ensemble.ts';
 import { type Command, meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
-import { buildRelease, isInHistory, releases, revisionOf } from '../../support/releases.ts';
+import { buildRelease, isInHistory, revisionOf, selectedReleases } from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
@@ -15,7 +15,7 @@ import { assertSameTrees } from '../../support/trees.ts';
  * replaced last, so the release leads the mixed ensemble on the way up, and the present code on the
  * way back.
  */
-for (const release of releases) {
+for (const release of selectedReleases()) {
   const isKnown = isInHistory(revisionOf(release));
   const missing = `the history of this clone lacks ${release}: run git fetch --unshallow --tags`;
   const skip = !isKnown && process.env.PEERS !== 'required' && missing;

@@ -12,11 +12,11 @@ import {
   createZnodes,
   fetchedDirectory,
 } from '../../support/archive/stored-backup.ts';
-import { buildRelease, releases } from '../../support/releases.ts';
+import { buildRelease, selectedReleases } from '../../support/releases.ts';
 import { treeOf } from '../../support/trees.ts';
 
 // The first release has no backups.
-for (const release of releases.filter((name) => name !== '0.1.0')) {
+for (const release of selectedReleases().filter((name) => name !== '0.1.0')) {
   condaTest(
     `the store of ${release} in S3 continues with the same settings, and goes back`,
     [],

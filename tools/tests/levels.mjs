@@ -1,0 +1,151 @@
+// Decides which command runs a test file.
+
+/** @typedef {'quick' | 'integration' | 'soak' | 'release'} Level */
+
+/** The folders of the gate whose tests open real sockets and start real servers. */
+export const processFolders = [
+  'tests/process/',
+  ...['server', 'testing', 'cli'].map((name) => `packages/${name}/`),
+];
+
+/**
+ * The files of `tests/process/` that `npm test` runs. They need only Node.js. All others of that
+ * folder are integration tests.
+ */
+export const quickProcessFiles = filesIn('tests/process', [
+  'promises/surface',
+  'promises/aliases',
+  'promises/later-formats',
+  'failover',
+  'kill-9',
+]);
+
+/** The integration tests outside of `tests/process/`: they are slow, or need other programs. */
+export const slowFiles = [
+  ...filesIn('packages/simulator/src', [
+    'series/explorer',
+    'series/mutants',
+    'series/backup-simulation',
+    'series/ensemble-simulation',
+    'series/recipe-simulation',
+    'branches/unexecuted-places',
+    'cluster/other-lists',
+    'cluster/change-by-restarts',
+    'cluster/reconfiguration',
+    'cluster/interrupted-change',
+    'cluster/slow-links',
+    'hostile/hostile-leaders',
+    'regressions/synchronisation',
+    'regressions/membership',
+    'regressions/history-id',
+    'regressions/far-epochs',
+    'regressions/back-to-zookeeper',
+    'regressions/foreign-disk',
+    'regressions/operator-steps',
+    'regressions/counter-ends',
+    'regressions/archived-gaps',
+    'regressions/links',
+    'cluster/former-voters',
+    'cluster/long-synchronisation',
+    'cluster/transaction-size',
+    'requests/bounds',
+    'requests/totals',
+    'requests/keeper-long-reads',
+    'series/subtree-simulation',
+  ]),
+  ...filesIn('packages/playground/src', ['lessons/solutions', 'lessons/results']),
+  ...filesIn('packages/cli/src', [
+    'set-up/installation',
+    'set-up/access',
+    'set-up/local-server',
+    'member/member-change',
+    'init/ensemble-record',
+    'init/init-folder',
+    'ensemble/run-ensemble',
+    'test-server/test-server',
+    'shell/shell-tls',
+  ]),
+  ...filesIn('packages/testing/src', ['test-ensemble', 'random-verbs']),
+  ...filesIn('packages/server/src', ['directory-lock/data-directory-lock', 'start-server']),
+  ...filesIn('tests', ['fuzz/targets', 'fuzz/fuzzer/fuzzer', 'loss-acceptor', 'test-runner']),
+];
+
+/** The files that run their seeds from a variable. */
+export const seriesFiles = filesIn('packages/simulator/src', [
+  'series/all-series',
+  'series/partition-simulation',
+  'series/fork-simulation',
+  'election/election-simulation',
+  'storage/storage-crash',
+  'requests/order-property',
+  'model/model',
+]);
+
+/** Both commands run these files, each with its share of the seeds or releases. */
+export const dividedFiles = [
+  ...seriesFiles,
+  ...filesIn('tests/process/promises', ['stored-data', 'old-programs']),
+];
+
+/**
+ * The share of each command. A range begins again at 1 if its test asserts something about the sum
+ * of its seeds. Each of the 24 scenarios of recipes gets two seeds.
+ */
+const shares = {
+  ENSEMBLE_SEEDS: { quick: '1..2', integration: '3..24' },
+  STANDALONE_SEEDS: { quick: '1..2', integration: '3..5' },
+  LIVENESS_SEEDS: { quick: '1..3', integration: '4..30' },
+  BACKUP_SEEDS: { quick: '1..2', integration: '3..5' },
+  SUBTREE_SEEDS: { quick: '1..2', integration: '1..10' },
+  RECIPE_SIMULATION_SEEDS: { quick: '1..6', integration: '7..48' },
+  PARTITION_SEEDS: { quick: '1..5', integration: '6..50' },
+  FORK_SEEDS: { quick: '1..2', integration: '1..20' },
+  ELECTION_SEEDS: { quick: '1..30', integration: '31..150' },
+  STORAGE_SEEDS: { quick: '1..10', integration: '11..30' },
+  ORDER_SEEDS: { quick: '1..30', integration: '31..150' },
+  MODEL_SEEDS: { quick: '1..3', integration: '4..25' },
+  RELEASES: { quick: 'newest', integration: 'earlier' },
+};
+
+/**
+ * @param {string} source the path of a test file from the top of the repository
+ * @returns {Level[]}
+ */
+export function levelsOf(source) {
+  if (source.startsWith('tests/soak/')) return ['soak'];
+  if (source.startsWith('tests/release/')) return ['release'];
+  if (dividedFiles.includes(source)) return ['quick', 'integration'];
+  if (quickProcessFiles.includes(source)) return ['quick'];
+  const isSlow = source.startsWith('tests/process/') || slowFiles.includes(source);
+  return [isSlow ? 'integration' : 'quick'];
+}
+
+/**
+ * Whether CI runs a file for every change.
+ * @param {string} source
+ */
+export function isInGate(source) {
+  return levelsOf(source).some((level) => level === 'quick' || level === 'integration');
+}
+
+/**
+ * Returns the variables for the test files of a level. Those that are set already stay.
+ * @param {'quick' | 'integration'} level
+ * @returns {NodeJS.ProcessEnv}
+ */
+export function environmentOf(level) {
+  /** @type {NodeJS.ProcessEnv} */
+  const environment = level === 'quick' ? { PEERS: 'none' } : {};
+  for (const [name, share] of Object.entries(shares)) {
+    environment[name] = process.env[name] ?? share[level];
+  }
+  return environment;
+}
+
+/**
+ * @param {string} folder
+ * @param {readonly string[]} names of test files, without `.test.ts`
+ */
+export function filesIn(folder, names) {
+  return names.map((name) => `${folder}/${name}.test.ts`);
+}

@@ -1,0 +1,135 @@
+// Runs compiled test files in child processes.
+import { fork } from 'node:child_process';
+import { root } from '../set-up.mjs';
+import { planPhases } from './phases.mjs';
+import { endOfFile, startOfFile } from './reporter.mjs';
+
+/** @import { ChildMessage, TestOutcome } from './reporter.mjs' */
+/** @import { TestFile } from './test-files.mjs' */
+
+/**
+ * @typedef {object} FileResult
+ * @property {string} source
+ * @property {number} durationMs
+ * @property {TestOutcome[]} tests
+ * @property {string} output its diagnostics, and all that it has printed
+ */
+
+/**
+ * @typedef {object} RunOptions
+ * @property {(result: FileResult) => void} onResult is called at the end of each file
+ * @property {number | undefined} [concurrency] of the files that start servers
+ * @property {string | undefined} [name] runs only the tests with this text in their name
+ * @property {NodeJS.ProcessEnv} [environment] additional variables
+ * @property {string | undefined} [node] the path of another Node.js
+ */
+
+/**
+ * Tests run much code a few times. With its defaults, V8 spends a third of their time on optimizing
+ * it. Later versions have a cheaper compiler for that, and lack the first flag.
+ */
+const flagsOfNode20 = ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200'];
+
+/** The only files that connect to another machine: they install packages. */
+const usesRegistry = /^tests\/(release\/|soak\/upgrade\/|soak\/ensembles\/keeper-writes)/;
+
+/**
+ * @param {readonly TestFile[]} tests
+ * @param {RunOptions} options
+ */
+export async function runTests(tests, options) {
+  for (const { groups, concurrency, timeoutMs } of planPhases(tests, options.concurrency)) {
+    const unbegun = [...groups];
+    // When all groups have begun, a further process helps the one with the most files left.
+    const next = () => unbegun.shift() ?? groups.reduce((a, b) => (b.length > a.length ? b : a));
+    const work = async () => {
+      for (let files = next(); files.length > 0; files = next()) {
+        await runProcess(files, timeoutMs, options);
+      }
+    };
+    await Promise.all(Array.from({ length: concurrency }, work));
+  }
+}
+
+/**
+ * Takes files from a queue and runs them in one process, until none is left or one fails. A failed
+ * test may have left something behind.
+ * @param {TestFile[]} queue
+ * @param {number} timeoutMs for one file
+ * @param {RunOptions} options
+ */
+async function runProcess(queue, timeoutMs, options) {
+  /** @type {(test: TestFile) => FileResult} */
+  const resultOf = ({ source }) => ({ source, durationMs: 0, tests: [], output: '' });
+  const first = /** @type {TestFile} */ (queue.shift());
+  const child = startChild(first, options);
+  let [result, startMs, isComplete] = [resultOf(first), performance.now(), false];
+  const finish = () => options.onResult({ ...result, durationMs: performance.now() - startMs });
+  const hasFailed = () => result.tests.some(({ type }) => type === 'failed');
+  /** @type {(reason: string) => void} */
+  const fail = (reason) => {
+    result.tests.push({ type: 'failed', name: result.source, nesting: 0, durationMs: 0, reason });
+  };
+  const timer = setTimeout(() => {
+    fail(`The file has not ended within ${timeoutMs / 60_000} minutes`);
+    // The harness ends its servers on SIGTERM. They may hold the pipes otherwise.
+    child.kill();
+    setTimeout(() => child.kill('SIGKILL'), 10_000).unref();
+    for (const stream of [child.stdout, child.stderr]) stream?.destroy();
+  }, timeoutMs);
+  const onEndOfFile = () => {
+    const next = hasFailed() ? undefined : queue.shift();
+    child.send(next?.compiled ?? '');
+    isComplete = next === undefined;
+    if (next === undefined) return;
+    finish();
+    [result, startMs] = [resultOf(next), performance.now()];
+    timer.refresh();
+  };
+  for (const stream of [child.stdout, child.stderr]) {
+    stream?.setEncoding('utf8').on('data', (text) => (result.output += text));
+  }
+  child.on('message', (/** @type {ChildMessage} */ message) => {
+    if (message.type === 'end') onEndOfFile();
+    else if (message.type === 'output') result.output += message.text;
+    else result.tests.push(message);
+  });
+  child.on('error', ({ message }) => fail(message));
+  await new Promise((resolve) => child.on('close', resolve));
+  clearTimeout(timer);
+  if (!hasFailed() && (child.exitCode !== 0 || !isComplete)) {
+    const ending = child.signalCode ?? `exit code ${child.exitCode}`;
+    fail(`The process has ended with ${ending} ${isComplete ? 'after' : 'before'} its last test`);
+  }
+  finish();
+}
+
+/**
+ * @param {TestFile} first
+ * @param {RunOptions} options
+ */
+function startChild({ source, compiled }, { name, environment, node }) {
+  const patterns = name === undefined ? [] : [name, startOfFile, endOfFile];
+  const isNode20 = node === undefined && process.versions.node.startsWith('20.');
+  return fork(new URL('child.mjs', import.meta.url), [compiled], {
+    cwd: root,
+    execPath: node,
+    execArgv: [
+      `--test-reporter=${new URL('reporter.mjs', import.meta.url).href}`,
+      ...patterns.map(
+        (text) => `--test-name-pattern=${text.replace(/[\\/^$.*+?()[\]{}|]/g, '\\$&')}`,
+      ),
+      ...(isNode20 ? flagsOfNode20 : []),
+      '--max-semi-space-size=64',
+    ],
+    env: {
+      ...process.env,
+      // Below `node --test`, a process with this variable would ignore the reporter.
+      NODE_TEST_CONTEXT: undefined,
+      // With this one, Node.js 20 reads all root certificates at each start, which takes 0.1 s.
+      ...(!usesRegistry.test(source) && { NODE_EXTRA_CA_CERTS: undefined }),
+      ...environment,
+    },
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+  });
+}
