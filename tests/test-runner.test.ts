@@ -39,6 +39,7 @@ test('a name that no test has is an error', () => {
 
 for (const [what, text] of Object.entries({
   'cannot be loaded': `throw new Error('broken');`,
+  'has no test': '',
   'exits with 0 in a test': `it('the process ends early', () => process.exit(0));`,
   'is killed': `it('the process is killed', () => process.kill(process.pid, 'SIGKILL'));`,
   'waits for a promise that never settles': `it('the test never ends', () => new Promise(() => {}));`,
@@ -59,6 +60,11 @@ test('files share a process, except one with a hook at its top level', () => {
   const [first, second, third] = stdout.match(/pid \d+/g) ?? [];
   assert.equal(first, second);
   assert.ok(third !== undefined && third !== first, stdout);
+});
+
+test('a variable that one file sets is gone in the next', () => {
+  const text = `it('the variable is new', () => { if (process.env.LEFT) null.x; process.env.LEFT = 1; });`;
+  assert.match(run([text, text]).stdout, /2 passed, 0 failed/);
 });
 
 test('the stack trace of a failure names the TypeScript', () => {

@@ -7,6 +7,7 @@ import { filesIn, processFolders, seriesFiles } from './tests/levels.mjs';
  * @typedef {object} Area
  * @property {string[]} [parts] runs the test files whose path has one of these parts
  * @property {number} [concurrency] of these files. Default: 1
+ * @property {number} [minutesMax] for each of them. Default: 20
  * @property {[string, ...string[]]} [program] runs this script with its arguments instead
  * @property {NodeJS.ProcessEnv} [environment] additional variables
  * @property {{ project: string, name: string }} [node] another Node.js: an npm project, and its
@@ -39,24 +40,21 @@ const onEveryNode = filesIn('tests/soak', [
   'server/differential',
 ]);
 
-/** The time of each test of a series in the nightly soak, s. */
-const seriesSeconds = {
-  ENSEMBLE_SEEDS: 240,
-  STANDALONE_SEEDS: 10,
-  LIVENESS_SEEDS: 80,
-  BACKUP_SEEDS: 50,
-  SUBTREE_SEEDS: 40,
-  RECIPE_SIMULATION_SEEDS: 60,
-  PARTITION_SEEDS: 30,
-  FORK_SEEDS: 40,
-  ELECTION_SEEDS: 10,
-  STORAGE_SEEDS: 5,
-  ORDER_SEEDS: 5,
-  MODEL_SEEDS: 10,
+/** The time of each test of a series at night, and its number of seeds before a release. */
+const seriesBudgets = {
+  ENSEMBLE_SEEDS: { seconds: 180, count: 1000 },
+  STANDALONE_SEEDS: { seconds: 10, count: 100 },
+  LIVENESS_SEEDS: { seconds: 60, count: 500 },
+  BACKUP_SEEDS: { seconds: 40, count: 60 },
+  SUBTREE_SEEDS: { seconds: 30, count: 300 },
+  RECIPE_SIMULATION_SEEDS: { seconds: 40, count: 500 },
+  PARTITION_SEEDS: { seconds: 20, count: 500 },
+  FORK_SEEDS: { seconds: 30, count: 300 },
+  ELECTION_SEEDS: { seconds: 5, count: 500 },
+  STORAGE_SEEDS: { seconds: 3, count: 100 },
+  ORDER_SEEDS: { seconds: 3, count: 150 },
+  MODEL_SEEDS: { seconds: 5, count: 25 },
 };
-
-/** Before a release, each series gets so many times as long. */
-const releaseFactor = 8;
 
 /**
  * @param {number} seed the first seed of everything that takes one
@@ -91,7 +89,7 @@ export function soakAreas(seed, isRelease) {
     browsers: sampled(folder('browsers', 2), {
       parts: ['tests/soak/browsers/console/', 'tests/soak/browsers/playground/seeds.'],
     }),
-    seeds: newSeeds(seed, isRelease ? releaseFactor : 1),
+    seeds: newSeeds(seed, isRelease),
     fuzz: folder('fuzz', 1, { FUZZ_SEED: `${seed}` }),
     porcupine: folder('porcupine', 1),
     chaos: { program: ['tests/dist/chaos/chaos.js', '--minutes', '3', '--seed', `${seed}`] },
@@ -134,6 +132,7 @@ function releaseAreas(seed) {
     mutants: {
       parts: ['series/mutants.', 'series/explorer-mutants.'],
       environment: { MUTANTS: 'all' },
+      minutesMax: 180,
     },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
     speed: { program: ['bench/release.mjs'] },
@@ -152,14 +151,18 @@ function folder(name, concurrency, environment = {}) {
 
 /**
  * @param {number} seed the first one
- * @param {number} factor for the time of each series
+ * @param {boolean} isRelease
  * @returns {Area}
  */
-function newSeeds(seed, factor) {
+function newSeeds(seed, isRelease) {
   /** @type {NodeJS.ProcessEnv} */
   const environment = { RECIPE_FIRST_SEED: `${seed}`, FUZZ_SEED: `${seed}` };
-  for (const [name, seconds] of Object.entries(seriesSeconds)) {
-    environment[name] = `${seed}+${seconds * factor}s`;
+  for (const [name, { seconds, count }] of Object.entries(seriesBudgets)) {
+    environment[name] = isRelease ? `${seed}..${seed + count - 1}` : `${seed}+${seconds}s`;
   }
-  return { parts: [...seriesFiles, 'hostile/fuzz', 'client/src/recipes/faults.'], environment };
+  return {
+    parts: [...seriesFiles, 'hostile/fuzz', 'client/src/recipes/faults.'],
+    environment,
+    minutesMax: 180,
+  };
 }

@@ -5,12 +5,12 @@ import { randomInt } from 'node:crypto';
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildAll, installWhenNeeded, root } from './set-up.mjs';
+import { installWhenNeeded, root } from './set-up.mjs';
 import { soakAreas } from './soak-areas.mjs';
 import { SoakRun } from './soak-run.mjs';
 import { describeFile, summarize, testsOf } from './tests/results.mjs';
 import { runTests } from './tests/run-tests.mjs';
-import { findTests } from './tests/test-files.mjs';
+import { buildFor, findTests } from './tests/test-files.mjs';
 
 /** @import { FileResult } from './tests/run-tests.mjs' */
 /** @import { Area } from './soak-areas.mjs' */
@@ -72,7 +72,7 @@ async function main() {
     if (node !== undefined) installWhenNeeded(node.project);
     for (const project of projects) installWhenNeeded(project);
   }
-  buildAll();
+  buildFor(findTests());
   return (await runAreas(areas, run)) ? 0 : 1;
 }
 
@@ -172,7 +172,14 @@ async function runArea(name, { parts = [], concurrency = 1, program, node, ...ar
     lastMs = performance.now();
   };
   const tests = findTests(parts).filter(({ source }) => !run.hasPassed(name, source));
-  await runTests(tests, { concurrency, environment, node: executable, onResult });
+  await runTests(tests, {
+    concurrency,
+    minutesMax: area.minutesMax,
+    environment,
+    node: executable,
+    isIsolated: true,
+    onResult,
+  });
   if (program !== undefined && !run.hasPassed(name, program[0])) {
     onResult(runProgram(program, environment, log));
   }

@@ -63,5 +63,6 @@ function runSelected(parts, name) {
     parts.length > 0 ? findTests(parts) : findTests().filter(({ source }) => isInGate(source));
   installWhenNeeded();
   buildFor(tests);
-  return reportTests(tests, { name });
+  // A variable may ask for a long series of seeds.
+  return reportTests(tests, { name, minutesMax: 180 });
 }

@@ -58,7 +58,7 @@ function installTools() {
 }
 
 function testInstallations() {
-  const args = ['--enable-source-maps', join(root, 'tools', 'test.mjs'), 'tests/release/'];
+  const args = [join(root, 'tools', 'test.mjs'), 'tests/release/'];
   execFileSync(process.execPath, args, { stdio: 'inherit' });
 }
 

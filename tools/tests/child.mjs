@@ -13,12 +13,15 @@ import { endOfFile, startOfFile } from './reporter.mjs';
 process.execArgv = [];
 useBundledThreads();
 
+const variables = { ...process.env };
 await load(process.argv.pop() ?? '');
 for (;;) {
   // Tests at the top level run in their order, so this one follows all those of the file.
   await test(endOfFile, () => {});
   const file = String((await once(process, 'message'))[0]);
   if (file === '') break;
+  for (const name of Object.keys(process.env)) if (!(name in variables)) delete process.env[name];
+  Object.assign(process.env, variables);
   const loading = load(file);
   // Otherwise the first test would begin at once, before the declarations below it.
   await test(startOfFile, () => loading);

@@ -64,9 +64,14 @@ export const slowFiles = [
     'ensemble/run-ensemble',
     'test-server/test-server',
     'shell/shell-tls',
+    'base/command-line',
   ]),
   ...filesIn('packages/testing/src', ['test-ensemble', 'random-verbs']),
-  ...filesIn('packages/server/src', ['directory-lock/data-directory-lock', 'start-server']),
+  ...filesIn('packages/server/src', [
+    'directory-lock/data-directory-lock',
+    'start-server',
+    'logging/log-output',
+  ]),
   ...filesIn('tests', ['fuzz/targets', 'fuzz/fuzzer/fuzzer', 'loss-acceptor', 'test-runner']),
 ];
 
@@ -88,8 +93,8 @@ export const dividedFiles = [
 ];
 
 /**
- * The share of each command. A range begins again at 1 if its test asserts something about the sum
- * of its seeds. Each of the 24 scenarios of recipes gets two seeds.
+ * The share of each command. A range begins again at 1 if its test asserts something that only
+ * the whole range shows. Each of the 24 scenarios of recipes gets two seeds.
  */
 const shares = {
   ENSEMBLE_SEEDS: { quick: '1..2', integration: '3..24' },

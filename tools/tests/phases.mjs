@@ -1,6 +1,13 @@
 // Decides when a test file runs, and with which others it shares a process.
 import { readFileSync } from 'node:fs';
-import { dividedFiles, filesIn, isInGate, processFolders, slowFiles } from './levels.mjs';
+import {
+  dividedFiles,
+  filesIn,
+  isInGate,
+  processFolders,
+  quickProcessFiles,
+  slowFiles,
+} from './levels.mjs';
 
 /** @import { TestFile } from './test-files.mjs' */
 
@@ -8,14 +15,13 @@ import { dividedFiles, filesIn, isInGate, processFolders, slowFiles } from './le
  * @typedef {object} Phase
  * @property {TestFile[][]} groups the files of a group may share a process
  * @property {number} concurrency the number of processes
- * @property {number} timeoutMs for one file
  */
 
 /**
  * The folders whose files share a process, because loading and compiling the same code for each
  * file takes longer than most tests.
  */
-const sharedFolder = /^(packages\/\w+|tests\/process\/(admin|archive|security))\//;
+const sharedFolder = /^(packages\/\w+|tests\/process\/(admin|security))\//;
 
 /** A file that has one of these at its top level would affect the others in its process. */
 const processWideCall = /^(test\.)?((before|after)(Each)?\(|chdir\(|process\.|mock\.)/m;
@@ -23,6 +29,7 @@ const processWideCall = /^(test\.)?((before|after)(Each)?\(|chdir\(|process\.|mo
 /** These begin first, so that no core is idle at the end. */
 export const longFiles = [
   ...dividedFiles,
+  ...quickProcessFiles,
   ...slowFiles,
   ...filesIn('tests/process', [
     'security/init-commands',
@@ -56,16 +63,15 @@ export function planPhases(tests, concurrency) {
   const rankOf = ({ source }) =>
     longFiles.includes(source) ? longFiles.indexOf(source) : longFiles.length;
   const ordered = tests.toSorted((a, b) => rankOf(a) - rankOf(b));
-  /** @type {(name: ReturnType<typeof phaseOf>, atOnce: number, minutes: number) => Phase} */
-  const phase = (name, atOnce, minutes) => ({
+  /** @type {(name: ReturnType<typeof phaseOf>, atOnce: number) => Phase} */
+  const phase = (name, atOnce) => ({
     groups: groupsOf(ordered.filter(({ source }) => phaseOf(source) === name)),
     concurrency: atOnce,
-    timeoutMs: minutes * 60_000,
   });
   return [
-    phase('simulated', 2, 180),
-    phase('processes', concurrency ?? 3, 15),
-    phase('long', concurrency ?? 1, 20),
+    phase('simulated', 2),
+    phase('processes', concurrency ?? 3),
+    phase('long', concurrency ?? 1),
   ].filter(({ groups }) => groups.length > 0);
 }
 

@@ -1,6 +1,6 @@
-// Runs tests for a person who waits: prints the progress, each failure at once, and a summary.
+// Runs tests for a person who waits: prints the progress, each file that fails, and a summary.
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import { describeCounts, describeFile, summarize, testsOf } from './results.mjs';
 import { runTests } from './run-tests.mjs';
 
@@ -19,11 +19,14 @@ const progressMs = 20_000;
 export async function reportTests(tests, options, log) {
   /** @type {FileResult[]} */
   const results = [];
+  /** @type {Set<string>} */
+  const running = new Set();
   const progress = () =>
     `${results.length} of ${tests.length} files after ${Math.round(process.uptime())} s: ${describeCounts(results)}`;
   /** @param {FileResult} result */
   const onResult = (result) => {
     results.push(result);
+    running.delete(result.source);
     if (log !== undefined) appendFileSync(log, `${describeFile(result)}\n`);
     const shown = log === undefined ? result.tests : testsOf([result], 'failed');
     if (shown.length > 0) console.log(describeFile({ ...result, tests: shown }));
@@ -33,8 +36,9 @@ export async function reportTests(tests, options, log) {
     writeFileSync(log, '');
     console.log(`Running ${tests.length} test files. Log: ${relative('.', log)}`);
   }
-  const timer = setInterval(() => console.log(progress()), progressMs).unref();
-  await runTests(tests, { ...options, onResult });
+  const names = () => [...running].map((source) => basename(source, '.test.ts')).join(', ');
+  const timer = setInterval(() => console.log(`${progress()}; running ${names()}`), progressMs);
+  await runTests(tests, { ...options, onStart: (source) => running.add(source), onResult });
   clearInterval(timer);
   if (options.name !== undefined && results.every((result) => result.tests.length === 0)) {
     throw new Error(

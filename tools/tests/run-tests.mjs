@@ -17,9 +17,13 @@ import { endOfFile, startOfFile } from './reporter.mjs';
 
 /**
  * @typedef {object} RunOptions
+ * @property {(source: string) => void} [onStart] is called at the start of each file
  * @property {(result: FileResult) => void} onResult is called at the end of each file
  * @property {number | undefined} [concurrency] of the files that start servers
  * @property {string | undefined} [name] runs only the tests with this text in their name
+ * @property {number | undefined} [minutesMax] for one file. Default: 20
+ * @property {boolean} [isIsolated] gives each file a process, so that a late error fails its own
+ * file
  * @property {NodeJS.ProcessEnv} [environment] additional variables
  * @property {string | undefined} [node] the path of another Node.js
  */
@@ -30,6 +34,9 @@ import { endOfFile, startOfFile } from './reporter.mjs';
  */
 const flagsOfNode20 = ['--interrupt-budget=500000', '--max-inlined-bytecode-size-cumulative=200'];
 
+/** The time that a process gets after its last test, for its hooks and its exit. */
+const exitMsMax = 120_000;
+
 /** The only files that connect to another machine: they install packages. */
 const usesRegistry = /^tests\/(release\/|soak\/upgrade\/|soak\/ensembles\/keeper-writes)/;
 
@@ -38,13 +45,13 @@ const usesRegistry = /^tests\/(release\/|soak\/upgrade\/|soak\/ensembles\/keeper
  * @param {RunOptions} options
  */
 export async function runTests(tests, options) {
-  for (const { groups, concurrency, timeoutMs } of planPhases(tests, options.concurrency)) {
+  for (const { groups, concurrency } of planPhases(tests, options.concurrency)) {
     const unbegun = [...groups];
     // When all groups have begun, a further process helps the one with the most files left.
     const next = () => unbegun.shift() ?? groups.reduce((a, b) => (b.length > a.length ? b : a));
     const work = async () => {
       for (let files = next(); files.length > 0; files = next()) {
-        await runProcess(files, timeoutMs, options);
+        await runProcess(options.isIsolated ? files.splice(0, 1) : files, options);
       }
     };
     await Promise.all(Array.from({ length: concurrency }, work));
@@ -55,12 +62,15 @@ export async function runTests(tests, options) {
  * Takes files from a queue and runs them in one process, until none is left or one fails. A failed
  * test may have left something behind.
  * @param {TestFile[]} queue
- * @param {number} timeoutMs for one file
  * @param {RunOptions} options
  */
-async function runProcess(queue, timeoutMs, options) {
+async function runProcess(queue, options) {
   /** @type {(test: TestFile) => FileResult} */
-  const resultOf = ({ source }) => ({ source, durationMs: 0, tests: [], output: '' });
+  const resultOf = ({ source }) => {
+    options.onStart?.(source);
+    return { source, durationMs: 0, tests: [], output: '' };
+  };
+  const { minutesMax = 20 } = options;
   const first = /** @type {TestFile} */ (queue.shift());
   const child = startChild(first, options);
   let [result, startMs, isComplete] = [resultOf(first), performance.now(), false];
@@ -70,18 +80,29 @@ async function runProcess(queue, timeoutMs, options) {
   const fail = (reason) => {
     result.tests.push({ type: 'failed', name: result.source, nesting: 0, durationMs: 0, reason });
   };
-  const timer = setTimeout(() => {
-    fail(`The file has not ended within ${timeoutMs / 60_000} minutes`);
+  /** @param {string} reason */
+  const stop = (reason) => {
+    fail(reason);
     // The harness ends its servers on SIGTERM. They may hold the pipes otherwise.
     child.kill();
     setTimeout(() => child.kill('SIGKILL'), 10_000).unref();
     for (const stream of [child.stdout, child.stderr]) stream?.destroy();
-  }, timeoutMs);
+  };
+  let timer = setTimeout(stop, minutesMax * 60_000, `The file has run for ${minutesMax} minutes`);
   const onEndOfFile = () => {
+    if (result.tests.length === 0 && options.name === undefined) fail('The file has no test');
     const next = hasFailed() ? undefined : queue.shift();
     child.send(next?.compiled ?? '');
-    isComplete = next === undefined;
-    if (next === undefined) return;
+    if (next === undefined) {
+      isComplete = true;
+      clearTimeout(timer);
+      timer = setTimeout(
+        stop,
+        exitMsMax,
+        'A test of this process has left a server or a timer open',
+      );
+      return;
+    }
     finish();
     [result, startMs] = [resultOf(next), performance.now()];
     timer.refresh();
@@ -99,7 +120,8 @@ async function runProcess(queue, timeoutMs, options) {
   clearTimeout(timer);
   if (!hasFailed() && (child.exitCode !== 0 || !isComplete)) {
     const ending = child.signalCode ?? `exit code ${child.exitCode}`;
-    fail(`The process has ended with ${ending} ${isComplete ? 'after' : 'before'} its last test`);
+    const when = isComplete ? 'after its last test, perhaps for an earlier file' : 'in this file';
+    fail(`The process has ended with ${ending} ${when}`);
   }
   finish();
 }

@@ -1,4 +1,5 @@
 // Finds test files, and builds what they need.
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { filesBelow } from '../built-files.mjs';
 import { buildAll, buildCommandWhenNeeded, compile, root } from '../set-up.mjs';
@@ -36,12 +37,30 @@ export function findTests(parts = ['']) {
  * @throws when a step fails
  */
 export function buildFor(tests) {
+  removeStaleOutput();
   if (tests.some(({ source }) => source.startsWith('tests/'))) return buildAll();
   const names = new Set(tests.map(({ source }) => source.split('/')[1]));
   if (names.has('server') || names.has('cli')) buildCommandWhenNeeded();
   // Some deliberate faults are caught by tests of the engine.
   if (tests.some(({ source }) => source.includes('mutant'))) names.add('engine');
   compile(...[...names].map((name) => `packages/${name}/tsconfig.test.json`));
+}
+
+/** Deletes the compiled files of sources that are gone, which a test could still load by a path. */
+function removeStaleOutput() {
+  const packages = readdirSync(join(root, 'packages')).map((name) => join(root, 'packages', name));
+  for (const folder of [...packages, join(root, 'tests')]) {
+    const sources = packages.includes(folder) ? join(folder, 'src') : folder;
+    const output = join(folder, 'dist');
+    // Only the compiler writes these maps, so the bundles of the pages stay.
+    for (const map of filesBelow(output).filter((path) => path.endsWith('.d.ts.map'))) {
+      const stem = map.slice(0, -'.d.ts.map'.length);
+      const source = join(sources, `${relative(output, stem)}.ts`);
+      if (existsSync(source) || existsSync(`${source}x`)) continue;
+      for (const ending of ['.js', '.js.map', '.d.ts', '.d.ts.map'])
+        rmSync(stem + ending, { force: true });
+    }
+  }
 }
 
 /** @param {string} source */

@@ -29,7 +29,7 @@ export interface MutantOutcome {
  * noticed the fault. A checker may quote only its message.
  */
 const languageError =
-  /\b(Type|Reference|Range|Syntax)Error\b|Cannot read properties|is not (a function|defined|iterable)/;
+  /\b(Type|Reference|Range|Syntax)Error\b|Cannot ((read|set) properties|destructure)|is not (a function|a constructor|defined|iterable)/;
 
 /**
  * A temporary copy of the compiled packages, to which deliberate faults are applied. The originals
