@@ -19,9 +19,11 @@ test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
   const blocks = [...page.matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text = '']) => text);
   const next = (): string => blocks.shift() ?? assert.fail('the page has ended');
 
-  // The README's commands have built this clone. The test's folder stands for its root.
+  // The runner has installed and built this clone. The test's folder stands for its root.
   const readme = readFileSync(join(repositoryRoot, 'README.md'), 'utf8');
-  for (const line of next().trim().split('\n')) assert.ok(readme.includes(line), line);
+  const [clone = '', ...build] = next().trim().split('\n');
+  assert.ok(readme.includes(clone), clone);
+  assert.deepEqual(build, ['npm ci && npm run build']);
   const cwd = mkdtempSync(join(repositoryRoot, '.build', 'tutorial-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   symlinkSync(join(repositoryRoot, 'node_modules'), join(cwd, 'node_modules'));
