@@ -86,9 +86,7 @@ export function soakAreas(seed, isRelease) {
       concurrency: 2,
       environment: { APPLICATIONS_ON: 'meerkat' },
     }),
-    browsers: sampled(folder('browsers', 2), {
-      parts: ['tests/soak/browsers/console/', 'tests/soak/browsers/playground/seeds.'],
-    }),
+    browsers: folder('browsers', 2),
     seeds: newSeeds(seed, isRelease),
     fuzz: folder('fuzz', 1, { FUZZ_SEED: `${seed}` }),
     porcupine: folder('porcupine', 1),

@@ -16,7 +16,7 @@ import { buildFor, findTests } from './tests/test-files.mjs';
 const announcements = {
   quick: 'The checks and the quick tests take about 5 minutes on two cores.',
   integration:
-    'The integration tests take about 8 minutes on two cores. .ci/install-peers gate installs their peers.',
+    'The integration tests take about 10 minutes on two cores. .ci/install-peers gate installs their peers.',
   all: 'The tests of all levels take several hours.',
 };
 
