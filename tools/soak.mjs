@@ -28,7 +28,7 @@ const usage = `Usage: npm run soak -- [options] [area ...]
   --seed <n>    the first seed, from 1 to ${seedMax}; default: a new one
   --except <a>  leaves out an area
   --release     runs the whole of each area, and by default all areas
-  --resume      continues the last run, or one in .build/soak, with what has not passed yet
+  --resume      continues the last run, or one in .build/soak; skips the files that have passed
   --no-install  installs no peers, and skips the tests whose peers are missing
 
 Areas: ${nightlyNames.join(', ')}

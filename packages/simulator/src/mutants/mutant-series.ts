@@ -21,7 +21,7 @@ export const searchedSeeds: SeedRange = { from: 1, count: 300 };
 /** The seed that has caught each fault. Changes of the code shift them, so they are not in git. */
 const cacheUrl = new URL('../../../../.build/mutant-seeds.json', import.meta.url);
 
-/** Runs deliberate faults. Returns those that were not caught, each with what happened instead. */
+/** Runs deliberate faults. Returns those that were not caught, each with the reason. */
 export async function runMutants(
   mutants: readonly Mutant[],
   { seeds, jobs = availableParallelism(), onOutcome }: MutantSeries = {},

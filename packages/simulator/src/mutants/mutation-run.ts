@@ -20,7 +20,7 @@ export interface MutantOutcome {
   readonly isCaught: boolean;
   /** The seed that has caught it, unless a script has. */
   readonly seed?: number;
-  /** The violation or the failed test; for a missed fault, what has happened instead. */
+  /** The violation, the name of the failed test, or the reason for a miss. */
   readonly finding: string;
 }
 
