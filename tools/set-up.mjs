@@ -58,14 +58,7 @@ export function installWhenNeeded(folder = root) {
   if (isInstalled(folder)) return;
   console.error('Installing dependencies (npm ci) ...');
   const npm = process.env.npm_execpath;
-  const args = [
-    'ci',
-    '--no-progress',
-    '--no-audit',
-    '--prefer-offline',
-    '--include=dev',
-    '--include=optional',
-  ];
+  const args = ['ci', '--no-progress', '--no-audit', '--include=dev', '--include=optional'];
   const status = npm?.endsWith('.js')
     ? runToEnd(process.execPath, [npm, ...args], false, folder)
     : runToEnd('npm', args, onWindows, folder);
