@@ -48,6 +48,7 @@ import { LastWrites } from './last-writes.ts';
 import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
+import { memberTimers } from './liveness/member-services.ts';
 import { MemberStatus } from './member-status.ts';
 import { claimTextOf, missedProposalIn } from './missed-proposal.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
@@ -58,7 +59,6 @@ import {
   type RoleEvents,
   type ServingDetail,
 } from './state/member-context.ts';
-import { memberTimers } from './state/member-services.ts';
 import type { MembershipChange } from './state/membership.ts';
 
 type OpenState =

@@ -1,9 +1,9 @@
 /** Watches whether a leader is still of use: its quorum, its own disk, and preferred followers. */
 import { assert } from '@meerkat/protocol';
 import type { LeaderEndReason } from '../../base/role-end-reason.ts';
-import { Silence, type SilenceWatcher } from '../../base/silence.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
+import { Silence, type SilenceWatcher } from '../liveness/silence.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { HealthyFollower } from '../state/preference.ts';
 

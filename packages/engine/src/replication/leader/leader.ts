@@ -27,13 +27,13 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
+import { DiskWait } from '../liveness/disk-wait.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { SessionReport } from '../wire/session-packets.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { hasLaterEpoch, hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
-import { DiskWait } from './disk-wait.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
 import { FollowerWait } from './follower-wait.ts';
 import { Handover, type HandoverRefusal } from './handover.ts';

@@ -38,6 +38,7 @@ class World {
   constructor() {
     const context = {
       recent: this.recent,
+      timeouts: { reportedSessionMs: 4000 },
       clock: { monotonicMs: () => 0, wallMs: () => 0 },
       config: defaultReplicaConfig,
       ensemble: { ...defaultEnsembleConfig, myId: 1 },

@@ -15,9 +15,9 @@ import { RevalidationQueue } from '../../sessions/revalidation-queue.ts';
 import type { SessionReporter } from '../../sessions/session.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { Timeouts } from '../liveness/timeouts.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
-import { reportedTimeoutMsMin } from '../state/session-lease.ts';
 import {
   forwardRefusal,
   isUnanswerable,
@@ -34,6 +34,7 @@ import type { QuorumRounds } from './quorum-rounds.ts';
 /** The parts of `MemberContext` that the requests of learners use. */
 interface RequestsContext {
   readonly config: ReplicaConfig;
+  readonly timeouts: Pick<Timeouts, 'reportedSessionMs'>;
   readonly ensemble: Pick<EnsembleConfig, 'myId' | 'limits'>;
   readonly view: QuorumView;
   readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
@@ -274,7 +275,7 @@ export class LearnerRequests {
    * clients. It is longer only if the learner's reports are too rare for it.
    */
   #grantedTimeoutMs(timeoutMs: number): number {
-    return Math.max(timeoutMs, reportedTimeoutMsMin(this.#context.config));
+    return Math.max(timeoutMs, this.#context.timeouts.reportedSessionMs);
   }
 }
 

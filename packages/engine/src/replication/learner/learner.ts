@@ -34,8 +34,8 @@ import {
 } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
-import { Silence, type SilenceWatcher } from '../../base/silence.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
+import { Silence, type SilenceWatcher } from '../liveness/silence.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
 import { readLeaderAddition } from '../wire/additions.ts';

@@ -10,8 +10,8 @@
  * that run 0.4.0.
  */
 import { assert } from '@meerkat/protocol';
+import { dependsOnLeader } from '../liveness/session-lease.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { dependsOnLeader } from '../state/session-lease.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 
 /** Times are counted in half ticks, so that a pause of this process is no delay. */

@@ -37,11 +37,21 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
-import type { HoldEndReason } from '../../database/replica-events.ts';
+import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
 import { PeerState } from '../../election/index.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
+import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
+import type { MemberServices } from '../liveness/member-services.ts';
+import type { SessionLease } from '../liveness/session-lease.ts';
 import { HandshakeHold } from './handshake-hold.ts';
-import type { MemberServices } from './member-services.ts';
+import type { MemberCounters } from './member-counters.ts';
+
+interface HoldContext extends MemberServices {
+  readonly applier: TransactionApplier;
+  readonly lease: SessionLease;
+  readonly counters: MemberCounters;
+  reportHold(report: HoldReport): void;
+}
 
 /** A running hold. */
 interface Hold {
@@ -57,7 +67,7 @@ interface Hold {
 export class ElectionHold implements TimerListener {
   /** Whether the leader of the present role logs the moves of sessions. */
   areMovesLogged = false;
-  readonly #context: MemberServices;
+  readonly #context: HoldContext;
   readonly #handshakes: HandshakeHold;
   #hold: Hold | null = null;
   /** The start of the last hold. Handshakes can wait longer than it lasts. */
@@ -73,7 +83,7 @@ export class ElectionHold implements TimerListener {
     leaderId: null,
   };
 
-  constructor(context: MemberServices) {
+  constructor(context: HoldContext) {
     this.#context = context;
     this.#handshakes = new HandshakeHold(context, (timeoutMs) => this.#leftMs(timeoutMs));
   }

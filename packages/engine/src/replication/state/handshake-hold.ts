@@ -11,7 +11,7 @@ import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { HandshakeHolder } from '../../requests/session-opening.ts';
-import type { MemberServices } from './member-services.ts';
+import type { MemberServices } from '../liveness/member-services.ts';
 
 export class HandshakeHold implements HandshakeHolder, TimerListener {
   readonly #context: MemberServices;

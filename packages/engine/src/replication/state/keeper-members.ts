@@ -1,5 +1,5 @@
+import type { MemberServices } from '../liveness/member-services.ts';
 import type { LearnerAddition } from '../wire/additions.ts';
-import type { MemberServices } from './member-services.ts';
 
 /**
  * The members that can lead with Keeper's writes. A client asks once per connection what it may

@@ -34,20 +34,25 @@ import {
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { timeIn } from '../../transactions/transaction-bytes.ts';
+import { Backoff } from '../liveness/backoff.ts';
+import { JoinTimeout } from '../liveness/join-timeout.ts';
+import {
+  type MemberServices,
+  type MemberTimer,
+  memberTimers,
+} from '../liveness/member-services.ts';
+import { SessionLease } from '../liveness/session-lease.ts';
+import { type Timeouts, timeoutsOf } from '../liveness/timeouts.ts';
 import { HeardVoters } from '../trust/heard-voters.ts';
 import { Trust } from '../trust/trust.ts';
 import type { LearnerHandlerLimits } from '../wire/packet-reader.ts';
-import { Backoff } from './backoff.ts';
 import { ElectionHold } from './election-hold.ts';
 import { EpochStore } from './epoch-store.ts';
-import { JoinTimeout } from './join-timeout.ts';
 import { KeeperMembers } from './keeper-members.ts';
 import { MemberCounters } from './member-counters.ts';
-import { type MemberServices, type MemberTimer, memberTimers } from './member-services.ts';
 import { Membership, type MembershipChange } from './membership.ts';
 import { Preference } from './preference.ts';
 import { RecentTransactions } from './recent-transactions.ts';
-import { SessionLease } from './session-lease.ts';
 
 /** State and services that all roles of a member share. Outlives each role. */
 export class MemberContext implements MemberServices {
@@ -61,6 +66,7 @@ export class MemberContext implements MemberServices {
   readonly ensemble: EnsembleConfig;
   /** The limits of `ensemble`, with the defaults of those that it leaves out. */
   readonly limits: Required<EnsembleLimits>;
+  readonly timeouts: Timeouts;
   readonly clock: Clock;
   readonly peers: PeerNetwork;
   readonly disk: Disk;
@@ -92,6 +98,7 @@ export class MemberContext implements MemberServices {
     this.config = state.config;
     this.ensemble = ensemble;
     this.limits = { ...defaultEnsembleLimits, ...ensemble.limits };
+    this.timeouts = timeoutsOf(this.config, ensemble, this.limits);
     this.clock = ports.clock;
     this.peers = ports.peers;
     this.disk = ports.disk;

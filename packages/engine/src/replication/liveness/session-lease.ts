@@ -19,29 +19,19 @@
  * connection. A learner has no lease if its master runs ZooKeeper or an earlier release.
  */
 import { assert } from '@meerkat/protocol';
-import type { Clock, TimerListener } from '../../base/ports.ts';
-import type { ReplicaConfig } from '../../base/replica-config.ts';
+import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
-import type { ClientIntake } from '../../requests/client-intake.ts';
-
-/** The parts of `MemberContext` that the lease uses. */
-interface LeaseContext {
-  readonly config: ReplicaConfig;
-  readonly limits: { readonly leaseTimeoutMsMin: number };
-  readonly clock: Clock;
-  readonly intake: ClientIntake;
-  notice(kind: string, peer: number | null, text: string): void;
-  endTurn(): void;
-}
+import type { MemberServices } from './member-services.ts';
+import { leasedShare } from './timeouts.ts';
 
 export class SessionLease implements TimerListener {
   /** The leader extends each session by this at least, whatever its timeout. 0 without a leader. */
   leaderShortestMs = 0;
-  readonly #context: LeaseContext;
+  readonly #context: MemberServices;
   #startMs = Number.POSITIVE_INFINITY;
   #timer = 0;
 
-  constructor(context: LeaseContext) {
+  constructor(context: MemberServices) {
     this.#context = context;
   }
 
@@ -56,8 +46,7 @@ export class SessionLease implements TimerListener {
   }
 
   get shortestTimeoutMs(): number {
-    const { config, limits } = this.#context;
-    return Math.max(reportedTimeoutMsMin(config), limits.leaseTimeoutMsMin, this.leaderShortestMs);
+    return Math.max(this.#context.timeouts.leasedSessionMs, this.leaderShortestMs);
   }
 
   /** @param startMs that of the connections which were held; `Infinity` to serve without a lease */
@@ -82,7 +71,7 @@ export class SessionLease implements TimerListener {
   onTimer(): void {
     const { clock, intake } = this.#context;
     const nowMs = clock.monotonicMs();
-    const shortestMs = servedShare * this.shortestTimeoutMs;
+    const shortestMs = leasedShare * this.shortestTimeoutMs;
     if (nowMs < this.#startMs + shortestMs)
       return this.#checkAfter(this.#startMs + shortestMs - nowMs);
     let nextMs = shortestMs;
@@ -91,7 +80,7 @@ export class SessionLease implements TimerListener {
       if (!dependsOnLeader(connection)) continue;
       const { openedMs, sessionTimeoutMs, session } = connection;
       const timeoutMs = Math.min(sessionTimeoutMs, session?.timeoutMs ?? sessionTimeoutMs);
-      const servedMs = Math.max(servedShare * timeoutMs, shortestMs);
+      const servedMs = Math.max(leasedShare * timeoutMs, shortestMs);
       const leftMs = Math.max(this.#startMs, openedMs) + servedMs - nowMs;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else {
@@ -111,13 +100,6 @@ export class SessionLease implements TimerListener {
   }
 }
 
-/**
- * The shortest timeout for which a leader's rounds are frequent enough. It has two in each tick.
- */
-export function reportedTimeoutMsMin({ minSessionTimeoutMs, tickTimeMs }: ReplicaConfig): number {
-  return Math.min(minSessionTimeoutMs, 2 * tickTimeMs);
-}
-
 /** Whether a connection has a session that only the leader can end, or asks for one. */
 export function dependsOnLeader({ phase, session }: ClientConnection): boolean {
   return phase !== ConnectionPhase.handshake && session?.isLocal !== true;
@@ -130,5 +112,3 @@ function expiredText(ageMs: number, closed: number): string {
     'Check the leader, and the network between the members'
   );
 }
-
-const servedShare = 2 / 3;

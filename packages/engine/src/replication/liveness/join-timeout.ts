@@ -85,12 +85,10 @@ export class JoinTimeout {
 
   /** The timeout from then on, ms. */
   get longestMs(): number {
-    const { ensemble, config, voters } = this.#member;
-    const { initLimitTicks, syncLimitTicks } = ensemble;
-    if (voters.isMixed) return initLimitTicks * config.tickTimeMs;
+    const { initLimitMs, syncLimitMs } = this.#member.timeouts;
+    if (this.#member.voters.isMixed) return initLimitMs;
     if (this.#givenUp.has(this.#attempt.leader)) return 0;
-    const isSlow = this.#outage.failures.long >= 2;
-    return (isSlow ? initLimitTicks : Math.min(initLimitTicks, syncLimitTicks)) * config.tickTimeMs;
+    return this.#outage.failures.long >= 2 ? initLimitMs : Math.min(initLimitMs, syncLimitMs);
   }
 
   /**
@@ -144,14 +142,11 @@ export class JoinTimeout {
 
   /** Records that the attempt has failed after `elapsedMs`. */
   onAttemptFailed(elapsedMs: number): void {
-    const { ensemble, config } = this.#member;
     const { failures } = this.#outage;
     assert(this.#attempt.leader !== -1, 'an attempt fails after its election');
     failures.all++;
     if (this.#isLeading) failures.asLeader++;
-    // The members begin an attempt at slightly different times, and the first timeout ends it for
-    // all.
-    if (elapsedMs >= 0.9 * ensemble.syncLimitTicks * config.tickTimeMs) failures.long++;
+    if (elapsedMs >= this.#member.timeouts.slowAttemptMs) failures.long++;
   }
 
   /**

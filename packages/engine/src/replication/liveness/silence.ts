@@ -1,4 +1,4 @@
-import type { Clock, TimerListener } from './ports.ts';
+import type { Clock, TimerListener } from '../../base/ports.ts';
 
 /** The party that waits to hear something. */
 export interface SilenceWatcher {

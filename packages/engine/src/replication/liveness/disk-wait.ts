@@ -7,10 +7,13 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { StuckDisk } from '../../base/role-end-reason.ts';
-import type { MemberContext } from '../state/member-context.ts';
+import type { JoinTimeout } from './join-timeout.ts';
+import type { MemberServices } from './member-services.ts';
+
+type DiskContext = MemberServices & { readonly joinTimeout: JoinTimeout };
 
 export class DiskWait implements TimerListener {
-  readonly #context: MemberContext;
+  readonly #context: DiskContext;
   readonly #onOverdue: (reason: StuckDisk) => void;
   /** When the present step began; null once a quorum has finished it. */
   #beganMs: number | null = null;
@@ -22,7 +25,7 @@ export class DiskWait implements TimerListener {
   #sinceMs: number | null = null;
   #timer = 0;
 
-  constructor(context: MemberContext, onOverdue: (reason: StuckDisk) => void) {
+  constructor(context: DiskContext, onOverdue: (reason: StuckDisk) => void) {
     this.#context = context;
     this.#onOverdue = onOverdue;
   }
