@@ -541,6 +541,9 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   heldHandshakeBytesMax: 1024,
 };
 
+/** Number of its own pauses that a member leaves out of its timeouts. Older ones count. */
+export const rememberedPausesMax = 64;
+
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 

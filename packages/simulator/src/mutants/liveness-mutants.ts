@@ -197,7 +197,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a client of a follower is disconnected before a long burst costs it its lock',
     },
     file: 'engine/replication/learner/progress-reports.js',
-    find: 'this.#behindHalfTicks ?? 0',
+    find: 'runningClock.ageMs(this.#behindMs)',
     replace: '0',
   },
   {

@@ -47,7 +47,7 @@ export class LeaderWatch implements SilenceWatcher {
     this.#context = context;
     this.#master = master;
     this.#leader = leader;
-    this.silence = new Silence(context.clock, context.config.tickTimeMs / 2, this);
+    this.silence = new Silence(context, this);
   }
 
   /**
@@ -123,7 +123,7 @@ export class LeaderWatch implements SilenceWatcher {
    */
   onVoterAhead(sid: number): void {
     this.#context.joinTimeout.miss(sid);
-    this.silence.check();
+    this.#context.runningClock.checkSoon();
   }
 
   onDisconnected(link: LearnerHandler): void {

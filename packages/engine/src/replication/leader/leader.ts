@@ -223,7 +223,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   /** Handles the vote of a voter, after `JoinTimeout` has. */
   onVote(sid: number, vote: Notification): void {
-    if (!this.isEstablished) this.#watch.silence.check();
+    if (!this.isEstablished) this.#context.runningClock.checkSoon();
     this.#handover?.onVote(sid, vote);
   }
 
@@ -529,7 +529,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     assert(this.isEstablished, 'only a leader that has served has something to finish');
     assert(this.#isActive || handover === this.#handover, 'a leader hands over once');
     this.#state = { kind: 'finishing', handover, onFinished };
-    this.#watch.silence.stop();
+    this.#context.runningClock.stop();
     if (!this.#mustWait()) return onFinished();
     this.#stopServing();
     // A successor may have been named.
@@ -543,7 +543,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#state = { kind: 'ended' };
     clock.cancelTimer(this.#timer);
     duties.stop();
-    this.#watch.silence.stop();
+    this.#context.runningClock.stop();
     this.#followers.close();
     this.#leases.close();
     this.#diskWait.end();

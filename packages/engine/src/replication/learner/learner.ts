@@ -138,7 +138,7 @@ export class Learner
       this,
     );
     const port = master === null ? null : context.ensemble.observerMasterPort;
-    this.#silence = new Silence(context.clock, context.config.tickTimeMs / 2, this);
+    this.#silence = new Silence(context, this);
     this.#connector = new LeaderConnector(context, master ?? leader, port, this);
   }
 
@@ -240,7 +240,7 @@ export class Learner
 
   /** Handles the vote of a voter, after `JoinTimeout` has. */
   onVote(): void {
-    if (this.#phase !== 'serving') this.#silence.check();
+    if (this.#phase !== 'serving') this.#context.runningClock.checkSoon();
   }
 
   /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
@@ -581,7 +581,7 @@ export class Learner
     assert((this.#stream === 0) === (this.#phase === 'dialling'), 'only dialling has no stream');
     this.#phase = 'ended';
     clock.cancelTimer(this.#timer);
-    this.#silence.stop();
+    this.#context.runningClock.stop();
     this.#connector.close();
     this.#takeover.close();
     this.observerMaster?.close();

@@ -14,22 +14,23 @@ import { dependsOnLeader } from '../liveness/session-lease.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { ForwardedWrites } from './forwarded-writes.ts';
 
-/** Times are counted in half ticks, so that a pause of this process is no delay. */
 export class ProgressReports {
   /** Whether the leader understands reports. */
   isAllowed = false;
   readonly #context: MemberContext;
   readonly #route: ForwardedWrites;
   #hasProgressed = false;
-  /** Half ticks that have ended since the last PING. */
-  #unpingedHalfTicks = 0;
-  /** The delay of the pending sync, at first from the last PING; null when none is pending. */
-  #behindHalfTicks: number | null = null;
+  /** Whether a PING has arrived since the last report was due. */
+  #isPinged = true;
+  #pingedMs: number;
+  /** Since when a sync is pending, at first from the last PING; null when none is. */
+  #behindMs: number | null = null;
   #isFarBehind = false;
 
   constructor(context: MemberContext, route: ForwardedWrites) {
     this.#context = context;
     this.#route = route;
+    this.#pingedMs = context.clock.monotonicMs();
   }
 
   /** Whether a sync has waited for `syncLimit`, and none has been answered in time since. */
@@ -43,26 +44,26 @@ export class ProgressReports {
   }
 
   onPing(): void {
-    this.#unpingedHalfTicks = 0;
+    this.#isPinged = true;
+    this.#pingedMs = this.#context.clock.monotonicMs();
   }
 
   /** Reports progress that no answer or ACK shows. A member whose disk hangs reports nothing. */
   onHalfTick(isServing: boolean, isCatchingUp: boolean): void {
-    const { storage, config, ensemble } = this.#context;
+    const { storage, timeouts } = this.#context;
     // A small file takes several syncs, and shows no progress in between.
     const { isBusy, busyMs } = storage.files;
-    if (isBusy && busyMs < ensemble.syncLimitTicks * config.tickTimeMs) this.onProgress();
-    const isDiskWorking = (storage.log?.busyMs ?? 0) <= config.tickTimeMs / 2;
-    const isShown = isServing && this.#unpingedHalfTicks === 0 && !isCatchingUp;
+    if (isBusy && busyMs < timeouts.syncLimitMs) this.onProgress();
+    const isDiskWorking = (storage.log?.busyMs ?? 0) <= timeouts.pingMs;
+    const isShown = isServing && this.#isPinged && !isCatchingUp;
     const isDue = this.isAllowed && this.#hasProgressed && !isShown && isDiskWorking;
     this.#hasProgressed = false;
     // The first PING follows UPTODATE.
-    if (isServing) this.#unpingedHalfTicks++;
-    if (this.#behindHalfTicks !== null) this.#behindHalfTicks++;
-    assert(isServing || this.#behindHalfTicks === null, 'only a learner with clients sends a sync');
+    if (isServing) this.#isPinged = false;
+    else this.onPing();
+    assert(isServing || this.#behindMs === null, 'only a learner with clients sends a sync');
     if (isDue) this.#route.reportProgress();
-    if (isDue && isServing && this.#behindHalfTicks === null)
-      this.#sendSync(this.#unpingedHalfTicks);
+    if (isDue && isServing && this.#behindMs === null) this.#sendSync(this.#pingedMs);
     if (this.#isSyncLate && !this.#isFarBehind) {
       this.#isFarBehind = true;
       this.#context.notice('far behind', null, farBehindText);
@@ -72,15 +73,16 @@ export class ProgressReports {
   }
 
   get #isSyncLate(): boolean {
-    return (this.#behindHalfTicks ?? 0) > 2 * this.#context.ensemble.syncLimitTicks;
+    const { runningClock, timeouts } = this.#context;
+    return this.#behindMs !== null && runningClock.ageMs(this.#behindMs) > timeouts.syncLimitMs;
   }
 
-  #sendSync(behindHalfTicks: number): void {
-    this.#behindHalfTicks = behindHalfTicks;
+  #sendSync(behindMs: number): void {
+    this.#behindMs = behindMs;
     this.#route.sync(() => {
-      assert(this.#behindHalfTicks !== null, 'one sync measures the delay');
-      if (this.#isSyncLate) return this.#sendSync(0);
-      this.#behindHalfTicks = null;
+      assert(this.#behindMs !== null, 'one sync measures the delay');
+      if (this.#isSyncLate) return this.#sendSync(this.#context.clock.monotonicMs());
+      this.#behindMs = null;
       this.#isFarBehind = false;
     });
   }

@@ -7,6 +7,7 @@ import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { ClientIntake } from '../../requests/client-intake.ts';
 import type { HeardVoters } from '../trust/heard-voters.ts';
 import type { Trust } from '../trust/trust.ts';
+import type { RunningClock } from './running-clock.ts';
 import type { Timeouts } from './timeouts.ts';
 
 /** The timers of `Member`, by their tokens. */
@@ -20,6 +21,7 @@ export interface MemberServices {
   readonly limits: Required<EnsembleLimits>;
   readonly timeouts: Timeouts;
   readonly clock: Clock;
+  readonly runningClock: RunningClock;
   readonly intake: ClientIntake;
   readonly storage: ReplicaStorage;
   readonly view: QuorumView;

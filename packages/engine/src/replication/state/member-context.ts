@@ -41,6 +41,7 @@ import {
   type MemberTimer,
   memberTimers,
 } from '../liveness/member-services.ts';
+import { RunningClock } from '../liveness/running-clock.ts';
 import { SessionLease } from '../liveness/session-lease.ts';
 import { type Timeouts, timeoutsOf } from '../liveness/timeouts.ts';
 import { HeardVoters } from '../trust/heard-voters.ts';
@@ -68,6 +69,7 @@ export class MemberContext implements MemberServices {
   readonly limits: Required<EnsembleLimits>;
   readonly timeouts: Timeouts;
   readonly clock: Clock;
+  readonly runningClock: RunningClock;
   readonly peers: PeerNetwork;
   readonly disk: Disk;
   readonly random: Random;
@@ -100,6 +102,7 @@ export class MemberContext implements MemberServices {
     this.limits = { ...defaultEnsembleLimits, ...ensemble.limits };
     this.timeouts = timeoutsOf(this.config, ensemble, this.limits);
     this.clock = ports.clock;
+    this.runningClock = new RunningClock(ports.clock, this.timeouts.roundMs);
     this.peers = ports.peers;
     this.disk = ports.disk;
     this.random = ports.random;

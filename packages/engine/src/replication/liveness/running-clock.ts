@@ -1,0 +1,70 @@
+/**
+ * Measures times without the pauses of this process. It reads nothing during a pause, so a silence
+ * in it says nothing about a peer. Leases use real time instead, because other members run on.
+ *
+ * The clock also has the one timer that checks the deadlines of a role, at least once in a step.
+ * A pause is the time by which that timer is more than a step late. Shorter delays count, or a
+ * process that is always a little late would never reach a deadline.
+ */
+import { assert } from '@meerkat/protocol';
+import { rememberedPausesMax } from '../../base/limits.ts';
+import type { Clock, TimerListener } from '../../base/ports.ts';
+
+export class RunningClock implements TimerListener {
+  readonly #clock: Clock;
+  readonly #stepMs: number;
+  readonly #pauses: { readonly startMs: number; readonly endMs: number }[] = [];
+  #check: (() => number) | null = null;
+  #dueMs = Number.POSITIVE_INFINITY;
+  #timer = 0;
+
+  constructor(clock: Clock, stepMs: number) {
+    this.#clock = clock;
+    this.#stepMs = stepMs;
+  }
+
+  /** Returns for how long this process has run since a monotonic time, ms. */
+  ageMs(sinceMs: number): number {
+    let ageMs = Math.min(this.#clock.monotonicMs(), this.#dueMs + this.#stepMs) - sinceMs;
+    for (const { startMs, endMs } of this.#pauses) {
+      if (endMs > sinceMs) ageMs -= endMs - Math.max(startMs, sinceMs);
+    }
+    return Math.max(0, ageMs);
+  }
+
+  /** @param check acts on the deadlines that have passed, and returns the time until the next */
+  watch(check: () => number): void {
+    assert(this.#check === null, 'one role runs at a time');
+    this.#check = check;
+    this.#checkAfter(0);
+  }
+
+  /** Checks in the next turn, because a deadline may have come closer. */
+  checkSoon(): void {
+    if (this.#check !== null && this.#dueMs > this.#clock.monotonicMs()) this.#checkAfter(0);
+  }
+
+  stop(): void {
+    this.#clock.cancelTimer(this.#timer);
+    this.#check = null;
+    this.#dueMs = Number.POSITIVE_INFINITY;
+  }
+
+  onTimer(): void {
+    const check = this.#check;
+    assert(check !== null, 'the timer ends with the role');
+    const [startMs, endMs] = [this.#dueMs + this.#stepMs, this.#clock.monotonicMs()];
+    if (endMs > startMs) this.#pauses.push({ startMs, endMs });
+    if (this.#pauses.length > rememberedPausesMax) this.#pauses.shift();
+    this.#dueMs = endMs;
+    const leftMs = check();
+    if (this.#check === check) this.#checkAfter(Math.min(this.#stepMs, Math.ceil(leftMs)));
+  }
+
+  #checkAfter(delayMs: number): void {
+    assert(delayMs >= 0, 'a role acts on a deadline that has passed', delayMs);
+    this.#clock.cancelTimer(this.#timer);
+    this.#dueMs = this.#clock.monotonicMs() + delayMs;
+    this.#timer = this.#clock.startTimer(delayMs, this, 0);
+  }
+}
