@@ -544,6 +544,9 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
 /** Number of its own pauses that a member leaves out of its timeouts. Older ones count. */
 export const rememberedPausesMax = 64;
 
+/** The precision with which a leader remembers when it has sent a packet, ms. */
+export const timelineStepMs = 50;
+
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 

@@ -69,3 +69,24 @@ test('a leader that stops hands over to the follower with the highest priority',
     assert.equal(cluster.leader.id, id);
   }
 });
+
+const delays = {
+  'a slow disk': (cluster: ScriptedCluster) => (cluster.member(1).syncMs = 1200),
+  'a slow link from its leader': ({ fabric }: ScriptedCluster) =>
+    fabric.setSlow('host3', 'host1', 700),
+  'a slow link to its leader': ({ fabric }: ScriptedCluster) =>
+    fabric.setSlow('host1', 'host3', 3000),
+};
+
+for (const [name, delay] of Object.entries(delays)) {
+  test(`a leader keeps its role beside a preferred member with ${name}`, () => {
+    const cluster = started(1, 0, 0);
+    const client = cluster.open(cluster.member(2));
+    delay(cluster);
+    for (let i = 0; i < 100; i++) {
+      assert.equal(client.call(...create(`/${i}`)).err, 0);
+      cluster.advance(400);
+    }
+    assert.equal(cluster.leader.epoch, 1);
+  });
+}

@@ -76,9 +76,9 @@ export const endlessMutants: readonly Mutant[] = [
     name: 'idle-follower-is-late',
     fault: 'a leader drops a follower that has acknowledged everything, as if it answered nothing',
     detectedBy: { violation: 'no role or connection is lost without faults' },
-    file: 'engine/replication/learner-master/learner-deadlines.js',
-    find: 'if (link.ackedZxid >= times.paceZxid || times.paceZxid <= link.ackFromZxid) {',
-    replace: 'if (link.ackedZxid > times.paceZxid) {',
+    file: 'engine/replication/liveness/deadlines.js',
+    find: 'learnerMs - learner.stalledMs',
+    replace: 'Infinity',
   },
   {
     name: 'committed-counts-as-outstanding',

@@ -1,6 +1,7 @@
 import type { Zxid } from '@meerkat/protocol';
 import { WaitingTime } from '../../base/waiting-time.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import { Timeline } from '../liveness/timeline.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
 /**
@@ -12,23 +13,38 @@ export class AcknowledgementTimes {
   readonly quorum: WaitingTime = new WaitingTime();
   /** From a proposal until it is durable in the leader's own log. */
   readonly own: WaitingTime = new WaitingTime();
+  readonly #context: MemberContext;
+  readonly #proposals: Timeline;
+  readonly #pings: Timeline;
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+    this.#proposals = new Timeline(2 * context.timeouts.learnerMs);
+    this.#pings = new Timeline(2 * context.timeouts.learnerMs);
+  }
 
   /**
    * Updates these times and those of the learners. Call it at the end of each turn.
    *
    * @param epochZxid the first zxid of the epoch
    */
-  update(context: MemberContext, links: readonly LearnerHandler[], epochZxid: Zxid): void {
-    const { clock, recent, durableZxid } = context;
+  update(links: readonly LearnerHandler[], epochZxid: Zxid): void {
+    const { clock, recent, durableZxid, limits } = this.#context;
     const nowMs = clock.monotonicMs();
     const newest = Math.max(recent.newestZxid, epochZxid);
     this.quorum.update(newest, newest - recent.outstandingCount, nowMs);
     this.own.update(newest, Math.max(durableZxid, epochZxid), nowMs);
+    this.#proposals.record(newest, nowMs);
     for (const link of links) {
       if (link.stage !== LearnerStage.serving) continue;
       link.pingTime.update(link.askedRound, link.answeredRound, nowMs);
       if (link.type !== 'participant') continue;
-      link.ackTime.update(newest, Math.max(link.ackedZxid, link.ackFromZxid), nowMs);
+      link.ackTime.update(newest, link.owedAfterZxid, nowMs);
+      this.#pings.record(link.askedRound, nowMs);
+      const { contact } = link;
+      if (nowMs - contact.unansweredMs >= limits.handoverMsMax) contact.behindMs = nowMs;
+      contact.unackedMs = this.#proposals.passedMs(link.owedAfterZxid);
+      contact.unansweredMs = Math.min(contact.unackedMs, this.#pings.passedMs(link.answeredRound));
     }
   }
 }

@@ -5,7 +5,7 @@
  */
 import { assert, formatZxid, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
-import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
@@ -62,9 +62,8 @@ export class FollowerWait implements TimerListener {
   }
 
   #isBehind(link: LearnerHandler, zxid: Zxid): boolean {
-    const isFollowing = link.stage === LearnerStage.serving && link.type === 'participant';
     // A follower answers PINGs while its disk is busy, so a silent one is probably gone.
-    if (!isFollowing || !this.#master.deadlines.wasHeard(link)) return false;
+    if (!link.isFollowing || !this.#master.isActive(link)) return false;
     return link.ackedZxid < zxid && link.syncedZxid < zxid;
   }
 }

@@ -11,7 +11,6 @@ import { isVoter } from '../../quorum/quorum-config.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import { lagMs } from './leader-watch.ts';
 
 /** Why a member cannot hand its leadership over. */
 export type HandoverRefusal =
@@ -80,7 +79,7 @@ export class Handover implements TimerListener {
     }
     if (this.refusal !== null) return false;
     const ready = this.#candidates().find(
-      (link) => link.answeredRound === link.askedRound && !owesAck(link, recent.newestZxid),
+      (link) => link.answeredRound === link.askedRound && link.owedAfterZxid >= recent.newestZxid,
     );
     if (ready !== undefined) this.#announce(ready.sid);
     return true;
@@ -102,10 +101,7 @@ export class Handover implements TimerListener {
   }
 
   #followers(): LearnerHandler[] {
-    const all = this.#learners.all();
-    return all.filter(
-      ({ stage, type }) => stage === LearnerStage.serving && type === 'participant',
-    );
+    return this.#learners.all().filter(({ isFollowing }) => isFollowing);
   }
 
   /**
@@ -113,14 +109,13 @@ export class Handover implements TimerListener {
    * rules out those with a lower priority.
    */
   #candidates(): LearnerHandler[] {
-    const { view, clock } = this.#context;
+    const { view, clock, limits } = this.#context;
     const all = this.#followers().filter(
       ({ sid }) => (this.#wanted ?? sid) === sid && view.current.weightOf(sid) > 0,
     );
     const priorityOf = ({ addition }: LearnerHandler): number => addition?.priority ?? 0;
-    const prompt = all.filter(
-      (link) => lagMs(link, clock.monotonicMs()) < this.#context.limits.handoverMsMax / 2,
-    );
+    const lateMs = clock.monotonicMs() - limits.handoverMsMax / 2;
+    const prompt = all.filter(({ contact }) => contact.unansweredMs > lateMs);
     const highest = Math.max(0, ...prompt.map(priorityOf));
     return all.filter((link) => priorityOf(link) >= highest);
   }
@@ -133,14 +128,6 @@ export class Handover implements TimerListener {
       link.sendAway(successor);
     }
   }
-}
-
-/**
- * Whether a follower still has to acknowledge a transaction up to `zxid`. It sends no ACK for
- * transactions that the leader committed before the follower began to serve.
- */
-function owesAck({ ackedZxid, syncedZxid, ackFromZxid }: LearnerHandler, zxid: number): boolean {
-  return Math.max(ackedZxid, syncedZxid, ackFromZxid) < zxid;
 }
 
 function takesHandover({ addition }: LearnerHandler): boolean {

@@ -5,7 +5,6 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { Silence, type SilenceWatcher } from '../liveness/silence.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import type { HealthyFollower } from '../state/preference.ts';
 
 /** The leader that is watched. */
 export interface WatchedLeader {
@@ -32,8 +31,6 @@ export class LeaderWatch implements SilenceWatcher {
   readonly #committedBytes: number[] = [];
   /** Half ticks in a row with a backlog. One alone can follow a pause of this process. */
   #lateHalfTicks = 0;
-  /** By follower: the monotonic time since which it has kept up, ms. */
-  readonly #healthySinceMs = new WeakMap<LearnerHandler, number>();
   /** By voter: when its link last ended, and when it last did after a silence, ms. */
   readonly #left = new Map<number, { readonly ms: number; readonly droppedMs: number }>();
 
@@ -64,7 +61,7 @@ export class LeaderWatch implements SilenceWatcher {
     const { isBusy, busyMs } = storage.files;
     const isStoring = !isServing && isBusy && busyMs < ensemble.initLimitTicks * config.tickTimeMs;
     const voters = links.map((link) => {
-      return { sid: link.sid, aliveMs: isStoring ? nowMs : this.#master.aliveMs(link, nowMs) };
+      return { sid: link.sid, aliveMs: isStoring ? nowMs : link.contact.workedMs };
     });
     voters.push({ sid: ensemble.myId, aliveMs: nowMs - (isStoring ? 0 : storage.busyMs) });
     const heard = new Set<number>();
@@ -129,7 +126,7 @@ export class LeaderWatch implements SilenceWatcher {
   onDisconnected(link: LearnerHandler): void {
     const { clock, config, view } = this.#context;
     const nowMs = clock.monotonicMs();
-    const silentMs = nowMs - this.#master.deadlines.aliveMs(link, nowMs);
+    const silentMs = nowMs - link.contact.workedMs;
     const wasSilent = silentMs >= this.limitMs() - config.tickTimeMs / 2;
     const droppedMs = wasSilent ? nowMs : this.#droppedMs(link.sid);
     if (view.isVoter(link.sid)) this.#left.set(link.sid, { ms: nowMs, droppedMs });
@@ -161,7 +158,7 @@ export class LeaderWatch implements SilenceWatcher {
       if (this.#leader.handOver(null, stuckDisk) !== null) this.#leader.finishThenEnd(stuckDisk);
       return;
     }
-    const follower = this.#preferredFollower();
+    const follower = preference.choose(this.#master.learners.all(), clock.monotonicMs());
     if (follower === null) return;
     const refusal = this.#leader.handOver(follower, { code: 'followerPreferred', follower });
     if (refusal === null) preference.onHandover(follower, clock.monotonicMs());
@@ -191,25 +188,4 @@ export class LeaderWatch implements SilenceWatcher {
     const connected = this.#master.learners.all().map(({ sid }) => sid);
     return trust.canDoWithoutSelf([...connected, ...left.map(([sid]) => sid)]);
   }
-
-  /** Returns the follower that should lead instead; null for none. */
-  #preferredFollower(): number | null {
-    const { clock, config, preference } = this.#context;
-    const nowMs = clock.monotonicMs();
-    const followers: HealthyFollower[] = [];
-    for (const link of this.#master.learners.all()) {
-      const isFollowing = link.stage === LearnerStage.serving && link.type === 'participant';
-      const keepsUp = isFollowing && lagMs(link, nowMs) <= config.tickTimeMs;
-      const sinceMs = (keepsUp ? this.#healthySinceMs.get(link) : undefined) ?? nowMs;
-      this.#healthySinceMs.set(link, sinceMs);
-      const priority = link.addition?.priority ?? 0;
-      followers.push({ sid: link.sid, priority, healthyMs: nowMs - sinceMs });
-    }
-    return preference.choose(followers, nowMs);
-  }
-}
-
-/** Returns the time for which a follower has owed an answer or an acknowledgement, ms. */
-export function lagMs({ pingTime, ackTime }: LearnerHandler, nowMs: number): number {
-  return Math.max(pingTime.stuckMs(nowMs), ackTime.stuckMs(nowMs));
 }

@@ -22,7 +22,6 @@ import { assert, asZxid, JuteWriter, makeZxid, type Zxid } from '@meerkat/protoc
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
 import type { Candidate, Notification } from '../../election/index.ts';
-import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
@@ -54,14 +53,13 @@ type LeaderState =
     };
 
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, WatchedLeader {
-  readonly ackTimes: AcknowledgementTimes = new AcknowledgementTimes();
+  readonly ackTimes: AcknowledgementTimes;
   readonly #context: MemberContext;
   readonly #events: RoleEvents;
   readonly #isDesignated: boolean;
   readonly #agreement: EpochAgreement;
   readonly #master: LearnerMaster;
   readonly #learners: LearnerHandlers;
-  readonly #deadlines: LearnerDeadlines;
   readonly #broadcast: LeaderBroadcast;
   readonly #leases: LeaseGrants;
   readonly #history: LeaderHistory;
@@ -78,6 +76,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #electedMs: number;
   #state: LeaderState = { kind: 'epoch' };
   #timer = 0;
+  #halfTicks = 0;
   #servingSinceMs = 0;
 
   /**
@@ -96,10 +95,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       toObservers: new JuteWriter(1024),
       unsentBytesMax: ensemble.limits.learnerBytesMax,
       catchUpBytesMax: context.limits.catchUpBytesMax,
-      initLimitTicks: ensemble.initLimitTicks,
     });
     this.#learners = this.#master.learners;
-    this.#deadlines = this.#master.deadlines;
+    this.ackTimes = new AcknowledgementTimes(context);
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
@@ -203,7 +201,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#isActive) this.#history.followView();
     if (this.#followers.isRunning) this.#broadcast.commitAgreed();
     this.#broadcast.flush();
-    if (this.#isActive) this.ackTimes.update(this.#context, this.learners, this.epochZxid);
+    if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
     this.#resignIfReplaced();
@@ -371,8 +369,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#state.kind === 'ended') return;
     const { clock, config } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
-    const isWholeTick = this.#deadlines.onHalfTick();
-    this.#master.disconnectOverdue(this.#context.recent.newestZxid);
+    const isWholeTick = ++this.#halfTicks % 2 === 0;
+    this.#master.disconnectOverdue();
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
     if (this.isEstablished) {
       // A leader that is finishing serves nothing, and may have sent its followers away.
@@ -386,7 +384,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // Learners that have the history wait for the others, and must hear something meanwhile. An
       // answer to a PING could be counted for a later round.
       this.#master.announceHistory();
-    } else if (this.#deadlines.tick >= this.#context.ensemble.initLimitTicks) {
+    } else if (this.#halfTicks / 2 >= this.#context.ensemble.initLimitTicks) {
       return this.onQuorumSilent();
     }
     this.#context.endTurn();
@@ -592,7 +590,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       return this.onBroken(link, reason);
     }
     this.#broadcast.startServing(link);
-    this.#deadlines.beginPace(link);
+    link.contact.onProgress(this.#context.clock.monotonicMs());
+    link.contact.behindMs = link.contact.progressMs;
   }
 }
 

@@ -10,7 +10,7 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import type { SessionReporter } from '../../sessions/session.ts';
-import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
+import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { LeaseReport } from '../wire/lease-stream.ts';
@@ -120,11 +120,11 @@ export class LeaseGrants implements TimerListener {
     const { ensemble, view } = this.#context;
     const answered = new Map([[ensemble.myId, this.#roundMs]]);
     for (const link of this.#master.learners.all()) {
-      if (link.type !== 'participant' || link.stage !== LearnerStage.serving) continue;
+      if (!link.isFollowing) continue;
       // The PINGs of a voter without a lease wait behind a burst, so any of its bytes have to do.
       const roundMs = link.addition?.capabilities.renewsLease
         ? (this.#reporters.get(link)?.get(0)?.roundMs ?? -1)
-        : Math.min(this.#master.deadlines.heardMs(link), this.#roundMs);
+        : Math.min(link.contact.heardMs, this.#roundMs);
       answered.set(link.sid, roundMs);
     }
     return agreedRound(answered, view);

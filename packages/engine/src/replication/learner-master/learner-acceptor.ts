@@ -20,8 +20,6 @@ export interface AcceptedLearners extends PeerStreamEvents {
   readonly learners: LearnerHandlers;
   readonly leases: { readonly awaitedCount: number };
   readonly isClosed: boolean;
-  /** A learner has connected, and has not said which server it is. */
-  accept(stream: PeerStreamId, from: NetworkAddress): void;
   disconnect(learner: LearnerHandler, reason: string): void;
   /** None of this member's addresses can be listened on. */
   onListenFailed(failure: ListenFailure): void;
@@ -117,7 +115,7 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
       const text = `refused a connection from ${from.host}: there are ${learners.count} learners`;
       if (!this.#master.isClosed) this.#context.notice('learner refused', null, text);
       this.#context.peers.destroy(stream);
-    } else this.#master.accept(stream, from);
+    } else learners.add(stream, from);
     return this.#master;
   }
 }

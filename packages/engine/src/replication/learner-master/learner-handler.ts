@@ -3,6 +3,7 @@
  * stage and all that it has said about itself. Requests and acknowledgements are handled by the
  * role (`LearnerHandlerEvents`).
  */
+
 import {
   assert,
   asZxid,
@@ -15,6 +16,7 @@ import type { Clock, NetworkAddress, PeerNetwork, PeerStreamId } from '../../bas
 import { WaitingTime } from '../../base/waiting-time.ts';
 import type { LearnerType } from '../../quorum/member.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
+import { LearnerContact } from '../liveness/learner-contact.ts';
 import type { LearnerAddition } from '../wire/additions.ts';
 import { writeHandover } from '../wire/broadcast-packets.ts';
 import { isWholeRequest } from '../wire/forwarded-request.ts';
@@ -113,6 +115,7 @@ export interface LearnerBuffers {
 export class LearnerHandler implements PacketReceiver {
   readonly stream: PeerStreamId;
   readonly address: NetworkAddress;
+  readonly contact: LearnerContact;
   /** The times until it acknowledges proposals and answers PINGs, for monitoring. */
   readonly ackTime: WaitingTime = new WaitingTime();
   readonly pingTime: WaitingTime = new WaitingTime();
@@ -151,6 +154,7 @@ export class LearnerHandler implements PacketReceiver {
   ) {
     this.stream = stream;
     this.address = address;
+    this.contact = new LearnerContact(ports.clock.monotonicMs());
     this.traffic.establishedWallMs = ports.clock.wallMs();
     this.#peers = ports.peers;
     this.#events = events;
@@ -207,9 +211,9 @@ export class LearnerHandler implements PacketReceiver {
     return this.#syncedZxid;
   }
 
-  /** The last committed zxid when it began to serve. It acknowledges only later ones. */
-  get ackFromZxid(): Zxid {
-    return this.#ackFromZxid;
+  /** The zxid after which it owes ACKs. It sends none for commits before it began to serve. */
+  get owedAfterZxid(): number {
+    return Math.max(this.#ackedZxid, this.#syncedZxid, this.#ackFromZxid);
   }
 
   /** The last zxid that it has acknowledged. */
@@ -253,6 +257,11 @@ export class LearnerHandler implements PacketReceiver {
   /** Whether nothing is read from it, until `resume` or forever. */
   get isPaused(): boolean {
     return this.#isPaused || this.#isClosed;
+  }
+
+  /** Whether it serves as a follower, so that it acknowledges proposals. */
+  get isFollowing(): boolean {
+    return this.#stage === LearnerStage.serving && this.type === 'participant';
   }
 
   /** Whether it gets new proposals or commits. */

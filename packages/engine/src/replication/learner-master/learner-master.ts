@@ -8,12 +8,12 @@ import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/proto
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
+import { learnerDeadline } from '../liveness/deadlines.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { writePing } from '../wire/session-packets.ts';
 import { writeLeaderClaim } from '../wire/sync-packets.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
-import { LearnerDeadlines } from './learner-deadlines.ts';
 import {
   type LearnerBuffers,
   type LearnerHandler,
@@ -38,13 +38,10 @@ export interface LearnerMasterRole extends LearnerHandlerEvents {
 export interface LearnerMasterOptions extends LearnerBuffers {
   /** See `EnsembleLimits`. Default: 0. */
   readonly catchUpBytesMax?: number;
-  /** Ticks until a new learner has to have the history. */
-  readonly initLimitTicks: number;
 }
 
 export class LearnerMaster implements PeerStreamEvents {
   readonly learners: LearnerHandlers;
-  readonly deadlines: LearnerDeadlines;
   readonly sync: LearnerSync;
   readonly leases: LeaseStreams;
   readonly #context: MemberContext;
@@ -56,7 +53,6 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#context = context;
     this.#role = role;
     this.learners = new LearnerHandlers(context, role, options, options.catchUpBytesMax ?? 0);
-    this.deadlines = new LearnerDeadlines(context.clock, context.ensemble, options.initLimitTicks);
     this.#acceptor = new LearnerAcceptor(context, this);
     this.sync = new LearnerSync(context);
     this.leases = new LeaseStreams(context);
@@ -91,11 +87,6 @@ export class LearnerMaster implements PeerStreamEvents {
     for (const learner of this.learners.flush()) this.disconnect(learner, 'it reads too slowly');
   }
 
-  /** Creates the handler of a new connection. */
-  accept(stream: PeerStreamId, from: LearnerHandler['address']): void {
-    this.deadlines.extend(this.learners.add(stream, from));
-  }
-
   /** See `LearnerMasterRole`. */
   onListenFailed(failure: ListenFailure): void {
     this.#role.onListenFailed(failure);
@@ -107,16 +98,13 @@ export class LearnerMaster implements PeerStreamEvents {
     const learner = this.learners.get(stream);
     if (this.#isClosed) return;
     if (learner === undefined) return this.leases.receive(stream, bytes, start, end);
-    this.deadlines.onHeard(learner);
     this.#context.intake.beginCommit();
-    const { progressReports } = learner;
+    const { progressReports, contact, traffic } = learner;
+    const [{ packets }, nowMs] = [traffic, this.#context.clock.monotonicMs()];
     this.#context.attempt(() => learner.received(bytes, start, end));
     if (learner.leaseKey !== null) return this.#acceptLease(learner, learner.leaseKey);
-    if (learner.progressReports > progressReports) {
-      this.deadlines.extend(learner);
-      // It acknowledges nothing before it has worked through the packets in front of UPTODATE.
-      this.deadlines.beginPace(learner);
-    }
+    if (learner.stage >= LearnerStage.synced || traffic.packets > packets) contact.heardMs = nowMs;
+    if (learner.progressReports > progressReports) contact.onProgress(nowMs);
     this.#role.onPacketsHandled();
   }
 
@@ -133,7 +121,7 @@ export class LearnerMaster implements PeerStreamEvents {
     if (learner === undefined || this.#isClosed) return;
     // A long snapshot may take time, as long as the learner keeps reading.
     if (learner.isStreaming && learner.stage === LearnerStage.syncing)
-      this.deadlines.extend(learner);
+      learner.contact.onProgress(this.#context.clock.monotonicMs());
     learner.onDrained();
   }
 
@@ -143,12 +131,15 @@ export class LearnerMaster implements PeerStreamEvents {
     else if (!this.#isClosed) this.disconnect(learner, reason);
   }
 
-  /**
-   * The older connection of the same server, if something came from it within a tick; else null.
-   */
+  /** Whether a learner has sent something within a tick. */
+  isActive({ contact }: LearnerHandler): boolean {
+    return this.#context.runningClock.ageMs(contact.heardMs) <= this.#context.timeouts.tickMs;
+  }
+
+  /** The older connection of the same server, if that is active; else null. */
   activeRivalOf(learner: LearnerHandler): LearnerHandler | null {
     const older = this.learners.bySid(learner);
-    return older !== null && this.deadlines.wasHeard(older) ? older : null;
+    return older !== null && this.isActive(older) ? older : null;
   }
 
   /** Disconnects the older connection of the server that `learner` belongs to. */
@@ -184,7 +175,7 @@ export class LearnerMaster implements PeerStreamEvents {
       return this.disconnect(learner, 'too many observers are being synchronised');
     }
     learner.sendNewLeader(newLeaderZxid, configText, asZxid(this.#context.state.lastProcessedZxid));
-    this.deadlines.extend(learner);
+    learner.contact.heardMs = this.#context.clock.monotonicMs();
     const zxid = formatZxid(learner.peerLastZxid);
     this.#context.notice(
       'syncing',
@@ -198,12 +189,10 @@ export class LearnerMaster implements PeerStreamEvents {
    * it, or was not heard itself, for longer than the half tick between two PINGs (`ElectionHold`).
    */
   ping(learner: LearnerHandler, zxid: number): void {
-    const { hold, config } = this.#context;
-    const halfTickMs = config.tickTimeMs / 2;
-    const own = Math.floor(hold.unheardMs / halfTickMs);
-    const halfTicks = Math.max(own, this.deadlines.silentHalfTicks(learner));
-    const overdueMs = learner.claim === null ? 0 : Math.ceil((halfTicks - 1) * halfTickMs);
-    writePing(learner.outbox, zxid, overdueMs);
+    const { hold, runningClock, timeouts } = this.#context;
+    const unheardMs = Math.max(hold.unheardMs, runningClock.ageMs(learner.contact.heardMs));
+    const missed = learner.claim === null ? 0 : Math.round(unheardMs / timeouts.pingMs) - 1;
+    writePing(learner.outbox, zxid, Math.ceil(missed * timeouts.pingMs));
   }
 
   /** Tells the learners the identity of the history. */
@@ -231,7 +220,6 @@ export class LearnerMaster implements PeerStreamEvents {
   endSynchronising(learner: LearnerHandler): void {
     assert(!this.sync.isSearching(learner), 'a learner has the history after its search');
     this.sync.ended(learner);
-    this.deadlines.extend(learner);
     this.#context.notice('synced', learner.sid, `${learnerText(learner)} is in sync`);
     this.#compareSchemes(learner);
   }
@@ -250,23 +238,18 @@ export class LearnerMaster implements PeerStreamEvents {
     this.disconnect(learner, reason);
   }
 
-  /**
-   * Disconnects learners that were silent for too long, or leave proposals unanswered. Call it
-   * twice a tick.
-   *
-   * @param newestZxid the last transaction that was sent to learners
-   */
-  disconnectOverdue(newestZxid: Zxid): void {
+  /** Disconnects the learners whose deadline has passed. */
+  disconnectOverdue(): void {
+    const { clock, runningClock, timeouts } = this.#context;
     for (const learner of this.learners.all()) {
-      if (this.#isExcused(learner)) this.deadlines.extend(learner);
-      const reason = this.deadlines.overdueText(learner, newestZxid);
-      if (reason !== null) this.disconnect(learner, reason);
+      const { contact, stage } = learner;
+      if (this.#isExcused(learner)) contact.onProgress(clock.monotonicMs());
+      const hasHistory = stage >= LearnerStage.synced;
+      const silentMs = runningClock.ageMs(contact.heardMs);
+      const stalledMs = learner.isFollowing ? runningClock.ageMs(contact.workedMs) : 0;
+      const { leftMs, reason } = learnerDeadline({ hasHistory, silentMs, stalledMs }, timeouts);
+      if (leftMs <= 0) this.disconnect(learner, overdueTexts[reason]);
     }
-  }
-
-  /** See `LearnerDeadlines`. */
-  aliveMs(learner: LearnerHandler, nowMs: number): number {
-    return this.#isExcused(learner) ? nowMs : this.deadlines.aliveMs(learner, nowMs);
   }
 
   /** Whether a learner has nothing to say, is not read from, or stores what this member stores. */
@@ -293,3 +276,8 @@ function learnerText({ sid, type, address }: LearnerHandler): string {
   if (sid < 0) return `a learner from ${address.host}`;
   return `${type === 'observer' ? 'observer' : 'follower'} ${sid}`;
 }
+
+const overdueTexts = {
+  silent: 'it has sent nothing within its time limit',
+  stalled: 'it does not acknowledge proposals',
+};

@@ -7,7 +7,6 @@ import { assert, asZxid, counterOf, JuteWriter, makeZxid, type Zxid } from '@mee
 import type { TimerListener } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
-import type { LearnerDeadlines } from '../learner-master/learner-deadlines.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
@@ -29,9 +28,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   readonly #toObservers = new JuteWriter(16 * 1024);
   readonly #master: LearnerMaster;
   readonly #observers: LearnerHandlers;
-  readonly #deadlines: LearnerDeadlines;
-  /** Observers that are ahead of this follower, with the tick until which they wait for it. */
-  readonly #ahead = new Map<LearnerHandler, number>();
+  /** Observers that are ahead of this follower, and wait for it. */
+  readonly #ahead = new Set<LearnerHandler>();
   #timer = 0;
 
   /** @param epoch the epoch of the leader */
@@ -45,16 +43,12 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     this.#epoch = epoch;
     this.#forwardedWrites = route;
     this.#reports = reports;
-    const { observerMasterBytesMax, initLimitTicks, syncLimitTicks } = context.ensemble;
     this.#master = new LearnerMaster(context, this, {
       toFollowers: new JuteWriter(1),
       toObservers: this.#toObservers,
-      unsentBytesMax: observerMasterBytesMax,
-      // An observer that is ahead of this follower gets syncLimit more.
-      initLimitTicks: initLimitTicks + syncLimitTicks,
+      unsentBytesMax: context.ensemble.observerMasterBytesMax,
     });
     this.#observers = this.#master.learners;
-    this.#deadlines = this.#master.deadlines;
   }
 
   /** The first zxid of the epoch: NEWLEADER and its ACK carry it. */
@@ -78,11 +72,11 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    * @param renewal that of this member, which renews the observers' leases too; null for none
    */
   start(renewal: LeaseRenewal | null): void {
-    const { clock, config, epochs } = this.#context;
+    const { clock, timeouts, epochs } = this.#context;
     renewal?.relay(this.#master.leases);
     assert(epochs.currentEpoch === this.#epoch, 'a follower passes on its own epoch', this.#epoch);
     this.listen();
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
   }
 
   /** Listens on the member's present addresses. A server that was removed has none. */
@@ -125,7 +119,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     if (this.#observers.hasObservers) {
       writeInform(this.#toObservers, block, start, end, zxid, leader);
     }
-    for (const link of this.#ahead.keys()) {
+    for (const link of this.#ahead) {
       if (link.peerLastZxid <= zxid) this.#synchronise(link);
     }
   }
@@ -157,7 +151,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    * Sends the history, or first waits for the commits that the observer has from another master.
    */
   onEpochAccepted(link: LearnerHandler): void {
-    const { ensemble, state } = this.#context;
+    const { state } = this.#context;
     if (link.acceptedEpoch > this.#epoch) {
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.#epoch}`;
       return this.onBroken(link, text);
@@ -165,7 +159,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     const isAhead = link.peerLastZxid > state.lastProcessedZxid;
     // The first zxid of an epoch is no transaction that could be missing here.
     if (!isAhead || counterOf(link.peerLastZxid) === 0) this.#synchronise(link);
-    else this.#ahead.set(link, this.#deadlines.tick + ensemble.syncLimitTicks);
+    else this.#ahead.add(link);
   }
 
   onSynced(link: LearnerHandler): void {
@@ -203,15 +197,15 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    */
   onTimer(): void {
     assert(!this.#master.isClosed, 'the timer ends with the role');
-    const { clock, config, state } = this.#context;
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
-    this.#deadlines.onHalfTick();
-    for (const [link, untilTick] of this.#ahead) {
+    const { clock, runningClock, timeouts, state } = this.#context;
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
+    const waitMs = Math.min(timeouts.syncLimitMs, timeouts.initLimitMs);
+    for (const link of this.#ahead) {
       // The observer's transactions beyond this follower's were not committed, so they are
       // truncated.
-      if (this.#deadlines.tick > untilTick) this.#synchronise(link);
+      if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
-    this.#master.disconnectOverdue(this.newestZxid);
+    this.#master.disconnectOverdue();
     for (const link of this.#observers.all()) {
       if (this.#reports.isFarBehind) this.onBroken(link, farBehindText);
       else if (link.stage === LearnerStage.serving)

@@ -14,6 +14,7 @@ export interface Timeouts {
   readonly reportedSessionMs: number;
   readonly leasedSessionMs: number;
   readonly syncLimitMs: number;
+  readonly learnerMs: number;
   readonly slowAttemptMs: number;
   readonly initLimitMs: number;
 }
@@ -36,6 +37,7 @@ export function timeoutsOf(
     reportedSessionMs,
     leasedSessionMs,
     syncLimitMs,
+    learnerMs: syncLimitMs + pingMs,
     slowAttemptMs: 0.9 * syncLimitMs,
     initLimitMs: ensemble.initLimitTicks * tickMs,
   };

@@ -5,13 +5,13 @@
  * The follower has to have kept up for `preferredAfterMs`. A fault may show only while it leads, so
  * each handover to it within a day makes that time four times as long.
  */
+import type { LearnerContact } from '../liveness/learner-contact.ts';
 
-/** A follower that keeps up. */
-export interface HealthyFollower {
+interface Learner {
   readonly sid: number;
-  readonly priority: number;
-  /** For how long it has, ms. */
-  readonly healthyMs: number;
+  readonly isFollowing: boolean;
+  readonly addition: { readonly priority: number } | null;
+  readonly contact: LearnerContact;
 }
 
 export class Preference {
@@ -26,12 +26,14 @@ export class Preference {
   }
 
   /** Returns the follower that should lead instead of this member; null when there is none. */
-  choose(followers: readonly HealthyFollower[], nowMs: number): number | null {
-    const ready = followers.filter(({ sid, priority, healthyMs }) => {
-      const waitMs = this.#preferredAfterMs * 4 ** this.#recent(sid, nowMs).length;
-      return priority > this.#ownPriority && healthyMs >= waitMs;
+  choose(learners: readonly Learner[], nowMs: number): number | null {
+    const priorityOf = ({ addition }: Learner): number => addition?.priority ?? 0;
+    const ready = learners.filter((learner) => {
+      const waitMs = this.#preferredAfterMs * 4 ** this.#recent(learner.sid, nowMs).length;
+      const hasKeptUp = learner.isFollowing && nowMs - learner.contact.behindMs >= waitMs;
+      return hasKeptUp && priorityOf(learner) > this.#ownPriority;
     });
-    return ready.sort((a, b) => b.priority - a.priority)[0]?.sid ?? null;
+    return ready.sort((a, b) => priorityOf(b) - priorityOf(a))[0]?.sid ?? null;
   }
 
   onHandover(sid: number, nowMs: number): void {

@@ -1,0 +1,33 @@
+import { assert } from '@meerkat/protocol';
+import { timelineStepMs } from '../../base/limits.ts';
+
+/** Remembers when a growing number, such as the last zxid, has passed each value. */
+export class Timeline {
+  /** The number at the end of each step in which it has grown, the oldest first. */
+  readonly #steps: { readonly startMs: number; value: number }[] = [];
+  readonly #stepsMax: number;
+
+  /** @param spanMs the times of older values are given as at least this long ago */
+  constructor(spanMs: number) {
+    this.#stepsMax = spanMs / timelineStepMs + 2;
+  }
+
+  record(value: number, nowMs: number): void {
+    const last = this.#steps.at(-1);
+    assert(value >= (last?.value ?? 0), 'the number grows', value);
+    if (value === last?.value) return;
+    if (last !== undefined && nowMs - last.startMs < timelineStepMs) last.value = value;
+    else if (this.#steps.push({ startMs: nowMs, value }) > this.#stepsMax) this.#steps.shift();
+  }
+
+  /** Returns when the number has exceeded `value`, up to a step early; `Infinity` if it has not. */
+  passedMs(value: number): number {
+    let passedMs = Number.POSITIVE_INFINITY;
+    for (let at = this.#steps.length - 1; at >= 0; at--) {
+      const step = this.#steps[at];
+      if (step === undefined || step.value <= value) break;
+      passedMs = step.startMs;
+    }
+    return passedMs;
+  }
+}
