@@ -454,7 +454,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     voters.hearVote(sid, vote, list && quorumVerifierOf(list, null), state.kind === 'electing');
     hold.closeOverdue();
     joinTimeout.onVote(sid, vote, before);
-    this.running?.onVote(sid, vote);
+    this.context.runningClock.checkSoon();
+    this.leader?.onVote(sid, vote);
     if (state.kind === 'electing')
       backoff.onVote(vote, before, this.#elector.election.electionEpoch);
     assert(this.#state === state, 'the record of a vote changes no state');

@@ -54,8 +54,8 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'a leader on a slow link keeps a healthy quorum waiting',
     detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/leader/leader-watch.js',
-    find: 'if (this.#isTooSlow)',
-    replace: 'if (false)',
+    find: 'isReplaceable ? Math.min',
+    replace: 'false ? Math.min',
     isOfLiveness,
   },
   {
@@ -72,8 +72,8 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'a candidate with a slow disk keeps a healthy quorum waiting',
     detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/liveness/disk-wait.js',
-    find: 'this.#onOverdue({',
-    replace: 'void ({',
+    find: 'sinceMs === null ? Infinity',
+    replace: 'true ? Infinity',
     isOfLiveness,
   },
   {

@@ -1,191 +1,143 @@
-/** Watches whether a leader is still of use: its quorum, its own disk, and preferred followers. */
+/** Applies the deadlines of `liveness/` to a leader: to its learners, its quorum and its disk. */
 import { assert } from '@meerkat/protocol';
 import type { LeaderEndReason } from '../../base/role-end-reason.ts';
+import { PeerState } from '../../election/index.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import { Silence, type SilenceWatcher } from '../liveness/silence.ts';
+import { type Deadline, earliest, quorumDeadline } from '../liveness/deadlines.ts';
+import { DiskWait } from '../liveness/disk-wait.ts';
+import { Timeline } from '../liveness/timeline.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
 /** The leader that is watched. */
 export interface WatchedLeader {
-  /** Whether a quorum still has to accept its epoch. */
+  /** 0 until it is agreed on. */
+  readonly epoch: number;
+  /** Whether a quorum still has to accept that epoch. */
   readonly isDiscovering: boolean;
-  /** Monotonic time at which it began to serve, ms; 0 before. */
-  readonly servingSinceMs: number;
-  /** No quorum has shown a sign of life for too long. */
-  onQuorumSilent(): void;
-  /** Ends the role at once. */
-  onFailed(reason: LeaderEndReason): void;
-  /** Returns why it cannot; null when the handover has begun. */
-  handOver(successor: number | null, reason: LeaderEndReason): string | null;
-  finishThenEnd(reason: LeaderEndReason): void;
+  readonly isEstablished: boolean;
+  readonly committedBytes: number;
+  /** A deadline has passed. The role has to end, or to finish. */
+  onOverdue(reason: LeaderEndReason): void;
 }
 
-export class LeaderWatch implements SilenceWatcher {
-  readonly silence: Silence;
+export class LeaderWatch {
+  readonly diskWait: DiskWait;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
-  readonly #broadcast: { readonly committedBytes: number };
   readonly #leader: WatchedLeader;
-  /** The broadcast's count at each half tick of the last `syncLimit`, the oldest first. */
-  readonly #committedBytes: number[] = [];
-  /** Half ticks in a row with a backlog. One alone can follow a pause of this process. */
-  #lateHalfTicks = 0;
-  /** By voter: when its link last ended, and when it last did after a silence, ms. */
-  readonly #left = new Map<number, { readonly ms: number; readonly droppedMs: number }>();
+  readonly #commits: Timeline;
+  /** By voter: when its last link has ended. */
+  readonly #leftMs = new Map<number, number>();
+  /** Since when this leader waits for its quorum. */
+  #sinceMs = 0;
+  /** Since when too few followers are connected; null while enough are. */
+  #disconnectedMs: number | null = null;
 
-  constructor(
-    context: MemberContext,
-    master: LearnerMaster,
-    broadcast: { readonly committedBytes: number },
-    leader: WatchedLeader,
-  ) {
-    this.#broadcast = broadcast;
+  constructor(context: MemberContext, master: LearnerMaster, leader: WatchedLeader) {
     this.#context = context;
     this.#master = master;
     this.#leader = leader;
-    this.silence = new Silence(context, this);
+    this.#commits = new Timeline(context.timeouts.syncLimitMs);
+    this.diskWait = new DiskWait(context);
   }
 
-  /**
-   * See `SilenceWatcher`: the last time by which a quorum had answered, and logged what it had to.
-   */
-  heardMs(): number {
-    const { clock, ensemble, storage, view, config } = this.#context;
-    const nowMs = clock.monotonicMs();
-    const isServing = this.#leader.servingSinceMs > 0;
-    const links = this.#master.learners
-      .all()
-      .filter((link) => !isServing || this.#isBack(link, nowMs));
-    // Followers store each step of joining while their leader does. `DiskWait` limits that time.
-    const { isBusy, busyMs } = storage.files;
-    const isStoring = !isServing && isBusy && busyMs < ensemble.initLimitTicks * config.tickTimeMs;
-    const voters = links.map((link) => {
-      return { sid: link.sid, aliveMs: isStoring ? nowMs : link.contact.workedMs };
-    });
-    voters.push({ sid: ensemble.myId, aliveMs: nowMs - (isStoring ? 0 : storage.busyMs) });
-    const heard = new Set<number>();
-    for (const { sid, aliveMs } of voters.sort((a, b) => b.aliveMs - a.aliveMs)) {
-      heard.add(sid);
-      if (view.isQuorum(heard) && (isServing || this.#isEnough(heard))) return aliveMs;
-    }
-    return Number.NEGATIVE_INFINITY;
+  /** Gives the quorum its whole time for the next step towards serving. */
+  beginStep(): void {
+    this.#sinceMs = this.#context.clock.monotonicMs();
+    this.diskWait.beginStep();
   }
 
-  /**
-   * Whether a quorum is enough for the next step towards serving. It may not be after a loss of
-   * data, or by an earlier list. Its leader would then keep the others from electing.
-   */
-  #isEnough(sids: ReadonlySet<number>): boolean {
-    const { trust } = this.#context;
-    return this.#leader.isDiscovering ? trust.admit(sids) !== 'refused' : trust.isListKnown(sids);
+  /** See `RunningClock.watch`. */
+  check(): number {
+    this.#master.disconnectOverdue();
+    const { leftMs, reason } = this.#leader.isEstablished
+      ? earliest(this.#servingDeadline(), this.#context.diskDeadline)
+      : earliest(this.#joiningDeadline(), this.diskWait.deadline);
+    if (leftMs <= 0) this.#leader.onOverdue(reason);
+    return leftMs;
   }
 
-  /** See `SilenceWatcher`. A learner that stores the history reports only twice per tick. */
-  limitMs(): number {
-    const { joinTimeout, ensemble, config } = this.#context;
-    if (this.#leader.servingSinceMs > 0) return ensemble.syncLimitTicks * config.tickTimeMs;
-    const isSyncing = !this.#leader.isDiscovering && Number.isFinite(this.heardMs());
-    return isSyncing ? joinTimeout.longestMs : joinTimeout.limitMs();
-  }
-
-  onSilent(): void {
-    this.#leader.onQuorumSilent();
-  }
-
-  /** @param countsProgress whether learners count that are still getting the history */
-  hasQuorum(countsProgress = false): boolean {
-    const { view, trust } = this.#context;
-    const sids = this.syncedVoters();
-    for (const { sid, progressReports } of this.#master.learners.all()) {
-      if (countsProgress && progressReports > 0) sids.add(sid);
-    }
-    return view.isQuorum(sids) && trust.isListKnown(sids);
-  }
-
-  /** The servers whose history is durable up to NEWLEADER, including this member. */
-  syncedVoters(): Set<number> {
-    const synced = new Set([this.#context.ensemble.myId]);
-    // An observer counts where the proposed configuration makes it a voter
-    // (`Leader.waitForNewLeaderAck`), but only for NEWLEADER: it acknowledges no proposal.
-    const isServing = this.#leader.servingSinceMs > 0;
-    for (const { stage, sid, type } of this.#master.learners.all()) {
-      if (stage >= LearnerStage.synced && (type === 'participant' || !isServing)) synced.add(sid);
-    }
-    return synced;
-  }
-
-  /**
-   * Shortens the timeout, because a voter that backs off has a longer history, and may be needed.
-   */
-  onVoterAhead(sid: number): void {
-    this.#context.joinTimeout.miss(sid);
-    this.#context.runningClock.checkSoon();
-  }
-
-  onDisconnected(link: LearnerHandler): void {
-    const { clock, config, view } = this.#context;
-    const nowMs = clock.monotonicMs();
-    const silentMs = nowMs - link.contact.workedMs;
-    const wasSilent = silentMs >= this.limitMs() - config.tickTimeMs / 2;
-    const droppedMs = wasSilent ? nowMs : this.#droppedMs(link.sid);
-    if (view.isVoter(link.sid)) this.#left.set(link.sid, { ms: nowMs, droppedMs });
-  }
-
-  /**
-   * Whether a learner has the history, and has not just been silent. With a wrong MTU, followers
-   * get stuck and return in turns, and a quorum is always connected.
-   */
-  #isBack({ sid, stage }: LearnerHandler, nowMs: number): boolean {
-    return stage >= LearnerStage.synced && nowMs - this.#droppedMs(sid) >= this.limitMs() / 2;
-  }
-
-  #droppedMs(sid: number): number {
-    return this.#left.get(sid)?.droppedMs ?? Number.NEGATIVE_INFINITY;
-  }
-
-  /** Lets another member lead if this one's link or disk is slow, or a follower is preferred. */
-  onHalfTick(): void {
-    const { stuckDisk, preference, clock, ensemble, hold, lease } = this.#context;
-    const count = this.#committedBytes.push(this.#broadcast.committedBytes);
-    if (count > 2 * ensemble.syncLimitTicks) this.#committedBytes.shift();
-    // Reports of sessions and of progress tell a backlog from a silence.
-    const silentMs = clock.monotonicMs() - Math.max(lease.startMs, this.heardMs());
-    const backlogMs = hold.unheardMs - silentMs;
-    this.#lateHalfTicks = backlogMs > this.limitMs() / 5 ? this.#lateHalfTicks + 1 : 0;
-    if (this.#isTooSlow) return this.#leader.onFailed({ code: 'leaderTooSlow' });
-    if (stuckDisk !== null) {
-      if (this.#leader.handOver(null, stuckDisk) !== null) this.#leader.finishThenEnd(stuckDisk);
-      return;
-    }
-    const follower = preference.choose(this.#master.learners.all(), clock.monotonicMs());
-    if (follower === null) return;
-    const refusal = this.#leader.handOver(follower, { code: 'followerPreferred', follower });
-    if (refusal === null) preference.onHandover(follower, clock.monotonicMs());
-  }
-
-  /**
-   * Whether PINGs wait too long behind the data, as new writes do, and others could lead. The slow
-   * link may be this leader's, so the followers need a part of `syncLimit` to learn of its end. A
-   * leader that commits much is only busy.
-   */
-  get #isTooSlow(): boolean {
-    const { hold, limits } = this.#context;
-    const limitMs = this.limitMs();
-    if (this.#lateHalfTicks < 2 || hold.unheardMs < 0.75 * limitMs) return false;
-    const bytes = this.#broadcast.committedBytes - (this.#committedBytes[0] ?? 0);
-    assert(this.#leader.servingSinceMs > 0 && bytes >= 0, 'only a leader that serves is too slow');
-    const seconds = Math.min(hold.unheardMs, limitMs) / 1000;
-    return bytes < limits.busyBytesPerSecondMin * seconds && this.isReplaceable;
+  onDisconnected({ sid }: LearnerHandler): void {
+    const { clock, runningClock, view } = this.#context;
+    if (!view.isVoter(sid)) return;
+    this.#leftMs.set(sid, clock.monotonicMs());
+    runningClock.checkSoon();
   }
 
   /** Whether the followers are a quorum without this leader. */
   get isReplaceable(): boolean {
-    const { clock, trust } = this.#context;
-    const limitMs = this.limitMs();
+    const { runningClock, timeouts, trust } = this.#context;
     // A slow leader delays the voters that join it, and drops others.
-    const left = [...this.#left].filter(([, { ms }]) => clock.monotonicMs() - ms < limitMs);
+    const left = [...this.#leftMs].filter(([, ms]) => runningClock.ageMs(ms) < timeouts.learnerMs);
     const connected = this.#master.learners.all().map(({ sid }) => sid);
     return trust.canDoWithoutSelf([...connected, ...left.map(([sid]) => sid)]);
+  }
+
+  #joiningDeadline(): Deadline<LeaderEndReason> {
+    const { storage, timeouts, joinTimeout, runningClock } = this.#context;
+    // Followers store each step while their leader does. `DiskWait` limits that time.
+    const isStoring = storage.files.isBusy && storage.files.busyMs < timeouts.initLimitMs;
+    // A voter that fails and connects again must not keep this leader waiting forever.
+    const heardMs = this.#quorumMs(({ sid, contact }) =>
+      isStoring ? Infinity : this.#leftMs.has(sid) ? contact.progressMs : contact.heardMs,
+    );
+    this.#sinceMs = Math.max(this.#sinceMs, heardMs ?? 0);
+    // A learner that stores the history reports only twice per tick.
+    const isSyncing = !this.#leader.isDiscovering && heardMs !== null;
+    const limitMs = isSyncing ? joinTimeout.longestMs : joinTimeout.limitMs();
+    const code = this.#leader.epoch === 0 ? 'epochTimeout' : 'syncTimeout';
+    return { leftMs: limitMs - runningClock.ageMs(this.#sinceMs), reason: { code } };
+  }
+
+  #servingDeadline(): Deadline<LeaderEndReason> {
+    const { clock, runningClock, timeouts, view, voters, ensemble } = this.#context;
+    const { isReplaceable } = this;
+    // An election is of no use if the others need this leader, so any progress will do then.
+    const sinceMs = this.#quorumMs(({ contact }) =>
+      isReplaceable ? Math.min(contact.heardMs, contact.unansweredMs) : contact.workedMs,
+    );
+    this.#sinceMs = Math.max(this.#sinceMs, sinceMs ?? 0, this.#busyMs());
+    this.#disconnectedMs = sinceMs === null ? (this.#disconnectedMs ?? clock.monotonicMs()) : null;
+    const mayReturn = (sid: number): boolean => {
+      const { vote } = voters.get(sid);
+      return vote === null || vote.state === PeerState.looking || vote.leader === ensemble.myId;
+    };
+    const health = {
+      waitedMs: runningClock.ageMs(this.#sinceMs),
+      silentMs: runningClock.ageMs(this.#quorumMs(({ contact }) => contact.heardMs) ?? -Infinity),
+      disconnectedMs: this.#disconnectedMs && runningClock.ageMs(this.#disconnectedMs),
+      isGone: !view.isQuorum(view.voters.filter(mayReturn)),
+    };
+    return quorumDeadline(health, timeouts);
+  }
+
+  /** Returns since when this leader has committed so much that it is busy, and not slow; else 0. */
+  #busyMs(): number {
+    const { clock, limits, timeouts } = this.#context;
+    const { committedBytes } = this.#leader;
+    const busyBytes = (limits.busyBytesPerSecondMin * timeouts.syncLimitMs) / 1000;
+    this.#commits.record(committedBytes, clock.monotonicMs());
+    return committedBytes < busyBytes ? 0 : this.#commits.passedMs(committedBytes - busyBytes);
+  }
+
+  /** Returns the latest time that a quorum has reached, at most now; null if none is connected. */
+  #quorumMs(timeOf: (link: LearnerHandler) => number): number | null {
+    const { clock, ensemble, view, trust } = this.#context;
+    const { isEstablished, isDiscovering } = this.#leader;
+    const nowMs = clock.monotonicMs();
+    const times = this.#master.learners
+      .all()
+      .filter((link) => (isEstablished ? link.isFollowing : link.stage > LearnerStage.hello))
+      .map((link) => ({ sid: link.sid, ms: Math.max(0, Math.min(nowMs, timeOf(link))) }))
+      .sort((a, b) => b.ms - a.ms);
+    assert(this.#sinceMs <= nowMs, 'a wait has begun in the past', this.#sinceMs);
+    const sids = new Set<number>();
+    for (const { sid, ms } of [{ sid: ensemble.myId, ms: nowMs }, ...times]) {
+      if (!view.isQuorum(sids.add(sid))) continue;
+      // A quorum may not be enough after a loss of data, or by an earlier list.
+      if (isDiscovering ? trust.admit(sids) !== 'refused' : trust.isListKnown(sids)) return ms;
+    }
+    return null;
   }
 }

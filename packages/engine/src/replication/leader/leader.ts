@@ -26,7 +26,6 @@ import { type LearnerHandler, LearnerStage } from '../learner-master/learner-han
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
-import { DiskWait } from '../liveness/disk-wait.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
@@ -67,7 +66,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
   readonly #watch: LeaderWatch;
-  readonly #diskWait: DiskWait;
   /** The history that this member stood for election with. */
   readonly #own: { readonly epoch: number; readonly zxid: Zxid };
   /** The voters that have promised with a longer one. Each that may lead ends this role. */
@@ -76,7 +74,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #electedMs: number;
   #state: LeaderState = { kind: 'epoch' };
   #timer = 0;
-  #halfTicks = 0;
   #servingSinceMs = 0;
 
   /**
@@ -101,11 +98,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
     this.#history = new LeaderHistory(context, this.#master);
-    this.#diskWait = new DiskWait(context, (reason) => this.#end(reason));
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
-    this.#watch = new LeaderWatch(context, this.#master, this.#broadcast, this);
+    this.#watch = new LeaderWatch(context, this.#master, this);
     this.#leases = new LeaseGrants(context, this.#master, this.#broadcast, this.#watch);
-    this.#laterEpochs = new LaterEpochReports(ensemble.initLimitTicks * context.config.tickTimeMs);
+    this.#laterEpochs = new LaterEpochReports(context.timeouts.initLimitMs);
   }
 
   /** The epoch; 0 until it is agreed on. */
@@ -138,13 +134,18 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     return this.#broadcast.proposalSizes;
   }
 
+  get committedBytes(): number {
+    return this.#broadcast.committedBytes;
+  }
+
   /** Listens for learners and starts to agree on an epoch. */
   start(): void {
-    const { ensemble, clock, config, epochs, hold } = this.#context;
+    const { ensemble, clock, runningClock, timeouts, epochs, hold } = this.#context;
     hold.areMovesLogged = hold.limitMs > 0;
     this.#master.listen(null);
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
-    this.#watch.silence.start();
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
+    this.#watch.beginStep();
+    runningClock.watch(() => this.#watch.check());
     this.#leases.start();
     this.#agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
     this.#proposeEpochWhenAgreed();
@@ -219,20 +220,15 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#broadcast.confirmQuorum(() => this.#context.attempt(onConfirmed));
   }
 
-  /** Handles the vote of a voter, after `JoinTimeout` has. */
   onVote(sid: number, vote: Notification): void {
-    if (!this.isEstablished) this.#context.runningClock.checkSoon();
     this.#handover?.onVote(sid, vote);
   }
 
-  /** See `WatchedLeader`. */
-  onQuorumSilent(): void {
-    if (this.isEstablished) return this.#end({ code: 'quorumLost' });
-    this.#end({ code: this.#state.kind === 'epoch' ? 'epochTimeout' : 'syncTimeout' });
-  }
-
-  onFailed(reason: LeaderEndReason): void {
-    this.#end(reason);
+  /** See `WatchedLeader`. A quorum works without this leader's disk, so it can hand over. */
+  onOverdue(reason: LeaderEndReason): void {
+    if (reason.code !== 'diskStuck' || !this.#isActive) this.#end(reason);
+    else if (this.handOver(null, reason) !== null) this.finishThenEnd(reason);
+    this.#context.endTurn();
   }
 
   /** Reacts to a voter that looks for a leader and votes for `candidate`. */
@@ -300,13 +296,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       return this.onBroken(link, text);
     }
     if (this.#state.kind === 'promise' && mayVote(link, this.#context)) {
-      const { voters, view } = this.#context;
+      const { voters, view, joinTimeout } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
       if (link.claim === null) voters.hearLearner(link.sid, isEmpty ? 'empty' : 'data');
       if (!view.isVoter(link.sid)) voters.hearFormerVoter(link.sid, link.claim, link.peerLastZxid);
       else if (hasLongerHistory(link, currentEpoch, this.#own, view)) {
         // A voter that backs off is left out: a quorum without it has every committed write.
-        if (link.addition?.neededZxid !== undefined) return this.#watch.onVoterAhead(link.sid);
+        if (link.addition?.neededZxid !== undefined) return joinTimeout.giveUp(link.sid);
         const { sid: voter, peerLastZxid: zxid } = link;
         this.#ahead.set(voter, { code: 'voterAhead', voter, epoch: currentEpoch, zxid });
       }
@@ -361,31 +357,24 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#master.disconnect(link, reason);
   }
 
-  /**
-   * Runs twice per tick. Sends PINGs, drops silent learners, and checks the quorum on every second
-   * call (`Leader.lead`).
-   */
+  /** Sends the PINGs, and looks for a preferred follower. */
   onTimer(): void {
-    if (this.#state.kind === 'ended') return;
-    const { clock, config } = this.#context;
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
-    const isWholeTick = ++this.#halfTicks % 2 === 0;
-    this.#master.disconnectOverdue();
+    assert(this.#state.kind !== 'ended', 'the timer ends with the role');
+    const { clock, timeouts, preference } = this.#context;
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
+    // Learners that have the history wait for the others, and must hear something meanwhile. An
+    // answer to a PING could be counted for a later round.
+    if (this.#state.kind === 'sync') this.#master.announceHistory();
     if (this.isEstablished) {
-      // A leader that is finishing serves nothing, and may have sent its followers away.
-      if (isWholeTick && this.#isActive && !this.#watch.hasQuorum()) return this.onQuorumSilent();
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
       this.#leases.countPings();
       this.#broadcast.ping();
-      if (this.#state.kind === 'broadcast') this.#watch.onHalfTick();
-    } else if (this.#state.kind === 'sync' && this.#watch.hasQuorum(true)) {
-      // Learners that have the history wait for the others, and must hear something meanwhile. An
-      // answer to a PING could be counted for a later round.
-      this.#master.announceHistory();
-    } else if (this.#halfTicks / 2 >= this.#context.ensemble.initLimitTicks) {
-      return this.onQuorumSilent();
+    }
+    const follower = preference.choose(this.learners, clock.monotonicMs());
+    if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
+      preference.onHandover(follower, clock.monotonicMs());
     }
     this.#context.endTurn();
   }
@@ -420,20 +409,25 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     const { trust } = this.#context;
     for (const [sid, reason] of this.#ahead) if (trust.isEligible(sid)) return this.#end(reason);
     if (!this.#agreement.isAccepted) return this.#agreement.askToConfirm();
-    if (this.#diskWait.mustWait(this.#agreement.acceptors)) return;
+    if (this.#watch.diskWait.mustWait(this.#agreement.acceptors)) return;
     if (trust.mayLead) this.#becomeSync();
     else this.#end({ code: 'historyLost' });
   }
 
   #serveWhenSynced(): void {
-    if (this.#state.kind !== 'sync' || !this.#watch.hasQuorum()) return;
-    if (!this.#context.storage.files.isBusy) this.#history.recordJoined();
-    if (!this.#diskWait.mustWait(this.#watch.syncedVoters())) this.#becomeBroadcast();
+    const { view, trust, ensemble, storage } = this.#context;
+    // An observer counts where the proposed configuration makes it a voter
+    // (`Leader.waitForNewLeaderAck`).
+    const links = this.learners.filter(({ stage }) => stage === LearnerStage.synced);
+    const synced = new Set([ensemble.myId, ...links.map(({ sid }) => sid)]);
+    if (this.#state.kind !== 'sync' || !view.isQuorum(synced) || !trust.isListKnown(synced)) return;
+    if (!storage.files.isBusy) this.#history.recordJoined();
+    if (!this.#watch.diskWait.mustWait(synced)) this.#becomeBroadcast(synced);
   }
 
   /** Takes the step that has waited for the small files. */
   onFilesStored(): void {
-    this.#diskWait.end();
+    this.#watch.diskWait.end();
     if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
     else if (this.#state.kind === 'sync') this.#serveWhenSynced();
     else this.onDurable();
@@ -460,12 +454,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     assert(this.#state.kind === 'epoch', 'a leader proposes one epoch');
     assert(this.epoch > this.#own.epoch, 'a new epoch is later than the history', this.epoch);
     this.#context.acceptEpoch(this.epoch);
-    this.#watch.silence.start();
     this.#state = { kind: 'promise' };
     this.#admission.onProposed();
     this.#agreement.addAcceptance(this.#context.ensemble.myId);
     this.#sendLeaderInfo();
-    this.#diskWait.beginStep();
+    this.#watch.beginStep();
   }
 
   #becomeSync(): void {
@@ -485,10 +478,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.promised) this.#admission.admit(link);
     }
-    this.#diskWait.beginStep();
+    this.#watch.beginStep();
   }
 
-  #becomeBroadcast(): void {
+  #becomeBroadcast(synced: ReadonlySet<number>): void {
     const { applier, state, epochs, clock } = this.#context;
     assert(this.#state.kind === 'sync', 'a leader serves after the synchronisation');
     assert(epochs.currentEpoch === this.epoch, 'a leader has entered its epoch', this.epoch);
@@ -496,7 +489,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);
     applier.differingZxid = 0;
-    this.#broadcast.begin(this.epoch, this.#watch.syncedVoters());
+    this.#broadcast.begin(this.epoch, synced);
+    this.#watch.beginStep();
     this.#servingSinceMs = clock.monotonicMs();
     this.#events.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
     for (const link of this.#learners.all()) {
@@ -544,7 +538,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.runningClock.stop();
     this.#followers.close();
     this.#leases.close();
-    this.#diskWait.end();
     handover?.close();
     this.#master.close();
   }

@@ -238,11 +238,6 @@ export class Learner
     this.disconnect({ code, leader: this.#leader, cause: reason });
   }
 
-  /** Handles the vote of a voter, after `JoinTimeout` has. */
-  onVote(): void {
-    if (this.#phase !== 'serving') this.#context.runningClock.checkSoon();
-  }
-
   /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
   heardMs(): number {
     if (this.isPaused) return this.#context.clock.monotonicMs();
@@ -268,12 +263,13 @@ export class Learner
   /** Runs twice per tick. */
   onTimer(): void {
     if (this.#phase === 'ended') return;
-    const { clock, config, stuckDisk } = this.#context;
+    const { clock, config, diskDeadline } = this.#context;
     this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
     if (this.#takeover.isOverLimit) {
       return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
     }
-    if (stuckDisk !== null && this.#phase === 'serving') return this.disconnect(stuckDisk);
+    if (diskDeadline.leftMs <= 0 && this.#phase === 'serving')
+      return this.disconnect(diskDeadline.reason);
     this.#reports.onHalfTick(this.#phase === 'serving', this.#broadcast.isCatchingUp);
   }
 

@@ -5,16 +5,15 @@
  * `joinSilenceMs` if the followers can do without it. They cannot if they have elected it again.
  */
 import { assert } from '@meerkat/protocol';
-import type { TimerListener } from '../../base/ports.ts';
 import type { StuckDisk } from '../../base/role-end-reason.ts';
+import type { Deadline } from './deadlines.ts';
 import type { JoinTimeout } from './join-timeout.ts';
 import type { MemberServices } from './member-services.ts';
 
 type DiskContext = MemberServices & { readonly joinTimeout: JoinTimeout };
 
-export class DiskWait implements TimerListener {
+export class DiskWait {
   readonly #context: DiskContext;
-  readonly #onOverdue: (reason: StuckDisk) => void;
   /** When the present step began; null once a quorum has finished it. */
   #beganMs: number | null = null;
   /** The longest time that a quorum has needed for a step, ms. */
@@ -23,11 +22,10 @@ export class DiskWait implements TimerListener {
   #spentMs = 0;
   /** When the quorum began to wait for the present file; null while it does not. */
   #sinceMs: number | null = null;
-  #timer = 0;
+  #limitMs = 0;
 
-  constructor(context: DiskContext, onOverdue: (reason: StuckDisk) => void) {
+  constructor(context: DiskContext) {
     this.#context = context;
-    this.#onOverdue = onOverdue;
   }
 
   /** Records that the leader and its followers begin to store a step. */
@@ -51,23 +49,22 @@ export class DiskWait implements TimerListener {
     this.#sinceMs ??= nowMs;
     const isNeeded = joinTimeout.hasFailedToLead || !trust.canDoWithoutSelf(voters);
     const limitMs = Math.min(joinTimeout.limitMs(), isNeeded ? Infinity : limits.joinSilenceMs);
-    const dueMs = this.#sinceMs + Math.max(this.#followersMs, limitMs - this.#spentMs);
-    clock.cancelTimer(this.#timer);
-    this.#timer = clock.startTimer(Math.max(0, Math.ceil(dueMs - nowMs)), this, 0);
+    this.#limitMs = Math.max(this.#followersMs, limitMs - this.#spentMs);
+    this.#context.runningClock.checkSoon();
     return true;
   }
 
-  /** Ends the wait, because the files are durable or the role has ended. */
+  /** Ends the wait, because the files are durable. */
   end(): void {
-    const { clock } = this.#context;
-    const nowMs = clock.monotonicMs();
-    clock.cancelTimer(this.#timer);
+    const nowMs = this.#context.clock.monotonicMs();
     this.#spentMs += nowMs - (this.#sinceMs ?? nowMs);
     this.#sinceMs = null;
   }
 
-  onTimer(): void {
-    const waitedMs = Math.round(this.#context.storage.files.busyMs);
-    this.#onOverdue({ code: 'diskStuck', waitedMs });
+  get deadline(): Deadline<StuckDisk> {
+    const { runningClock, storage } = this.#context;
+    const sinceMs = this.#sinceMs;
+    const leftMs = sinceMs === null ? Infinity : this.#limitMs - runningClock.ageMs(sinceMs);
+    return { leftMs, reason: { code: 'diskStuck', waitedMs: Math.round(storage.files.busyMs) } };
   }
 }

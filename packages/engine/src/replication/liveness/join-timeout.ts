@@ -134,10 +134,11 @@ export class JoinTimeout {
     );
   }
 
-  /** Records that a voter does not count for the attempt. */
-  miss(sid: number): void {
+  /** Does without a voter that backs off and has a longer history. It may be needed as the leader. */
+  giveUp(sid: number): void {
     assert(this.#isLeading, 'only a leader counts the voters of its attempt', sid);
     this.#givenUp.add(sid);
+    this.#member.runningClock.checkSoon();
   }
 
   /** Records that the attempt has failed after `elapsedMs`. */

@@ -35,6 +35,7 @@ import type { ReplicaState } from '../../transactions/replica-state.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import { timeIn } from '../../transactions/transaction-bytes.ts';
 import { Backoff } from '../liveness/backoff.ts';
+import { type Deadline, diskDeadline } from '../liveness/deadlines.ts';
 import { JoinTimeout } from '../liveness/join-timeout.ts';
 import {
   type MemberServices,
@@ -165,13 +166,10 @@ export class MemberContext implements MemberServices {
     this.writeConfigNode();
   }
 
-  /** Why the disk keeps this member from serving; null when it does not. */
-  get stuckDisk(): StuckDisk | null {
-    const { unloggedBytesMax } = this.limits;
-    const [{ busyMs }, pendingBytes] = [this.storage, this.storage.log?.pendingBytes ?? 0];
-    const isOverdue = busyMs >= this.ensemble.syncLimitTicks * this.config.tickTimeMs;
-    if (!isOverdue && pendingBytes <= unloggedBytesMax) return null;
-    return { code: 'diskStuck', waitedMs: Math.round(busyMs) };
+  get diskDeadline(): Deadline<StuckDisk> {
+    const busyMs = this.runningClock.ageMs(this.clock.monotonicMs() - this.storage.busyMs);
+    const isQueueFull = (this.storage.log?.pendingBytes ?? 0) > this.limits.unloggedBytesMax;
+    return diskDeadline({ busyMs, isQueueFull }, this.timeouts);
   }
 
   /** The quorum addresses of this member. */
