@@ -68,7 +68,7 @@ export interface EnsembleEvents {
 
 /** Why a connection was not kept through an election. */
 export type HoldEndReason =
-  /** No leader served within `electionHoldMs`, or a third of the session's timeout. */
+  /** No leader served within `electionHoldMs`, or before the lease has run out. */
   | 'timeout'
   /** The member has had to cut, replace or reload its history. */
   | 'history'

@@ -268,8 +268,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (from.kind === 'joining') joinTimeout.onAttemptFailed(elapsedMs);
     else {
       this.context.attempt(() => trust.forget());
-      const leaseAgeMs = Math.min(elapsedMs, clock.monotonicMs() - lease.startMs);
-      joinTimeout.onLeaderLost(Math.max(hold.unheardMs, leaseAgeMs));
+      joinTimeout.onLeaderLost(Math.min(elapsedMs, lease.unheardMs));
       backoff.onServed(state.lastProcessedZxid, running instanceof Leader);
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
@@ -417,7 +416,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context.attempt(() => trust.onServing(role));
     if (name !== 'leading' && ensemble.localSessionsEnabled) duties.startForLocalSessions();
     this.#reportRole({ electionMs, syncMs, sync });
-    hold.onServing(detail, leaderId, name === 'observing' && this.#attempts.masterId !== null);
+    hold.onServing(detail, name === 'observing' && this.#attempts.masterId !== null);
   }
 
   #becomeClosed(): void {
@@ -449,10 +448,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    * Records the vote of a voter, and tells those who read the record. None of them begins a round.
    */
   #record(sid: number, vote: Notification, list: QuorumConfig | null): void {
-    const { voters, hold, joinTimeout, backoff } = this.context;
+    const { voters, joinTimeout, backoff } = this.context;
     const [state, before] = [this.#state, voters.get(sid).vote];
     voters.hearVote(sid, vote, list && quorumVerifierOf(list, null), state.kind === 'electing');
-    hold.closeOverdue();
     joinTimeout.onVote(sid, vote, before);
     this.context.runningClock.checkSoon();
     this.leader?.onVote(sid, vote);

@@ -228,7 +228,7 @@ test('a learner whose second stream fails to open dials again, and joins only on
 
 test('a tiny minSessionTimeout causes twenty rounds a second, and delays no expiry', () => {
   const cluster = started({ config: { minSessionTimeoutMs: 1 } });
-  assert.equal(cluster.leader.replica?.member?.context.lease.intervalMs, 50);
+  assert.equal(cluster.leader.replica?.member?.context.timeouts.roundMs, 50);
   const holder = new Holder(cluster, cluster.member(1), 4000);
   for (const host of hostsOf(cluster)) cluster.fabric.setSlow(host, 'host3', 30);
   assert.ok(cluster.until(() => holder.isExpired) <= 4000 + 1.5 * cluster.tickTimeMs);

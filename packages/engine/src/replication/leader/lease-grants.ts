@@ -66,34 +66,38 @@ export class LeaseGrants implements TimerListener {
 
   /** Counts the next round of PINGs too, because ZooKeeper and earlier releases answer no other. */
   countPings(): void {
-    const { clock, hold } = this.#context;
+    const { clock, lease } = this.#context;
     const sentMs = clock.monotonicMs();
     this.#broadcast.confirmQuorum(() => {
-      hold.onHeard(sentMs);
+      lease.pingedMs = sentMs;
       this.#grant(sentMs);
     });
   }
 
   onTimer(): void {
-    const { lease, config, state, clock } = this.#context;
+    const { timeouts, state, clock } = this.#context;
     this.#beginRound();
     if (this.#broadcast.requests === null) return;
-    const isUnheard = ++this.#openRounds * lease.intervalMs >= config.tickTimeMs;
+    const isUnheard = ++this.#openRounds * timeouts.roundMs >= timeouts.tickMs;
     if (isUnheard) state.sessions.expiry.setStopped(true, clock.monotonicMs());
     this.#grant(this.#confirmedMs());
-    if (lease.intervalMs >= config.tickTimeMs / 2) return;
+    if (timeouts.leasedSessionMs >= 4 * timeouts.pingMs) return;
     this.countPings();
     this.#context.endTurn();
   }
 
   #beginRound(): void {
-    const { clock, lease } = this.#context;
-    this.#timer = clock.startTimer(lease.intervalMs, this, 0);
+    const { clock, timeouts } = this.#context;
+    this.#timer = clock.startTimer(timeouts.roundMs, this, 0);
     const roundMs = Math.floor(clock.monotonicMs());
-    const isOnTime = roundMs - this.#roundMs <= 1.25 * lease.intervalMs;
+    const isOnTime = roundMs - this.#roundMs <= 1.25 * timeouts.roundMs;
     const isLate = !isOnTime && this.#broadcast.requests !== null && this.#watch.isReplaceable;
     this.#roundMs = roundMs;
-    this.#master.leases.beginRound({ roundMs, shortestTimeoutMs: lease.shortestTimeoutMs, isLate });
+    this.#master.leases.beginRound({
+      roundMs,
+      shortestTimeoutMs: timeouts.leasedSessionMs,
+      isLate,
+    });
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {
@@ -132,7 +136,7 @@ export class LeaseGrants implements TimerListener {
 
   /** Renews the leader's lease, and those that depend on it or on a report of `reporting`. */
   #grant(confirmedMs: number, reporting?: LearnerHandler): void {
-    const { lease, state, clock } = this.#context;
+    const { lease, state, clock, timeouts } = this.#context;
     if (this.#broadcast.requests === null || this.#broadcast.hasResigned) return;
     const isRenewed = confirmedMs > lease.startMs;
     if (isRenewed) {
@@ -146,7 +150,7 @@ export class LeaseGrants implements TimerListener {
         const lateMs = Math.max(0, reporter.receivedMs - lease.startMs);
         const startMs = Math.floor(reporter.sentMs - lateMs);
         // A report that comes before the quorum's is granted with these, and not twice.
-        if (startMs < reporter.grantedMs + lease.intervalMs / 4) continue;
+        if (startMs < reporter.grantedMs + timeouts.roundMs / 4) continue;
         reporter.grantedMs = startMs;
         this.#master.leases.grant(link.stream, origin, startMs);
       }

@@ -185,12 +185,12 @@ export class LearnerMaster implements PeerStreamEvents {
   }
 
   /**
-   * Sends a PING. A learner that can hold its connections is told when this member has not heard
-   * it, or was not heard itself, for longer than the half tick between two PINGs (`ElectionHold`).
+   * Sends a PING. It tells a learner for how many PINGs this member has not heard it, or was not
+   * heard itself. That bounds the hold of a learner without a lease.
    */
   ping(learner: LearnerHandler, zxid: number): void {
-    const { hold, runningClock, timeouts } = this.#context;
-    const unheardMs = Math.max(hold.unheardMs, runningClock.ageMs(learner.contact.heardMs));
+    const { lease, runningClock, timeouts } = this.#context;
+    const unheardMs = Math.max(lease.unheardMs, runningClock.ageMs(learner.contact.heardMs));
     const missed = learner.claim === null ? 0 : Math.round(unheardMs / timeouts.pingMs) - 1;
     writePing(learner.outbox, zxid, Math.ceil(missed * timeouts.pingMs));
   }

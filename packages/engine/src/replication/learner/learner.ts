@@ -461,9 +461,9 @@ export class Learner
   }
 
   #onPing(packet: ReceivedPacket): void {
-    const { hold, clock } = this.#context;
+    const { lease, clock } = this.#context;
     this.#reports.onPing();
-    hold.onHeard(clock.monotonicMs() - readOverdueMs(packet));
+    lease.pingedMs = clock.monotonicMs() - readOverdueMs(packet);
     this.#forwardedWrites.answerPing(packet.zxid, this.#renewal !== null);
   }
 

@@ -120,8 +120,8 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
    */
   onPeerClosed(_stream: PeerStreamId, reason: string): void {
     if (this.#isClosed) return;
-    const { clock, limits, hold, config, intake } = this.#context;
-    const isBehind = this.#hasHeard && intake.isServing && hold.unheardMs > config.tickTimeMs;
+    const { clock, limits, lease, config, intake } = this.#context;
+    const isBehind = this.#hasHeard && intake.isServing && lease.unheardMs > config.tickTimeMs;
     assert(this.#timer === 0, 'a stream is closed once');
     const onTimer = (): void => this.#onLost(`its second connection, for the lease: ${reason}`);
     this.#timer = clock.startTimer(isBehind ? 0 : limits.handoverMsMax, { onTimer }, 0);

@@ -22,13 +22,15 @@ import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
 import type { MemberServices } from './member-services.ts';
-import { leasedShare } from './timeouts.ts';
+import { leasedShare, unleasedShare } from './timeouts.ts';
 
 export class SessionLease implements TimerListener {
   /** The leader extends each session by this at least, whatever its timeout. 0 without a leader. */
   leaderShortestMs = 0;
   readonly #context: MemberServices;
   #startMs = Number.POSITIVE_INFINITY;
+  /** The last PING, less the time by which it has called this learner's reports overdue. */
+  pingedMs = 0;
   #timer = 0;
 
   constructor(context: MemberServices) {
@@ -40,20 +42,25 @@ export class SessionLease implements TimerListener {
     return this.#startMs;
   }
 
-  /** The time between two rounds, ms. */
-  get intervalMs(): number {
-    return Math.ceil(Math.min(this.#context.config.tickTimeMs / 2, this.shortestTimeoutMs / 4));
+  /** Time since a leader with a quorum is known to have heard this member, ms. */
+  get unheardMs(): number {
+    return this.#context.clock.monotonicMs() - Math.min(this.#startMs, this.pingedMs);
   }
 
-  get shortestTimeoutMs(): number {
-    return Math.max(this.#context.timeouts.leasedSessionMs, this.leaderShortestMs);
+  /** Returns until when a connection with this session timeout may stay open without a leader. */
+  serveUntilMs(timeoutMs: number): number {
+    if (this.#startMs === Number.POSITIVE_INFINITY)
+      return this.pingedMs + unleasedShare * timeoutMs;
+    return this.#startMs + leasedShare * timeoutMs;
   }
 
-  /** @param startMs that of the connections which were held; `Infinity` to serve without a lease */
-  begin(startMs: number): void {
+  /** Continues from the start of the last lease, which is all that held connections have. */
+  begin(hasLease: boolean): void {
     assert(this.#timer === 0, 'a lease ends with the role');
-    this.#startMs = startMs;
-    if (Number.isFinite(startMs)) this.#checkAfter(this.intervalMs);
+    if (!hasLease) this.#startMs = Number.POSITIVE_INFINITY;
+    else if (this.#startMs === Number.POSITIVE_INFINITY) this.#startMs = this.pingedMs;
+    this.pingedMs = this.#context.clock.monotonicMs();
+    if (hasLease) this.#checkAfter(0);
   }
 
   renew(startMs: number): void {
@@ -69,9 +76,9 @@ export class SessionLease implements TimerListener {
   }
 
   onTimer(): void {
-    const { clock, intake } = this.#context;
+    const { clock, intake, timeouts } = this.#context;
     const nowMs = clock.monotonicMs();
-    const shortestMs = leasedShare * this.shortestTimeoutMs;
+    const shortestMs = leasedShare * Math.max(timeouts.leasedSessionMs, this.leaderShortestMs);
     if (nowMs < this.#startMs + shortestMs)
       return this.#checkAfter(this.#startMs + shortestMs - nowMs);
     let nextMs = shortestMs;
@@ -89,7 +96,7 @@ export class SessionLease implements TimerListener {
       }
     }
     // Each check reads all connections, so it does not follow each of their deadlines.
-    this.#checkAfter(Math.max(nextMs, this.intervalMs / 8));
+    this.#checkAfter(Math.max(nextMs, timeouts.roundMs / 8));
     if (closed === 0) return;
     this.#context.notice('lease expired', null, expiredText(nowMs - this.#startMs, closed));
     this.#context.endTurn();

@@ -45,3 +45,5 @@ export function timeoutsOf(
 
 /** The part of a session timeout for which a lease lets a member serve. The rest is for a move. */
 export const leasedShare: number = 2 / 3;
+/** The part for a hold without a lease. The client may have been silent for another third. */
+export const unleasedShare: number = 1 / 3;

@@ -21,24 +21,17 @@
  *    lost leader must be one that logs moves, and no unknown leader may come between it and the new
  *    one: the epoch has to be the next.
  * 4. **No session is told a lie.** The end of a session is in the history too, so the
- *    synchronisation confirms all held sessions. A client takes each reply as a sign of life of its
- *    session, and gives up after two thirds of the timeout, so a hold lasts at most one third.
+ *    synchronisation confirms all held sessions.
  * 5. **No event is missed.** Only the znode of the configuration changes without a transaction, so
  *    another configuration closes all connections.
- * 6. **No session expires for it.** A leader may run without this member, and count down its
- *    sessions since it has last heard of them. A client was silent for up to a third of the timeout
- *    by then, and needs a third to move. So the third of a hold counts from the last report that a
- *    leader with a quorum has received, however late the role ends. The lease tells that exactly,
- *    and the last PING does unless it was delayed. Only when a quorum is looking
- *    for a leader does it count from then: the lost leader can commit no expiry, and the next one
- *    gives each session its whole timeout.
+ * 6. **No session expires for it.** A leader may run without this member, so a hold ends with
+ *    the lease (`SessionLease.serveUntilMs`).
  */
 
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
 import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
-import { PeerState } from '../../election/index.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { MemberServices } from '../liveness/member-services.ts';
@@ -72,16 +65,8 @@ export class ElectionHold implements TimerListener {
   #hold: Hold | null = null;
   /** The start of the last hold. Handshakes can wait longer than it lasts. */
   #sinceMs = 0;
-  /**
-   * The earliest start of the timeouts of this member's sessions (rule 6), and the last vote by
-   * then.
-   */
-  #heard = { ms: 0, voteCount: 0 };
-  /** The epoch in which the member has served last, and its leader. */
-  #served: { readonly epoch: number; readonly leaderId: number | null } = {
-    epoch: 0,
-    leaderId: null,
-  };
+  /** The epoch in which the member has served last. */
+  #servedEpoch = 0;
 
   constructor(context: HoldContext) {
     this.#context = context;
@@ -96,22 +81,6 @@ export class ElectionHold implements TimerListener {
   /** Applies transactions during a hold; null at other times. */
   get route(): HeldRoute | null {
     return this.#hold?.route ?? null;
-  }
-
-  /** Time since a leader with a quorum has last heard of this member's sessions, ms. */
-  get unheardMs(): number {
-    return this.#context.clock.monotonicMs() - this.#heard.ms;
-  }
-
-  /** Records that a leader with a quorum has heard of this member's sessions up to `ms`. */
-  onHeard(ms: number): void {
-    this.#heard = { ms, voteCount: this.#context.voters.voteCount };
-  }
-
-  /** Closes the connections and handshakes whose time is over. A vote can change that time. */
-  closeOverdue(): void {
-    this.#closeOverdueConnections();
-    this.#handshakes.refuseOverdue();
   }
 
   /** Stops serving. Holds the connections for which that is safe, and closes the others. */
@@ -149,17 +118,14 @@ export class ElectionHold implements TimerListener {
    */
   onServing(
     { epoch, hasLease }: { readonly epoch: number; readonly hasLease: boolean },
-    leaderId: number | null,
     isBehindFollower: boolean,
   ): void {
-    const { intake, view, clock, lease } = this.#context;
+    const { intake, view, lease } = this.#context;
     // The timer is late if this process has paused.
     this.#closeOverdueConnections();
-    lease.begin(hasLease ? this.#countFromMs : Number.POSITIVE_INFINITY);
-    this.onHeard(clock.monotonicMs());
-    const isNext = epoch === this.#served.epoch + 1;
-    this.#served = { epoch, leaderId };
-    if (!isNext) this.#closeAll('epoch');
+    lease.begin(hasLease);
+    if (epoch !== this.#servedEpoch + 1) this.#closeAll('epoch');
+    this.#servedEpoch = epoch;
     if (isBehindFollower && !this.areMovesLogged) this.#closeAll('leader');
     if (view.current.config.version !== this.#hold?.configVersion) this.#closeAll('configuration');
     if (!intake.isServing && this.#hold !== null) this.abandon('notServing');
@@ -191,29 +157,11 @@ export class ElectionHold implements TimerListener {
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
-  /**
-   * The time from which the third of a session counts (rule 6). A voter that has looked for a
-   * leader has left the lost one, unless it is back with it.
-   */
-  get #countFromMs(): number {
-    const { view, ensemble, voters, lease } = this.#context;
-    const leftMs = new Map([[ensemble.myId, this.#sinceMs]]);
-    for (const [sid, { vote, lookingVote }] of voters.all) {
-      const isBack = vote?.state !== PeerState.looking && vote?.leader === this.#served.leaderId;
-      const hasLeft = lookingVote !== null && lookingVote.number > this.#heard.voteCount;
-      if (hasLeft && !isBack) leftMs.set(sid, lookingVote.heardMs);
-    }
-    const heardMs = Math.min(this.#heard.ms, lease.startMs);
-    if (!view.isQuorum(leftMs.keys())) return heardMs;
-    return Math.max(heardMs, Math.min(...leftMs.values()));
-  }
-
   /** Returns for how much longer a client with this session timeout may be held, ms. */
   #leftMs(sessionTimeoutMs: number): number {
-    const { clock } = this.#context;
-    const elapsedMs = clock.monotonicMs() - this.#sinceMs;
-    const usedMs = Math.max(elapsedMs, clock.monotonicMs() - this.#countFromMs);
-    return Math.min(this.limitMs - elapsedMs, Math.floor(sessionTimeoutMs / 3) - usedMs);
+    const { clock, lease } = this.#context;
+    const untilMs = Math.min(this.#sinceMs + this.limitMs, lease.serveUntilMs(sessionTimeoutMs));
+    return untilMs - clock.monotonicMs();
   }
 
   #closeOverdueConnections(): void {

@@ -48,11 +48,8 @@ export class HandshakeHold implements HandshakeHolder, TimerListener {
   }
 
   /** Refuses the handshakes whose time is over. */
-  refuseOverdue(): void {
-    assert(this.#held.size === 0 || Number.isFinite(this.#shortestMs), 'a handshake has a timeout');
-    if (this.#shortestMs === Number.POSITIVE_INFINITY) return;
-    const leftMs = this.#leftMs(this.#shortestMs);
-    if (leftMs > 0) return this.#waitFor(this.#shortestMs, leftMs);
+  onTimer(): void {
+    assert(Number.isFinite(this.#shortestMs), 'a handshake has a timeout');
     let shortestMs = Number.POSITIVE_INFINITY;
     for (const connection of this.#held) {
       const { sessionTimeoutMs } = connection;
@@ -60,6 +57,7 @@ export class HandshakeHold implements HandshakeHolder, TimerListener {
       else this.#context.intake.opening.refuseWithoutLeader(connection);
     }
     this.#waitFor(shortestMs, this.#leftMs(shortestMs));
+    this.#context.endTurn();
   }
 
   /** Lets all handshakes go on. They are refused unless the member serves. */
@@ -70,11 +68,6 @@ export class HandshakeHold implements HandshakeHolder, TimerListener {
     this.#held.clear();
     this.#waitFor(Number.POSITIVE_INFINITY, 0);
     for (const connection of held) opening.resume(connection);
-  }
-
-  onTimer(): void {
-    this.refuseOverdue();
-    this.#context.endTurn();
   }
 
   #waitFor(shortestMs: number, leftMs: number): void {

@@ -1,6 +1,6 @@
 /**
  * The only record of what the other voters have said, beside the count of the present round. The
- * table of voters, the timeouts, the backoff, the hold and the report of a wait all read it.
+ * table of voters, the timeouts, the backoff and the report of a wait all read it.
  *
  * A claim is evidence for one wait, and is forgotten when a role begins or ends to serve. The last
  * vote stays. Votes are numbered, so a reader can ask for those since an event of its own.
@@ -32,8 +32,6 @@ export interface HeardVoter extends Heard {
   /** The program that has sent its last vote; null before the first. Also known of observers. */
   readonly runs: Program | null;
   readonly vote: HeardVote | null;
-  /** The last vote with which it has looked for a leader. */
-  readonly lookingVote: HeardVote | null;
   /** Whether it has shown an empty database as ZooKeeper, and has made no claim since. */
   readonly hasNewDisk: boolean;
 }
@@ -103,7 +101,6 @@ export class HeardVoters {
     this.#update(sid, {
       runs: senderOf(vote, made),
       vote,
-      lookingVote: isLooking ? vote : last.lookingVote,
       hasNewDisk: last.hasNewDisk || (isLooking && isEmpty),
       ...this.#evidenceOf(sid, { claim, leader, list }),
     });
@@ -173,9 +170,8 @@ export class HeardVoters {
   #update(sid: number, change: Partial<HeardVoter>): void {
     assert(sid !== this.#member.ensemble.myId, 'the record has only other servers', sid);
     const voter = { ...this.get(sid), ...change };
-    const { vote, lookingVote, runs } = voter;
+    const { vote, runs } = voter;
     if (runs !== 'zookeeper') voter.hasNewDisk = false;
-    assert((lookingVote?.number ?? 0) <= (vote?.number ?? 0), 'no vote is later than the last');
     assert(vote === null || runs !== null, 'a vote shows the program of its sender', sid);
     this.#all = new Map(this.#all).set(sid, voter);
   }
@@ -186,10 +182,4 @@ function senderOf({ claimText }: Notification, claim: HistoryClaim | null): Prog
   return claim === null && claimText !== undefined ? 'meerkat' : programOf(claim);
 }
 
-const unknown: HeardVoter = {
-  ...unheard,
-  runs: null,
-  vote: null,
-  lookingVote: null,
-  hasNewDisk: false,
-};
+const unknown: HeardVoter = { ...unheard, runs: null, vote: null, hasNewDisk: false };
