@@ -11,8 +11,7 @@ import type { MemberContext } from '../state/member-context.ts';
 
 /** The leader that is watched. */
 export interface WatchedLeader {
-  /** 0 until it is agreed on. */
-  readonly epoch: number;
+  readonly hasProposedEpoch: boolean;
   /** Whether a quorum still has to accept that epoch. */
   readonly isDiscovering: boolean;
   readonly isEstablished: boolean;
@@ -86,7 +85,7 @@ export class LeaderWatch {
     // A learner that stores the history reports only twice per tick.
     const isSyncing = !this.#leader.isDiscovering && heardMs !== null;
     const limitMs = isSyncing ? joinTimeout.longestMs : joinTimeout.limitMs();
-    const code = this.#leader.epoch === 0 ? 'epochTimeout' : 'syncTimeout';
+    const code = this.#leader.hasProposedEpoch ? 'syncTimeout' : 'epochTimeout';
     return { leftMs: limitMs - runningClock.ageMs(this.#sinceMs), reason: { code } };
   }
 

@@ -119,6 +119,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     return this.#servingSinceMs;
   }
 
+  get hasProposedEpoch(): boolean {
+    return this.#state.kind !== 'epoch';
+  }
+
   /** Whether the new epoch still has to be accepted by a quorum. */
   get isDiscovering(): boolean {
     return this.#state.kind === 'epoch' || this.#state.kind === 'promise';
