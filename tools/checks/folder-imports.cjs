@@ -128,6 +128,7 @@ const engine = {
   ],
   'replication/learner': [
     'base',
+    'election',
     'storage/files',
     'storage/log',
     'connections',

@@ -70,6 +70,11 @@ export interface EnsembleConfig {
    */
   readonly electionHoldMs?: number;
   /**
+   * Silence of this member as the leader after which a quorum of its followers elects another, ms.
+   * With 0, they wait for `syncLimit`. `leaderTimeoutMs`. Absent means 0.
+   */
+  readonly leaderTimeoutMs?: number;
+  /**
    * A leader hands over to a healthy follower with a higher one. `leaderPriority`. Absent means 0.
    */
   readonly leaderPriority?: number;
@@ -151,6 +156,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   epochWaitMs: -1,
   redialDelayMs: 100,
   electionHoldMs: 2000,
+  leaderTimeoutMs: 2000,
   leaderPriority: 0,
   listenOnAllIps: false,
   election: {

@@ -18,6 +18,8 @@ export type LearnerEndReason =
   | { readonly code: 'leaderDisconnected'; readonly leader: number; readonly cause: string }
   /** No sign of life came for this many ticks: `syncLimit` once the member is in sync. */
   | { readonly code: 'leaderSilent'; readonly leader: number; readonly ticks: number }
+  /** A quorum of voters has told each other that they do not hear the leader. */
+  | { readonly code: 'leaderSilentToQuorum'; readonly leader: number; readonly silentMs: number }
   | { readonly code: 'packetMalformed'; readonly leader: number; readonly cause: string }
   /** A packet that the protocol does not allow in this phase. */
   | { readonly code: 'packetUnexpected'; readonly type: number; readonly phase: string }
@@ -112,5 +114,6 @@ export type MemberFailure =
 /** Returns the leader whose silence has ended a role; null if the reason is another one. */
 export function silentLeaderOf(reason: RoleEndReason | null): number | null {
   if (reason?.code === 'leaderUnreachable' && reason.cause === dialTimedOut) return reason.leader;
-  return reason?.code === 'leaderSilent' ? reason.leader : null;
+  const isSilent = reason?.code === 'leaderSilent' || reason?.code === 'leaderSilentToQuorum';
+  return isSilent ? reason.leader : null;
 }

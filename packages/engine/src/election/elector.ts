@@ -52,6 +52,8 @@ export interface ElectorEvents {
   areEnough?(sids: ReadonlySet<number>): boolean;
   /** See `ElectionOutputs`. */
   isMixed?(): boolean;
+  /** Whether this member waits for the votes of others, although it has a leader. */
+  needsVotes?(): boolean;
   /** This member cannot take part in elections. ZooKeeper exits with code 14. */
   onUnableToListen(failure: ListenFailure): void;
   /** One of the election addresses cannot be listened on. Further attempts follow. */
@@ -75,7 +77,7 @@ export class Elector implements TimerListener {
    * The state for an election that starts once other members can connect; null when there is none.
    */
   #postponed: CandidateState | null = null;
-  /** Runs during an election, to replace the links that are silent. */
+  /** Runs while this member needs votes, to replace the links that are silent. */
   #timer = 0;
   #watchMs = 0;
 
@@ -148,6 +150,12 @@ export class Elector implements TimerListener {
     else this.#postponed = standing;
   }
 
+  /** Sends this member's vote again. A voter that stays silent repeats its own on a new link. */
+  exchangeVotes(): void {
+    this.election.sendOutcome();
+    this.#watchAnew();
+  }
+
   /** Sets the configurations that count. A running election starts again with this state. */
   setView(view: QuorumView, standing: CandidateState): void {
     this.#links.setView(view);
@@ -164,7 +172,8 @@ export class Elector implements TimerListener {
 
   onTimer(): void {
     this.#timer = 0;
-    if (this.election.isStopped || this.election.state !== PeerState.looking) return;
+    const needsVotes = this.election.state === PeerState.looking || this.#events.needsVotes?.();
+    if (this.election.isStopped || !needsVotes) return;
     this.#links.replaceSilent();
     this.#watchLinks(Math.min(2 * this.#watchMs, silentLinkMsMax));
   }

@@ -1,6 +1,8 @@
 /** How a member appears in elections: its addresses, its type, and the history in its votes. */
+
 import { type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
-import type { CandidateState, ElectorOptions } from '../election/index.ts';
+import type { Candidate, CandidateState, ElectorOptions } from '../election/index.ts';
+import { proposalFor } from './missed-proposal.ts';
 import type { MemberContext } from './state/member-context.ts';
 
 export function electorConfigOf({ ensemble, view }: MemberContext): ElectorOptions {
@@ -40,4 +42,21 @@ export function candidateStateOf(
     reserve,
     silentLeader: silentLeaderOf(reason),
   };
+}
+
+/**
+ * Returns the claim for a vote. An observer adds its last transaction, which its vote does not show,
+ * because it may be a former voter.
+ */
+export function claimTextOf(
+  vote: Candidate,
+  context: MemberContext,
+  suspectsLeader = false,
+): string {
+  const { trust, view, ensemble, state } = context;
+  const observes = view.member(ensemble.myId)?.type === 'observer' && !view.isVoter(ensemble.myId);
+  const fields = observes
+    ? { lastZxid: state.lastProcessedZxid }
+    : { proposed: proposalFor(vote, context), suspectsLeader: suspectsLeader || undefined };
+  return JSON.stringify({ ...trust.storedClaim, ...fields });
 }

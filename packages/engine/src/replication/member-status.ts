@@ -93,16 +93,17 @@ export abstract class MemberStatus {
 
   /** The observers that receive transactions from this leader or follower. */
   get observers(): Leader['learners'] {
-    const { running } = this;
-    const links =
-      running instanceof Learner ? running.observerMaster?.observers : running?.learners;
+    const links = this.learner?.observerMaster?.observers ?? this.leader?.learners;
     return (links ?? []).filter((link) => link.type === 'observer' && link.isForwarding);
   }
 
   /** The running role, if it is that of the leader. */
   protected get leader(): Leader | null {
-    const { running } = this;
-    return running instanceof Leader ? running : null;
+    return this.running instanceof Leader ? this.running : null;
+  }
+
+  protected get learner(): Learner | null {
+    return this.running instanceof Learner ? this.running : null;
   }
 }
 

@@ -41,7 +41,7 @@ import {
 import { formatQuorumConfig, type QuorumConfig } from '../quorum/quorum-config.ts';
 import { quorumVerifierOf } from '../quorum/quorum-verifier.ts';
 import type { RecoveryReport } from '../storage/index.ts';
-import { candidateStateOf, electorConfigOf, isObserver } from './candidate.ts';
+import { candidateStateOf, claimTextOf, electorConfigOf, isObserver } from './candidate.ts';
 import { ElectionWait } from './election-wait.ts';
 import { JoinAttempts } from './join-attempts.ts';
 import { LastWrites } from './last-writes.ts';
@@ -50,7 +50,7 @@ import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { memberTimers } from './liveness/member-services.ts';
 import { MemberStatus } from './member-status.ts';
-import { claimTextOf, missedProposalIn } from './missed-proposal.ts';
+import { missedProposalIn } from './missed-proposal.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
 import {
@@ -245,6 +245,10 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.leader?.onFilesStored();
   }
 
+  onSuspicion(): void {
+    this.#elector.exchangeVotes();
+  }
+
   /** Serves, unless a failure of the disk has closed the member during the role's last step. */
   onServing(detail: ServingDetail): void {
     if (this.#state.kind !== 'closed') this.#becomeServing(detail);
@@ -258,7 +262,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
-    const isStale = storage.areFilesBehind || (running instanceof Learner && running.isMemoryStale);
+    const isStale = storage.areFilesBehind || this.learner?.isMemoryStale === true;
     // The recovery finds out whether the files are wrong as well.
     const mustReload = isStale || applier.isContradicted;
     const from = this.#state;
@@ -511,9 +515,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Takes a proposal from a vote, also while this member waits in vain for its sender's epoch. */
   #takeMissedProposal(sid: number, vote: Notification): void {
-    const { running, context } = this;
+    const { context } = this;
     const isElecting = (): boolean => this.#state.kind === 'electing';
-    if (!isElecting() && !(running instanceof Learner && running.isDiscovering)) return;
+    if (!isElecting() && !this.learner?.isDiscovering) return;
     const proposed = missedProposalIn(sid, vote, context);
     if (proposed === null) return;
     context.attempt(() => context.membership.propose(proposed));
@@ -583,7 +587,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         onVote: (sid, vote) => this.#onVote(elector, sid, vote),
         onUnreachable: (sid) => this.#hear(sid, () => this.context.voters.hearNothing(sid)),
         onElected: (election) => this.#becomeJoining(election),
-        claimText: () => claimTextOf(elector.election.proposal, this.context),
+        claimText: () =>
+          claimTextOf(elector.election.proposal, this.context, this.learner?.watch.suspectsLeader),
+        needsVotes: () => this.learner?.watch.needsVotes === true,
         areEnough: (sids) => this.context.trust.areEnough(sids),
         isMixed: () => this.context.voters.isMixed,
         onListenFailed: (failure) => this.context.onListenFailed(failure),

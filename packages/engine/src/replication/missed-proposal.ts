@@ -9,29 +9,19 @@ import type { MemberContext } from './state/member-context.ts';
 import { readConfigText } from './state/membership.ts';
 import { parseClaimFields } from './wire/history-claim.ts';
 
-/**
- * Returns the claim for a vote, with the proposed configuration if only that has the candidate. An
- * observer adds its last transaction, which its vote does not show, because it may be a former
- * voter.
- */
-export function claimTextOf(
-  { leader }: Candidate,
-  { trust, view, ensemble, voters, state }: MemberContext,
-): string {
-  if (view.member(ensemble.myId)?.type === 'observer' && !view.isVoter(ensemble.myId)) {
-    return JSON.stringify({ ...trust.storedClaim, lastZxid: state.lastProcessedZxid });
-  }
+/** Returns the proposed configuration for this member's vote, if only that has its candidate. */
+export function proposalFor({ leader }: Candidate, context: MemberContext): string | undefined {
+  const { trust, view, ensemble, voters } = context;
   const { current, lastSeen } = view;
   const isNew = view.isVoter(leader) && !isVoter(current.config, leader);
-  if (lastSeen === null || !isNew) return JSON.stringify(trust.storedClaim);
+  if (lastSeen === null || !isNew) return undefined;
   // Those who have missed a proposal without a quorum must remain free to elect without it.
   const takers = view.voters.filter((sid) => {
     const { isPresent, runs } = voters.get(sid);
     // ZooKeeper and 0.3.0 take no proposal.
     return sid === ensemble.myId || (isPresent && runs === 'meerkat');
   });
-  if (trust.admit(takers) === 'refused') return JSON.stringify(trust.storedClaim);
-  return JSON.stringify({ ...trust.storedClaim, proposed: formatQuorumConfig(lastSeen.config) });
+  return trust.admit(takers) === 'refused' ? undefined : formatQuorumConfig(lastSeen.config);
 }
 
 /** Returns the proposed configuration in a voter's vote, if this member has to take it. */

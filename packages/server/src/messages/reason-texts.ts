@@ -22,6 +22,8 @@ const texts: {
     `lost the connection to the leader, server ${leader}: ${cause}`,
   leaderSilent: ({ leader, ticks }) =>
     `received nothing from the leader, server ${leader}, for ${ticks} ticks. Check its processor and the network`,
+  leaderSilentToQuorum: ({ leader, silentMs }) =>
+    `received nothing from the leader, server ${leader}, for ${silentMs} ms, and a quorum does not hear it either. Check its machine and the network. If it has only paused, a higher leaderTimeoutMs keeps it`,
   packetMalformed: ({ leader, cause }) =>
     `the leader, server ${leader}, sent a malformed packet: ${cause}`,
   packetUnexpected: ({ type, phase }) =>

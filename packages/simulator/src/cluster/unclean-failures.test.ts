@@ -286,3 +286,16 @@ test("a follower whose dial has timed out with the system's code does not return
   cluster.advance(500);
   assert.equal(cluster.notices.filter((line) => line.includes('leaderUnreachable 3')).length, 1);
 });
+
+for (const outcome of ['lost', 'ECONNREFUSED'] as const) {
+  test(`all dials together take no longer than connectToLearnerMasterLimit: ${outcome}`, () => {
+    const cluster = started({ ensemble: () => ({ connectLimitTicks: 1, redialDelayMs: 1500 }) });
+    const member = cluster.member(1);
+    obstruct(cluster, { onDial: (_from, _to, port) => (port === quorumPort ? outcome : 'open') });
+    cluster.crash([member], 'kill');
+    cluster.world.start(member);
+    cluster.until(() => member.replica?.member?.phase === 'discovery');
+    const tookMs = cluster.until(() => cluster.notices.join().includes('leaderUnreachable 3'));
+    assert.equal(tookMs, cluster.tickTimeMs);
+  });
+}

@@ -21,7 +21,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a proxy that accepts in the place of a leader that does not listen yet costs no election',
     },
     file: 'engine/replication/learner/learner.js',
-    find: "this.#phase === 'registering' && this.#heardMs === 0",
+    find: "this.#phase === 'registering' && !this.#hasHeard",
     replace: 'false',
     isOfLiveness,
   },

@@ -62,9 +62,9 @@ export const slowMutants: readonly Mutant[] = [
     name: 'throttled-leader-stays',
     fault: 'followers stay with a leader that sends now and then, but commits too late',
     detectedBy: { violation: 'a healthy quorum takes writes in time' },
-    file: 'engine/replication/learner/lease-renewal.js',
-    find: 'if (!round.isLate)',
-    replace: 'if (true)',
+    file: 'engine/replication/learner/learner-watch.js',
+    find: 'canElect ? agreedMs : Infinity',
+    replace: 'Infinity',
     isOfLiveness,
   },
   {

@@ -65,7 +65,7 @@ export class LeaderWatch {
   }
 
   /** Whether the followers are a quorum without this leader. */
-  get isReplaceable(): boolean {
+  get #isReplaceable(): boolean {
     const { runningClock, timeouts, trust } = this.#context;
     // A slow leader delays the voters that join it, and drops others.
     const left = [...this.#leftMs].filter(([, ms]) => runningClock.ageMs(ms) < timeouts.learnerMs);
@@ -91,7 +91,7 @@ export class LeaderWatch {
 
   #servingDeadline(): Deadline<LeaderEndReason> {
     const { clock, runningClock, timeouts, view, voters, ensemble } = this.#context;
-    const { isReplaceable } = this;
+    const isReplaceable = this.#isReplaceable;
     // An election is of no use if the others need this leader, so any progress will do then.
     const sinceMs = this.#quorumMs(({ contact }) =>
       isReplaceable ? Math.min(contact.heardMs, contact.unansweredMs) : contact.workedMs,

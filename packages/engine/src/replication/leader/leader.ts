@@ -100,7 +100,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#history = new LeaderHistory(context, this.#master);
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this);
-    this.#leases = new LeaseGrants(context, this.#master, this.#broadcast, this.#watch);
+    this.#leases = new LeaseGrants(context, this.#master, this.#broadcast);
     this.#laterEpochs = new LaterEpochReports(context.timeouts.initLimitMs);
   }
 

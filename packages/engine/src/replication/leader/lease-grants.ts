@@ -17,7 +17,6 @@ import type { LeaseReport } from '../wire/lease-stream.ts';
 import { readSessionReports } from '../wire/session-packets.ts';
 import { agreedRound } from './commit-rule.ts';
 import type { LeaderBroadcast } from './leader-broadcast.ts';
-import type { LeaderWatch } from './leader-watch.ts';
 
 /** The last report of a learner, or of an observer behind it, and its last lease. */
 interface Reporter extends SessionReporter {
@@ -31,7 +30,6 @@ export class LeaseGrants implements TimerListener {
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
   readonly #broadcast: LeaderBroadcast;
-  readonly #watch: Pick<LeaderWatch, 'isReplaceable'>;
   /** By learner and origin, the oldest report first. */
   readonly #reporters = new WeakMap<LearnerHandler, Map<number, Reporter>>();
   #roundMs = 0;
@@ -39,22 +37,13 @@ export class LeaseGrants implements TimerListener {
   #openRounds = 0;
   #timer = 0;
 
-  constructor(
-    context: MemberContext,
-    master: LearnerMaster,
-    broadcast: LeaderBroadcast,
-    watch: LeaderWatch,
-  ) {
-    this.#watch = watch;
+  constructor(context: MemberContext, master: LearnerMaster, broadcast: LeaderBroadcast) {
     this.#context = context;
     this.#master = master;
     this.#broadcast = broadcast;
     master.leases.onReport = (link, report) => this.#onReport(link, report);
   }
 
-  /**
-   * Begins the rounds. They also show a learner that waits for its history that the leader runs.
-   */
   start(): void {
     assert(this.#timer === 0, 'a leader starts once');
     this.#beginRound();
@@ -89,15 +78,19 @@ export class LeaseGrants implements TimerListener {
   #beginRound(): void {
     const { clock, timeouts } = this.#context;
     this.#timer = clock.startTimer(timeouts.roundMs, this, 0);
-    const roundMs = Math.floor(clock.monotonicMs());
-    const isOnTime = roundMs - this.#roundMs <= 1.25 * timeouts.roundMs;
-    const isLate = !isOnTime && this.#broadcast.requests !== null && this.#watch.isReplaceable;
-    this.#roundMs = roundMs;
+    this.#roundMs = Math.floor(clock.monotonicMs());
     this.#master.leases.beginRound({
-      roundMs,
+      roundMs: this.#roundMs,
       shortestTimeoutMs: timeouts.leasedSessionMs,
-      isLate,
+      leaderTimeoutMs: this.#mayBeLeftEarly ? timeouts.leaderMs : 0,
     });
+  }
+
+  /** A learner that waits for `syncLimit` would keep clients that the next leader expires. */
+  get #mayBeLeftEarly(): boolean {
+    const learners = this.#master.learners.all().filter(({ isForwarding }) => isForwarding);
+    const areAllAble = learners.every(({ addition }) => addition?.capabilities.leavesEarly);
+    return areAllAble && this.#broadcast.requests !== null && !this.#context.voters.isMixed;
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {
@@ -150,7 +143,7 @@ export class LeaseGrants implements TimerListener {
         const lateMs = Math.max(0, reporter.receivedMs - lease.startMs);
         const startMs = Math.floor(reporter.sentMs - lateMs);
         // A report that comes before the quorum's is granted with these, and not twice.
-        if (startMs < reporter.grantedMs + timeouts.roundMs / 4) continue;
+        if (Math.abs(startMs - reporter.grantedMs) < timeouts.roundMs / 4) continue;
         reporter.grantedMs = startMs;
         this.#master.leases.grant(link.stream, origin, startMs);
       }

@@ -12,7 +12,7 @@ export class LeaseStreams {
   /** By the first stream of a learner, which is its key: its second one; null until that opens. */
   readonly #offered = new Map<PeerStreamId, LeaseStream | null>();
   readonly #byId = new Map<PeerStreamId, LeaseStream>();
-  #round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, isLate: false };
+  #round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, leaderTimeoutMs: 0 };
 
   constructor(context: MemberContext) {
     this.#context = context;

@@ -17,8 +17,8 @@ class World {
   readonly unreachable: string[] = [];
   readonly dial: LeaderConnector;
 
-  constructor(leader: number, options: { connectLimitTicks?: number; port?: number } = {}) {
-    const { connectLimitTicks = 0, port = null } = options;
+  constructor(leader: number, options: { port?: number } = {}) {
+    const { port = null } = options;
     const peers = {
       dial: ({ host, port: to }: { host: string; port: number }, timeoutMs: number): number => {
         this.dialled.push(`${host}:${to} ${timeoutMs}`);
@@ -28,8 +28,8 @@ class World {
     };
     const context = {
       clock: this.clock,
-      config: { tickTimeMs: 2000 },
-      ensemble: { ...defaultEnsembleConfig, connectLimitTicks },
+      timeouts: { connectLimitMs: 20_000 },
+      ensemble: defaultEnsembleConfig,
       view: new QuorumView(quorumVerifierOf(parseQuorumConfig(members))),
       peers,
       hold: { route: null },
@@ -78,19 +78,6 @@ test('the pause between two attempts is leaderConnectDelayDuringRetryMs', () => 
   assert.equal(world.dialled.length, 1);
   world.clock.advance(1);
   assert.equal(world.dialled.length, 2);
-});
-
-test('all attempts together take no longer than connectToLearnerMasterLimit', () => {
-  const world = new World(1, { connectLimitTicks: 2 });
-  assert.deepEqual(world.dialled, ['a:2888 4000']);
-  world.clock.advance(3800);
-  world.dial.onClosed(1, 'timed out');
-  world.clock.advance(100);
-  assert.deepEqual(world.dialled.at(-1), 'a:2888 100');
-  world.clock.advance(50);
-  world.dial.onClosed(2, 'timed out');
-  assert.deepEqual(world.unreachable, ['timed out']);
-  assert.equal(world.clock.nextTimerMs, null);
 });
 
 test('a leader that is not in the configuration is not dialled', () => {

@@ -1,28 +1,27 @@
 /**
  * Connects to the elected leader (`Learner.connectToLeader`). Dials all its addresses at once, up
- * to five times, within `connectToLearnerMasterLimit`. The first stream that opens is used. A proxy
+ * to five times. The first stream that opens is used. A proxy
  * opens streams in the place of a leader that does not listen yet, so an attempt has succeeded only
  * when the leader has answered.
  */
 import { assert } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import {
-  type Clock,
-  type DialTarget,
-  dialTimedOut,
-  type PeerNetwork,
-  type PeerStreamEvents,
-  type PeerStreamId,
-  type TimerListener,
+import type {
+  Clock,
+  DialTarget,
+  PeerNetwork,
+  PeerStreamEvents,
+  PeerStreamId,
+  TimerListener,
 } from '../../base/ports.ts';
-import type { ReplicaConfig } from '../../base/replica-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
+import type { Timeouts } from '../liveness/timeouts.ts';
 import type { ElectionHold } from '../state/election-hold.ts';
 
 /** The parts of `MemberContext` that a connector uses. */
 interface ConnectorContext {
-  readonly config: Pick<ReplicaConfig, 'tickTimeMs'>;
-  readonly ensemble: Pick<EnsembleConfig, 'connectLimitTicks' | 'initLimitTicks' | 'redialDelayMs'>;
+  readonly timeouts: Pick<Timeouts, 'connectLimitMs'>;
+  readonly ensemble: Pick<EnsembleConfig, 'redialDelayMs'>;
   readonly view: QuorumView;
   readonly clock: Clock;
   readonly peers: Pick<PeerNetwork, 'dial' | 'destroy'>;
@@ -43,7 +42,6 @@ export class LeaderConnector implements TimerListener {
   #attempts = 0;
   /** The pause before the next early attempt, which does not count, ms. */
   #earlyDelayMs = 1;
-  readonly #startMs: number;
   #timer = 0;
   #isOver = false;
 
@@ -58,17 +56,11 @@ export class LeaderConnector implements TimerListener {
     this.#context = context;
     this.#leader = leader;
     this.#dialler = dialler;
-    this.#startMs = context.clock.monotonicMs();
   }
 
   start(): void {
     assert(this.#attempts === 0, 'a connector starts once');
     this.onTimer();
-  }
-
-  /** Gives up before its own time limit, with the same result. */
-  timeOut(): void {
-    this.#dialler.onUnreachable(dialTimedOut);
   }
 
   /** Cancels all attempts. */
@@ -113,7 +105,7 @@ export class LeaderConnector implements TimerListener {
       this.#earlyDelayMs *= 2;
       return;
     }
-    if (this.#attempts >= attemptsMax || this.#leftMs() <= ensemble.redialDelayMs) {
+    if (this.#attempts >= attemptsMax) {
       this.#isOver = true;
       return this.#dialler.onUnreachable(reason);
     }
@@ -122,7 +114,7 @@ export class LeaderConnector implements TimerListener {
 
   onTimer(): void {
     if (this.#isOver) return;
-    const { view, peers } = this.#context;
+    const { view, peers, timeouts } = this.#context;
     assert(this.#open.size === 0, 'an attempt begins when the last one has failed');
     assert(this.#attempts < attemptsMax, 'the attempts are limited', this.#attempts);
     this.#attempts++;
@@ -132,16 +124,9 @@ export class LeaderConnector implements TimerListener {
         port: this.#port ?? quorumPort,
         claim: view.expectedServer(this.#leader),
       };
-      this.#open.set(peers.dial(target, Math.max(1, this.#leftMs()), this.#dialler), target);
+      this.#open.set(peers.dial(target, timeouts.connectLimitMs, this.#dialler), target);
     }
     if (this.#open.size === 0) this.#dialler.onUnreachable('it is not in the configuration');
-  }
-
-  #leftMs(): number {
-    const { clock, config, ensemble } = this.#context;
-    const ticks =
-      ensemble.connectLimitTicks === 0 ? ensemble.initLimitTicks : ensemble.connectLimitTicks;
-    return ticks * config.tickTimeMs - (clock.monotonicMs() - this.#startMs);
   }
 }
 

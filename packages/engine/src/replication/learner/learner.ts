@@ -33,9 +33,8 @@ import {
   type Zxid,
 } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
-import type { RoleEndReason } from '../../base/role-end-reason.ts';
+import type { LearnerEndReason, RoleEndReason } from '../../base/role-end-reason.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
-import { Silence, type SilenceWatcher } from '../liveness/silence.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
 import { readLeaderAddition } from '../wire/additions.ts';
@@ -55,6 +54,7 @@ import { HistoryTakeover, type TakeoverEvents } from './history-takeover.ts';
 import { LeaderConnector } from './leader-connector.ts';
 import { type BroadcastHost, LearnerBroadcast } from './learner-broadcast.ts';
 import { LearnerMembership } from './learner-membership.ts';
+import { LearnerWatch, type WatchingLearner } from './learner-watch.ts';
 import { LeaseRenewal } from './lease-renewal.ts';
 import { ObserverMaster } from './observer-master.ts';
 import { ProgressReports } from './progress-reports.ts';
@@ -75,11 +75,12 @@ export class Learner
     PeerStreamEvents,
     PacketReceiver,
     TimerListener,
-    SilenceWatcher,
+    WatchingLearner,
     TakeoverEvents,
     BroadcastHost,
     RunningEpoch
 {
+  readonly watch: LearnerWatch;
   readonly #context: MemberContext;
   readonly #events: RoleEvents;
   readonly #leader: number;
@@ -99,11 +100,9 @@ export class Learner
   #phase: Phase = 'dialling';
   #stream: PeerStreamId = 0;
   #timer = 0;
-  readonly #silence: Silence;
-  /** Monotonic time at which the leader was last heard, or this member last did not listen, ms. */
-  #heardMs = 0;
-  /** Whether a stream to the leader has opened. */
+  /** Whether a stream to the leader has opened, and whether it has brought a byte. */
   #hasConnected = false;
+  #hasHeard = false;
   #epoch = 0;
   /** Whether the next packet waits for the small files. */
   #isStoring = false;
@@ -138,7 +137,7 @@ export class Learner
       this,
     );
     const port = master === null ? null : context.ensemble.observerMasterPort;
-    this.#silence = new Silence(context, this);
+    this.watch = new LearnerWatch(context, leader, this, events);
     this.#connector = new LeaderConnector(context, master ?? leader, port, this);
   }
 
@@ -166,10 +165,10 @@ export class Learner
 
   /** Connects to the leader. */
   start(): void {
-    const { clock, config } = this.#context;
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
+    const { clock, runningClock, timeouts } = this.#context;
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     this.#context.hold.areMovesLogged = false;
-    this.#silence.start();
+    runningClock.watch(() => this.watch.check());
     this.#connector.start();
   }
 
@@ -210,7 +209,7 @@ export class Learner
     if (this.#phase === 'ended') return;
     // A leader ends right after the commit that replaces it.
     if (this.#isStoring) return this.#context.whenStored(() => this.onPeerClosed(stream, reason));
-    if (stream === this.#stream && this.#phase === 'registering' && this.#heardMs === 0)
+    if (stream === this.#stream && this.#phase === 'registering' && !this.#hasHeard)
       this.#becomeDialling();
     if (stream !== this.#stream) return this.#connector.onClosed(stream, reason);
     this.disconnect({ code: 'leaderDisconnected', leader: this.#leader, cause: reason });
@@ -223,7 +222,8 @@ export class Learner
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     if (stream !== this.#stream || this.#phase === 'ended') return;
     assert(this.#phase !== 'dialling', 'bytes come from a stream that has opened');
-    this.#heardMs = this.#context.clock.monotonicMs();
+    this.#hasHeard = true;
+    this.watch.onHeard();
     this.#reports.onProgress();
     this.#context.intake.beginCommit();
     this.#guard(() => this.#reader.push(bytes, start, end));
@@ -232,44 +232,29 @@ export class Learner
 
   onPeerDrained(): void {}
 
-  /** Handles a leader that could not be reached in time. */
-  onUnreachable(reason: string): void {
+  onUnreachable(cause: string): void {
+    this.disconnect(this.dialFailure(cause));
+  }
+
+  dialFailure(cause: string): LearnerEndReason {
     const code = this.#hasConnected ? 'leaderDisconnected' : 'leaderUnreachable';
-    this.disconnect({ code, leader: this.#leader, cause: reason });
+    return { code, leader: this.#leader, cause };
   }
 
-  /** See `SilenceWatcher`. While its own disk works, this member reads nothing from the leader. */
-  heardMs(): number {
-    if (this.isPaused) return this.#context.clock.monotonicMs();
-    const renewal = this.#phase === 'serving' ? this.#renewal : null;
-    return Math.min(this.#heardMs, renewal?.heardMs ?? this.#heardMs);
-  }
-
-  limitMs(): number {
-    const { joinTimeout, ensemble, config } = this.#context;
-    const hasQuorumLeft = this.#phase !== 'serving' && joinTimeout.hasQuorumLeft(this.#epoch);
-    if (this.#isSettled && !hasQuorumLeft) return ensemble.syncLimitTicks * config.tickTimeMs;
-    // The history begins with the leader's claim.
-    if (this.#reports.isAllowed && !hasQuorumLeft) return joinTimeout.longestMs;
-    return joinTimeout.limitMs(this.#phase === 'dialling');
-  }
-
-  onSilent(): void {
-    if (this.#phase === 'dialling') return this.#connector.timeOut();
-    const ticks = Math.round((10 * this.limitMs()) / this.#context.config.tickTimeMs) / 10;
-    this.disconnect({ code: 'leaderSilent', leader: this.#leader, ticks });
+  get step(): WatchingLearner['step'] {
+    const phase = this.#phase;
+    if (phase === 'dialling' || phase === 'synced' || phase === 'serving') return phase;
+    return this.#reports.isAllowed ? 'receiving' : 'registering';
   }
 
   /** Runs twice per tick. */
   onTimer(): void {
-    if (this.#phase === 'ended') return;
-    const { clock, config, diskDeadline } = this.#context;
-    this.#timer = clock.startTimer(config.tickTimeMs / 2, this, 0);
+    assert(!this.isOver, 'the timer ends with the role');
+    const { clock, timeouts } = this.#context;
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     if (this.#takeover.isOverLimit) {
       return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
     }
-    if (diskDeadline.leftMs <= 0 && this.#phase === 'serving')
-      return this.disconnect(diskDeadline.reason);
     this.#reports.onHalfTick(this.#phase === 'serving', this.#broadcast.isCatchingUp);
   }
 
@@ -336,7 +321,7 @@ export class Learner
 
   /** Handles the packets that arrived during a pause, and ends the turn. */
   resumeReading(): void {
-    this.#heardMs = this.#context.clock.monotonicMs();
+    this.watch.onHeard();
     this.#guard(() => this.#reader.resume());
     if (!this.isPaused) this.#context.peers.setReading(this.#stream, true);
     this.#context.endTurn();
@@ -356,7 +341,7 @@ export class Learner
     this.#reports.isAllowed = capabilities.takesProgress;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];
-    if (key) this.#renewal ??= new LeaseRenewal(this.#context, this.#leader, target, key, this);
+    if (key) this.#renewal ??= new LeaseRenewal(this.#context, target, key, this.watch);
     const { history } = this.#context.storage;
     // Stores the leader's lists first: a crash may keep its transactions, and lose its epoch.
     const known = this.#isSettled ? identityOf(claim) : { lists: claim.lists };
@@ -510,7 +495,6 @@ export class Learner
     if (isNew) this.#context.acceptEpoch(epoch);
     this.#phase = 'promised';
     this.#epoch = epoch;
-    this.#silence.start();
     this.afterFiles(() => writeAckEpoch(this.#outbox, ackEpochOf(this.#context, isNew)));
   }
 
@@ -550,6 +534,7 @@ export class Learner
     assert(this.#phase === 'synced' && !intake.isServing, 'clients are served from UPTODATE on');
     assert(epochs.acceptedEpoch === this.#epoch, 'a learner has accepted no later epoch');
     this.#phase = 'serving';
+    if (this.#renewal !== null) this.watch.grantedMs = this.#context.clock.monotonicMs();
     writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
     // Commits that the leader made while it sent the snapshot have arrived before UPTODATE, so the
     // tree is complete.

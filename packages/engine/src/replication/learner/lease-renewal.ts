@@ -5,52 +5,33 @@
  */
 import { assert, JuteWriter } from '@meerkat/protocol';
 import type { DialTarget, PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
-import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import type { LeaseStreams } from '../learner-master/lease-streams.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { type LeaseListener, type LeaseRound, LeaseStream } from '../wire/lease-stream.ts';
 import { sessionReportBytes, writeSessionReport } from '../wire/session-packets.ts';
+import type { LearnerWatch } from './learner-watch.ts';
 
 export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   readonly #context: MemberContext;
-  readonly #leader: number;
   readonly #target: DialTarget;
   readonly #key: number;
-  readonly #learner: { disconnect(reason: RoleEndReason): void };
+  readonly #watch: LearnerWatch;
   /** The last round, until it is answered. */
   #round: LeaseRound | null = null;
   /** The streams of the observers that follow this member; null when it accepts none. */
   #observers: LeaseStreams | null = null;
-  /** Monotonic time of the last round that was not late, or of the first dial, ms. */
-  #punctualMs: number;
   #stream: LeaseStream;
   #hasHeard = false;
   #timer = 0;
   #isClosed = false;
 
   /** @param key from the master's claim */
-  constructor(
-    context: MemberContext,
-    leader: number,
-    target: DialTarget,
-    key: number,
-    learner: { disconnect(reason: RoleEndReason): void },
-  ) {
+  constructor(context: MemberContext, target: DialTarget, key: number, watch: LearnerWatch) {
     this.#context = context;
-    this.#leader = leader;
     this.#target = target;
     this.#key = key;
-    this.#learner = learner;
-    this.#punctualMs = context.clock.monotonicMs();
+    this.#watch = watch;
     this.#stream = this.#dial();
-  }
-
-  /**
-   * The leader's last sign of life, ms. A leader with a slow processor sends now and then, and runs
-   * too rarely to give way. So a late round does not count, but the start of the lease does.
-   */
-  get heardMs(): number {
-    return Math.max(this.#punctualMs, this.#context.lease.startMs);
   }
 
   /** Renews the leases of observers too. Their origin is their first stream to this member. */
@@ -88,16 +69,16 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   }
 
   onRound(round: LeaseRound): void {
-    const { clock, lease } = this.#context;
-    if (!round.isLate) this.#punctualMs = clock.monotonicMs();
-    lease.leaderShortestMs = round.shortestTimeoutMs;
+    this.#context.lease.leaderShortestMs = round.shortestTimeoutMs;
     this.#round = round;
+    this.#watch.onRound(round.leaderTimeoutMs);
   }
 
   onGrant(origin: number, startMs: number): void {
     const { lease, clock } = this.#context;
-    if (origin === 0) lease.renew(Math.min(startMs, clock.monotonicMs()));
-    else this.#observers?.grant(origin, 0, startMs);
+    if (origin !== 0) return this.#observers?.grant(origin, 0, startMs);
+    this.#watch.grantedMs = clock.monotonicMs();
+    lease.renew(Math.min(startMs, clock.monotonicMs()));
   }
 
   onPeerOpened(): void {
@@ -108,38 +89,38 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
     if (this.#isClosed) return;
     this.#hasHeard = true;
     const cause = this.#stream.receive(bytes, start, end);
-    if (cause !== null)
-      this.#learner.disconnect({ code: 'packetMalformed', leader: this.#leader, cause });
+    if (cause === null) return;
+    this.close();
+    this.#watch.onLeaseFailed({ code: 'packetMalformed', leader: this.#watch.leader, cause });
   }
 
   onPeerDrained(): void {}
 
-  /**
-   * Waits a short time, in which a handover can still arrive on the first stream. On a slow link,
-   * where PINGs are late, the end of that stream comes only behind its transactions.
-   */
+  /** Dials again only if the stream has never worked. After a lost report, sessions look silent. */
   onPeerClosed(_stream: PeerStreamId, reason: string): void {
     if (this.#isClosed) return;
-    const { clock, limits, lease, config, intake } = this.#context;
-    const isBehind = this.#hasHeard && intake.isServing && lease.unheardMs > config.tickTimeMs;
+    const { clock, limits } = this.#context;
+    const [{ leader }, cause] = [this.#watch, `its second connection, for the lease: ${reason}`];
     assert(this.#timer === 0, 'a stream is closed once');
-    const onTimer = (): void => this.#onLost(`its second connection, for the lease: ${reason}`);
-    this.#timer = clock.startTimer(isBehind ? 0 : limits.handoverMsMax, { onTimer }, 0);
+    if (this.#hasHeard) this.#watch.onLeaseFailed({ code: 'leaderDisconnected', leader, cause });
+    else
+      this.#timer = clock.startTimer(
+        limits.handoverMsMax,
+        { onTimer: () => this.#redial(cause) },
+        0,
+      );
   }
 
-  /** Dials again only if the stream has never worked. After a lost report, sessions look silent. */
-  #onLost(cause: string): void {
-    const leader = this.#leader;
-    if (this.#hasHeard)
-      return this.#learner.disconnect({ code: 'leaderDisconnected', leader, cause });
-    this.#context.notice('no lease', leader, `this member dials its leader again for ${cause}`);
+  #redial(cause: string): void {
+    const text = `this member dials its leader again for ${cause}`;
+    this.#context.notice('no lease', this.#watch.leader, text);
     this.#timer = 0;
     this.#stream = this.#dial();
   }
 
   #dial(): LeaseStream {
-    const { peers, config, ensemble, limits } = this.#context;
-    const id = peers.dial(this.#target, ensemble.syncLimitTicks * config.tickTimeMs, this);
+    const { peers, timeouts, limits } = this.#context;
+    const id = peers.dial(this.#target, timeouts.syncLimitMs, this);
     return new LeaseStream(id, peers, limits.leaseReportBytesMax, this);
   }
 }

@@ -23,6 +23,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
         confirmsEpoch: true,
         takesKeeperWrites,
         renewsLease: true,
+        leavesEarly: true,
       },
       priority: ensemble.leaderPriority ?? 0,
       neededZxid: backoff.isActive ? backoff.neededZxid(state.lastProcessedZxid) : undefined,

@@ -2,8 +2,8 @@
  * The rules that decide who is slow or gone. Each is a pure function of ages, which `RunningClock`
  * measures, and of `Timeouts`. `docs/internals/elections.md` lists what each one guarantees.
  */
-import type { LeaderEndReason, StuckDisk } from '../../base/role-end-reason.ts';
-import type { Timeouts } from './timeouts.ts';
+import type { LeaderEndReason, LearnerEndReason, StuckDisk } from '../../base/role-end-reason.ts';
+import { suspicionShare, type Timeouts } from './timeouts.ts';
 
 export interface Deadline<Reason> {
   /** 0 or less when it has passed. */
@@ -46,6 +46,45 @@ export function quorumDeadline(
   const returnMs = disconnectedMs === null ? Infinity : isGone ? 0 : pingMs - disconnectedMs;
   const code = silentMs < syncLimitMs / 2 ? 'leaderTooSlow' : 'quorumLost';
   return { leftMs: Math.min(syncLimitMs - waitedMs, returnMs), reason: { code } };
+}
+
+/** A leader, as its learner knows it. */
+export interface LeaderHealth {
+  readonly leader: number;
+  /** `syncLimit`, or that of `JoinTimeout` until the learner has the history. */
+  readonly limitMs: number;
+  /** The age of its last bytes on the first stream, or of its last grant if that is older. */
+  readonly waitedMs: number;
+  /** A stream that has not opened yet, or has ended; null while all work. */
+  readonly failure: LearnerEndReason | null;
+  /** The age of its last bytes on any stream. */
+  readonly silentMs: number;
+  /** What `silentMs` was when a quorum had agreed on that silence; `Infinity` while none has. */
+  readonly agreedMs: number;
+  /** The `leaderMs` of its last round. */
+  readonly timeoutMs: number;
+}
+
+/**
+ * When a learner leaves its leader: alone after its limit, or earlier with a quorum.
+ *
+ * A late agreement may mean that the whole network was down until then. TCP doubles its pause with
+ * each lost packet, so the leader's next one can take as long again. Therefore the delay of the
+ * agreement counts twice.
+ */
+export function leaderDeadline(
+  { leader, limitMs, waitedMs, failure, silentMs, agreedMs, timeoutMs }: LeaderHealth,
+  { tickMs }: Timeouts,
+): Deadline<LearnerEndReason> {
+  const ticks = Math.round((10 * limitMs) / tickMs) / 10;
+  const delayMs = Math.max(0, agreedMs - suspicionShare * timeoutMs);
+  return earliest<LearnerEndReason>(
+    { leftMs: limitMs - waitedMs, reason: failure ?? { code: 'leaderSilent', leader, ticks } },
+    {
+      leftMs: timeoutMs + 2 * delayMs - silentMs,
+      reason: { code: 'leaderSilentToQuorum', leader, silentMs: Math.round(silentMs) },
+    },
+  );
 }
 
 /** When a member leaves its role because of its own disk. */

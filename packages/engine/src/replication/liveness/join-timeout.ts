@@ -157,10 +157,10 @@ export class JoinTimeout {
    * lease
    */
   onLeaderLost(unheardMs: number): void {
-    const { config, voters } = this.#member;
+    const { timeouts, voters } = this.#member;
     assert(this.#attempt.leader !== -1, 'a lost leader was elected');
     // A leader that works is heard twice per tick.
-    const wasSilent = unheardMs > config.tickTimeMs;
+    const wasSilent = unheardMs >= Math.min(timeouts.tickMs, timeouts.leaderMs || Infinity);
     this.#outage = newOutage({
       hasServed: true,
       spentMs: wasSilent ? unheardMs : 0,

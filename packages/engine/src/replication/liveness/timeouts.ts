@@ -1,6 +1,27 @@
 /**
- * The timeouts of a member. They derive from `zoo.cfg` and from `EnsembleLimits`, which also has
- * those that depend on no setting.
+ * The timeouts of a member, from `zoo.cfg`. `EnsembleLimits` has those that depend on no key. The
+ * examples are in ms, for `tickTime=2000`, `syncLimit=5` and `initLimit=10`.
+ *
+ * ```text
+ *  Name             Example  Is                             So that
+ *  round                500  at most ping, a quarter of     a lease outlasts two rounds, and no
+ *                            leader and of leasedSession    follower suspects a leader that runs
+ *  (suspicion)          750  one and a half such rounds     a quorum agrees in time for `leader`
+ *  ping               1,000  half a tick                    it is ZooKeeper's
+ *  leader             2,000  leaderTimeoutMs; 0 unless      the next leader serves before the
+ *                            below syncLimit                shortest lease ends
+ *  (shortest lease)   2,667  two thirds of leasedSession    a client has a third to move
+ *  reportedSession    4,000  minSessionTimeout, at most     a leader hears of a session four times
+ *                            four pings                     in its timeout
+ *  leasedSession      4,000  the same, at least 200         there are at most 20 rounds a second
+ *  slowAttempt        9,000  nine tenths of syncLimit       all members count an attempt that the
+ *                                                           timeout of one has ended
+ *  syncLimit         10,000  syncLimit ticks                it is ZooKeeper's
+ *  learner           11,000  syncLimit and a ping           a leader that is at fault ends before
+ *                                                           it drops its quorum
+ *  connectLimit      20,000  connectToLearnerMasterLimit    it is ZooKeeper's
+ *  initLimit         20,000  initLimit ticks                it is ZooKeeper's
+ * ```
  */
 import { assert } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
@@ -11,12 +32,14 @@ export interface Timeouts {
   readonly tickMs: number;
   readonly pingMs: number;
   readonly roundMs: number;
+  readonly leaderMs: number;
   readonly reportedSessionMs: number;
   readonly leasedSessionMs: number;
   readonly syncLimitMs: number;
   readonly learnerMs: number;
   readonly slowAttemptMs: number;
   readonly initLimitMs: number;
+  readonly connectLimitMs: number;
 }
 
 export function timeoutsOf(
@@ -28,21 +51,28 @@ export function timeoutsOf(
   const syncLimitMs = ensemble.syncLimitTicks * tickMs;
   const reportedSessionMs = Math.min(minSessionTimeoutMs, 4 * pingMs);
   const leasedSessionMs = Math.max(reportedSessionMs, limits.leaseTimeoutMsMin);
-  const roundMs = Math.ceil(Math.min(pingMs, leasedSessionMs / 4));
+  const wantedMs = Math.max(ensemble.leaderTimeoutMs || Infinity, limits.leaseTimeoutMsMin);
+  const leaderMs = wantedMs < syncLimitMs ? wantedMs : 0;
+  const roundMs = Math.ceil(Math.min(pingMs, leasedSessionMs / 4, (leaderMs || Infinity) / 4));
+  assert(leaderMs === 0 || roundMs < suspicionShare * leaderMs, 'a round prevents a suspicion');
   assert(2 * roundMs < leasedShare * leasedSessionMs, 'a lease outlasts two rounds', roundMs);
   return {
     tickMs,
     pingMs,
     roundMs,
+    leaderMs,
     reportedSessionMs,
     leasedSessionMs,
     syncLimitMs,
     learnerMs: syncLimitMs + pingMs,
     slowAttemptMs: 0.9 * syncLimitMs,
     initLimitMs: ensemble.initLimitTicks * tickMs,
+    connectLimitMs: (ensemble.connectLimitTicks || ensemble.initLimitTicks) * tickMs,
   };
 }
 
+/** The part of `leaderMs` after which a learner tells the voters that its leader is silent. */
+export const suspicionShare: number = 3 / 8;
 /** The part of a session timeout for which a lease lets a member serve. The rest is for a move. */
 export const leasedShare: number = 2 / 3;
 /** The part for a hold without a lease. The client may have been silent for another third. */

@@ -330,6 +330,8 @@ export interface RoleEvents {
   onMembersChanged(change: MembershipChange): void;
   /** The epochs and the record of the files are durable. */
   onFilesStored(): void;
+  /** The learner has begun or ceased to suspect its leader. */
+  onSuspicion(): void;
   /** The process cannot continue. */
   onFatal(exitCode: number, failure: MemberFailure): void;
 }

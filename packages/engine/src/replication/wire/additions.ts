@@ -15,6 +15,8 @@ export interface LearnerCapabilities {
   readonly takesKeeperWrites: boolean;
   /** It opens a second stream for a lease (`SessionLease`). */
   readonly renewsLease: boolean;
+  /** It leaves a silent leader together with a quorum (`LearnerWatch`). */
+  readonly leavesEarly: boolean;
 }
 
 /** The extensions that a leader supports. */
@@ -73,6 +75,7 @@ export function readLearnerAddition(reader: JuteReader): LearnerAddition | null 
       confirmsEpoch: fields.confirmsEpoch === true,
       takesKeeperWrites: fields.takesKeeperWrites === true,
       renewsLease: fields.renewsLease === true,
+      leavesEarly: fields.leavesEarly === true,
     },
     priority: typeof priority === 'number' ? priority : 0,
     neededZxid: typeof neededZxid === 'number' ? neededZxid : undefined,

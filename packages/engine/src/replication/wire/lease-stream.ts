@@ -21,8 +21,8 @@ export interface LeaseRound {
   readonly roundMs: number;
   /** The shortest session timeout for which the rounds are frequent enough. */
   readonly shortestTimeoutMs: number;
-  /** Whether the leader has begun it late, and its followers can do without this leader. */
-  readonly isLate: boolean;
+  /** The silence from now on after which a quorum may leave the leader; 0 for `syncLimit`. */
+  readonly leaderTimeoutMs: number;
 }
 
 /** A learner's answer to a round of its leader. */
@@ -73,11 +73,13 @@ export class LeaseStream implements PacketReceiver {
     this.#send((writer) => writeBarePacket(writer, PacketType.leaseHello, key));
   }
 
-  sendRound({ roundMs, shortestTimeoutMs, isLate }: LeaseRound): void {
+  sendRound({ roundMs, shortestTimeoutMs, leaderTimeoutMs }: LeaseRound): void {
     this.#send((writer) => {
       const packet = beginPacket(writer, PacketType.leaseRound, roundMs);
       writer.writeInt(shortestTimeoutMs);
-      writer.writeBoolean(isLate);
+      // 0.5.0 ignores a round with this flag as a sign of life.
+      writer.writeBoolean(false);
+      writer.writeInt(leaderTimeoutMs);
       endPacket(writer, packet, null);
     });
   }
@@ -120,8 +122,9 @@ export class LeaseStream implements PacketReceiver {
     const { type, zxid } = packet;
     const data = dataReader(packet);
     if (type === PacketType.leaseRound) {
-      const [shortestTimeoutMs, isLate] = [data.readInt(), data.readBoolean()];
-      this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, isLate });
+      const [shortestTimeoutMs] = [data.readInt(), data.readBoolean()];
+      const leaderTimeoutMs = data.remaining < 4 ? 0 : data.readInt();
+      this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, leaderTimeoutMs });
     }
     if (type === PacketType.leaseGrant) this.#listener.onGrant?.(data.readLongAsDouble(), zxid);
     if (type !== PacketType.leaseReport) return;

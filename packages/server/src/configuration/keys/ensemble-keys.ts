@@ -91,8 +91,15 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'electionHoldMs',
     integer({ min: 0, unit: 'ms' }),
     '2000',
-    "time for which a member [keeps its connections](guarantees.md#elections) and lets new ones wait without a leader, at most a third of a session's timeout; 0 closes them at once, as ZooKeeper does; only in Meerkat",
+    'time for which a member [keeps its connections](guarantees.md#elections) and lets new ones wait without a leader, within its lease; 0 closes them at once, as ZooKeeper does; only in Meerkat',
     'ensemble.electionHoldMs',
+  ),
+  supported(
+    'leaderTimeoutMs',
+    integer({ min: 0, unit: 'ms' }),
+    '2000',
+    'silence after which a quorum of followers [replaces its leader](guarantees.md#a-silent-leader); less than 200 counts as 200; 0 waits for `syncLimit`, as ZooKeeper does; only in Meerkat',
+    'ensemble.leaderTimeoutMs',
   ),
   supported(
     'linearizableReads',

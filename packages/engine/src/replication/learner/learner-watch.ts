@@ -1,0 +1,145 @@
+/**
+ * Records what a learner has heard of its leader, and applies the deadlines of `liveness/`.
+ *
+ * A learner that misses a round *suspects* its leader, and says so in its vote, as in the pre-vote
+ * of raft. It goes on serving, and takes that back with the leader's next byte. So only a quorum
+ * can leave a leader before `syncLimit`, and a member with a bad link deposes none.
+ */
+
+import { assert } from '@meerkat/protocol';
+import { dialTimedOut } from '../../base/ports.ts';
+import type { LearnerEndReason } from '../../base/role-end-reason.ts';
+import { PeerState } from '../../election/index.ts';
+import { earliest, leaderDeadline } from '../liveness/deadlines.ts';
+import { suspicionShare } from '../liveness/timeouts.ts';
+import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import { parseClaimFields } from '../wire/history-claim.ts';
+
+/** The learner that watches its leader. */
+export interface WatchingLearner {
+  /** `receiving` begins with the leader's claim, so it never does for ZooKeeper. */
+  readonly step: 'dialling' | 'registering' | 'receiving' | 'synced' | 'serving';
+  readonly epoch: number;
+  /** Whether it reads nothing, because its own disk works. */
+  readonly isPaused: boolean;
+  dialFailure(cause: string): LearnerEndReason;
+  disconnect(reason: LearnerEndReason): void;
+}
+
+export class LearnerWatch {
+  readonly leader: number;
+  /** The last grant, which shows that the leader hears a quorum; `Infinity` without a lease. */
+  grantedMs: number = Number.POSITIVE_INFINITY;
+  readonly #context: MemberContext;
+  readonly #events: RoleEvents;
+  readonly #learner: WatchingLearner;
+  /** The last bytes on the first stream. */
+  #heardMs: number;
+  /** The leader's last round, and the timeout in it. */
+  #round = { heardMs: 0, timeoutMs: 0 };
+  /** The start of the silence of which the voters were told; see `LeaderHealth` for the rest. */
+  #suspicion: { readonly sinceMs: number; agreedMs: number } | null = null;
+  #leaseFailure: LearnerEndReason | null = null;
+
+  constructor(
+    context: MemberContext,
+    leader: number,
+    learner: WatchingLearner,
+    events: RoleEvents,
+  ) {
+    this.#events = events;
+    this.leader = leader;
+    this.#context = context;
+    this.#learner = learner;
+    this.#heardMs = context.clock.monotonicMs();
+  }
+
+  /** What this member's votes say. One that is still joining counts for the others' quorum too. */
+  get suspectsLeader(): boolean {
+    const timeoutMs = this.#round.timeoutMs || this.#context.timeouts.leaderMs;
+    return timeoutMs > 0 && this.#silentMs >= suspicionShare * timeoutMs;
+  }
+
+  /** Whether it suspects its leader, and has not heard that a quorum does. */
+  get needsVotes(): boolean {
+    return this.#suspicion?.agreedMs === Infinity;
+  }
+
+  onHeard(): void {
+    this.#heardMs = this.#context.clock.monotonicMs();
+    if (this.#suspicion !== null) this.#context.runningClock.checkSoon();
+  }
+
+  onRound(timeoutMs: number): void {
+    this.#round = { heardMs: this.#context.clock.monotonicMs(), timeoutMs };
+    if (this.#suspicion !== null) this.#context.runningClock.checkSoon();
+  }
+
+  /** Records that the second stream has ended. */
+  onLeaseFailed(reason: LearnerEndReason): void {
+    this.#leaseFailure ??= reason;
+    this.#context.runningClock.checkSoon();
+  }
+
+  /** See `RunningClock.watch`. */
+  check(): number {
+    const { runningClock, timeouts, lease, diskDeadline } = this.#context;
+    const { step, isPaused } = this.#learner;
+    assert(step !== 'dialling' || this.#leaseFailure === null, 'a second stream follows the first');
+    this.#updateSuspicion();
+    const [silentMs, { timeoutMs }] = [this.#silentMs, this.#round];
+    const ageMs = runningClock.ageMs(Math.min(this.#heardMs, this.grantedMs));
+    const health = {
+      leader: this.leader,
+      limitMs: this.#limitMs,
+      // On a slow link, the end of the first stream comes only behind its transactions.
+      waitedMs: isPaused ? 0 : this.#leaseFailure === null ? ageMs : lease.unheardMs,
+      failure: step === 'dialling' ? this.#learner.dialFailure(dialTimedOut) : this.#leaseFailure,
+      silentMs,
+      agreedMs: this.#suspicion?.agreedMs ?? Infinity,
+      timeoutMs,
+    };
+    const deadline = leaderDeadline(health, timeouts);
+    const { leftMs, reason } = step === 'serving' ? earliest(deadline, diskDeadline) : deadline;
+    if (leftMs <= 0) this.#learner.disconnect(reason);
+    const untilSuspicionMs = suspicionShare * timeoutMs - silentMs;
+    return untilSuspicionMs > 0 ? Math.min(leftMs, untilSuspicionMs) : leftMs;
+  }
+
+  #updateSuspicion(): void {
+    const { view, voters, trust, ensemble } = this.#context;
+    const isSuspect = this.#round.timeoutMs > 0 && this.suspectsLeader;
+    const sinceMs = Math.max(this.#heardMs, this.#round.heardMs);
+    if (this.#suspicion?.sinceMs !== (isSuspect ? sinceMs : undefined)) {
+      this.#suspicion = isSuspect ? { sinceMs, agreedMs: Infinity } : null;
+      this.#events.onSuspicion();
+    }
+    if (this.#suspicion === null) return;
+    const [suspecting, gone]: [number[], number[]] = [[ensemble.myId], []];
+    for (const sid of view.voters) {
+      const { vote } = voters.get(sid);
+      if (vote === null || vote.heardMs <= sinceMs) continue;
+      if (vote.state === PeerState.looking || vote.leader !== this.leader) gone.push(sid);
+      else if (parseClaimFields(vote.claimText).suspectsLeader === true) suspecting.push(sid);
+    }
+    // Once a voter of the quorum has left, the others do not keep it waiting.
+    const agreedMs = gone.length > 0 ? 0 : Math.min(this.#suspicion.agreedMs, this.#silentMs);
+    const canElect = trust.admit([...suspecting, ...gone]) === 'continues';
+    this.#suspicion.agreedMs = canElect ? agreedMs : Infinity;
+  }
+
+  get #silentMs(): number {
+    return this.#context.runningClock.ageMs(Math.max(this.#heardMs, this.#round.heardMs));
+  }
+
+  get #limitMs(): number {
+    const { joinTimeout, timeouts } = this.#context;
+    const { step, epoch } = this.#learner;
+    // A handover may still arrive on the first stream.
+    if (this.#leaseFailure !== null) return timeouts.tickMs;
+    if (step === 'serving') return timeouts.syncLimitMs;
+    if (step === 'dialling') return Math.min(joinTimeout.limitMs(true), timeouts.connectLimitMs);
+    if (step === 'registering' || joinTimeout.hasQuorumLeft(epoch)) return joinTimeout.limitMs();
+    return step === 'synced' ? timeouts.syncLimitMs : joinTimeout.longestMs;
+  }
+}
