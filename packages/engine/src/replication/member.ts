@@ -26,8 +26,8 @@
  */
 import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
-import { DiskError, dialTimedOut, type TimerListener } from '../base/ports.ts';
-import type { MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
+import { DiskError, type TimerListener } from '../base/ports.ts';
+import { type MemberFailure, type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
 import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
@@ -277,8 +277,10 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
     this.#elector.election.forgetOutcome();
-    if (reason.code === 'leaderUnreachable' && reason.cause === dialTimedOut)
-      this.#onLeaderUnreachable(reason.leader);
+    // An old link may bring the votes of a candidate that nothing reaches, and that so never backs
+    // off. A new one needs both directions.
+    const silentLeader = silentLeaderOf(reason);
+    if (silentLeader !== null) this.#elector.disconnect(silentLeader);
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
@@ -476,16 +478,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       else if (trust.isContested) this.#readOnlyMode.stop();
     }
     if (isReweighed || JSON.stringify(this.#candidateState()) !== candidacy) this.#beginRound();
-  }
-
-  /**
-   * Closes the link to a candidate that has not heard of its election, and so does not back off. An
-   * old link may bring its votes although nothing reaches it. A new one needs both directions.
-   */
-  #onLeaderUnreachable(leader: number): void {
-    const { vote } = this.context.voters.get(leader);
-    if (vote?.state === PeerState.looking && vote.leader === leader)
-      this.#elector.disconnect(leader);
   }
 
   /** Begins the next round of a running election. */

@@ -93,7 +93,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a candidate that hears only another faulty voter does not win again and again',
     },
     file: 'engine/replication/member.js',
-    find: 'this.#elector.disconnect(leader);',
+    find: 'this.#elector.disconnect(silentLeader);',
     replace: ';',
     isOfLiveness,
   },
