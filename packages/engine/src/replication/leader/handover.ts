@@ -7,7 +7,6 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type Notification, PeerState } from '../../election/index.ts';
-import { isVoter } from '../../quorum/quorum-config.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { MemberContext } from '../state/member-context.ts';
@@ -16,7 +15,7 @@ import type { MemberContext } from '../state/member-context.ts';
 export type HandoverRefusal =
   /** It does not lead, or is about to end. */
   | 'notLeader'
-  /** A reconfiguration is pending, or a follower is not in the leader's list. */
+  /** A reconfiguration is pending. */
   | 'membersChanging'
   /** A follower runs ZooKeeper, or a release without handovers. */
   | 'olderFollower'
@@ -56,8 +55,7 @@ export class Handover implements TimerListener {
   get refusal(): HandoverRefusal | null {
     const { view, ensemble } = this.#context;
     const followers = this.#followers();
-    const isListed = followers.every(({ sid }) => isVoter(view.current.config, sid));
-    if (view.lastSeen !== null || !isListed) return 'membersChanging';
+    if (view.lastSeen !== null) return 'membersChanging';
     if (followers.some((link) => !takesHandover(link))) return 'olderFollower';
     if (this.#candidates().length === 0) return 'noSuccessor';
     const voters = followers.map(({ sid }) => sid).concat(this.#isStaying ? ensemble.myId : []);
@@ -100,8 +98,10 @@ export class Handover implements TimerListener {
     this.#context.endTurn();
   }
 
+  /** A member that was removed may still follow, and does not count. */
   #followers(): LearnerHandler[] {
-    return this.#learners.all().filter(({ isFollowing }) => isFollowing);
+    const { view } = this.#context;
+    return this.#learners.all().filter(({ isFollowing, sid }) => isFollowing && view.isVoter(sid));
   }
 
   /**

@@ -239,8 +239,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   onVoterLooking(sid: number, candidate: Candidate): void {
     // Only a voter's vote for itself shows its history.
     if (candidate.leader === sid) this.#laterEpochs.onVoterLooking(sid, isAhead(candidate, this));
-    if (this.#isDesignated && this.#state.kind === 'epoch') {
-      // The voter does not know of the designation, or gave up. The two could wait for each other.
+    if (this.#isDesignated && this.#state.kind === 'epoch' && this.#context.voters.isMixed) {
+      // The voter does not know of the designation. Beside ZooKeeper, both would wait `initLimit`.
       return this.#end({ code: 'voterLooking', voter: sid });
     }
     const { epochWaitMs } = this.#context.ensemble;
