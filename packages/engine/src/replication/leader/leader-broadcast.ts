@@ -10,6 +10,7 @@
  * - A committed transaction was proposed (`RecentTransactions`).
  * - Nothing is committed after a reconfiguration that makes another member the leader.
  */
+
 import {
   assert,
   asZxid,
@@ -40,11 +41,13 @@ import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
 import type { FollowerWait } from './follower-wait.ts';
+import { LeaderLog } from './leader-log.ts';
 import { LeaderMembership } from './leader-membership.ts';
 import { LearnerRequests } from './learner-requests.ts';
 import { QuorumRounds } from './quorum-rounds.ts';
 
 export class LeaderBroadcast implements ProposalListener {
+  readonly log: LeaderLog;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
   readonly #links: LearnerHandlers;
@@ -80,6 +83,7 @@ export class LeaderBroadcast implements ProposalListener {
     this.#master = master;
     this.#followers = followers;
     this.#context = context;
+    this.log = new LeaderLog(context, this);
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
     this.#links = links;
     this.#toFollowers = links.buffers.toFollowers;
@@ -144,8 +148,8 @@ export class LeaderBroadcast implements ProposalListener {
     link.sendUpToDate(this.#rounds.sent, committedZxid);
   }
 
-  /** See `ProposalListener`: proposes a transaction that is in the log. */
-  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void {
+  /** See `ProposalListener`. */
+  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean {
     const { recent, epochs } = this.#context;
     const { proposalSizes } = this;
     const size = end - start;
@@ -161,6 +165,7 @@ export class LeaderBroadcast implements ProposalListener {
     const number = recent.end - 1;
     const block = recent.blockOf(number);
     this.#toFollowers.writeBytes(block, recent.packetStart(number), recent.packetEnd(number));
+    return this.log.admit();
   }
 
   /** See `ProposalListener`. */
@@ -213,6 +218,7 @@ export class LeaderBroadcast implements ProposalListener {
       const number = recent.committedEnd;
       const zxid = recent.zxidOf(number);
       if (zxid > agreed) break;
+      if (this.log.lacksNextCommit) this.log.catchUp();
       if (zxid === this.#membership.zxid) {
         membership.store(membership.lastSeen);
         // A follower ends its link at this commit if the leader or its own role changes.

@@ -542,6 +542,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.runningClock.stop();
     this.#followers.close();
     this.#leases.close();
+    this.#broadcast.log.close();
     handover?.close();
     this.#master.close();
   }

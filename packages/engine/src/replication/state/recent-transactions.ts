@@ -193,6 +193,12 @@ export class RecentTransactions implements ReplayListener {
     }
   }
 
+  removeNewest(): void {
+    assert(this.#committed < this.#tail, 'only a proposal is taken back', this.#tail);
+    this.#bytes -= this.#lengthOf(--this.#tail);
+    this.#blocks[this.#tail & this.#mask] = null;
+  }
+
   /** Removes everything, because another history begins. */
   clear(): void {
     this.#blocks.fill(null);

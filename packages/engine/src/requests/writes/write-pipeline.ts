@@ -52,10 +52,12 @@ export interface TransactionSink {
 /** Proposes transactions to the other members. A standalone server has none. */
 export interface ProposalListener {
   /**
-   * A transaction was written to the log: header, record and digest are `bytes[start, end)`, valid
-   * during the call.
+   * A transaction is prepared: header, record and digest are `bytes[start, end)`, valid during the
+   * call.
+   *
+   * @returns false if the listener logs it itself
    */
-  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void;
+  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean;
   /**
    * Requests a round of the quorum (`QuorumRounds`).
    * @returns its number
@@ -221,8 +223,10 @@ export class WritePipeline implements WriteRoute {
 
   #endRecord(start: number, zxid: Zxid): void {
     const { writer } = this.#log;
-    this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
-    this.#log.endRecord(start, zxid);
+    const bodyStart = start + recordHeadBytes;
+    const isLogged = this.#proposals?.onPrepared(writer.bytes, bodyStart, writer.length, zxid);
+    if (isLogged === false) this.#log.cancelRecord(start);
+    else this.#log.endRecord(start, zxid);
   }
 
   /** Writes another closeSession for the paths that the first one had no room for. */
