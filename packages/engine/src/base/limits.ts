@@ -547,6 +547,9 @@ export const rememberedPausesMax = 64;
 /** The precision with which a leader remembers when it has sent a packet, ms. */
 export const timelineStepMs = 50;
 
+/** Number of ephemeral znodes from which a leader announces the end of a session as long work. */
+export const longStepZnodesMin = 10_000;
+
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 

@@ -28,7 +28,7 @@ export const slowMutants: readonly Mutant[] = [
     detectedBy: { violation: 'a live client keeps its session' },
     file: 'engine/replication/leader/lease-grants.js',
     find: 'return agreedRound(answered, view);',
-    replace: 'return this.#roundMs;',
+    replace: 'return this.#master.leases.round.roundMs;',
     isOfLiveness,
   },
   {

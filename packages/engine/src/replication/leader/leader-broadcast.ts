@@ -24,8 +24,10 @@ import {
   type ReconfigRequest,
   type Zxid,
 } from '@meerkat/protocol';
+import { longStepZnodesMin } from '../../base/limits.ts';
 import {
   counterMax,
+  mayTakeLong,
   type ProposalListener,
   WritePipeline,
 } from '../../requests/writes/write-pipeline.ts';
@@ -187,6 +189,17 @@ export class LeaderBroadcast implements ProposalListener {
     this.#pipeline?.prepare(request, new JuteReader(), clock.wallMs(), ErrorCode.sessionMoved);
   }
 
+  /** Tells the learners that the coming silence is work, if it is long or a round is overdue. */
+  beforeLongStep(type: number, sessionHi: number, sessionLo: number): void {
+    const { state, clock, timeouts } = this.#context;
+    const { round } = this.#master.leases;
+    const count = type === OpCode.multi ? 0 : state.tree.ephemerals.countOf(sessionHi, sessionLo);
+    const isLong =
+      count >= longStepZnodesMin || clock.monotonicMs() - round.roundMs > timeouts.roundMs;
+    if (isLong && round.leaderTimeoutMs > 0)
+      this.#master.leases.beginRound({ ...round, leaderTimeoutMs: 0 });
+  }
+
   /** See `ProposalListener`. */
   requestRound(): number {
     return this.#rounds.request();
@@ -292,10 +305,12 @@ export class LeaderBroadcast implements ProposalListener {
     }
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
+    const type = typeIn(block, start);
+    const sessionHi = int32At(block, start);
+    const sessionLo = int32At(block, start + 4);
+    if (mayTakeLong(type)) this.beforeLongStep(type, sessionHi, sessionLo);
     this.#pipeline.commitOne(block, start, end);
-    if (typeIn(block, start) === OpCode.closeSession) {
-      this.#requests?.onSessionEnded(int32At(block, start), int32At(block, start + 4));
-    }
+    if (type === OpCode.closeSession) this.#requests?.onSessionEnded(sessionHi, sessionLo);
     if (zxid === this.#membership.zxid) this.#membership.finish();
     this.#requests?.onCommitted(zxid);
   }

@@ -32,7 +32,6 @@ export class LeaseGrants implements TimerListener {
   readonly #broadcast: LeaderBroadcast;
   /** By learner and origin, the oldest report first. */
   readonly #reporters = new WeakMap<LearnerHandler, Map<number, Reporter>>();
-  #roundMs = 0;
   /** Number of rounds that have begun since the leader's lease was renewed. */
   #openRounds = 0;
   #timer = 0;
@@ -78,9 +77,8 @@ export class LeaseGrants implements TimerListener {
   #beginRound(): void {
     const { clock, timeouts } = this.#context;
     this.#timer = clock.startTimer(timeouts.roundMs, this, 0);
-    this.#roundMs = Math.floor(clock.monotonicMs());
     this.#master.leases.beginRound({
-      roundMs: this.#roundMs,
+      roundMs: Math.floor(clock.monotonicMs()),
       shortestTimeoutMs: timeouts.leasedSessionMs,
       leaderTimeoutMs: this.#mayBeLeftEarly ? timeouts.leaderMs : 0,
     });
@@ -98,7 +96,7 @@ export class LeaseGrants implements TimerListener {
     const reporters = this.#reporters.get(link) ?? new Map<number, Reporter>();
     this.#reporters.set(link, reporters);
     const reporter = reporters.get(origin) ?? { roundMs, sentMs, receivedMs: 0, grantedMs: 0 };
-    reporter.roundMs = Math.min(roundMs, this.#roundMs);
+    reporter.roundMs = Math.min(roundMs, this.#master.leases.round.roundMs);
     reporter.sentMs = sentMs;
     reporter.receivedMs = clock.monotonicMs();
     reporters.delete(origin);
@@ -115,13 +113,13 @@ export class LeaseGrants implements TimerListener {
   /** Returns the start of the last round that a quorum has answered; -1 for none. */
   #confirmedMs(): number {
     const { ensemble, view } = this.#context;
-    const answered = new Map([[ensemble.myId, this.#roundMs]]);
+    const answered = new Map([[ensemble.myId, this.#master.leases.round.roundMs]]);
     for (const link of this.#master.learners.all()) {
       if (!link.isFollowing) continue;
       // The PINGs of a voter without a lease wait behind a burst, so any of its bytes have to do.
       const roundMs = link.addition?.capabilities.renewsLease
         ? (this.#reporters.get(link)?.get(0)?.roundMs ?? -1)
-        : Math.min(link.contact.heardMs, this.#roundMs);
+        : Math.min(link.contact.heardMs, this.#master.leases.round.roundMs);
       answered.set(link.sid, roundMs);
     }
     return agreedRound(answered, view);

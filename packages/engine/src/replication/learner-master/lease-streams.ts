@@ -8,11 +8,12 @@ import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 export class LeaseStreams {
   /** Receives the reports of learners that serve. Null if this member can grant no lease. */
   onReport: ((learner: LearnerHandler, report: LeaseReport) => void) | null = null;
+  /** The last round. */
+  round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, leaderTimeoutMs: 0 };
   readonly #context: MemberContext;
   /** By the first stream of a learner, which is its key: its second one; null until that opens. */
   readonly #offered = new Map<PeerStreamId, LeaseStream | null>();
   readonly #byId = new Map<PeerStreamId, LeaseStream>();
-  #round: LeaseRound = { roundMs: 0, shortestTimeoutMs: 0, leaderTimeoutMs: 0 };
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -46,7 +47,7 @@ export class LeaseStreams {
     const stream = new LeaseStream(id, peers, limits.leaseReportBytesMax, { onReport });
     this.#offered.set(learner.stream, stream);
     this.#byId.set(id, stream);
-    stream.sendRound(this.#round);
+    stream.sendRound(this.round);
     return null;
   }
 
@@ -64,7 +65,7 @@ export class LeaseStreams {
   }
 
   beginRound(round: LeaseRound): void {
-    this.#round = round;
+    this.round = round;
     for (const stream of this.#byId.values()) if (!stream.isFull) stream.sendRound(round);
   }
 

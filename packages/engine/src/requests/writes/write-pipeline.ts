@@ -58,6 +58,8 @@ export interface ProposalListener {
    * @returns false if the listener logs it itself
    */
   onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean;
+  /** A multi or a closeSession is about to be prepared or applied, which can take long. */
+  beforeLongStep(type: number, sessionHi: number, sessionLo: number): void;
   /**
    * Requests a round of the quorum (`QuorumRounds`).
    * @returns its number
@@ -184,6 +186,8 @@ export class WritePipeline implements WriteRoute {
     context.writer = writer;
     const { limits } = this.#state;
     const type = proposedType(request.type);
+    if (mayTakeLong(type))
+      this.#proposals?.beforeLongStep(type, request.sessionHi, request.sessionLo);
     this.#transactionBytesMax = causedBytesMax(limits, type, reader.remaining);
     context.lengthMax = writer.length + this.#transactionBytesMax - digestBytes;
     context.readableLengthMax = writer.length + transactionBytesMax(limits) - digestBytes;
@@ -467,6 +471,10 @@ export class WritePipeline implements WriteRoute {
     }
     return sequence;
   }
+}
+
+export function mayTakeLong(type: number): boolean {
+  return type === OpCode.multi || type === OpCode.closeSession;
 }
 
 /** The last counter that a leader uses in an epoch, as in `Leader.propose`. */
