@@ -8,6 +8,12 @@ export interface PeerFabricOptions {
   readonly resetMs?: number;
   /** Interval in which a blocked dial is repeated, like a SYN, ms. Default: it times out. */
   readonly redialMs?: number;
+  /**
+   * Whether senders repeat a lost packet as Linux does: data after 200 ms and a round trip, a SYN
+   * after a second, and each further time after twice as long. Each direction of each stream has
+   * its own timer. Default: bytes arrive as soon as their direction is unblocked.
+   */
+  readonly backsOff?: boolean;
 }
 
 /** Faults that depend on more than the two hosts. */

@@ -22,6 +22,8 @@ export class Pipe implements WaitingSender {
   #arrived = 0;
   #lastArrivalMs = 0;
   #bytes = 0;
+  /** How many items are due, and wait because the first of them was lost. */
+  #due = 0;
   #isCut = false;
 
   constructor(
@@ -159,10 +161,20 @@ export class Pipe implements WaitingSender {
     const stream = this.#from.id;
     this.#arrivals.push(isWhole ? { stream, from, to, port: this.#port, sentMs } : null);
     this.#fabric.clock.after(this.#lastArrivalMs - nowMs, () => {
-      if (this.#isCut) return;
-      this.#arrived += 1;
-      this.deliver();
+      this.#due += 1;
+      if (this.#due === 1) this.#arrive(0);
     });
+  }
+
+  /** Lets the due items arrive, unless their packet is lost. They then wait for its repetition. */
+  #arrive(repetitions: number): void {
+    if (this.#isCut) return;
+    const [from, to] = [this.#from.network.host, this.#to.network.host];
+    if (!this.#to.isOver && this.#fabric.drawLoss(from, to))
+      return this.#fabric.retransmit(from, to, repetitions, () => this.#arrive(repetitions + 1));
+    this.#arrived += this.#due;
+    this.#due = 0;
+    this.deliver();
   }
 
   #isFree(): boolean {
@@ -202,6 +214,8 @@ export interface PipeFabric {
   readonly obstacles: Obstacles | null;
   readonly onDelivered: ((route: Route, sentMs: number) => void) | null;
   drawLatencyMs(sender: string, receiver: string): number;
+  drawLoss(from: string, to: string): boolean;
+  retransmit(from: string, to: string, repetitions: number, send: () => void): void;
   reaches(from: string, to: string): boolean;
   bottleneckOf(from: string, to: string): Bottleneck | undefined;
 }

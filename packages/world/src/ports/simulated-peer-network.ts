@@ -46,11 +46,12 @@ export class PeerFabric {
    */
   canProve: (host: string, expected: ExpectedServer) => boolean = () => true;
   obstacles: Obstacles | null = null;
-  /** When the last packet with an additional latency arrives. `heal` does not speed it up. */
+  /** When the last packet arrives that is delayed or repeated. `heal` does not speed it up. */
   delayedUntilMs = 0;
   readonly #listeners = new Map<string, Listener>();
   readonly #blocked = new Set<string>();
   readonly #slow = new Map<string, number>();
+  readonly #lossPercent = new Map<string, number>();
   readonly #bottlenecks = new Map<string, Bottleneck>();
   readonly #misdirected = new Map<string, string>();
   #streams: Stream[] = [];
@@ -79,6 +80,13 @@ export class PeerFabric {
   setSlow(from: string, to: string, ms: number): void {
     if (ms > 0) this.#slow.set(`${from}>${to}`, ms);
     else this.#slow.delete(`${from}>${to}`);
+  }
+
+  /** Sets the share of packets that one direction loses. It needs the option `backsOff`. */
+  setLoss(from: string, to: string, percent: number): void {
+    assert(this.options.backsOff === true, 'senders repeat lost packets');
+    if (percent > 0) this.#lossPercent.set(`${from}>${to}`, percent);
+    else this.#lossPercent.delete(`${from}>${to}`);
   }
 
   /**
@@ -114,11 +122,12 @@ export class PeerFabric {
     this.#misdirected.set(host, to);
   }
 
-  /** Removes all blocks, bottlenecks, additional latencies and misdirections. */
+  /** Removes all blocks, losses, bottlenecks, additional latencies and misdirections. */
   heal(): void {
     this.#misdirected.clear();
     this.#blocked.clear();
     this.#slow.clear();
+    this.#lossPercent.clear();
     for (const bottleneck of this.#bottlenecks.values()) bottleneck.open();
     this.#bottlenecks.clear();
     this.onFreed();
@@ -181,6 +190,23 @@ export class PeerFabric {
     return from + this.random.below(to - from + 1) + slowMs;
   }
 
+  /** Draws whether a packet is lost, so that its sender has to repeat it. */
+  drawLoss(from: string, to: string): boolean {
+    if (this.options.backsOff !== true) return false;
+    if (!this.reaches(from, to)) return true;
+    const percent =
+      this.#lossPercent.size === 0 ? undefined : this.#lossPercent.get(`${from}>${to}`);
+    return percent !== undefined && this.random.below(100) < percent;
+  }
+
+  /** Calls `send` when TCP repeats a packet that it has repeated so many times before. */
+  retransmit(from: string, to: string, repetitions: number, send: () => void): void {
+    const roundTripMs = this.drawLatencyMs(from, to) + this.drawLatencyMs(to, from);
+    const waitMs = Math.min((retransmitMsMin + roundTripMs) * 2 ** repetitions, retransmitMsMax);
+    this.delayedUntilMs = Math.max(this.delayedUntilMs, this.clock.monotonicMs() + waitMs);
+    this.clock.after(waitMs, send);
+  }
+
   nextId(): number {
     return ++this.#lastId;
   }
@@ -216,17 +242,20 @@ export class PeerFabric {
     address: DialTarget,
     timeoutMs: number,
     end: StreamEnd,
+    repetitions = 0,
   ): void {
     const host = address.host.replace(/^(host\d+)\..*$/, '$1');
     const to = { host: this.#misdirected.get(host) ?? host, port: address.port };
     const isOpen = this.reaches(from.host, to.host) && this.reaches(to.host, from.host);
     const fate = this.obstacles?.onDial(from.host, to.host, to.port) ?? 'open';
     if (fate.startsWith('E')) return end.ended(fate);
-    if (!isOpen || fate === 'lost') {
-      const waitMs = Math.min(timeoutMs, this.options.redialMs ?? timeoutMs);
+    const isLost = this.drawLoss(from.host, to.host) || this.drawLoss(to.host, from.host);
+    if (!isOpen || isLost || fate === 'lost') {
+      const { backsOff, redialMs = timeoutMs } = this.options;
+      const waitMs = Math.min(timeoutMs, backsOff ? firstSynMs * 2 ** repetitions : redialMs);
       this.clock.after(waitMs, () => {
         if (waitMs === timeoutMs || end.isOver) end.ended(dialTimedOut);
-        else this.connect(from, address, timeoutMs - waitMs, end);
+        else this.connect(from, address, timeoutMs - waitMs, end, repetitions + 1);
       });
       return;
     }
@@ -412,6 +441,11 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     });
   }
 }
+
+/** The retransmission timeouts of Linux. */
+const retransmitMsMin = 200;
+const retransmitMsMax = 120_000;
+const firstSynMs = 1000;
 
 const unprovedText = 'it has not proved its name';
 
