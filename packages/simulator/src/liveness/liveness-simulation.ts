@@ -18,6 +18,7 @@ import { healthyBytesPerMs, healthySyncMs, slowSeed } from '../faults/slowdowns.
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
 import { Electorate } from '../model/electorate.ts';
+import { drawLibrary, persistentClient } from './client-libraries.ts';
 import { LockHolder } from './lock-holder.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { reconfigure } from './reconfigure.ts';
@@ -180,17 +181,30 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Gives each member two clients that hold locks. One of them can reach no other member. */
   #takeLocks(): void {
     const random = this.#slow;
-    const elsewhere = (): EnsembleMember | undefined => {
+    const elsewhere = (last: EnsembleMember): EnsembleMember => {
       const healthy = this.members.filter((each) => each.isServing && this.#isWell(each));
-      return healthy.length > 0 ? pick(random, healthy) : undefined;
+      return healthy.length > 0 ? pick(random, healthy) : last;
     };
     this.#untilAllServe();
     for (const member of this.members.filter(({ isServing }) => isServing)) {
-      for (const way of [elsewhere, null]) {
+      for (const canMove of [true, false]) {
         const timeoutMs = pick(random, [2, 2, 3, 5, 10, 20]) * this.tickTimeMs;
         // The usual libraries send a ping after a third. The promise allows a half.
         const pingMs = random.percent(50) ? timeoutMs / 3 : timeoutMs / 2 - 2 * stepMs;
-        this.#holders.push(new LockHolder(this, this.#network, member, { timeoutMs, pingMs }, way));
+        const timing =
+          canMove || random.percent(50)
+            ? persistentClient(timeoutMs, pingMs)
+            : drawLibrary(random, timeoutMs, 1);
+        const holder = new LockHolder(
+          this,
+          this.#network,
+          member,
+          timing,
+          canMove ? elsewhere : () => member,
+        );
+        holder.onSessionLost = (text) =>
+          demand(!canMove, 'a live client keeps its session', () => text);
+        this.#holders.push(holder);
       }
     }
     this.#writeFor(1000 + random.below(2000));

@@ -3,98 +3,145 @@ import { demand, ScriptedClient, type SimulatedPeerNetwork } from '@meerkat/worl
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import type { ClientTiming } from './client-libraries.ts';
 
 /**
- * A client that only pings, like the holder of a lock. Like Java's, it gives a connection up after
- * two thirds of its timeout. It checks the promises of `guarantees.md` by what it sees itself.
+ * A client that only pings, like the holder of a lock, and opens another session when it has lost
+ * one. It checks by what it sees itself that it is disconnected in time before an expiry
+ * (`guarantees.md`). Its simulation decides whether it may lose a connection or a session at all.
  */
 export class LockHolder {
+  readonly timing: ClientTiming;
+  readonly firstMember: EnsembleMember;
+  /** Called with a description when it loses a connection that had its session. */
+  onDisconnected: (text: string) => void = () => {};
+  /** Called with a description when its session has expired, or it has given that up. */
+  onSessionLost: (text: string) => void = () => {};
   readonly #world: EnsembleWorld;
   readonly #network: SimulatedPeerNetwork;
-  readonly #timeoutMs: number;
-  readonly #pingMs: number;
-  readonly #elsewhere: (() => EnsembleMember | undefined) | null;
+  readonly #nextMember: (last: EnsembleMember) => EnsembleMember;
   #member: EnsembleMember;
   #client: ScriptedClient<ClusterConnection> | null = null;
-  #session: ConnectResponse | null = null;
+  #session: { readonly name: string; readonly response: ConnectResponse } | null = null;
+  #isConnected = false;
+  /** The attempts to connect that have failed in a row, and the time of the next one. */
+  #attempts = { failures: 0, nextMs: 0 };
   #sentMs = 0;
   #heardMs = 0;
-  /** When a member that ran has closed its connection; null if it has been connected since. */
-  #closedMs: number | null = null;
+  #disconnected = { ms: 0, isByRunningMember: false };
 
-  /** @param elsewhere returns a healthy member to move to; null if it can reach only its own */
+  /** @param nextMember returns the member to try after a lost connection or a failed attempt */
   constructor(
     world: EnsembleWorld,
     network: SimulatedPeerNetwork,
     member: EnsembleMember,
-    { timeoutMs, pingMs }: { readonly timeoutMs: number; readonly pingMs: number },
-    elsewhere: (() => EnsembleMember | undefined) | null,
+    timing: ClientTiming,
+    nextMember: (last: EnsembleMember) => EnsembleMember,
   ) {
     this.#world = world;
     this.#network = network;
+    this.firstMember = member;
     this.#member = member;
-    this.#timeoutMs = timeoutMs;
-    this.#pingMs = pingMs;
-    this.#elsewhere = elsewhere;
+    this.timing = timing;
+    this.#nextMember = nextMember;
+  }
+
+  get isConnected(): boolean {
+    return this.#isConnected;
   }
 
   step(): void {
-    const [nowMs, client] = [this.#world.nowMs(), this.#client];
-    if ((client?.take().length ?? 0) > 0) this.#heardMs = nowMs;
-    if ((client?.session?.timeOut ?? 0) > 0) this.#session = client?.session ?? null;
-    const isConnected = client?.isClosed === false && (client.session?.timeOut ?? 0) > 0;
-    if (this.#world.history.hasEnded(this.#name)) return this.#onExpired(isConnected);
-    if (isConnected) this.#closedMs = null;
-    else if (client?.isClosed && client.session?.timeOut && this.#isHeard) this.#closedMs = nowMs;
-    const patienceMs = ((isConnected ? 2 : 1) * this.#timeoutMs) / 3;
-    if (client === null || client.isClosed || nowMs - this.#heardMs > patienceMs) this.#connect();
-    else if (isConnected && nowMs - this.#sentMs >= this.#pingMs) {
-      this.#sentMs = nowMs;
-      client.send(OpCode.ping, undefined, SpecialXid.ping);
-    }
-    this.#world.deadlines.onHeard({ name: this.#name }, nowMs);
+    const nowMs = this.#world.nowMs();
+    if (this.#client !== null) this.#useConnection(this.#client, nowMs);
+    if (this.#session !== null) this.#checkSession(this.#session, nowMs);
+    if (this.#client === null && nowMs >= this.#attempts.nextMs) this.#connect(nowMs);
   }
 
   close(): void {
     this.#client?.disconnect();
     this.#client = null;
+    this.#isConnected = false;
   }
 
-  #onExpired(isConnected: boolean): void {
-    const { id } = this.#member;
-    const describe = (): string => `${this.#name} of ${this.#timeoutMs} ms, last at ${id}`;
-    demand(
-      !isConnected || !this.#isHeard,
-      'a client is disconnected before its session expires',
-      describe,
-    );
-    const leftMs = this.#world.nowMs() - (this.#closedMs ?? Number.NEGATIVE_INFINITY);
-    demand(leftMs >= timeToMove * this.#timeoutMs, 'a client has the time to move', describe);
-    demand(this.#elsewhere === null, 'a live client keeps its session', describe);
+  #connect(nowMs: number): void {
+    const { timeoutMs, connectMs } = this.timing;
+    const connect = (): ClusterConnection =>
+      new ClusterConnection(this.#network, this.#member.host, connectMs);
+    this.#client = new ScriptedClient({ connect, settle: () => {}, advance: () => {} });
+    this.#client.sendHandshake({ timeOut: timeoutMs, session: this.#session?.response ?? null });
+    this.#sentMs = nowMs;
+  }
+
+  #useConnection(client: ScriptedClient<ClusterConnection>, nowMs: number): void {
+    const { timeoutMs, connectMs, pingMs } = this.timing;
+    const response = client.session;
+    if (client.take().length > 0 && response !== null && response.timeOut > 0) {
+      this.#session ??= { name: formatLong(response.sessionIdHi, response.sessionIdLo), response };
+      this.#heardMs = nowMs;
+      if (!this.#isConnected) this.#log('is connected');
+      this.#isConnected = true;
+    }
+    const readDeadlineMs = this.#heardMs + (2 * timeoutMs) / 3;
+    const deadlineMs = this.#isConnected ? readDeadlineMs : this.#sentMs + connectMs;
+    if (client.isClosed || nowMs > deadlineMs) this.#leaveMember(client.isClosed, nowMs);
+    else if (this.#isConnected && nowMs - this.#sentMs >= pingMs) {
+      this.#sentMs = nowMs;
+      client.send(OpCode.ping, undefined, SpecialXid.ping);
+    }
+  }
+
+  #leaveMember(isClosed: boolean, nowMs: number): void {
+    const failures = this.#isConnected ? 0 : this.#attempts.failures + 1;
+    if (this.#isConnected) {
+      this.#disconnected = { ms: nowMs, isByRunningMember: isClosed && this.#hasMemberRun };
+      this.onDisconnected(this.#log(isClosed ? 'is disconnected' : 'gets no answer'));
+    } else if (!isClosed) this.#log('gets no answer to its handshake');
+    this.close();
+    this.#attempts = { failures, nextMs: nowMs + this.timing.pauseMs(failures) };
+    this.#member = this.#nextMember(this.#member);
+  }
+
+  #checkSession(session: { readonly name: string }, nowMs: number): void {
+    const { unansweredMsMax, disconnectedMsMax } = this.timing;
+    if (this.#world.history.hasEnded(session.name)) return this.#onExpired(nowMs);
+    this.#world.deadlines.onHeard(session, nowMs);
+    if (this.#isConnected) return;
+    const isUnanswered = nowMs - this.#heardMs >= unansweredMsMax;
+    if (isUnanswered || nowMs - this.#disconnected.ms >= disconnectedMsMax)
+      this.#loseSession(this.#log('is given up'));
+  }
+
+  #onExpired(nowMs: number): void {
+    const text = this.#log('has expired');
+    const { ms, isByRunningMember } = this.#disconnected;
+    const toldMs = this.#isConnected ? nowMs : ms;
+    // A member that is paused or down cannot tell its client.
+    if (this.#isConnected ? this.#hasMemberRun : isByRunningMember) {
+      demand(toldMs < nowMs, 'a client is disconnected before its session expires', () => text);
+      const hadTime = nowMs - toldMs >= timeToMove * this.timing.timeoutMs;
+      demand(hadTime, 'a client has the time to move', () => `${text} after ${nowMs - toldMs} ms`);
+    }
+    this.#loseSession(text);
+  }
+
+  #loseSession(text: string): void {
     this.close();
     this.#session = null;
-    this.#closedMs = null;
+    this.onSessionLost(text);
   }
 
   /** Whether its member has run since its last answer. */
-  get #isHeard(): boolean {
+  get #hasMemberRun(): boolean {
     return this.#member.isUp && !this.#member.wasPausedSince(this.#heardMs);
   }
 
-  #connect(): void {
-    if (this.#client !== null) this.#member = this.#elsewhere?.() ?? this.#member;
-    this.close();
-    const connect = (): ClusterConnection =>
-      new ClusterConnection(this.#network, this.#member.host);
-    this.#client = new ScriptedClient({ connect, settle: () => {}, advance: () => {} });
-    this.#client.sendHandshake({ timeOut: this.#timeoutMs, session: this.#session });
-    this.#sentMs = this.#world.nowMs();
-    this.#heardMs = this.#sentMs;
-  }
-
-  get #name(): string {
-    const session = this.#session;
-    return session === null ? '' : formatLong(session.sessionIdHi, session.sessionIdLo);
+  /** Adds a line to the trace, and returns it. */
+  #log(event: string): string {
+    const { timeoutMs, library } = this.timing;
+    const name = this.#session?.name ?? 'a new session';
+    const text = `${name} (${timeoutMs} ms, ${library}, at ${this.#member.id}) ${event}`;
+    this.#world.logEvent(text);
+    return text;
   }
 }
 

@@ -32,6 +32,7 @@ export class Writer {
   readonly #world: EnsembleWorld;
   readonly #connect: () => ClusterConnection;
   readonly #random: SeededRandom;
+  readonly #pauseMsMax: number;
   #client: ScriptedClient<ClusterConnection> | null = null;
   readonly #bursts: ScriptedClient<ClusterConnection>[] = [];
   #pending: 'session' | 'sync' | 'read' | 'small' | 'large' | null = null;
@@ -40,12 +41,15 @@ export class Writer {
   /** The last zxid that any writer had been told of when the read was sent. */
   #seenZxid = 0;
 
+  /** @param pauseMsMax the longest pause between a reply and the next write */
   constructor(
     world: EnsembleWorld,
     network: SimulatedPeerNetwork,
     member: EnsembleMember,
     random: SeededRandom,
+    pauseMsMax = 1500,
   ) {
+    this.#pauseMsMax = pauseMsMax;
     this.member = member;
     this.#world = world;
     this.#connect = () => new ClusterConnection(network, member.host);
@@ -93,7 +97,7 @@ export class Writer {
     world.acknowledgedZxid = Math.max(world.acknowledgedZxid, zxid);
     this.succeededMs.any = world.nowMs();
     if (isLarge) this.succeededMs.large = world.nowMs();
-    this.#nextMs = world.nowMs() + this.#random.below(pauseMsMax);
+    this.#nextMs = world.nowMs() + this.#random.below(this.#pauseMsMax);
   }
 
   /** Sends many writes at once. Their answers do not count: it goes on with a new session. */
@@ -148,7 +152,5 @@ export class Writer {
   }
 }
 
-/** The longest pause between a reply and the next write, ms. */
-export const pauseMsMax = 1500;
 const ephemeral = 1;
 const ephemeralSequential = 3;

@@ -10,7 +10,7 @@ export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
   readonly #id: PeerStreamId;
   #unsent: Uint8Array[] | null = [];
 
-  constructor(network: SimulatedPeerNetwork, host: string) {
+  constructor(network: SimulatedPeerNetwork, host: string, dialTimeoutMs = 5000) {
     this.#network = network;
     this.#id = network.dial({ host, port: clientPort }, dialTimeoutMs, this);
   }
@@ -40,5 +40,3 @@ export class ClusterConnection implements ScriptedConnection, PeerStreamEvents {
     this.onClosed();
   }
 }
-
-const dialTimeoutMs = 5000;
