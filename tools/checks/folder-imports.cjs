@@ -195,7 +195,7 @@ const layers = {
     shell/friendly shell completion bench service init member ensemble source subtree backup restore
     set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
-    model members cluster election faults checkers clients deadlines ensemble liveness
+    model members cluster election faults checkers clients deadlines ensemble liveness harm
     branches recorded regressions recipes/world recipes/scenarios recipes subtree backup series mutants explorer`,
 };
 

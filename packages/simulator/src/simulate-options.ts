@@ -13,6 +13,7 @@ export const simulateOptions = {
   fault: { type: 'string' },
   backup: { type: 'boolean', default: false },
   liveness: { type: 'boolean', default: false },
+  harm: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },

@@ -4,6 +4,7 @@ import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { RestoreSimulation } from '../backup/restore-simulation.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
+import { HarmSimulation } from '../harm/harm-simulation.ts';
 import { LivenessSimulation } from '../liveness/liveness-simulation.ts';
 import { factoryOf, scenarioOf } from '../recipes/recipe-scenarios.ts';
 import { RecipeSimulation } from '../recipes/recipe-simulation.ts';
@@ -18,7 +19,7 @@ export interface Simulation {
 }
 
 export function createSimulation(job: SeedJob): Simulation {
-  return { ensemble, liveness, backup, subtree, recipes }[job.options.kind](job);
+  return { ensemble, liveness, harm, backup, subtree, recipes }[job.options.kind](job);
 }
 
 function ensemble({ seed, options }: SeedJob): Simulation {
@@ -43,6 +44,22 @@ function liveness({ seed, options }: SeedJob): Simulation {
     return {
       counts: { transactions: simulation.agreed.length },
       peaks: { '% of the promised time without a write': 100 * simulation.longestShare },
+    };
+  };
+  return { trace: simulation.trace, run };
+}
+
+function harm({ seed, options }: SeedJob): Simulation {
+  const simulation = new HarmSimulation(seed, options.overrides);
+  const run = async (): Promise<SeedReport> => {
+    const { lostSessions, lostConnections, newLeaders } = simulation.run();
+    return {
+      counts: {
+        'lost sessions': lostSessions.length,
+        'lost connections': lostConnections.length,
+        'new leaders': newLeaders,
+      },
+      faults: { [simulation.faultName]: 1 },
     };
   };
   return { trace: simulation.trace, run };
