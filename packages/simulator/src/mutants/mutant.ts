@@ -29,13 +29,16 @@ export interface Mutant extends Mutation {
   readonly recipe?: string;
   /** Whether the simulation of liveness must detect it instead. */
   readonly isOfLiveness?: true;
+  /** Whether the simulation of needless harm must detect it instead. */
+  readonly isOfHarm?: true;
 }
 
 /** Returns the simulation whose seeds must detect a mutant. */
-export function simulationOf({ file, recipe, isOfLiveness }: Mutant): SimulationOptions {
+export function simulationOf({ file, recipe, isOfLiveness, isOfHarm }: Mutant): SimulationOptions {
   if (file.startsWith('archive/subtree/')) return { kind: 'subtree' };
   if (file.startsWith('archive/')) return { kind: 'backup' };
   if (recipe !== undefined) return { kind: 'recipes', recipe };
+  if (isOfHarm) return { kind: 'harm' };
   return { kind: isOfLiveness ? 'liveness' : 'ensemble' };
 }
 
