@@ -117,10 +117,10 @@ test('writes with the same xid take effect once each, and a sync between them ke
 });
 
 test('a minority answers nothing, not even pings, and closes each connection in its time', () => {
-  const { cluster, leader, near, far } = running();
+  const { cluster, leader, near, far } = running({ electionHoldMs: 3500 });
   const short = open(cluster, near, 4500);
   const long = open(cluster, near);
-  // The third of a session counts from the start of the lease.
+  // Two thirds of a session count from the start of the lease.
   const { lease } = near.replica?.member?.context ?? assert.fail();
   cluster.advanceTicks(1);
   const before = lease.startMs;
@@ -129,7 +129,7 @@ test('a minority answers nothing, not even pings, and closes each connection in 
   leader.crash('kill');
   cluster.until(() => near.role === 'looking');
   for (const client of [short, long]) client.send(OpCode.ping, () => {}, SpecialXid.ping);
-  cluster.advance(lease.startMs + 1495 - cluster.clock.monotonicMs());
+  cluster.advance(lease.startMs + 2995 - cluster.clock.monotonicMs());
   assert.deepEqual([short.isClosed, long.isClosed], [false, false]);
   cluster.advance(20);
   assert.deepEqual([short.isClosed, long.isClosed], [true, false]);

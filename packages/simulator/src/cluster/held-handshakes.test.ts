@@ -55,13 +55,13 @@ test('handshakes are refused from electionHoldMs after the end of the role', () 
   assert.equal(cluster.open(near, { timeOut }).isClosed, true);
 });
 
-test('a handshake is held for at most a third of its timeout', () => {
-  const config = { minSessionTimeoutMs: 3000, maxSessionTimeoutMs: timeOut };
+test('a handshake is held for at most two thirds of its timeout', () => {
+  const config = { minSessionTimeoutMs: 2000, maxSessionTimeoutMs: timeOut };
   const { cluster, near, loseLeader } = running({ config });
   cluster.advanceTicks(2);
   loseLeader();
   const long = cluster.open(near, { timeOut });
-  const short = cluster.open(near, { timeOut: 4500 });
+  const short = cluster.open(near, { timeOut: 2250 });
   assert.equal(short.isClosed, false);
   cluster.advance(1500);
   assert.deepEqual([long.isClosed, short.isClosed], [false, true]);

@@ -72,13 +72,14 @@ test('a follower holds its sessions after a silence if a quorum is looking too',
   assert.equal(client.isClosed, false);
 });
 
-test('a hold is counted again when the voters that were looking are back with the lost leader', () => {
-  const cluster = running({ voters: 5 });
+test('a hold ends with the lease, although voters that were looking seem to be a quorum', () => {
+  const cluster = running({ voters: 5, electionHoldMs: 20_000 });
   const { leader } = cluster;
   const [holder, ...others] = cluster.members.filter((member) => member !== leader);
   assert.ok(holder !== undefined);
   const client = cluster.open(holder, { timeOut: 20_000 });
   cluster.fabric.setBlocked(leader.host, holder.host, true);
+  const cutMs = cluster.clock.monotonicMs();
   cluster.advanceTicks(4);
   // The holder gets their votes, but does not hear that they have joined the leader again.
   const restarted = others.slice(0, 2);
@@ -92,7 +93,6 @@ test('a hold is counted again when the voters that were looking are back with th
   cluster.until(() => !holder.isServing);
   cluster.advance(100);
   assert.equal(client.isClosed, false);
-  for (const { host } of restarted) cluster.fabric.setBlocked(host, holder.host, false);
-  cluster.advance(10);
+  cluster.advance(cutMs + 13_340 - cluster.clock.monotonicMs());
   assert.ok(client.isClosed);
 });

@@ -28,7 +28,8 @@ test('a vote from before the wait does not hide that a voter is silent', () => {
   cluster.isolate(member);
   cluster.until(() => member.role === 'looking');
   cluster.advance(100);
-  assert.deepEqual(contactsOf(member), ['silent', 'silent']);
+  // It has closed the link to its leader.
+  assert.deepEqual(contactsOf(member), ['silent', 'closed']);
 });
 
 test('a member reports its wait from its start, at growing intervals, until it serves', () => {

@@ -346,8 +346,8 @@ test('a faulty candidate gets no more time because the lost leader has sent now 
   assert.ok(tookMs <= 11_300, `${tookMs} ms`);
 });
 
-test('followers stay with a leader that pauses once, for less than syncLimit', () => {
-  const cluster = started();
+test('with leaderTimeoutMs=0, followers stay with a leader that pauses for less than syncLimit', () => {
+  const cluster = started({ ensemble: () => ({ leaderTimeoutMs: 0 }) });
   cluster.leader.pause(8500);
   cluster.advance(30_000);
   assert.deepEqual(cluster.roles, []);

@@ -162,9 +162,9 @@ export const mutants: readonly Mutant[] = [
     name: 'stale-leader-serves',
     fault: 'a leader that has lost its quorum keeps serving',
     detectedBy: { violation: 'an isolated member stops serving' },
-    file: 'engine/replication/leader/leader.js',
-    find: "return this.#end({ code: 'quorumLost' });",
-    replace: 'return;',
+    file: 'engine/replication/liveness/deadlines.js',
+    find: 'Math.min(syncLimitMs - waitedMs, returnMs)',
+    replace: 'Infinity',
   },
   {
     name: 'stale-follower-serves',

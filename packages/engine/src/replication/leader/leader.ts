@@ -150,7 +150,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     this.#watch.beginStep();
     runningClock.watch(() => this.#watch.check());
-    this.#leases.start();
     this.#agreement.addAcceptedEpoch(ensemble.myId, epochs.acceptedEpoch, true);
     this.#proposeEpochWhenAgreed();
   }
@@ -496,6 +495,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#broadcast.begin(this.epoch, synced);
     this.#watch.beginStep();
     this.#servingSinceMs = clock.monotonicMs();
+    this.#leases.beginRound();
     this.#events.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
     for (const link of this.#learners.all()) {
       if (link.stage === LearnerStage.synced) this.#startServing(link);

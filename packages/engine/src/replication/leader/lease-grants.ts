@@ -43,11 +43,6 @@ export class LeaseGrants implements TimerListener {
     master.leases.onReport = (link, report) => this.#onReport(link, report);
   }
 
-  start(): void {
-    assert(this.#timer === 0, 'a leader starts once');
-    this.#beginRound();
-  }
-
   close(): void {
     this.#context.clock.cancelTimer(this.#timer);
   }
@@ -64,8 +59,7 @@ export class LeaseGrants implements TimerListener {
 
   onTimer(): void {
     const { timeouts, state, clock } = this.#context;
-    this.#beginRound();
-    if (this.#broadcast.requests === null) return;
+    this.beginRound();
     const isUnheard = ++this.#openRounds * timeouts.roundMs >= timeouts.tickMs;
     if (isUnheard) state.sessions.expiry.setStopped(true, clock.monotonicMs());
     this.#grant(this.#confirmedMs());
@@ -74,8 +68,10 @@ export class LeaseGrants implements TimerListener {
     this.#context.endTurn();
   }
 
-  #beginRound(): void {
+  /** The first round begins when the leader serves. */
+  beginRound(): void {
     const { clock, timeouts } = this.#context;
+    assert(this.#broadcast.requests !== null, 'only a leader that serves grants leases');
     this.#timer = clock.startTimer(timeouts.roundMs, this, 0);
     this.#master.leases.beginRound({
       roundMs: Math.floor(clock.monotonicMs()),
@@ -88,7 +84,7 @@ export class LeaseGrants implements TimerListener {
   get #mayBeLeftEarly(): boolean {
     const learners = this.#master.learners.all().filter(({ isForwarding }) => isForwarding);
     const areAllAble = learners.every(({ addition }) => addition?.capabilities.leavesEarly);
-    return areAllAble && this.#broadcast.requests !== null && !this.#context.voters.isMixed;
+    return areAllAble && !this.#context.voters.isMixed;
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {
@@ -128,7 +124,7 @@ export class LeaseGrants implements TimerListener {
   /** Renews the leader's lease, and those that depend on it or on a report of `reporting`. */
   #grant(confirmedMs: number, reporting?: LearnerHandler): void {
     const { lease, state, clock, timeouts } = this.#context;
-    if (this.#broadcast.requests === null || this.#broadcast.hasResigned) return;
+    if (this.#broadcast.hasResigned) return;
     const isRenewed = confirmedMs > lease.startMs;
     if (isRenewed) {
       lease.renew(confirmedMs);

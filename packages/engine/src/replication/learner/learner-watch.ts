@@ -56,7 +56,8 @@ export class LearnerWatch {
 
   /** What this member's votes say. One that is still joining counts for the others' quorum too. */
   get suspectsLeader(): boolean {
-    const timeoutMs = this.#round.timeoutMs || this.#context.timeouts.leaderMs;
+    const joiningMs = this.#learner.step === 'serving' ? 0 : this.#context.timeouts.leaderMs;
+    const timeoutMs = this.#round.timeoutMs || joiningMs;
     return timeoutMs > 0 && this.#silentMs >= suspicionShare * timeoutMs;
   }
 
