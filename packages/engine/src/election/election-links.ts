@@ -12,7 +12,7 @@
  * - A server is dialled at one address at a time, by the stream in `Peer.dialling`.
  */
 import { assert } from '@meerkat/protocol';
-import type { ElectionLimits } from '../base/limits.ts';
+import type { ElectionConfig } from '../base/ensemble-config.ts';
 import type {
   Clock,
   NetworkAddress,
@@ -29,20 +29,13 @@ import { Peer, redialMs, Stream } from './link-state.ts';
 import { decodeNotification } from './notification.ts';
 
 /** Options of the links. */
-export interface ElectionLinkOptions {
+export interface ElectionLinkOptions extends ElectionConfig {
   /**
    * Addresses of this server if the configuration has none, because the server does not belong to
    * it.
    */
   readonly ownAddresses: readonly NetworkAddress[];
   readonly myId: number;
-  /** Time to open a stream, ms: `cnxTimeout`. */
-  readonly connectTimeoutMs: number;
-  /** Time for the first message, ms: `quorumCnxnTimeoutMs`, or tickTime times syncLimit. */
-  readonly helloTimeoutMs: number;
-  /** Whether all addresses of a member are announced and dialled: `multiAddress.enabled`. */
-  readonly multiAddressEnabled: boolean;
-  readonly limits: ElectionLimits;
 }
 
 /** Receives the events of the links. */

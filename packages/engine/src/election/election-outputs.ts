@@ -1,20 +1,12 @@
-import type { ElectionLimits } from '../base/limits.ts';
+import type { ElectionConfig } from '../base/ensemble-config.ts';
 import type { ElectionNotice } from './election-notice.ts';
 import type { PeerState, Vote } from './vote.ts';
 
 /** Times and limits of an election. */
-export interface ElectionTiming {
-  /** Time to wait for a better vote after a quorum has agreed, ms. ZooKeeper uses 200. */
-  readonly finalizeWaitMs: number;
-  /**
-   * Time without messages after which the vote is sent again, ms:
-   * `fastleader.minNotificationInterval`, 200.
-   */
-  readonly notificationIntervalMinMs: number;
-  /** Limit for this time, which doubles, ms: `fastleader.maxNotificationInterval`, 60,000. */
-  readonly notificationIntervalMaxMs: number;
-  readonly limits: ElectionLimits;
-}
+export type ElectionTiming = Pick<
+  ElectionConfig,
+  'finalizeWaitMs' | 'notificationIntervalMinMs' | 'notificationIntervalMaxMs' | 'limits'
+>;
 
 /** The result of an election. */
 export interface Election {

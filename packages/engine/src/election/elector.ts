@@ -1,43 +1,34 @@
 import { assert } from '@meerkat/protocol';
-import { defaultElectionLimits } from '../base/limits.ts';
+import { defaultEnsembleConfig } from '../base/ensemble-config.ts';
 import type { Clock, NetworkAddress, PeerNetwork, TimerListener } from '../base/ports.ts';
-import type { ListenFailure } from '../base/role-end-reason.ts';
 import type { QuorumView } from '../quorum/quorum-view.ts';
 import type { CandidateState } from './candidacy.ts';
 import { type ElectionLinkOptions, ElectionLinks } from './election-links.ts';
-import type { ElectionNotice } from './election-notice.ts';
-import type { Election, ElectionTiming } from './election-outputs.ts';
-import { ElectionPort } from './election-port.ts';
+import type { Election, ElectionOutputs } from './election-outputs.ts';
+import { ElectionPort, type ElectionPortEvents } from './election-port.ts';
 import { FastLeaderElection } from './fast-leader-election.ts';
 import { decodeNotification, type Notification } from './notification.ts';
 import { PeerState } from './vote.ts';
 
 /** Options of an elector. */
-export interface ElectorOptions extends ElectionLinkOptions, ElectionTiming {
+export interface ElectorOptions extends ElectionLinkOptions {
   /**
    * The addresses of the election port: this member's own, or every interface
    * (`quorumListenOnAllIPs`).
    */
   readonly listenAddresses: readonly NetworkAddress[];
-  /** Number of consecutive attempts per address: `electionPortBindRetry`; 0 for no limit. */
-  readonly listenAttemptsMax: number;
 }
 
 /** ZooKeeper's defaults with tickTime 2000 and syncLimit 5, without the member's own settings. */
 export const electorDefaults: Omit<ElectorOptions, 'myId' | 'listenAddresses'> = {
   ownAddresses: [],
-  connectTimeoutMs: 5000,
-  helloTimeoutMs: 10_000,
-  multiAddressEnabled: false,
-  finalizeWaitMs: 200,
-  notificationIntervalMinMs: 200,
-  notificationIntervalMaxMs: 60_000,
-  listenAttemptsMax: 3,
-  limits: defaultElectionLimits,
+  ...defaultEnsembleConfig.election,
 };
 
 /** Receives votes and the results of elections. Both are the last action of the elector's step. */
-export interface ElectorEvents {
+export interface ElectorEvents
+  extends Omit<ElectionPortEvents, 'onListening'>,
+    Partial<Pick<ElectionOutputs, 'claimText' | 'areEnough' | 'isMixed'>> {
   /**
    * A well-formed vote has arrived. The receiver passes it to `otherConfigIn` of the election, and
    * then to `count`. In between, it may start the election again.
@@ -46,19 +37,8 @@ export interface ElectorEvents {
   onElected(election: Election): void;
   /** A dial has failed, and there is no link. The receiver may start the election again. */
   onUnreachable?(sid: number): void;
-  /** Returns what this member's votes say about its files. Default: nothing. */
-  claimText?(): string;
-  /** See `ElectionOutputs`. Default: each quorum is. */
-  areEnough?(sids: ReadonlySet<number>): boolean;
-  /** See `ElectionOutputs`. */
-  isMixed?(): boolean;
   /** Whether this member waits for the votes of others, although it has a leader. */
   needsVotes?(): boolean;
-  /** This member cannot take part in elections. ZooKeeper exits with code 14. */
-  onUnableToListen(failure: ListenFailure): void;
-  /** One of the election addresses cannot be listened on. Further attempts follow. */
-  onListenFailed(failure: ListenFailure): void;
-  onNotice(notice: ElectionNotice): void;
 }
 
 /**

@@ -44,10 +44,10 @@ import type { RecoveryReport } from '../storage/index.ts';
 import { candidateStateOf, claimTextOf, electorConfigOf, isObserver } from './candidate.ts';
 import { ElectionWait } from './election-wait.ts';
 import { JoinAttempts } from './join-attempts.ts';
-import { LastWrites } from './last-writes.ts';
 import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
+import { BoundedWait } from './liveness/bounded-wait.ts';
 import { memberTimers } from './liveness/member-services.ts';
 import { MemberStatus } from './member-status.ts';
 import { missedProposalIn } from './missed-proposal.ts';
@@ -84,7 +84,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #attempts: JoinAttempts;
   readonly #wait: ElectionWait;
-  readonly #lastWrites: LastWrites;
+  readonly #lastWrites = new BoundedWait();
   /** The recovery settles the history for the first time. */
   #state: MemberState = { kind: 'settling', nextLeader: null };
   /** Is replaced when the addresses of this member change. */
@@ -101,7 +101,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context = new MemberContext(parts, this);
     this.#events = parts.events;
     this.#readOnlyMode = new ReadOnlyMode(this.context);
-    this.#lastWrites = new LastWrites(this.context);
     this.#attempts = new JoinAttempts(this.context);
     this.#wait = new ElectionWait(this.context, this, parts.events.ensemble);
     this.#elector = this.#newElector();
@@ -169,10 +168,18 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
    */
   stop(done: () => void): void {
     this.#onStopped = done;
-    this.#lastWrites.wait(() => {
-      if (this.leader === null) this.close();
-      else this.leader.stop(() => this.close());
-    });
+    this.#leaveWhenAnswered();
+  }
+
+  /** Waits for the pending writes, so that none has an unknown outcome. No new ones are read. */
+  #leaveWhenAnswered(): void {
+    const { intake, limits } = this.context;
+    const isPending = intake.isServing && intake.hasPendingWrites;
+    if (isPending && this.#lastWrites.continues(this.context, limits.stopWaitMsMax)) return;
+    this.#lastWrites.end();
+    if (intake.isServing) intake.replies.flush();
+    if (this.leader === null) this.close();
+    else this.leader.stop(() => this.close());
   }
 
   /**
@@ -230,7 +237,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Sends packets to other members at the end of a turn. */
   flush(): void {
-    this.#lastWrites.check();
+    if (this.#lastWrites.state !== 'idle') this.#leaveWhenAnswered();
     this.running?.flush();
   }
 
@@ -427,7 +434,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   #becomeClosed(): void {
     this.#state = { kind: 'closed', last: this.#lastOpenState };
-    this.#lastWrites.close();
+    this.#lastWrites.end();
     this.context.lease.end();
     this.context.hold.abandon('notServing');
     this.#readOnlyMode.stop();

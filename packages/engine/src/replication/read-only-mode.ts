@@ -3,16 +3,12 @@
  * `ReadOnlyZooKeeperServer.java`), when a member has been looking for a leader for a while.
  */
 import { assert } from '@meerkat/protocol';
-import { LateTimer } from '../base/late-timer.ts';
-import type { TimerListener } from '../base/ports.ts';
 import { ReadOnlyRoute } from '../requests/writes/read-only-route.ts';
 import type { MemberContext } from './state/member-context.ts';
 
-export class ReadOnlyMode implements TimerListener {
+export class ReadOnlyMode {
   readonly #context: MemberContext;
-  #timer = 0;
-  readonly #lateTimer = new LateTimer(pauseMsMin);
-  #isActive = false;
+  #state: 'off' | 'waiting' | 'active' = 'off';
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -20,28 +16,33 @@ export class ReadOnlyMode implements TimerListener {
 
   /** Starts the wait for a leader. Read-only mode begins when it takes too long. */
   startWaiting(): void {
-    if (!this.#context.config.readOnlyModeEnabled || !this.#isTreeOwn) return;
-    this.#context.clock.cancelTimer(this.#timer);
-    this.#startTimer();
+    const { config, clock, runningClock, timeouts } = this.#context;
+    if (!config.readOnlyModeEnabled || !this.#isTreeOwn || this.#state === 'active') return;
+    const sinceMs = clock.monotonicMs();
+    this.stop();
+    this.#state = 'waiting';
+    runningClock.watch(() => {
+      const leftMs = timeouts.readOnlyMs - runningClock.ageMs(sinceMs);
+      if (leftMs <= 0) this.#begin();
+      return leftMs;
+    });
   }
 
   /** Ends read-only mode and closes its connections. */
   stop(): void {
-    const { clock, duties, intake } = this.#context;
-    clock.cancelTimer(this.#timer);
-    if (!this.#isActive) return;
-    this.#isActive = false;
+    const [{ runningClock, duties, intake }, state] = [this.#context, this.#state];
+    this.#state = 'off';
+    if (state === 'waiting') runningClock.stop();
+    if (state !== 'active') return;
     duties.stop();
     intake.stopServing();
   }
 
   /** Begins read-only mode: no leader was found in time. */
-  onTimer(): void {
-    if (this.#isActive) return;
-    const { clock, duties, intake } = this.#context;
-    // A leader may have been elected while this process was paused.
-    if (this.#lateTimer.mustWait(clock.monotonicMs())) return this.#startTimer();
-    this.#isActive = true;
+  #begin(): void {
+    const { runningClock, duties, intake } = this.#context;
+    runningClock.stop();
+    this.#state = 'active';
     this.#context.hold.abandon('notServing');
     assert(
       !intake.isServing && !intake.isHolding,
@@ -68,16 +69,4 @@ export class ReadOnlyMode implements TimerListener {
     const { files } = trust.claim;
     return files === 'empty' || files === 'none' || storage.history.record?.address === ownAddress;
   }
-
-  #startTimer(): void {
-    const { clock, config } = this.#context;
-    const graceMs = Math.max(graceMsMin, config.tickTimeMs);
-    this.#timer = clock.startTimer(graceMs, this, 0);
-    this.#lateTimer.onStarted(clock.monotonicMs() + graceMs);
-  }
 }
-
-/** The shortest wait for a leader, ms. */
-const graceMsMin = 2000;
-/** A timer that is later than this shows that the process was paused, ms. */
-const pauseMsMin = 500;

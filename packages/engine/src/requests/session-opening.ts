@@ -42,7 +42,7 @@ export interface OpeningHost {
   close(connection: ClientConnection): void;
 }
 
-/** Keeps handshakes until the member serves again (`HandshakeHold`). */
+/** Keeps handshakes until the member serves again (`ElectionHold`). */
 export interface HandshakeHolder {
   /** Returns whether a handshake of this size waits. */
   take(connection: ClientConnection, sizeBytes: number): boolean;

@@ -3,26 +3,21 @@
  * purpose. They would drop those that still wait for the disk (`java-logs.ts`). A Meerkat follower
  * completes its log by itself.
  */
-import { assert, formatZxid, type Zxid } from '@meerkat/protocol';
-import type { TimerListener } from '../../base/ports.ts';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
+import { BoundedWait } from '../liveness/bounded-wait.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
-export class FollowerWait implements TimerListener {
+export class FollowerWait {
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
-  #state: 'idle' | 'waiting' | 'overdue' = 'idle';
-  #timer = 0;
+  /** While it is not idle, `mustWait` has to be asked at the end of each turn. */
+  readonly wait: BoundedWait = new BoundedWait();
 
   constructor(context: MemberContext, master: LearnerMaster) {
     this.#context = context;
     this.#master = master;
-  }
-
-  /** Whether `mustWait` has to be asked again at the end of each turn. */
-  get isRunning(): boolean {
-    return this.#state !== 'idle';
   }
 
   /**
@@ -30,35 +25,18 @@ export class FollowerWait implements TimerListener {
    * `followerWaitMsMax` after the first true.
    */
   mustWait(zxid: Zxid): boolean {
-    const { clock, limits } = this.#context;
-    const { followerWaitMsMax } = limits;
+    const { followerWaitMsMax } = this.#context.limits;
     const learners = this.#master.learners.all();
     const behind = learners.filter((link) => link.isJava && this.#isBehind(link, zxid));
-    if (behind.length > 0 && this.#state !== 'overdue') {
-      if (this.#state === 'idle') this.#timer = clock.startTimer(followerWaitMsMax, this, 0);
-      this.#state = 'waiting';
-      return true;
-    }
+    if (behind.length > 0 && this.wait.continues(this.#context, followerWaitMsMax)) return true;
     for (const { sid } of behind) {
       const text =
         `follower ${sid} has not logged ${formatZxid(zxid)} within ${followerWaitMsMax} ms. If it runs ` +
         'ZooKeeper before 3.9.3, its log may get a gap, which only a Meerkat leader repairs. Check its disk';
       this.#context.notice('follower behind', sid, text);
     }
-    this.close();
+    this.wait.end();
     return false;
-  }
-
-  /** Ends the wait. */
-  close(): void {
-    if (this.#state === 'waiting') this.#context.clock.cancelTimer(this.#timer);
-    this.#state = 'idle';
-  }
-
-  onTimer(): void {
-    assert(this.#state === 'waiting', 'the timer runs only during a wait');
-    this.#state = 'overdue';
-    this.#context.endTurn();
   }
 
   #isBehind(link: LearnerHandler, zxid: Zxid): boolean {

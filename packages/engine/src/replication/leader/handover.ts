@@ -5,10 +5,10 @@
  * quorum like any leader, so a wrong choice only causes an election.
  */
 import { assert } from '@meerkat/protocol';
-import type { TimerListener } from '../../base/ports.ts';
 import { type Notification, PeerState } from '../../election/index.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import { BoundedWait } from '../liveness/bounded-wait.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
 /** Why a member cannot hand its leadership over. */
@@ -24,16 +24,15 @@ export type HandoverRefusal =
   /** The wanted member, or any member, is no voter that follows. */
   | 'noSuccessor';
 
-export class Handover implements TimerListener {
+export class Handover {
   /** The member that the learners were told; null before. */
   successor: number | null = null;
   readonly #context: MemberContext;
   readonly #learners: LearnerHandlers;
   readonly #wanted: number | null;
   readonly #isStaying: boolean;
-  #timer = 0;
-  /** Whether the successor serves, or has had its time. */
-  #isOver = false;
+  readonly wait: BoundedWait = new BoundedWait();
+  #doesSuccessorServe = false;
 
   /**
    * @param wanted null for the follower that has all proposals first
@@ -68,10 +67,9 @@ export class Handover implements TimerListener {
    * successor serves, so that they find a member that takes them.
    */
   mustWait(): boolean {
-    const { clock, recent } = this.#context;
-    if (this.#isOver) return false;
-    if (this.#timer === 0)
-      this.#timer = clock.startTimer(this.#context.limits.handoverMsMax, this, 0);
+    const { limits, recent } = this.#context;
+    if (this.#doesSuccessorServe || !this.wait.continues(this.#context, limits.handoverMsMax))
+      return false;
     if (this.successor !== null) {
       return !this.#isStaying || this.#followers().some(({ sid }) => sid === this.successor);
     }
@@ -86,16 +84,7 @@ export class Handover implements TimerListener {
   /** Notices that the successor serves: its vote then has a new epoch. */
   onVote(sid: number, { state, peerEpoch }: Notification): void {
     const isServing = state === PeerState.leading && peerEpoch > this.#context.epochs.currentEpoch;
-    if (sid === this.successor && isServing) this.#isOver = true;
-  }
-
-  close(): void {
-    this.#context.clock.cancelTimer(this.#timer);
-  }
-
-  onTimer(): void {
-    this.#isOver = true;
-    this.#context.endTurn();
+    if (sid === this.successor && isServing) this.#doesSuccessorServe = true;
   }
 
   /** A member that was removed may still follow, and does not count. */

@@ -203,7 +203,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       return this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
     }
     if (this.#isActive) this.#history.followView();
-    if (this.#followers.isRunning) this.#broadcast.commitAgreed();
+    if (this.#followers.wait.state !== 'idle') this.#broadcast.commitAgreed();
     this.#broadcast.flush();
     if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
@@ -540,10 +540,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     clock.cancelTimer(this.#timer);
     duties.stop();
     this.#context.runningClock.stop();
-    this.#followers.close();
+    this.#followers.wait.end();
     this.#leases.close();
     this.#broadcast.log.close();
-    handover?.close();
+    handover?.wait.end();
     this.#master.close();
   }
 

@@ -6,7 +6,9 @@
  * A pause is the time by which that timer is more than a step late. Shorter delays count, or a
  * process that is always a little late would never reach a deadline.
  */
+
 import { assert } from '@meerkat/protocol';
+import { LateTimer } from '../../base/late-timer.ts';
 import { rememberedPausesMax } from '../../base/limits.ts';
 import type { Clock, TimerListener } from '../../base/ports.ts';
 
@@ -14,6 +16,8 @@ export class RunningClock implements TimerListener {
   readonly #clock: Clock;
   readonly #stepMs: number;
   readonly #pauses: { readonly startMs: number; readonly endMs: number }[] = [];
+  /** The packets that have arrived during a pause are read before the next check. */
+  readonly #lateTimer: LateTimer;
   #check: (() => number) | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
   #timer = 0;
@@ -21,6 +25,7 @@ export class RunningClock implements TimerListener {
   constructor(clock: Clock, stepMs: number) {
     this.#clock = clock;
     this.#stepMs = stepMs;
+    this.#lateTimer = new LateTimer(stepMs);
   }
 
   /** Returns for how long this process has run since a monotonic time, ms. */
@@ -54,10 +59,11 @@ export class RunningClock implements TimerListener {
     const check = this.#check;
     assert(check !== null, 'the timer ends with the role');
     const [startMs, endMs] = [this.#dueMs + this.#stepMs, this.#clock.monotonicMs()];
+    const isLate = this.#lateTimer.mustWait(endMs);
     if (endMs > startMs) this.#pauses.push({ startMs, endMs });
     if (this.#pauses.length > rememberedPausesMax) this.#pauses.shift();
     this.#dueMs = endMs;
-    const leftMs = check();
+    const leftMs = isLate ? 1 : check();
     if (this.#check === check) this.#checkAfter(Math.min(this.#stepMs, Math.ceil(leftMs)));
   }
 
@@ -65,6 +71,7 @@ export class RunningClock implements TimerListener {
     assert(delayMs >= 0, 'a role acts on a deadline that has passed', delayMs);
     this.#clock.cancelTimer(this.#timer);
     this.#dueMs = this.#clock.monotonicMs() + delayMs;
+    this.#lateTimer.onStarted(this.#dueMs);
     this.#timer = this.#clock.startTimer(delayMs, this, 0);
   }
 }

@@ -10,6 +10,7 @@
  *  ping               1,000  half a tick                    it is ZooKeeper's
  *  leader             2,000  leaderTimeoutMs; 0 unless      the next leader serves before the
  *                            below syncLimit                shortest lease ends
+ *  readOnly           2,000  a tick, at least 2,000         it is ZooKeeper's
  *  (shortest lease)   2,667  two thirds of leasedSession    a client has a third to move
  *  reportedSession    4,000  minSessionTimeout, at most     a leader hears of a session four times
  *                            four pings                     in its timeout
@@ -28,19 +29,10 @@ import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { EnsembleLimits } from '../../base/limits.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 
-export interface Timeouts {
-  readonly tickMs: number;
-  readonly pingMs: number;
-  readonly roundMs: number;
-  readonly leaderMs: number;
-  readonly reportedSessionMs: number;
-  readonly leasedSessionMs: number;
-  readonly syncLimitMs: number;
-  readonly learnerMs: number;
-  readonly slowAttemptMs: number;
-  readonly initLimitMs: number;
-  readonly connectLimitMs: number;
-}
+type SessionTime = 'round' | 'reportedSession' | 'leasedSession' | 'readOnly';
+type PeerTime = 'ping' | 'leader' | 'learner' | 'slowAttempt';
+type KeyTime = 'tick' | 'syncLimit' | 'initLimit' | 'connectLimit';
+export type Timeouts = Readonly<Record<`${SessionTime | PeerTime | KeyTime}Ms`, number>>;
 
 export function timeoutsOf(
   { tickTimeMs: tickMs, minSessionTimeoutMs }: ReplicaConfig,
@@ -61,6 +53,7 @@ export function timeoutsOf(
     pingMs,
     roundMs,
     leaderMs,
+    readOnlyMs: Math.max(2000, tickMs),
     reportedSessionMs,
     leasedSessionMs,
     syncLimitMs,

@@ -5,7 +5,10 @@
  * transactions: its own uncommitted proposals, then the DIFF of the new leader. Their events, the
  * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect
  * in the outboxes. When the member serves again, it sends them, and submits the other writes again.
- * Handshakes wait too (`handshake-hold.ts`).
+ *
+ * Handshakes wait as long, because a refused client finds no leader elsewhere either, and sleeps.
+ * They have had no effect, so they go on whatever happens to the history. Their connections are
+ * read meanwhile: a client that has left must not take its session from its next member.
  *
  * This is safe because of six rules:
  *
@@ -32,11 +35,11 @@ import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
 import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
+import type { HandshakeHolder } from '../../requests/session-opening.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
 import type { MemberServices } from '../liveness/member-services.ts';
 import type { SessionLease } from '../liveness/session-lease.ts';
-import { HandshakeHold } from './handshake-hold.ts';
 import type { MemberCounters } from './member-counters.ts';
 
 interface HoldContext extends MemberServices {
@@ -49,28 +52,27 @@ interface HoldContext extends MemberServices {
 /** A running hold. */
 interface Hold {
   readonly route: HeldRoute;
-  /** The held connections. The last one has the earliest deadline. */
-  readonly held: ClientConnection[];
+  readonly held: Set<ClientConnection>;
   readonly closed: Partial<Record<HoldEndReason, number>>;
   /** The configuration at its start. */
   readonly configVersion: number;
-  timer: number;
 }
 
-export class ElectionHold implements TimerListener {
+export class ElectionHold implements HandshakeHolder, TimerListener {
   /** Whether the leader of the present role logs the moves of sessions. */
   areMovesLogged = false;
   readonly #context: HoldContext;
-  readonly #handshakes: HandshakeHold;
+  readonly #handshakes = new Set<ClientConnection>();
   #hold: Hold | null = null;
   /** The start of the last hold. Handshakes can wait longer than it lasts. */
   #sinceMs = 0;
   /** The epoch in which the member has served last. */
   #servedEpoch = 0;
+  #dueMs = Number.POSITIVE_INFINITY;
+  #timer = 0;
 
   constructor(context: HoldContext) {
     this.#context = context;
-    this.#handshakes = new HandshakeHold(context, (timeoutMs) => this.#leftMs(timeoutMs));
   }
 
   /** The longest hold, ms. With 0, members behave like ZooKeeper's. */
@@ -94,20 +96,33 @@ export class ElectionHold implements TimerListener {
     this.#sinceMs = clock.monotonicMs();
     const route = new HeldRoute(applier, intake);
     const configVersion = view.current.config.version;
-    const hold: Hold = { route, held: [], closed: {}, configVersion, timer: 0 };
-    intake.opening.holder = this.#handshakes;
+    const hold: Hold = { route, held: new Set(), closed: {}, configVersion };
+    intake.opening.holder = this;
     for (const connection of intake.connections.all()) {
       intake.opening.suspend(connection);
       if (connection.phase === ConnectionPhase.handshake) continue;
       const reason = this.#obstacleOf(connection);
-      if (reason === null) hold.held.push(connection);
+      if (reason === null) hold.held.add(connection);
       else this.#count(hold, reason);
     }
-    hold.held.sort((a, b) => b.sessionTimeoutMs - a.sessionTimeoutMs);
-    assert(this.areMovesLogged || hold.held.length === 0, 'a hold needs logged moves (rule 3)');
+    assert(this.areMovesLogged || hold.held.size === 0, 'a hold needs logged moves (rule 3)');
     this.#hold = hold;
-    intake.hold(new Set(hold.held), route);
-    this.#closeOverdueConnections();
+    intake.hold(hold.held, route);
+    this.#close('timeout');
+  }
+
+  /** See `HandshakeHolder`. */
+  take(connection: ClientConnection, sizeBytes: number): boolean {
+    const { heldHandshakesMax, heldHandshakeBytesMax } = this.#context.limits;
+    const hasRoom = this.#handshakes.size < heldHandshakesMax && sizeBytes <= heldHandshakeBytesMax;
+    assert(this.#context.intake.opening.holder === this, 'handshakes wait only in a hold');
+    if (!hasRoom || !this.#keep(connection)) return false;
+    this.#handshakes.add(connection);
+    return true;
+  }
+
+  forget(connection: ClientConnection): void {
+    this.#handshakes.delete(connection);
   }
 
   /**
@@ -122,15 +137,15 @@ export class ElectionHold implements TimerListener {
   ): void {
     const { intake, view, lease } = this.#context;
     // The timer is late if this process has paused.
-    this.#closeOverdueConnections();
+    this.#close('timeout');
     lease.begin(hasLease);
-    if (epoch !== this.#servedEpoch + 1) this.#closeAll('epoch');
+    if (epoch !== this.#servedEpoch + 1) this.#close('epoch');
     this.#servedEpoch = epoch;
-    if (isBehindFollower && !this.areMovesLogged) this.#closeAll('leader');
-    if (view.current.config.version !== this.#hold?.configVersion) this.#closeAll('configuration');
+    if (isBehindFollower && !this.areMovesLogged) this.#close('leader');
+    if (view.current.config.version !== this.#hold?.configVersion) this.#close('configuration');
     if (!intake.isServing && this.#hold !== null) this.abandon('notServing');
     if (this.#hold !== null) this.#end(this.#hold);
-    this.#handshakes.end();
+    this.#resumeHandshakes();
     assert(!intake.isHolding, 'a member that serves holds no connection');
   }
 
@@ -138,13 +153,17 @@ export class ElectionHold implements TimerListener {
    * Closes all held connections. Handshakes have seen nothing, and stay if the member may serve.
    */
   abandon(reason: HoldEndReason): void {
-    if (reason === 'notServing') this.#handshakes.end();
-    this.#closeAll(reason);
+    if (reason === 'notServing') this.#resumeHandshakes();
+    this.#close(reason);
   }
 
   onTimer(): void {
-    assert(this.#hold !== null, 'the timer runs only during a hold');
-    this.#closeOverdueConnections();
+    assert(this.#context.intake.opening.holder === this, 'the timer ends with the hold');
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    for (const connection of this.#handshakes) {
+      if (!this.#keep(connection)) this.#context.intake.opening.refuseWithoutLeader(connection);
+    }
+    this.#close('timeout');
     this.#context.endTurn();
   }
 
@@ -157,47 +176,47 @@ export class ElectionHold implements TimerListener {
     return session.hasMoved || session.closing || connection.isExpiring ? 'session' : null;
   }
 
-  /** Returns for how much longer a client with this session timeout may be held, ms. */
-  #leftMs(sessionTimeoutMs: number): number {
+  /** Returns whether a connection may wait longer, and sets the timer for it (rule 6). */
+  #keep({ sessionTimeoutMs }: ClientConnection): boolean {
     const { clock, lease } = this.#context;
     const untilMs = Math.min(this.#sinceMs + this.limitMs, lease.serveUntilMs(sessionTimeoutMs));
-    return untilMs - clock.monotonicMs();
-  }
-
-  #closeOverdueConnections(): void {
-    const [{ clock }, hold] = [this.#context, this.#hold];
-    if (hold === null) return;
-    clock.cancelTimer(hold.timer);
-    for (let last = hold.held.at(-1); last !== undefined; last = hold.held.at(-1)) {
-      const leftMs = this.#leftMs(last.sessionTimeoutMs);
-      if (leftMs > 0) {
-        hold.timer = clock.startTimer(Math.ceil(leftMs), this, 0);
-        return;
-      }
-      this.#closeLast(hold, 'timeout');
+    const leftMs = Math.ceil(untilMs - clock.monotonicMs());
+    if (leftMs > 0 && untilMs < this.#dueMs) {
+      clock.cancelTimer(this.#timer);
+      this.#dueMs = untilMs;
+      this.#timer = clock.startTimer(leftMs, this, 0);
     }
-    this.#end(hold);
+    return leftMs > 0;
   }
 
-  #closeAll(reason: HoldEndReason): void {
-    const hold = this.#hold;
+  /** Closes all held connections; for `timeout`, those whose time is over. */
+  #close(reason: HoldEndReason): void {
+    const [{ intake }, hold] = [this.#context, this.#hold];
     if (hold === null) return;
-    while (hold.held.length > 0) this.#closeLast(hold, reason);
-    this.#end(hold);
+    assert(intake.isHolding, 'a held connection closes without its replies (rule 1)');
+    for (const connection of hold.held) {
+      if (reason === 'timeout' && this.#keep(connection)) continue;
+      hold.held.delete(connection);
+      this.#count(hold, connection.phase === ConnectionPhase.closed ? 'session' : reason);
+      intake.close(connection);
+    }
+    if (hold.held.size === 0) this.#end(hold);
   }
 
-  #closeLast(hold: Hold, reason: HoldEndReason): void {
-    const connection = hold.held.pop() as ClientConnection;
-    assert(this.#context.intake.isHolding, 'a held connection closes without its replies (rule 1)');
-    this.#count(hold, connection.phase === ConnectionPhase.closed ? 'session' : reason);
-    this.#context.intake.close(connection);
+  /** Lets all handshakes go on. They are refused unless the member serves. */
+  #resumeHandshakes(): void {
+    const [{ intake, clock }, handshakes] = [this.#context, [...this.#handshakes]];
+    clock.cancelTimer(this.#timer);
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    intake.opening.holder = null;
+    this.#handshakes.clear();
+    for (const connection of handshakes) intake.opening.resume(connection);
   }
 
   #end(hold: Hold): void {
     const { intake, clock, counters } = this.#context;
     assert(hold === this.#hold, 'a hold ends once');
-    assert(intake.isServing || hold.held.length === 0, 'only a member that serves sends (rule 1)');
-    clock.cancelTimer(hold.timer);
+    assert(intake.isServing || hold.held.size === 0, 'only a member that serves sends (rule 1)');
     this.#hold = null;
     intake.endHold();
     let kept = 0;
