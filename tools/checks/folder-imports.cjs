@@ -85,6 +85,7 @@ const engine = {
     'replication/trust',
     'replication/wire',
     'requests',
+    'sessions',
   ],
   'replication/state': [
     'base',

@@ -31,7 +31,9 @@ export function speakLikeJava(member: Member, peers: SimulatedPeerNetwork): void
     voters.forgetClaims();
   };
   onAccepted(peers, (stream, receiver) => {
-    const link = (receiver as { learners?: Map<number, object> }).learners?.get(stream);
+    const link = (receiver as { learners?: { stream: number }[] }).learners?.find(
+      (each) => each.stream === stream,
+    );
     // A learner gets the history id only from a leader that has read its claim.
     if (link) Object.defineProperty(link, 'addition', { value: null });
     else if (!(receiver instanceof ClientPort)) voting.add(stream);

@@ -42,9 +42,9 @@ export const deadlineMutants: readonly Mutant[] = [
     name: 'learners-let-go',
     fault: 'a leader disconnects learners that responded in time',
     detectedBy: { violation: 'no role or connection is lost without faults' },
-    file: 'engine/replication/learner-master/learner-master.js',
-    find: 'contact.heardMs = nowMs;',
-    replace: ';',
+    file: 'engine/replication/liveness/learner-contact.js',
+    find: 'onHeard() {',
+    replace: 'onHeard() { return;',
   },
   {
     name: 'moved-client-costs-the-link',

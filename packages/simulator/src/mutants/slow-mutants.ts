@@ -27,7 +27,7 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'a leader grants leases that no quorum has confirmed',
     detectedBy: { violation: 'a live client keeps its session' },
     file: 'engine/replication/leader/lease-grants.js',
-    find: 'return agreedRound(answered, view);',
+    find: 'return agreedNumber(answered, view);',
     replace: 'return this.#master.leases.round.roundMs;',
     isOfLiveness,
   },

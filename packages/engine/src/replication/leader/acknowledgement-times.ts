@@ -37,14 +37,17 @@ export class AcknowledgementTimes {
     this.#proposals.record(newest, nowMs);
     for (const link of links) {
       if (link.stage !== LearnerStage.serving) continue;
-      link.pingTime.update(link.askedRound, link.answeredRound, nowMs);
+      const { contact } = link;
+      link.pingTime.update(contact.pings.asked, contact.pings.answered, nowMs);
       if (link.type !== 'participant') continue;
       link.ackTime.update(newest, link.owedAfterZxid, nowMs);
-      this.#pings.record(link.askedRound, nowMs);
-      const { contact } = link;
+      this.#pings.record(contact.pings.asked, nowMs);
       if (nowMs - contact.unansweredMs >= limits.handoverMsMax) contact.behindMs = nowMs;
       contact.unackedMs = this.#proposals.passedMs(link.owedAfterZxid);
-      contact.unansweredMs = Math.min(contact.unackedMs, this.#pings.passedMs(link.answeredRound));
+      contact.unansweredMs = Math.min(
+        contact.unackedMs,
+        this.#pings.passedMs(contact.pings.answered),
+      );
     }
   }
 }

@@ -18,24 +18,14 @@ export function agreedZxid(
   view: QuorumView,
   reconfigZxid: Zxid | null,
 ): Zxid {
-  const both = asZxid(newestOf(acked, view));
+  const both = asZxid(agreedNumber(acked, view));
   if (reconfigZxid === null || both >= reconfigZxid) return both;
-  const old = newestOf(acked, new QuorumView(view.current));
+  const old = agreedNumber(acked, new QuorumView(view.current));
   return asZxid(Math.min(old, reconfigZxid - 1));
 }
 
-/**
- * Returns the newest round of PINGs that a quorum has answered. During a reconfiguration, a quorum
- * of both configurations is needed.
- *
- * @param answered the last answered round of each voter
- */
-export function agreedRound(answered: ReadonlyMap<number, number>, view: QuorumView): number {
-  return newestOf(answered, view);
-}
-
-/** Returns the largest number that a quorum of the view has reached. */
-function newestOf(acked: ReadonlyMap<number, number>, view: QuorumView): number {
+/** Returns the largest number that a quorum of each configuration has reached; -1 for none. */
+export function agreedNumber(acked: ReadonlyMap<number, number>, view: QuorumView): number {
   const tracker = view.newTracker();
   let number = largestBelow(acked, Number.POSITIVE_INFINITY);
   for (; number !== -1; number = largestBelow(acked, number)) {

@@ -26,7 +26,7 @@ export class FollowerWait {
    */
   mustWait(zxid: Zxid): boolean {
     const { followerWaitMsMax } = this.#context.limits;
-    const learners = this.#master.learners.all();
+    const learners = this.#master.learners;
     const behind = learners.filter((link) => link.isJava && this.#isBehind(link, zxid));
     if (behind.length > 0 && this.wait.continues(this.#context, followerWaitMsMax)) return true;
     for (const { sid } of behind) {

@@ -7,7 +7,7 @@
 import { assert } from '@meerkat/protocol';
 import { type Notification, PeerState } from '../../election/index.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { BoundedWait } from '../liveness/bounded-wait.ts';
 import type { MemberContext } from '../state/member-context.ts';
 
@@ -28,7 +28,7 @@ export class Handover {
   /** The member that the learners were told; null before. */
   successor: number | null = null;
   readonly #context: MemberContext;
-  readonly #learners: LearnerHandlers;
+  readonly #master: LearnerMaster;
   readonly #wanted: number | null;
   readonly #isStaying: boolean;
   readonly wait: BoundedWait = new BoundedWait();
@@ -40,12 +40,12 @@ export class Handover {
    */
   constructor(
     context: MemberContext,
-    learners: LearnerHandlers,
+    master: LearnerMaster,
     wanted: number | null,
     isStaying: boolean,
   ) {
     this.#context = context;
-    this.#learners = learners;
+    this.#master = master;
     this.#wanted = wanted;
     this.#isStaying = isStaying;
   }
@@ -75,7 +75,8 @@ export class Handover {
     }
     if (this.refusal !== null) return false;
     const ready = this.#candidates().find(
-      (link) => link.answeredRound === link.askedRound && link.owedAfterZxid >= recent.newestZxid,
+      ({ contact: { pings }, owedAfterZxid }) =>
+        pings.answered === pings.asked && owedAfterZxid >= recent.newestZxid,
     );
     if (ready !== undefined) this.#announce(ready.sid);
     return true;
@@ -90,7 +91,7 @@ export class Handover {
   /** A member that was removed may still follow, and does not count. */
   #followers(): LearnerHandler[] {
     const { view } = this.#context;
-    return this.#learners.all().filter(({ isFollowing, sid }) => isFollowing && view.isVoter(sid));
+    return this.#master.learners.filter(({ isFollowing, sid }) => isFollowing && view.isVoter(sid));
   }
 
   /**
@@ -112,7 +113,7 @@ export class Handover {
   #announce(successor: number): void {
     assert(this.successor === null, 'a leader names one successor', successor);
     this.successor = successor;
-    for (const link of this.#learners.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage !== LearnerStage.serving || !takesHandover(link)) continue;
       link.sendAway(successor);
     }

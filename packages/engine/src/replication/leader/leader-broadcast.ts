@@ -35,7 +35,6 @@ import { newWriteRequest } from '../../requests/writes/write-route.ts';
 import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { writeCommitAndActivate, writeInform } from '../wire/broadcast-packets.ts';
@@ -52,7 +51,6 @@ export class LeaderBroadcast implements ProposalListener {
   readonly log: LeaderLog;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
-  readonly #links: LearnerHandlers;
   readonly #toFollowers: JuteWriter;
   readonly #toObservers: JuteWriter;
   readonly #membership: LeaderMembership;
@@ -81,15 +79,13 @@ export class LeaderBroadcast implements ProposalListener {
     followers: FollowerWait,
     events: RoleEvents,
   ) {
-    const links = master.learners;
     this.#master = master;
     this.#followers = followers;
     this.#context = context;
     this.log = new LeaderLog(context, this);
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
-    this.#links = links;
-    this.#toFollowers = links.buffers.toFollowers;
-    this.#toObservers = links.buffers.toObservers;
+    this.#toFollowers = master.buffers.toFollowers;
+    this.#toObservers = master.buffers.toObservers;
     this.#membership = new LeaderMembership(context, events);
   }
 
@@ -209,9 +205,9 @@ export class LeaderBroadcast implements ProposalListener {
   reconfigure(request: ReconfigRequest, version: Zxid): string | ErrorCode {
     // Observers do not count here, even those that the new configuration makes voters
     // (`Leader.isQuorumSynced`).
-    const synced = this.#links
-      .all()
-      .filter(({ stage, type }) => stage >= LearnerStage.synced && type === 'participant');
+    const synced = this.#master.learners.filter(
+      ({ stage, type }) => stage >= LearnerStage.synced && type === 'participant',
+    );
     const ids = synced.map(({ sid }) => sid);
     return this.#membership.reconfigure(request, version, ids);
   }
@@ -256,7 +252,7 @@ export class LeaderBroadcast implements ProposalListener {
   onRoundAnswered(): void {
     if (!this.#rounds.isAwaited || this.#hasResigned) return;
     const { ensemble, view, state, intake } = this.#context;
-    if (!this.#rounds.countAnswers(ensemble.myId, this.#links.all(), view)) return;
+    if (!this.#rounds.countAnswers(ensemble.myId, this.#master.learners, view)) return;
     intake.beginCommit();
     this.#pipeline?.onRoundConfirmed(this.#rounds.confirmed);
     this.#requests?.onCommitted(state.lastProcessedZxid);
@@ -281,10 +277,10 @@ export class LeaderBroadcast implements ProposalListener {
   ping(): void {
     const newest = this.#pipeline?.lastZxid ?? 0;
     this.#rounds.onPingSent();
-    for (const link of this.#links.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.serving) {
         this.#master.ping(link, newest);
-        link.onAsked(this.#rounds.sent);
+        link.contact.onAsked(this.#rounds.sent);
       }
     }
   }
@@ -300,7 +296,7 @@ export class LeaderBroadcast implements ProposalListener {
       writeBarePacket(this.#toFollowers, PacketType.commit, zxid);
       this.#context.counters.committed++;
     }
-    if (this.#links.hasObservers && zxid !== this.#membership.zxid) {
+    if (this.#master.learners.some(isInformed) && zxid !== this.#membership.zxid) {
       writeInform(this.#toObservers, block, start, end, zxid, null);
     }
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
@@ -319,7 +315,7 @@ export class LeaderBroadcast implements ProposalListener {
   #ackedZxids(): Map<number, Zxid> {
     const { ensemble, durableZxid } = this.#context;
     const acked = new Map<number, Zxid>([[ensemble.myId, durableZxid]]);
-    for (const link of this.#links.all()) {
+    for (const link of this.#master.learners) {
       if (!link.isForwarding || link.type !== 'participant') continue;
       acked.set(link.sid, link.stage === LearnerStage.serving ? link.ackedZxid : asZxid(-1));
     }
@@ -335,3 +331,5 @@ export class LeaderBroadcast implements ProposalListener {
     writeInform(this.#toObservers, block, start, end, zxid, leader);
   }
 }
+
+const isInformed = (link: LearnerHandler): boolean => link.isForwarding && link.type === 'observer';

@@ -24,9 +24,7 @@ export class LeaderHistory {
 
   /** Chooses the identity for a new epoch. */
   choose(epoch: NewEpoch): HistoryIdentity {
-    const promised = this.#master.learners
-      .all()
-      .filter(({ stage }) => stage >= LearnerStage.promised);
+    const promised = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.promised);
     return this.#context.trust.chooseIdentity(
       promised.flatMap(({ claim }) => claim ?? []),
       epoch,
@@ -55,7 +53,7 @@ export class LeaderHistory {
     const { trust, view, ensemble, epochs } = this.#context;
     this.#view = view;
     const own = trust.claim;
-    const all = this.#master.learners.all().filter(({ stage }) => stage >= LearnerStage.synced);
+    const all = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.synced);
     const synced = all.filter(({ sid }) => view.isVoter(sid));
     const keepers = [ensemble.myId, ...synced.flatMap(({ claim, sid }) => (claim ? sid : []))];
     const joined = [ensemble.myId, ...synced.map(({ sid }) => sid)];

@@ -69,7 +69,7 @@ export class LeaderWatch {
     const { runningClock, timeouts, trust } = this.#context;
     // A slow leader delays the voters that join it, and drops others.
     const left = [...this.#leftMs].filter(([, ms]) => runningClock.ageMs(ms) < timeouts.learnerMs);
-    const connected = this.#master.learners.all().map(({ sid }) => sid);
+    const connected = this.#master.learners.map(({ sid }) => sid);
     return trust.canDoWithoutSelf([...connected, ...left.map(([sid]) => sid)]);
   }
 
@@ -126,7 +126,6 @@ export class LeaderWatch {
     const { isEstablished, isDiscovering } = this.#leader;
     const nowMs = clock.monotonicMs();
     const times = this.#master.learners
-      .all()
       .filter((link) => (isEstablished ? link.isFollowing : link.stage > LearnerStage.hello))
       .map((link) => ({ sid: link.sid, ms: Math.max(0, Math.min(nowMs, timeOf(link))) }))
       .sort((a, b) => b.ms - a.ms);

@@ -22,14 +22,15 @@ import { assert, asZxid, JuteWriter, makeZxid, type Zxid } from '@meerkat/protoc
 import type { TimerListener } from '../../base/ports.ts';
 import type { LeaderEndReason, ListenFailure } from '../../base/role-end-reason.ts';
 import type { Candidate, Notification } from '../../election/index.ts';
-import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import {
+  type LearnerHandler,
+  LearnerStage,
+  type RequestHandler,
+} from '../learner-master/learner-handler.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
-import type { ReceivedPacket } from '../wire/quorum-packet.ts';
-import type { SessionReport } from '../wire/session-packets.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { hasLaterEpoch, hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
 import { EpochAgreement } from './epoch-agreement.ts';
@@ -58,7 +59,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #isDesignated: boolean;
   readonly #agreement: EpochAgreement;
   readonly #master: LearnerMaster;
-  readonly #learners: LearnerHandlers;
   readonly #broadcast: LeaderBroadcast;
   readonly #leases: LeaseGrants;
   readonly #history: LeaderHistory;
@@ -93,7 +93,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       unsentBytesMax: ensemble.limits.learnerBytesMax,
       catchUpBytesMax: context.limits.catchUpBytesMax,
     });
-    this.#learners = this.#master.learners;
     this.ackTimes = new AcknowledgementTimes(context);
     this.#followers = new FollowerWait(context, this.#master);
     this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
@@ -111,7 +110,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   /** The connected learners, for monitoring. */
   get learners(): readonly LearnerHandler[] {
-    return this.#learners.all();
+    return this.#master.learners;
   }
 
   /** Monotonic time at which the leader began to serve, ms; 0 before. */
@@ -165,7 +164,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (!this.#isActive || hold.limitMs <= 0)
       return this.#becomeFinishing(this.#handover, onFinished);
     this.#broadcast.ping();
-    this.#becomeFinishing(new Handover(this.#context, this.#learners, null, false), onFinished);
+    this.#becomeFinishing(new Handover(this.#context, this.#master, null, false), onFinished);
   }
 
   /** See `Member.stepDown`. */
@@ -175,7 +174,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   ): HandoverRefusal | null {
     if (!this.#isActive || this.#broadcast.hasResigned) return 'notLeader';
     const isStaying = reason.code !== 'diskStuck';
-    const handover = new Handover(this.#context, this.#learners, successor, isStaying);
+    const handover = new Handover(this.#context, this.#master, successor, isStaying);
     if (handover.refusal !== null) return handover.refusal;
     this.#broadcast.ping();
     this.#becomeFinishing(handover, () => this.#end(reason));
@@ -296,7 +295,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   onEpochAccepted(link: LearnerHandler, currentEpoch: number): void {
     if (link.acceptedEpoch > this.epoch) {
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.epoch}`;
-      return this.onBroken(link, text);
+      return this.#master.disconnect(link, text);
     }
     if (this.#state.kind === 'promise' && mayVote(link, this.#context)) {
       const { voters, view, joinTimeout } = this.#context;
@@ -335,29 +334,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#startServing(link);
   }
 
-  onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
-    this.#broadcast.requests?.touch(link, sessionHi, sessionLo, timeoutMs);
-  }
-
-  onRevalidate(link: LearnerHandler, session: SessionReport): void {
-    if (this.#state.kind !== 'broadcast') return;
-    this.#context.counters.revalidations++;
-    const refusal = this.#broadcast.requests?.revalidate(link, session) ?? null;
-    if (refusal !== null) this.#master.disconnect(link, refusal);
-  }
-
-  onRequest(link: LearnerHandler, packet: ReceivedPacket): void {
-    if (this.#state.kind !== 'broadcast') return;
-    const refusal = this.#broadcast.requests?.handleRequest(link, packet) ?? null;
-    if (refusal !== null) this.#master.disconnect(link, refusal);
-  }
-
-  onStreamFailed(link: LearnerHandler, reason: string): void {
-    this.#master.onStreamFailed(link, reason);
-  }
-
-  onBroken(link: LearnerHandler, reason: string): void {
-    this.#master.disconnect(link, reason);
+  get requests(): RequestHandler | null {
+    return this.#state.kind === 'broadcast' ? this.#broadcast.requests : null;
   }
 
   /** Sends the PINGs, and looks for a preferred follower. */
@@ -478,7 +456,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     // before the election.
     this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
     this.#sendLeaderInfo();
-    for (const link of this.#learners.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.promised) this.#admission.admit(link);
     }
     this.#watch.beginStep();
@@ -497,7 +475,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#servingSinceMs = clock.monotonicMs();
     this.#leases.beginRound();
     this.#events.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
-    for (const link of this.#learners.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.synced) this.#startServing(link);
     }
     this.#admission.onEstablished();
@@ -568,7 +546,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   }
 
   #sendLeaderInfo(): void {
-    for (const link of this.#learners.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.epoch && this.#mustAccept(link)) link.sendEpoch(this.epoch);
     }
   }
@@ -585,11 +563,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   #startServing(link: LearnerHandler): void {
     if (this.#master.sync.javaLogs.keepsGap(link)) {
       const reason = 'its log was ahead of the leader, and it gets a snapshot next time';
-      return this.onBroken(link, reason);
+      return this.#master.disconnect(link, reason);
     }
     this.#broadcast.startServing(link);
-    link.contact.onProgress(this.#context.clock.monotonicMs());
-    link.contact.behindMs = link.contact.progressMs;
   }
 }
 

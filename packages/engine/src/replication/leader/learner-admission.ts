@@ -43,7 +43,7 @@ export class LearnerAdmission {
 
   /** Notes the learners that are connected when the epoch is proposed. */
   onProposed(): void {
-    for (const link of this.#master.learners.all()) {
+    for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.epoch) this.#beforeProposal.add(link);
     }
   }

@@ -38,6 +38,7 @@ class World {
   constructor() {
     const context = {
       recent: this.recent,
+      counters: { revalidations: 0 },
       timeouts: { reportedSessionMs: 4000 },
       clock: { monotonicMs: () => 0, wallMs: () => 0 },
       config: defaultReplicaConfig,

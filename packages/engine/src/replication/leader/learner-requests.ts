@@ -34,6 +34,7 @@ import type { QuorumRounds } from './quorum-rounds.ts';
 /** The parts of `MemberContext` that the requests of learners use. */
 interface RequestsContext {
   readonly config: ReplicaConfig;
+  readonly counters: { revalidations: number };
   readonly timeouts: Pick<Timeouts, 'reportedSessionMs'>;
   readonly ensemble: Pick<EnsembleConfig, 'myId' | 'limits'>;
   readonly view: QuorumView;
@@ -110,7 +111,8 @@ export class LearnerRequests {
    */
   revalidate(link: LearnerHandler, report: SessionReport): string | null {
     const { idHi: sessionHi, idLo: sessionLo, timeoutMs } = report;
-    const { state, clock, intake } = this.#context;
+    const { state, clock, intake, counters } = this.#context;
+    counters.revalidations++;
     const session = state.sessions.get(sessionHi, sessionLo);
     if (session !== undefined && !session.closing && !session.isLocal) {
       // If the client is still connected here, that connection is the older one.

@@ -9,29 +9,18 @@
  */
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
-import type { SessionReporter } from '../../sessions/session.ts';
 import type { LearnerHandler } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { LeaseReport } from '../wire/lease-stream.ts';
 import { readSessionReports } from '../wire/session-packets.ts';
-import { agreedRound } from './commit-rule.ts';
+import { agreedNumber } from './commit-rule.ts';
 import type { LeaderBroadcast } from './leader-broadcast.ts';
-
-/** The last report of a learner, or of an observer behind it, and its last lease. */
-interface Reporter extends SessionReporter {
-  roundMs: number;
-  sentMs: number;
-  receivedMs: number;
-  grantedMs: number;
-}
 
 export class LeaseGrants implements TimerListener {
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
   readonly #broadcast: LeaderBroadcast;
-  /** By learner and origin, the oldest report first. */
-  readonly #reporters = new WeakMap<LearnerHandler, Map<number, Reporter>>();
   /** Number of rounds that have begun since the leader's lease was renewed. */
   #openRounds = 0;
   #timer = 0;
@@ -82,15 +71,14 @@ export class LeaseGrants implements TimerListener {
 
   /** A learner that waits for `syncLimit` would keep clients that the next leader expires. */
   get #mayBeLeftEarly(): boolean {
-    const learners = this.#master.learners.all().filter(({ isForwarding }) => isForwarding);
+    const learners = this.#master.learners.filter(({ isForwarding }) => isForwarding);
     const areAllAble = learners.every(({ addition }) => addition?.capabilities.leavesEarly);
     return areAllAble && !this.#context.voters.isMixed;
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {
     const { clock, limits } = this.#context;
-    const reporters = this.#reporters.get(link) ?? new Map<number, Reporter>();
-    this.#reporters.set(link, reporters);
+    const { reporters } = link.contact;
     const reporter = reporters.get(origin) ?? { roundMs, sentMs, receivedMs: 0, grantedMs: 0 };
     reporter.roundMs = Math.min(roundMs, this.#master.leases.round.roundMs);
     reporter.sentMs = sentMs;
@@ -110,15 +98,15 @@ export class LeaseGrants implements TimerListener {
   #confirmedMs(): number {
     const { ensemble, view } = this.#context;
     const answered = new Map([[ensemble.myId, this.#master.leases.round.roundMs]]);
-    for (const link of this.#master.learners.all()) {
+    for (const link of this.#master.learners) {
       if (!link.isFollowing) continue;
       // The PINGs of a voter without a lease wait behind a burst, so any of its bytes have to do.
       const roundMs = link.addition?.capabilities.renewsLease
-        ? (this.#reporters.get(link)?.get(0)?.roundMs ?? -1)
+        ? (link.contact.reporters.get(0)?.roundMs ?? -1)
         : Math.min(link.contact.heardMs, this.#master.leases.round.roundMs);
       answered.set(link.sid, roundMs);
     }
-    return agreedRound(answered, view);
+    return agreedNumber(answered, view);
   }
 
   /** Renews the leader's lease, and those that depend on it or on a report of `reporting`. */
@@ -131,9 +119,9 @@ export class LeaseGrants implements TimerListener {
       this.#openRounds = 0;
       state.sessions.expiry.setStopped(false, clock.monotonicMs());
     }
-    for (const link of this.#master.learners.all()) {
+    for (const link of this.#master.learners) {
       if (!isRenewed && link !== reporting) continue;
-      for (const [origin, reporter] of this.#reporters.get(link) ?? []) {
+      for (const [origin, reporter] of link.contact.reporters) {
         const lateMs = Math.max(0, reporter.receivedMs - lease.startMs);
         const startMs = Math.floor(reporter.sentMs - lateMs);
         // A report that comes before the quorum's is granted with these, and not twice.

@@ -10,7 +10,12 @@ const text = [1, 2, 3, 4, 5].map((id) => `server.${id}=h${id}:2888:3888:particip
 const view = new QuorumView(quorumVerifierOf(parseQuorumConfig(text.join('\n')), null));
 
 function link(sid: number, answeredRound: number, type = 'participant'): LearnerHandler {
-  return { stage: LearnerStage.serving, type, sid, answeredRound } as LearnerHandler;
+  return {
+    stage: LearnerStage.serving,
+    type,
+    sid,
+    contact: { pings: { answered: answeredRound } },
+  } as LearnerHandler;
 }
 
 test('a round is sent when it is requested, once for all requests', () => {

@@ -10,7 +10,7 @@ import { assert } from '@meerkat/protocol';
 import { defaultThresholds } from '../../base/thresholds.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import { agreedRound } from './commit-rule.ts';
+import { agreedNumber } from './commit-rule.ts';
 
 export class QuorumRounds {
   #sent = 0;
@@ -63,13 +63,13 @@ export class QuorumRounds {
    */
   countAnswers(myId: number, links: readonly LearnerHandler[], view: QuorumView): boolean {
     const answered = new Map<number, number>([[myId, this.#sent]]);
-    for (const { stage, type, sid, answeredRound, joinedRound } of links) {
+    for (const { stage, type, sid, contact } of links) {
       if (stage !== LearnerStage.serving || type !== 'participant') continue;
       // Its ACK of NEWLEADER may have left before an earlier round began.
-      if (answeredRound === joinedRound) continue;
-      answered.set(sid, Math.min(answeredRound, this.#sent));
+      if (contact.pings.answered === contact.pings.joined) continue;
+      answered.set(sid, Math.min(contact.pings.answered, this.#sent));
     }
-    const round = agreedRound(answered, view);
+    const round = agreedNumber(answered, view);
     if (round <= this.#confirmed) return false;
     this.#confirmed = round;
     return true;

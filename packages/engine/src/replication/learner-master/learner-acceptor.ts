@@ -12,14 +12,14 @@ import type {
 } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { MemberContext } from '../state/member-context.ts';
-import type { LearnerHandler } from './learner-handler.ts';
-import type { LearnerHandlers } from './learner-handlers.ts';
+import { type LearnerHandler, LearnerStage } from './learner-handler.ts';
 
 /** Receives the connections that learners open. */
 export interface AcceptedLearners extends PeerStreamEvents {
-  readonly learners: LearnerHandlers;
+  readonly learners: readonly LearnerHandler[];
   readonly leases: { readonly awaitedCount: number };
   readonly isClosed: boolean;
+  accept(stream: PeerStreamId, from: NetworkAddress): void;
   disconnect(learner: LearnerHandler, reason: string): void;
   /** None of this member's addresses can be listened on. */
   onListenFailed(failure: ListenFailure): void;
@@ -107,15 +107,19 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
   ): PeerStreamEvents {
     const { learners, leases } = this.#master;
     // The second stream of a learner looks like another learner until its first packet.
-    const countMax = this.#context.ensemble.limits.learnersMax + leases.awaitedCount;
-    const oldest = learners.oldestUnidentified(countMax);
-    if (oldest !== null)
-      this.#master.disconnect(oldest, 'too many connections have not said which server they are');
-    if (this.#master.isClosed || learners.count >= countMax) {
-      const text = `refused a connection from ${from.host}: there are ${learners.count} learners`;
+    const countMax = this.#context.limits.learnersMax + leases.awaitedCount;
+    const nameless = learners.filter(({ stage }) => stage === LearnerStage.hello);
+    const isFull = nameless.length >= this.#context.limits.namelessLearnersMax;
+    if (nameless[0] !== undefined && (isFull || learners.length >= countMax))
+      this.#master.disconnect(
+        nameless[0],
+        'too many connections have not said which server they are',
+      );
+    if (this.#master.isClosed || this.#master.learners.length >= countMax) {
+      const text = `refused a connection from ${from.host}: there are ${learners.length} learners`;
       if (!this.#master.isClosed) this.#context.notice('learner refused', null, text);
       this.#context.peers.destroy(stream);
-    } else learners.add(stream, from);
+    } else this.#master.accept(stream, from);
     return this.#master;
   }
 }

@@ -5,7 +5,12 @@ import type { Clock, PeerNetwork, TimerListener } from '../../base/ports.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { writeAckEpoch, writeLearnerInfo, zabVersion } from '../wire/sync-packets.ts';
-import { LearnerHandler, type LearnerHandlerEvents, LearnerStage } from './learner-handler.ts';
+import {
+  type HandlerOwner,
+  LearnerHandler,
+  type LearnerHandlerEvents,
+  LearnerStage,
+} from './learner-handler.ts';
 
 /** A network that accepts everything or nothing. */
 class Network {
@@ -36,7 +41,7 @@ class Network {
 
 function linkOf(
   network: Network,
-  events: Partial<LearnerHandlerEvents>,
+  events: Partial<LearnerHandlerEvents & HandlerOwner>,
   unsentBytesMax = 1000,
   toFollowers = new JuteWriter(),
 ): LearnerHandler {
@@ -52,9 +57,11 @@ function linkOf(
   return new LearnerHandler(
     1,
     address,
-    network,
-    limits,
-    { toFollowers, toObservers: new JuteWriter(), unsentBytesMax },
+    { peers: network.peers, clock: network.clock, packetLimits: limits },
+    {
+      ...events,
+      buffers: { toFollowers, toObservers: new JuteWriter(), unsentBytesMax },
+    } as HandlerOwner,
     events as LearnerHandlerEvents,
   );
 }
@@ -110,11 +117,11 @@ test('an answer without a PING confirms no later round', () => {
   const pings = new JuteWriter(64);
   for (let i = 0; i < 5; i++) writeBarePacket(pings, PacketType.ping, 0);
   link.received(pings.bytes, 0, pings.length);
-  assert.equal(link.answeredRound, 0);
-  link.onAsked(1);
-  link.onAsked(2);
+  assert.equal(link.contact.pings.answered, 0);
+  link.contact.onAsked(1);
+  link.contact.onAsked(2);
   link.received(pings.bytes, 0, pings.length);
-  assert.equal(link.answeredRound, 2);
+  assert.equal(link.contact.pings.answered, 2);
 });
 
 test('a learner is asked once for an arrival, and confirms no other one', () => {
@@ -122,7 +129,7 @@ test('a learner is asked once for an arrival, and confirms no other one', () => 
   const link = linkOf(new Network(), {
     onHello: () => null,
     onEpochAccepted: () => {},
-    onBroken: (_link, reason) => broken.push(reason),
+    disconnect: (_link, reason) => broken.push(reason),
   });
   const receive = (write: (packets: JuteWriter) => void): void => {
     const packets = new JuteWriter();

@@ -85,13 +85,23 @@ export interface LearnerHandlerEvents {
   onEpochConfirmed?(): void;
   /** The learner has acknowledged NEWLEADER: its history is durable. */
   onSynced(link: LearnerHandler): void;
-  onRequest(link: LearnerHandler, packet: ReceivedPacket): void;
-  onRevalidate(link: LearnerHandler, session: SessionReport): void;
-  onTouch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void;
+  /** Null while this member takes none. */
+  readonly requests: RequestHandler | null;
+}
+
+/** Handles the clients of learners. A returned text is the reason to disconnect the learner. */
+export interface RequestHandler {
+  handleRequest(link: LearnerHandler, packet: ReceivedPacket): string | null;
+  revalidate(link: LearnerHandler, session: SessionReport): string | null;
+  touch(link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void;
+}
+
+/** The parts of `LearnerMaster` that a handler uses. */
+export interface HandlerOwner {
+  readonly buffers: LearnerBuffers;
   /** The logs on disk that the learner needs are damaged or incomplete. */
   onStreamFailed(link: LearnerHandler, reason: string): void;
-  /** The connection is of no use any more. */
-  onBroken(link: LearnerHandler, reason: string): void;
+  disconnect(link: LearnerHandler, reason: string): void;
 }
 
 /** The buffers for packets to many learners, and the bound for those that wait for one. */
@@ -110,7 +120,6 @@ export interface LearnerBuffers {
  *
  * - The learner gets proposals or commits exactly from NEWLEADER until it is closed.
  * - `ackedZxid` never falls, and names nothing that was not proposed.
- * - `joinedRound` <= `answeredRound` <= `askedRound`.
  */
 export class LearnerHandler implements PacketReceiver {
   readonly stream: PeerStreamId;
@@ -124,7 +133,7 @@ export class LearnerHandler implements PacketReceiver {
   readonly isRaw = false;
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
-  readonly #buffers: LearnerBuffers;
+  readonly #master: HandlerOwner;
   readonly #reader: PacketReader;
   readonly #outbox: LearnerOutbox;
   readonly #helloBytesMax: number;
@@ -134,12 +143,10 @@ export class LearnerHandler implements PacketReceiver {
   #syncedZxid = asZxid(0);
   #ackFromZxid = asZxid(0);
   #ackedZxid = asZxid(0);
-  #joinedRound = 0;
-  #answeredRound = 0;
-  #askedRound = 0;
   #askedArrival = 0;
   #confirmedArrival = 0;
-  #progressReports = 0;
+  /** ZooKeeper's learners do not. */
+  #reportsProgress = false;
   #leaseKey: number | null = null;
   #isSentAway = false;
   #isPaused = false;
@@ -147,23 +154,23 @@ export class LearnerHandler implements PacketReceiver {
   constructor(
     stream: PeerStreamId,
     address: NetworkAddress,
-    ports: { readonly peers: PeerNetwork; readonly clock: Clock },
-    limits: LearnerHandlerLimits,
-    buffers: LearnerBuffers,
+    ports: { peers: PeerNetwork; clock: Clock; packetLimits: LearnerHandlerLimits },
+    master: HandlerOwner,
     events: LearnerHandlerEvents,
   ) {
+    const limits = ports.packetLimits;
     this.stream = stream;
     this.address = address;
-    this.contact = new LearnerContact(ports.clock.monotonicMs());
+    this.contact = new LearnerContact(ports.clock);
     this.traffic.establishedWallMs = ports.clock.wallMs();
     this.#peers = ports.peers;
     this.#events = events;
-    this.#buffers = buffers;
+    this.#master = master;
     this.#helloBytesMax = limits.helloBytesMax;
     this.#reader = new PacketReader(limits, this);
     this.#outbox = new LearnerOutbox(stream, ports, limits, {
       onPauseEnded: () => this.onDrained(),
-      onStreamFailed: (reason) => events.onStreamFailed(this, reason),
+      onStreamFailed: (reason) => master.onStreamFailed(this, reason),
     });
   }
 
@@ -221,27 +228,9 @@ export class LearnerHandler implements PacketReceiver {
     return this.#ackedZxid;
   }
 
-  /** The last round of PINGs before it began to serve. It has not answered that one. */
-  get joinedRound(): number {
-    return this.#joinedRound;
-  }
-
-  get answeredRound(): number {
-    return this.#answeredRound;
-  }
-
-  get askedRound(): number {
-    return this.#askedRound;
-  }
-
   /** See `ConfirmingLink`. */
   get confirmedArrival(): number {
     return this.#confirmedArrival;
-  }
-
-  /** Number of its reports of progress. ZooKeeper's learners send none. */
-  get progressReports(): number {
-    return this.#progressReports;
   }
 
   /** The key that it has named, if it is the second stream of a learner; else null. */
@@ -281,7 +270,7 @@ export class LearnerHandler implements PacketReceiver {
 
   /** Whether the learner reports its progress, and has not read all that followed its history. */
   get isCatchingUp(): boolean {
-    return this.#progressReports > 0 && this.#outbox.streamedBytes > 0;
+    return this.#reportsProgress && this.#outbox.streamedBytes > 0;
   }
 
   get unsentBytes(): number {
@@ -318,24 +307,16 @@ export class LearnerHandler implements PacketReceiver {
     this.#syncedZxid = syncedZxid;
     writeNewLeader(this.outbox, epochZxid, configText);
     if (this.#isClosed) return;
-    const { toFollowers, toObservers } = this.#buffers;
+    const { toFollowers, toObservers } = this.#master.buffers;
     this.#outbox.subscribe(this.type === 'participant' ? toFollowers : toObservers);
   }
 
   /** Sends UPTODATE. An observer master counts neither rounds nor acknowledgements. */
   sendUpToDate(lastRound = 0, committedZxid: Zxid = asZxid(0)): void {
     this.#advance(LearnerStage.serving);
-    this.#joinedRound = lastRound;
-    this.#answeredRound = lastRound;
-    this.#askedRound = lastRound;
+    this.contact.onServing(lastRound);
     this.#ackFromZxid = committedZxid;
     writeBarePacket(this.outbox, PacketType.upToDate, -1);
-  }
-
-  /** Records that the PING of a round was written. Answers are matched by counting them. */
-  onAsked(round: number): void {
-    assert(round === this.#askedRound + 1, 'a learner gets every round', round, this.#askedRound);
-    this.#askedRound = round;
   }
 
   /** Answers its oldest syncs, unless it has left. */
@@ -382,15 +363,16 @@ export class LearnerHandler implements PacketReceiver {
   /** Handles received bytes. Malformed ones affect this learner only. */
   received(bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
+    if (this.#stage >= LearnerStage.synced) this.contact.onHeard();
     try {
       this.#reader.push(bytes, start, end);
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
-      this.#events.onBroken(this, `it sent a malformed packet: ${error.message}`);
+      this.#drop(`it sent a malformed packet: ${error.message}`);
     }
     const { keptBytes } = this.#reader;
     if (this.#stage < LearnerStage.synced && keptBytes > this.#helloBytesMax) {
-      this.#events.onBroken(this, `it sent a packet of more than ${keptBytes} bytes too early`);
+      this.#drop(`it sent a packet of more than ${keptBytes} bytes too early`);
     }
   }
 
@@ -401,9 +383,10 @@ export class LearnerHandler implements PacketReceiver {
   onPacket(packet: ReceivedPacket): void {
     if (this.#isClosed) return;
     this.traffic.packets++;
+    if (this.#stage < LearnerStage.synced) this.contact.onHeard();
     if (packet.type === PacketType.progress && this.isForwarding && this.claim !== null) {
-      this.#progressReports++;
-      return;
+      this.#reportsProgress = true;
+      return this.contact.onProgress();
     }
     if (packet.type === PacketType.confirmEpoch) return this.#onConfirmEpoch(packet);
     switch (this.#stage) {
@@ -435,7 +418,7 @@ export class LearnerHandler implements PacketReceiver {
     // More writes queue up behind a larger snapshot. With a fixed limit, a learner of a large and
     // busy tree would start again forever.
     const extraBytes = this.isCatchingUp ? this.#outbox.streamedBytes / 2 : 0;
-    const bytesMax = this.#buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
+    const bytesMax = this.#master.buffers.unsentBytesMax + Math.min(extraBytes, catchUpBytesMax);
     return unsentBytes <= Math.min(bytesMax, memoryBytesMax);
   }
 
@@ -476,20 +459,16 @@ export class LearnerHandler implements PacketReceiver {
     }
     const info = readLearnerInfo(packet);
     if (info === null) {
-      return this.#events.onBroken(this, 'its protocol is older than that of ZooKeeper 3.4');
+      return this.#drop('its protocol is older than that of ZooKeeper 3.4');
     }
     const { sid, protocolVersion } = info;
     if (protocolVersion < zabVersion) {
       this.#info = { ...unknownLearner, sid };
-      return this.#events.onBroken(
-        this,
-        `its protocol version ${protocolVersion} is not supported`,
-      );
+      return this.#drop(`its protocol version ${protocolVersion} is not supported`);
     }
     this.#info = info;
     this.#advance(LearnerStage.epoch);
-    const refusal = this.#events.onHello(this);
-    if (refusal !== null) this.#events.onBroken(this, refusal);
+    this.#drop(this.#events.onHello(this));
   }
 
   #onAckEpoch(packet: ReceivedPacket): void {
@@ -504,7 +483,7 @@ export class LearnerHandler implements PacketReceiver {
   /** Records a confirmation. It can arrive after other voters have completed the quorum. */
   #onConfirmEpoch(packet: ReceivedPacket): void {
     if (packet.zxid <= this.#confirmedArrival || packet.zxid > this.#askedArrival) {
-      return this.#events.onBroken(this, 'it confirms the epoch, but was not asked to');
+      return this.#drop('it confirms the epoch, but was not asked to');
     }
     this.#confirmedArrival = packet.zxid;
     this.#events.onEpochConfirmed?.();
@@ -530,11 +509,11 @@ export class LearnerHandler implements PacketReceiver {
       case PacketType.request:
         if (!isWholeRequest(packet)) return this.#refuse(packet, 'a whole REQUEST');
         this.traffic.requests++;
-        return this.#events.onRequest(this, packet);
+        return this.#drop(this.#events.requests?.handleRequest(this, packet));
       case PacketType.revalidate: {
         const session = readRevalidate(packet);
         if (session === null) return this.#refuse(packet, 'a whole REVALIDATE');
-        return this.#events.onRevalidate(this, session);
+        return this.#drop(this.#events.requests?.revalidate(this, session));
       }
       case PacketType.followerInfo:
       case PacketType.observerInfo:
@@ -550,28 +529,27 @@ export class LearnerHandler implements PacketReceiver {
   #onAck(zxid: Zxid): void {
     if (zxid > this.#events.newestZxid) {
       const text = `it acknowledges ${formatZxid(zxid)}, which was never proposed`;
-      return this.#events.onBroken(this, text);
+      return this.#drop(text);
     }
     if (zxid > this.#ackedZxid) this.#ackedZxid = zxid;
   }
 
   #onPing(packet: ReceivedPacket): void {
-    assert(this.#joinedRound <= this.#answeredRound, 'a learner answers only later rounds');
-    // An answer without a PING must not confirm a later round.
-    if (this.#answeredRound < this.#askedRound) this.#answeredRound++;
+    this.contact.onAnswered();
     const { bytes, dataStart, dataEnd } = packet;
-    const isWhole = readSessionReports(
-      bytes,
-      dataStart,
-      dataEnd,
-      (sessionHi, sessionLo, timeoutMs) =>
-        this.#events.onTouch(this, sessionHi, sessionLo, timeoutMs),
+    const isWhole = readSessionReports(bytes, dataStart, dataEnd, (hi, lo, timeoutMs) =>
+      this.#events.requests?.touch(this, hi, lo, timeoutMs),
     );
     if (!isWhole) this.#refuse(packet, 'a whole list of sessions');
   }
 
+  /** Disconnects the learner if there is a reason. */
+  #drop(reason: string | null = null): void {
+    if (reason !== null) this.#master.disconnect(this, reason);
+  }
+
   #refuse(packet: ReceivedPacket, expected: string): void {
-    this.#events.onBroken(this, `it sent a packet of type ${packet.type} instead of ${expected}`);
+    this.#drop(`it sent a packet of type ${packet.type} instead of ${expected}`);
   }
 }
 

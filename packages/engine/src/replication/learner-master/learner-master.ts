@@ -16,11 +16,10 @@ import { writeLeaderClaim } from '../wire/sync-packets.ts';
 import { LearnerAcceptor } from './learner-acceptor.ts';
 import {
   type LearnerBuffers,
-  type LearnerHandler,
+  LearnerHandler,
   type LearnerHandlerEvents,
   LearnerStage,
 } from './learner-handler.ts';
-import { LearnerHandlers } from './learner-handlers.ts';
 import { LearnerSync } from './learner-sync.ts';
 import { LeaseStreams } from './lease-streams.ts';
 
@@ -41,18 +40,21 @@ export interface LearnerMasterOptions extends LearnerBuffers {
 }
 
 export class LearnerMaster implements PeerStreamEvents {
-  readonly learners: LearnerHandlers;
+  /** Each change replaces the array, so a loop over it may disconnect learners. */
+  learners: readonly LearnerHandler[] = [];
+  readonly buffers: LearnerMasterOptions;
   readonly sync: LearnerSync;
   readonly leases: LeaseStreams;
   readonly #context: MemberContext;
   readonly #role: LearnerMasterRole;
   readonly #acceptor: LearnerAcceptor;
+  readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
   #isClosed = false;
 
   constructor(context: MemberContext, role: LearnerMasterRole, options: LearnerMasterOptions) {
     this.#context = context;
     this.#role = role;
-    this.learners = new LearnerHandlers(context, role, options, options.catchUpBytesMax ?? 0);
+    this.buffers = options;
     this.#acceptor = new LearnerAcceptor(context, this);
     this.sync = new LearnerSync(context);
     this.leases = new LeaseStreams(context);
@@ -76,7 +78,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#isClosed = true;
     this.#acceptor.close();
     this.sync.close();
-    for (const learner of this.learners.all()) {
+    for (const learner of this.learners) {
       learner.close();
       this.leases.remove(learner);
     }
@@ -84,7 +86,35 @@ export class LearnerMaster implements PeerStreamEvents {
 
   /** Sends the packets written in this turn. */
   flush(): void {
-    for (const learner of this.learners.flush()) this.disconnect(learner, 'it reads too slowly');
+    const { toFollowers, toObservers, catchUpBytesMax = 0 } = this.buffers;
+    let sharers = 0;
+    for (const link of this.learners) if (link.isCatchingUp) sharers++;
+    const memoryBytes = 2 * this.#context.state.memory.queueBytesMax;
+    for (const link of this.learners) {
+      const count = link.isCatchingUp ? sharers : Math.max(2, this.learners.length);
+      const hasRoom = link.flush(catchUpBytesMax / Math.max(1, sharers), memoryBytes / count);
+      if (!hasRoom) this.disconnect(link, 'it reads too slowly');
+    }
+    toFollowers.clear();
+    toObservers.clear();
+  }
+
+  accept(stream: PeerStreamId, from: LearnerHandler['address']): void {
+    const link = new LearnerHandler(stream, from, this.#context, this, this.#role);
+    this.#byStream.set(stream, link);
+    this.learners = [...this.learners, link];
+  }
+
+  #remove(link: LearnerHandler): void {
+    assert(this.#byStream.size === this.learners.length, 'each learner has a stream of its own');
+    this.#byStream.delete(link.stream);
+    this.learners = this.learners.filter((other) => other !== link);
+  }
+
+  /** Returns another connection of the server that `link` belongs to; null when there is none. */
+  #olderOf(link: LearnerHandler): LearnerHandler | null {
+    if (link.sid < 0) return null;
+    return this.learners.find((other) => other !== link && other.sid === link.sid) ?? null;
   }
 
   /** See `LearnerMasterRole`. */
@@ -95,38 +125,33 @@ export class LearnerMaster implements PeerStreamEvents {
   onPeerOpened(): void {}
 
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
-    const learner = this.learners.get(stream);
+    const learner = this.#byStream.get(stream);
     if (this.#isClosed) return;
     if (learner === undefined) return this.leases.receive(stream, bytes, start, end);
     this.#context.intake.beginCommit();
-    const { progressReports, contact, traffic } = learner;
-    const [{ packets }, nowMs] = [traffic, this.#context.clock.monotonicMs()];
     this.#context.attempt(() => learner.received(bytes, start, end));
     if (learner.leaseKey !== null) return this.#acceptLease(learner, learner.leaseKey);
-    if (learner.stage >= LearnerStage.synced || traffic.packets > packets) contact.heardMs = nowMs;
-    if (learner.progressReports > progressReports) contact.onProgress(nowMs);
     this.#role.onPacketsHandled();
   }
 
   /** Passes a connection on that has turned out to be the second stream of a learner. */
   #acceptLease(connection: LearnerHandler, key: number): void {
     if (connection.stage === LearnerStage.closed) return;
-    const refusal = this.leases.accept(connection.stream, this.learners.get(key));
-    if (refusal === null) this.learners.remove(connection);
+    const refusal = this.leases.accept(connection.stream, this.#byStream.get(key));
+    if (refusal === null) this.#remove(connection);
     else this.disconnect(connection, refusal);
   }
 
   onPeerDrained(stream: PeerStreamId): void {
-    const learner = this.learners.get(stream);
+    const learner = this.#byStream.get(stream);
     if (learner === undefined || this.#isClosed) return;
     // A long snapshot may take time, as long as the learner keeps reading.
-    if (learner.isStreaming && learner.stage === LearnerStage.syncing)
-      learner.contact.onProgress(this.#context.clock.monotonicMs());
+    if (learner.isStreaming && learner.stage === LearnerStage.syncing) learner.contact.onProgress();
     learner.onDrained();
   }
 
   onPeerClosed(stream: PeerStreamId, reason: string): void {
-    const learner = this.learners.get(stream);
+    const learner = this.#byStream.get(stream);
     if (learner === undefined) this.leases.onClosed(stream);
     else if (!this.#isClosed) this.disconnect(learner, reason);
   }
@@ -138,13 +163,13 @@ export class LearnerMaster implements PeerStreamEvents {
 
   /** The older connection of the same server, if that is active; else null. */
   activeRivalOf(learner: LearnerHandler): LearnerHandler | null {
-    const older = this.learners.bySid(learner);
+    const older = this.#olderOf(learner);
     return older !== null && this.isActive(older) ? older : null;
   }
 
   /** Disconnects the older connection of the server that `learner` belongs to. */
   replaceOlder(learner: LearnerHandler): void {
-    const older = this.learners.bySid(learner);
+    const older = this.#olderOf(learner);
     if (older !== null) this.disconnect(older, 'the same server has connected again');
   }
 
@@ -165,7 +190,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const { trust, keeperMembers } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
-    if (keeperMembers.hearLearner(learner, this.learners.all())) this.announceHistory();
+    if (keeperMembers.hearLearner(learner, this.learners)) this.announceHistory();
     const isLost = trust.needsWholeHistory(learner.sid, learner.claim, learner.peerLastZxid);
     if (this.sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
@@ -175,7 +200,7 @@ export class LearnerMaster implements PeerStreamEvents {
       return this.disconnect(learner, 'too many observers are being synchronised');
     }
     learner.sendNewLeader(newLeaderZxid, configText, asZxid(this.#context.state.lastProcessedZxid));
-    learner.contact.heardMs = this.#context.clock.monotonicMs();
+    learner.contact.onHeard();
     const zxid = formatZxid(learner.peerLastZxid);
     this.#context.notice(
       'syncing',
@@ -197,7 +222,7 @@ export class LearnerMaster implements PeerStreamEvents {
 
   /** Tells the learners the identity of the history. */
   announceHistory(): void {
-    for (const learner of this.learners.all()) {
+    for (const learner of this.learners) {
       if (learner.stage >= LearnerStage.syncing) this.#sendHistory(learner, null);
     }
   }
@@ -240,10 +265,10 @@ export class LearnerMaster implements PeerStreamEvents {
 
   /** Disconnects the learners whose deadline has passed. */
   disconnectOverdue(): void {
-    const { clock, runningClock, timeouts } = this.#context;
-    for (const learner of this.learners.all()) {
+    const { runningClock, timeouts } = this.#context;
+    for (const learner of this.learners) {
       const { contact, stage } = learner;
-      if (this.#isExcused(learner)) contact.onProgress(clock.monotonicMs());
+      if (this.#isExcused(learner)) contact.onProgress();
       const hasHistory = stage >= LearnerStage.synced;
       const silentMs = runningClock.ageMs(contact.heardMs);
       const stalledMs = learner.isFollowing ? runningClock.ageMs(contact.workedMs) : 0;
@@ -261,7 +286,7 @@ export class LearnerMaster implements PeerStreamEvents {
   /** Closes a learner's connection, and logs why. Does nothing when it is closed. */
   disconnect(learner: LearnerHandler, reason: string): void {
     if (learner.stage === LearnerStage.closed) return;
-    this.learners.remove(learner);
+    this.#remove(learner);
     this.sync.ended(learner);
     this.sync.javaLogs.onDisconnected(learner);
     this.#role.onDisconnected(learner);

@@ -7,8 +7,11 @@ import { assert, asZxid, counterOf, JuteWriter, makeZxid, type Zxid } from '@mee
 import type { TimerListener } from '../../base/ports.ts';
 import type { ListenFailure } from '../../base/role-end-reason.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
-import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
-import type { LearnerHandlers } from '../learner-master/learner-handlers.ts';
+import {
+  type LearnerHandler,
+  LearnerStage,
+  type RequestHandler,
+} from '../learner-master/learner-handler.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
@@ -20,6 +23,7 @@ import type { LeaseRenewal } from './lease-renewal.ts';
 import type { ProgressReports } from './progress-reports.ts';
 
 export class ObserverMaster implements LearnerMasterRole, TimerListener {
+  readonly requests: RequestHandler = this;
   readonly #context: MemberContext;
   readonly #epoch: number;
   readonly #forwardedWrites: ForwardedWrites;
@@ -27,7 +31,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   /** INFORM packets of this turn, for all observers. */
   readonly #toObservers = new JuteWriter(16 * 1024);
   readonly #master: LearnerMaster;
-  readonly #observers: LearnerHandlers;
   /** Observers that are ahead of this follower, and wait for it. */
   readonly #ahead = new Set<LearnerHandler>();
   #timer = 0;
@@ -48,7 +51,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
       toObservers: this.#toObservers,
       unsentBytesMax: context.ensemble.observerMasterBytesMax,
     });
-    this.#observers = this.#master.learners;
   }
 
   /** The first zxid of the epoch: NEWLEADER and its ACK carry it. */
@@ -63,7 +65,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   /** The connected observers. */
   get observers(): readonly LearnerHandler[] {
-    return this.#observers.all();
+    return this.#master.learners;
   }
 
   /**
@@ -98,7 +100,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   /** Sends the packets written in this turn. */
   flush(): void {
     if (this.#master.isClosed) return;
-    for (const link of this.#observers.all()) {
+    for (const link of this.#master.learners) {
       if (link.isPaused && this.#forwardedWrites.hasRoomForObservers) link.resume();
     }
     this.#master.flush();
@@ -116,9 +118,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     zxid: Zxid,
     leader: number | null,
   ): void {
-    if (this.#observers.hasObservers) {
-      writeInform(this.#toObservers, block, start, end, zxid, leader);
-    }
+    if (this.observers.length > 0) writeInform(this.#toObservers, block, start, end, zxid, leader);
     for (const link of this.#ahead) {
       if (link.peerLastZxid <= zxid) this.#synchronise(link);
     }
@@ -154,7 +154,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     const { state } = this.#context;
     if (link.acceptedEpoch > this.#epoch) {
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.#epoch}`;
-      return this.onBroken(link, text);
+      return this.#master.disconnect(link, text);
     }
     const isAhead = link.peerLastZxid > state.lastProcessedZxid;
     // The first zxid of an epoch is no transaction that could be missing here.
@@ -167,29 +167,22 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     link.sendUpToDate();
   }
 
-  onTouch(_link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
+  touch(_link: LearnerHandler, sessionHi: number, sessionLo: number, timeoutMs: number): void {
     this.#context.intake.touchedSessions.touch(sessionHi, sessionLo, timeoutMs);
   }
 
   /** Disconnects an observer whose request would make the leader disconnect this follower. */
-  onRequest(link: LearnerHandler, packet: ReceivedPacket): void {
+  handleRequest(link: LearnerHandler, packet: ReceivedPacket): string | null {
     const refusal = this.#forwardedWrites.forward(link, packet);
-    if (refusal !== null) return this.onBroken(link, refusal);
     if (!this.#forwardedWrites.hasRoomForObservers) link.pause();
+    return refusal;
   }
 
-  onRevalidate(link: LearnerHandler, session: SessionReport): void {
+  revalidate(link: LearnerHandler, session: SessionReport): null {
     this.#context.counters.revalidations++;
     this.#forwardedWrites.revalidateForObserver(link, session);
     if (!this.#forwardedWrites.hasRoomForObservers) link.pause();
-  }
-
-  onStreamFailed(link: LearnerHandler, reason: string): void {
-    this.#master.onStreamFailed(link, reason);
-  }
-
-  onBroken(link: LearnerHandler, reason: string): void {
-    this.#master.disconnect(link, reason);
+    return null;
   }
 
   /**
@@ -206,8 +199,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
     this.#master.disconnectOverdue();
-    for (const link of this.#observers.all()) {
-      if (this.#reports.isFarBehind) this.onBroken(link, farBehindText);
+    for (const link of this.#master.learners) {
+      if (this.#reports.isFarBehind) this.#master.disconnect(link, farBehindText);
       else if (link.stage === LearnerStage.serving)
         this.#master.ping(link, state.lastProcessedZxid);
     }

@@ -6,13 +6,7 @@ import { JuteError, JuteWriter } from '@meerkat/protocol';
 import type { PeerNetwork, PeerStreamId } from '../../base/ports.ts';
 import { PacketReader, type PacketReceiver } from './packet-reader.ts';
 import { PacketType } from './packet-types.ts';
-import {
-  beginPacket,
-  dataReader,
-  endPacket,
-  type ReceivedPacket,
-  writeBarePacket,
-} from './quorum-packet.ts';
+import { beginPacket, dataReader, endPacket, type ReceivedPacket } from './quorum-packet.ts';
 import { sessionReportBytes } from './session-packets.ts';
 
 /** The start of a round. */
@@ -70,36 +64,28 @@ export class LeaseStream implements PacketReceiver {
   }
 
   sendHello(key: number): void {
-    this.#send((writer) => writeBarePacket(writer, PacketType.leaseHello, key));
+    this.#send(PacketType.leaseHello, key, () => {});
   }
 
   sendRound({ roundMs, shortestTimeoutMs, leaderTimeoutMs }: LeaseRound): void {
-    this.#send((writer) => {
-      const packet = beginPacket(writer, PacketType.leaseRound, roundMs);
+    this.#send(PacketType.leaseRound, roundMs, (writer) => {
       writer.writeInt(shortestTimeoutMs);
       // 0.5.0 ignores a round with this flag as a sign of life.
       writer.writeBoolean(false);
       writer.writeInt(leaderTimeoutMs);
-      endPacket(writer, packet, null);
     });
   }
 
   sendReport({ roundMs, origin, sentMs, sessions }: LeaseReport): void {
-    this.#send((writer) => {
-      const packet = beginPacket(writer, PacketType.leaseReport, roundMs);
+    this.#send(PacketType.leaseReport, roundMs, (writer) => {
       writer.writeLongFromDouble(origin);
       writer.writeLongFromDouble(sentMs);
       writer.writeBytes(sessions, 0, sessions.length);
-      endPacket(writer, packet, null);
     });
   }
 
   sendGrant(origin: number, startMs: number): void {
-    this.#send((writer) => {
-      const packet = beginPacket(writer, PacketType.leaseGrant, startMs);
-      writer.writeLongFromDouble(origin);
-      endPacket(writer, packet, null);
-    });
+    this.#send(PacketType.leaseGrant, startMs, (writer) => writer.writeLongFromDouble(origin));
   }
 
   /** Handles received bytes. Returns why they are malformed; null when they are not. */
@@ -134,9 +120,11 @@ export class LeaseStream implements PacketReceiver {
     this.#listener.onReport?.({ roundMs: zxid, origin, sentMs, sessions });
   }
 
-  #send(write: (writer: JuteWriter) => void): void {
+  #send(type: PacketType, zxid: number, write: (writer: JuteWriter) => void): void {
     const writer = new JuteWriter(64);
+    const packet = beginPacket(writer, type, zxid);
     write(writer);
+    endPacket(writer, packet, null);
     this.#peers.send(this.id, writer.bytes, 0, writer.length);
   }
 }
