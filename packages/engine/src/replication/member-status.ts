@@ -6,6 +6,24 @@ import { type LearnerHandler, LearnerStage } from './learner-master/learner-hand
 import type { MemberContext } from './state/member-context.ts';
 import type { MemberCounters } from './state/member-counters.ts';
 
+/** `member.ts` has the table of these states. */
+export type OpenState =
+  /** `nextLeader` was designated by the former leader; null when an election decides. */
+  | { readonly kind: 'settling'; readonly nextLeader: number | null }
+  | { readonly kind: 'pausing' }
+  | { readonly kind: 'electing'; readonly sinceMs: number }
+  | ({ readonly kind: 'joining'; readonly electionMs: number } & InRole)
+  | ({ readonly kind: 'serving'; readonly name: Exclude<MemberRole, 'looking'> } & InRole);
+
+/** A closed member still reports its last state. */
+export type MemberState = OpenState | { readonly kind: 'closed'; readonly last: OpenState };
+
+interface InRole {
+  readonly role: Leader | Learner;
+  readonly leaderId: number;
+  readonly sinceMs: number;
+}
+
 /** A learner, for monitoring. */
 export interface LearnerState
   extends Readonly<Pick<LearnerHandler, 'sid' | 'address' | 'type' | 'ackTime' | 'pingTime'>> {
@@ -16,10 +34,28 @@ export interface LearnerState
 /** The part of a member that monitoring reads. It has no state of its own, and changes none. */
 export abstract class MemberStatus {
   abstract readonly context: MemberContext;
+  protected abstract get openState(): OpenState;
+
   /** The current role. Clients are served in every role but `looking`. */
-  abstract get role(): MemberRole;
+  get role(): MemberRole {
+    return this.openState.kind === 'serving' ? this.openState.name : 'looking';
+  }
+
+  /** The id of the leader; null when there is none. */
+  get leaderId(): number | null {
+    return 'role' in this.openState ? this.openState.leaderId : null;
+  }
+
   /** The role that joins or serves; null between two roles. */
-  protected abstract get running(): Leader | Learner | null;
+  protected get running(): Leader | Learner | null {
+    return 'role' in this.openState ? this.openState.role : null;
+  }
+
+  /** Whether another member takes inquiries, as all with claims do; null until it has voted. */
+  takesInquiries(sid: number): boolean | null {
+    const { runs } = this.context.voters.get(sid);
+    return runs && runs !== 'zookeeper';
+  }
 
   /** The configurations that count for quorums. */
   get view(): QuorumView {
@@ -78,7 +114,7 @@ export abstract class MemberStatus {
    * other roles.
    */
   get proposalSizes(): { readonly last: number; readonly min: number; readonly max: number } {
-    return this.leader?.proposalSizes ?? noSizes;
+    return this.leader?.broadcast.proposalSizes ?? noSizes;
   }
 
   /** The learners of this leader. */

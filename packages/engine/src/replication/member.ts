@@ -28,7 +28,7 @@ import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
 import { type MemberFailure, type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
-import type { MemberRole, ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
+import type { ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
@@ -49,7 +49,7 @@ import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { BoundedWait } from './liveness/bounded-wait.ts';
 import { memberTimers } from './liveness/member-services.ts';
-import { MemberStatus } from './member-status.ts';
+import { type MemberState, MemberStatus, type OpenState } from './member-status.ts';
 import { missedProposalIn } from './missed-proposal.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { settleHistory } from './settle-history.ts';
@@ -60,23 +60,6 @@ import {
   type ServingDetail,
 } from './state/member-context.ts';
 import type { MembershipChange } from './state/membership.ts';
-
-type OpenState =
-  /** `nextLeader` was designated by the former leader; null when an election decides. */
-  | { readonly kind: 'settling'; readonly nextLeader: number | null }
-  | { readonly kind: 'pausing' }
-  | { readonly kind: 'electing'; readonly sinceMs: number }
-  | ({ readonly kind: 'joining'; readonly electionMs: number } & InRole)
-  | ({ readonly kind: 'serving'; readonly name: Exclude<MemberRole, 'looking'> } & InRole);
-
-/** A closed member still reports its last state. */
-type MemberState = OpenState | { readonly kind: 'closed'; readonly last: OpenState };
-
-interface InRole {
-  readonly role: Leader | Learner;
-  readonly leaderId: number;
-  readonly sinceMs: number;
-}
 
 export class Member extends MemberStatus implements RoleEvents, TimerListener {
   readonly context: MemberContext;
@@ -106,15 +89,8 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#elector = this.#newElector();
   }
 
-  /** See `MemberStatus`. */
-  get role(): MemberRole {
-    const state = this.#lastOpenState;
-    return state.kind === 'serving' ? state.name : 'looking';
-  }
-
-  /** The id of the leader; null when there is none. */
-  get leaderId(): number | null {
-    return this.#inRole?.leaderId ?? null;
+  protected get openState(): OpenState {
+    return this.#state.kind === 'closed' ? this.#state.last : this.#state;
   }
 
   /**
@@ -134,16 +110,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   /** The wait for a leader; null while it serves. */
   get leaderWait(): LeaderWait | null {
     return this.#wait.describe(this.#elector);
-  }
-
-  protected get running(): Leader | Learner | null {
-    return this.#inRole?.role ?? null;
-  }
-
-  /** Whether another member takes inquiries, as all with claims do; null until it has voted. */
-  takesInquiries(sid: number): boolean | null {
-    const { runs } = this.context.voters.get(sid);
-    return runs && runs !== 'zookeeper';
   }
 
   /** Looks for a leader, after the database was recovered. */
@@ -406,7 +372,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     if (context.epochs.isRestored) context.trust.hearEpoch(vote.peerEpoch);
     const role =
       state === PeerState.leading
-        ? new Leader(context, this, isDesignated)
+        ? new Leader(context, isDesignated)
         : this.#newLearner(vote.leader, state === PeerState.observing);
     this.#state = { kind: 'joining', role, leaderId: vote.leader, sinceMs, electionMs };
     context.attempt(() => role.start());
@@ -433,7 +399,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   }
 
   #becomeClosed(): void {
-    this.#state = { kind: 'closed', last: this.#lastOpenState };
+    this.#state = { kind: 'closed', last: this.openState };
     this.#lastWrites.end();
     this.context.lease.end();
     this.context.hold.abandon('notServing');
@@ -553,15 +519,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     });
   }
 
-  get #lastOpenState(): OpenState {
-    return this.#state.kind === 'closed' ? this.#state.last : this.#state;
-  }
-
-  get #inRole(): InRole | null {
-    const state = this.#lastOpenState;
-    return state.kind === 'joining' || state.kind === 'serving' ? state : null;
-  }
-
   #candidateState(): CandidateState {
     return candidateStateOf(this.context, this.#reason);
   }
@@ -573,7 +530,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   #newLearner(leader: number, isObserving: boolean): Learner {
     const master = this.#attempts.chooseMaster(leader, isObserving);
-    return new Learner(this.context, leader, isObserving, master, this);
+    return new Learner(this.context, leader, isObserving, master);
   }
 
   #newElector(): Elector {

@@ -36,7 +36,7 @@ import { moveXid } from '../../sessions/session.ts';
 import { int32At, typeIn } from '../../transactions/transaction-bytes.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { MemberContext } from '../state/member-context.ts';
 import { writeCommitAndActivate, writeInform } from '../wire/broadcast-packets.ts';
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
@@ -73,12 +73,7 @@ export class LeaderBroadcast implements ProposalListener {
     max: -1,
   };
 
-  constructor(
-    context: MemberContext,
-    master: LearnerMaster,
-    followers: FollowerWait,
-    events: RoleEvents,
-  ) {
+  constructor(context: MemberContext, master: LearnerMaster, followers: FollowerWait) {
     this.#master = master;
     this.#followers = followers;
     this.#context = context;
@@ -86,7 +81,7 @@ export class LeaderBroadcast implements ProposalListener {
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
     this.#toFollowers = master.buffers.toFollowers;
     this.#toObservers = master.buffers.toObservers;
-    this.#membership = new LeaderMembership(context, events);
+    this.#membership = new LeaderMembership(context);
   }
 
   /**

@@ -20,7 +20,7 @@ function leaderAfter(acked: readonly (readonly [number, number])[]): number {
   membership.propose(configOf([1, 2, 3, 4], 0x20));
   const context = { ensemble, membership, view: membership.view, notice: () => {} };
   const last = new Map(acked.map(([sid, zxid]): [number, Zxid] => [sid, asZxid(zxid)]));
-  return new LeaderMembership(context, events).activate(last, asZxid(0x20));
+  return new LeaderMembership({ ...context, member: events }).activate(last, asZxid(0x20));
 }
 
 test('a leader that loses its vote is followed by a voter that has acknowledged the change', () => {

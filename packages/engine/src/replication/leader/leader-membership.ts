@@ -18,21 +18,19 @@ import {
 import type { MemberContext, RoleEvents } from '../state/member-context.ts';
 
 /** The parts of `MemberContext` that reconfigurations use. */
-type MembershipContext = Pick<MemberContext, 'ensemble' | 'membership' | 'view' | 'notice'>;
-
-type MembershipEvents = Pick<RoleEvents, 'onMembersChanged'>;
+type MembershipContext = Pick<MemberContext, 'ensemble' | 'membership' | 'view' | 'notice'> & {
+  readonly member: Pick<RoleEvents, 'onMembersChanged'>;
+};
 
 export class LeaderMembership {
   readonly #context: MembershipContext;
-  readonly #events: MembershipEvents;
   /** The configuration of the reconfiguration that is being prepared. */
   #candidate: QuorumConfig | null = null;
   #zxid: Zxid | null = null;
   #hasMoved = false;
 
-  constructor(context: MembershipContext, events: MembershipEvents) {
+  constructor(context: MembershipContext) {
     this.#context = context;
-    this.#events = events;
   }
 
   /** The zxid of the reconfiguration in progress; null when there is none. */
@@ -126,7 +124,7 @@ export class LeaderMembership {
     const change = membership.activate(membership.lastSeen);
     const addresses = membership.current.members.get(ensemble.myId)?.addresses ?? [];
     this.#hasMoved = !isSameQuorumAddress(addresses, leaderAddresses);
-    if (change !== null) this.#events.onMembersChanged(change);
+    if (change !== null) this.#context.member.onMembersChanged(change);
     return leader;
   }
 }

@@ -15,7 +15,7 @@ export interface WatchedLeader {
   /** Whether a quorum still has to accept that epoch. */
   readonly isDiscovering: boolean;
   readonly isEstablished: boolean;
-  readonly committedBytes: number;
+  readonly broadcast: { readonly committedBytes: number };
   /** A deadline has passed. The role has to end, or to finish. */
   onOverdue(reason: LeaderEndReason): void;
 }
@@ -114,7 +114,7 @@ export class LeaderWatch {
   /** Returns since when this leader has committed so much that it is busy, and not slow; else 0. */
   #busyMs(): number {
     const { clock, limits, timeouts } = this.#context;
-    const { committedBytes } = this.#leader;
+    const { committedBytes } = this.#leader.broadcast;
     const busyBytes = (limits.busyBytesPerSecondMin * timeouts.syncLimitMs) / 1000;
     this.#commits.record(committedBytes, clock.monotonicMs());
     return committedBytes < busyBytes ? 0 : this.#commits.passedMs(committedBytes - busyBytes);

@@ -29,7 +29,7 @@ import {
 } from '../learner-master/learner-handler.ts';
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { MemberContext } from '../state/member-context.ts';
 import { isAhead, type RunningEpoch } from '../trust/trust.ts';
 import { AcknowledgementTimes } from './acknowledgement-times.ts';
 import { hasLaterEpoch, hasLongerHistory, isFirstAcceptance, mayVote } from './discovery.ts';
@@ -55,11 +55,10 @@ type LeaderState =
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, WatchedLeader {
   readonly ackTimes: AcknowledgementTimes;
   readonly #context: MemberContext;
-  readonly #events: RoleEvents;
   readonly #isDesignated: boolean;
   readonly #agreement: EpochAgreement;
   readonly #master: LearnerMaster;
-  readonly #broadcast: LeaderBroadcast;
+  readonly broadcast: LeaderBroadcast;
   readonly #leases: LeaseGrants;
   readonly #history: LeaderHistory;
   readonly #admission: LearnerAdmission;
@@ -79,9 +78,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /**
    * @param isDesignated whether the former leader has designated this member, without an election
    */
-  constructor(context: MemberContext, events: RoleEvents, isDesignated: boolean) {
+  constructor(context: MemberContext, isDesignated: boolean) {
     this.#context = context;
-    this.#events = events;
     this.#isDesignated = isDesignated;
     const { ensemble, trust, epochs, state, clock } = context;
     this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(state.lastProcessedZxid) };
@@ -95,11 +93,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     });
     this.ackTimes = new AcknowledgementTimes(context);
     this.#followers = new FollowerWait(context, this.#master);
-    this.#broadcast = new LeaderBroadcast(context, this.#master, this.#followers, events);
+    this.broadcast = new LeaderBroadcast(context, this.#master, this.#followers);
     this.#history = new LeaderHistory(context, this.#master);
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this);
-    this.#leases = new LeaseGrants(context, this.#master, this.#broadcast);
+    this.#leases = new LeaseGrants(context, this.#master, this.broadcast);
     this.#laterEpochs = new LaterEpochReports(context.timeouts.initLimitMs);
   }
 
@@ -132,15 +130,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     return this.#isActive || this.#state.kind === 'finishing';
   }
 
-  /** Size of the last, smallest and largest proposal, bytes. */
-  get proposalSizes(): LeaderBroadcast['proposalSizes'] {
-    return this.#broadcast.proposalSizes;
-  }
-
-  get committedBytes(): number {
-    return this.#broadcast.committedBytes;
-  }
-
   /** Listens for learners and starts to agree on an epoch. */
   start(): void {
     const { ensemble, clock, runningClock, timeouts, epochs, hold } = this.#context;
@@ -163,7 +152,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (!this.isEstablished) return onFinished();
     if (!this.#isActive || hold.limitMs <= 0)
       return this.#becomeFinishing(this.#handover, onFinished);
-    this.#broadcast.ping();
+    this.broadcast.ping();
     this.#becomeFinishing(new Handover(this.#context, this.#master, null, false), onFinished);
   }
 
@@ -172,11 +161,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     successor: number | null,
     reason: LeaderEndReason = { code: 'steppedDown' },
   ): HandoverRefusal | null {
-    if (!this.#isActive || this.#broadcast.hasResigned) return 'notLeader';
+    if (!this.#isActive || this.broadcast.hasResigned) return 'notLeader';
     const isStaying = reason.code !== 'diskStuck';
     const handover = new Handover(this.#context, this.#master, successor, isStaying);
     if (handover.refusal !== null) return handover.refusal;
-    this.#broadcast.ping();
+    this.broadcast.ping();
     this.#becomeFinishing(handover, () => this.#end(reason));
     return null;
   }
@@ -193,7 +182,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (state.kind === 'finishing') {
       return this.#mustWait() ? this.#master.flush() : state.onFinished();
     }
-    if (this.#broadcast.isExhausted) {
+    if (this.broadcast.isExhausted) {
       this.finishThenEnd({ code: 'zxidsExhausted' });
       return this.flush();
     }
@@ -202,8 +191,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       return this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
     }
     if (this.#isActive) this.#history.followView();
-    if (this.#followers.wait.state !== 'idle') this.#broadcast.commitAgreed();
-    this.#broadcast.flush();
+    if (this.#followers.wait.state !== 'idle') this.broadcast.commitAgreed();
+    this.broadcast.flush();
     if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
@@ -213,13 +202,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** Counts this member's own acknowledgement: its log is durable. */
   onDurable(): void {
     if (!this.#isActive) return;
-    this.#broadcast.commitAgreed();
+    this.broadcast.commitAgreed();
     this.#resignIfReplaced();
   }
 
   /** See `RunningEpoch`. */
   confirmQuorum(onConfirmed: () => void): void {
-    this.#broadcast.confirmQuorum(() => this.#context.attempt(onConfirmed));
+    this.broadcast.confirmQuorum(() => this.#context.attempt(onConfirmed));
   }
 
   onVote(sid: number, vote: Notification): void {
@@ -256,8 +245,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** See `LearnerMasterRole`: counts all acknowledgements that arrived together. */
   onPacketsHandled(): void {
     if (!this.#isActive) return;
-    this.#broadcast.commitAgreed();
-    this.#broadcast.onRoundAnswered();
+    this.broadcast.commitAgreed();
+    this.broadcast.onRoundAnswered();
     this.#resignIfReplaced();
   }
 
@@ -288,7 +277,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#master.replaceOlder(link);
     this.#agreement.addAcceptedEpoch(link.sid, link.acceptedEpoch, isVoter);
     if (this.#state.kind === 'epoch') this.#proposeEpochWhenAgreed();
-    else if (this.#mustAccept(link)) link.sendEpoch(this.epoch);
+    else this.#admission.sendEpoch();
     return null;
   }
 
@@ -335,7 +324,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   }
 
   get requests(): RequestHandler | null {
-    return this.#state.kind === 'broadcast' ? this.#broadcast.requests : null;
+    return this.#state.kind === 'broadcast' ? this.broadcast.requests : null;
   }
 
   /** Sends the PINGs, and looks for a preferred follower. */
@@ -343,7 +332,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     assert(this.#state.kind !== 'ended', 'the timer ends with the role');
     const { clock, timeouts, preference } = this.#context;
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
-    if (this.#broadcast.hasResigned) return this.#end({ code: 'resigned' });
+    if (this.broadcast.hasResigned) return this.#end({ code: 'resigned' });
     // Learners that have the history wait for the others, and must hear something meanwhile. An
     // answer to a PING could be counted for a later round.
     if (this.#state.kind === 'sync') this.#master.announceHistory();
@@ -351,7 +340,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // An oracle may stand in for a follower that was dropped.
       this.onPacketsHandled();
       this.#leases.countPings();
-      this.#broadcast.ping();
+      this.broadcast.ping();
     }
     const follower = preference.choose(this.learners, clock.monotonicMs());
     if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
@@ -416,7 +405,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   }
 
   #resignIfReplaced(): void {
-    if (this.#state.kind === 'broadcast' && this.#broadcast.hasResigned) this.#becomeResigning();
+    if (this.#state.kind === 'broadcast' && this.broadcast.hasResigned) this.#becomeResigning();
   }
 
   /** Ends the role although a quorum follows. */
@@ -426,9 +415,9 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   #end(reason: LeaderEndReason): void {
     if (this.#state.kind === 'ended') return;
-    const nextLeader = this.#handover?.successor ?? this.#broadcast.nextLeader;
+    const nextLeader = this.#handover?.successor ?? this.broadcast.nextLeader;
     this.#becomeEnded();
-    this.#events.onRoleEnded(reason, nextLeader);
+    this.#context.member.onRoleEnded(reason, nextLeader);
   }
 
   #becomePromise(): void {
@@ -438,7 +427,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#state = { kind: 'promise' };
     this.#admission.onProposed();
     this.#agreement.addAcceptance(this.#context.ensemble.myId);
-    this.#sendLeaderInfo();
+    this.#admission.sendEpoch();
     this.#watch.beginStep();
   }
 
@@ -455,7 +444,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     // This member's own history is durable: it was recovered from disk, or its log was flushed
     // before the election.
     this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));
-    this.#sendLeaderInfo();
+    this.#admission.sendEpoch();
     for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.promised) this.#admission.admit(link);
     }
@@ -470,11 +459,11 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     // A quorum has this history, so no committed transaction is missing in the tree.
     applier.compareDigestsFrom(state.lastProcessedZxid + 1);
     applier.differingZxid = 0;
-    this.#broadcast.begin(this.epoch, synced);
+    this.broadcast.begin(this.epoch, synced);
     this.#watch.beginStep();
     this.#servingSinceMs = clock.monotonicMs();
     this.#leases.beginRound();
-    this.#events.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
+    this.#context.member.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
     for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.synced) this.#startServing(link);
     }
@@ -520,7 +509,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.runningClock.stop();
     this.#followers.wait.end();
     this.#leases.close();
-    this.#broadcast.log.close();
+    this.broadcast.log.close();
     handover?.wait.end();
     this.#master.close();
   }
@@ -545,27 +534,12 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.hold.begin();
   }
 
-  #sendLeaderInfo(): void {
-    for (const link of this.#master.learners) {
-      if (link.stage === LearnerStage.epoch && this.#mustAccept(link)) link.sendEpoch(this.epoch);
-    }
-  }
-
-  /**
-   * Whether a learner has to accept the epoch now. A server that does not vote accepts it only
-   * after a quorum has: if the epoch failed, the server would be shut out of the next one, which
-   * may have a lower number.
-   */
-  #mustAccept(link: LearnerHandler): boolean {
-    return this.#state.kind !== 'promise' || mayVote(link, this.#context);
-  }
-
   #startServing(link: LearnerHandler): void {
     if (this.#master.sync.javaLogs.keepsGap(link)) {
       const reason = 'its log was ahead of the leader, and it gets a snapshot next time';
       return this.#master.disconnect(link, reason);
     }
-    this.#broadcast.startServing(link);
+    this.broadcast.startServing(link);
   }
 }
 

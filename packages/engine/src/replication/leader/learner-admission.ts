@@ -1,20 +1,23 @@
 /**
- * Decides when a learner that has accepted the epoch gets the history.
+ * Decides when a learner gets the epoch and the history.
  *
  * A leader can be replaced without knowing it. A voter that has accepted the later epoch refuses
  * it, unless it has lost that promise with its files. So such a voter gets the history only when
  * the others have answered a question that was asked after it has connected: the proposal of the
  * epoch, or a PING (row 6.1 of `standings.ts`).
  */
+
 import type { Zxid } from '@meerkat/protocol';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
+import { mayVote } from './discovery.ts';
 import type { LeaderHistory } from './leader-history.ts';
 
 /** The leader that admits the learners. */
-export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum'> {
+export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'epoch'> {
+  readonly isDiscovering: boolean;
   readonly epochZxid: Zxid;
   /** Whether a quorum has got the history, and the role has not ended. */
   readonly isEstablished: boolean;
@@ -45,6 +48,18 @@ export class LearnerAdmission {
   onProposed(): void {
     for (const link of this.#master.learners) {
       if (link.stage === LearnerStage.epoch) this.#beforeProposal.add(link);
+    }
+  }
+
+  /**
+   * Sends the epoch to the learners that wait for it. One without a vote gets it only after a quorum
+   * has: if the epoch failed, it would be shut out of the next one, which may have a lower number.
+   */
+  sendEpoch(): void {
+    const { isDiscovering, epoch } = this.#leader;
+    for (const link of this.#master.learners) {
+      const mayAccept = !isDiscovering || mayVote(link, this.#context);
+      if (link.stage === LearnerStage.epoch && mayAccept) link.sendEpoch(epoch);
     }
   }
 

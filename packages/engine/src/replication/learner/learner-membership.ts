@@ -6,20 +6,18 @@
 import { assert, asZxid, epochOf } from '@meerkat/protocol';
 import type { LearnerType } from '../../quorum/member.ts';
 import type { QuorumConfig } from '../../quorum/quorum-config.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { MemberContext } from '../state/member-context.ts';
 import { type MembershipChange, readConfigText } from '../state/membership.ts';
 
 export class LearnerMembership {
   readonly #context: MemberContext;
   readonly #leader: number;
-  readonly #events: RoleEvents;
   /** The configuration of NEWLEADER; in force from UPTODATE on. */
   #newConfig: QuorumConfig | null = null;
 
-  constructor(context: MemberContext, leader: number, events: RoleEvents) {
+  constructor(context: MemberContext, leader: number) {
     this.#context = context;
     this.#leader = leader;
-    this.#events = events;
   }
 
   /**
@@ -46,7 +44,7 @@ export class LearnerMembership {
     const config = readConfigText(text);
     const typeBefore = this.#ownType;
     const change = config === null ? null : this.#context.membership.activate(config);
-    if (change !== null) this.#events.onMembersChanged(change);
+    if (change !== null) this.#context.member.onMembersChanged(change);
     return leader === this.#leader && this.#ownType === typeBefore;
   }
 
@@ -67,7 +65,7 @@ export class LearnerMembership {
     const change =
       this.#newConfig === null ? null : this.#context.membership.activate(this.#newConfig);
     if (change === null) return true;
-    this.#events.onMembersChanged(change);
+    this.#context.member.onMembersChanged(change);
     if (this.#ownType !== typeBefore) return false;
     return !change.isDifferent || this.#hasSameLeader(change);
   }

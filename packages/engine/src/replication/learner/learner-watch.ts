@@ -12,7 +12,7 @@ import type { LearnerEndReason } from '../../base/role-end-reason.ts';
 import { PeerState } from '../../election/index.ts';
 import { earliest, leaderDeadline } from '../liveness/deadlines.ts';
 import { suspicionShare } from '../liveness/timeouts.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { MemberContext } from '../state/member-context.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
 
 /** The learner that watches its leader. */
@@ -31,7 +31,6 @@ export class LearnerWatch {
   /** The last grant, which shows that the leader hears a quorum; `Infinity` without a lease. */
   grantedMs: number = Number.POSITIVE_INFINITY;
   readonly #context: MemberContext;
-  readonly #events: RoleEvents;
   readonly #learner: WatchingLearner;
   /** The last bytes on the first stream. */
   #heardMs: number;
@@ -41,13 +40,7 @@ export class LearnerWatch {
   #suspicion: { readonly sinceMs: number; agreedMs: number } | null = null;
   #leaseFailure: LearnerEndReason | null = null;
 
-  constructor(
-    context: MemberContext,
-    leader: number,
-    learner: WatchingLearner,
-    events: RoleEvents,
-  ) {
-    this.#events = events;
+  constructor(context: MemberContext, leader: number, learner: WatchingLearner) {
     this.leader = leader;
     this.#context = context;
     this.#learner = learner;
@@ -113,7 +106,7 @@ export class LearnerWatch {
     const sinceMs = Math.max(this.#heardMs, this.#round.heardMs);
     if (this.#suspicion?.sinceMs !== (isSuspect ? sinceMs : undefined)) {
       this.#suspicion = isSuspect ? { sinceMs, agreedMs: Infinity } : null;
-      this.#events.onSuspicion();
+      this.#context.member.onSuspicion();
     }
     if (this.#suspicion === null) return;
     const [suspecting, gone]: [number[], number[]] = [[ensemble.myId], []];

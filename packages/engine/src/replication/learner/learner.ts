@@ -32,10 +32,10 @@ import {
   makeZxid,
   type Zxid,
 } from '@meerkat/protocol';
-import type { PeerStreamEvents, PeerStreamId, TimerListener } from '../../base/ports.ts';
+import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { LearnerEndReason, RoleEndReason } from '../../base/role-end-reason.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
-import type { MemberContext, RoleEvents } from '../state/member-context.ts';
+import type { MemberContext } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
 import { readLeaderAddition } from '../wire/additions.ts';
 import { readSuccessor } from '../wire/broadcast-packets.ts';
@@ -74,7 +74,6 @@ export class Learner
   implements
     PeerStreamEvents,
     PacketReceiver,
-    TimerListener,
     WatchingLearner,
     TakeoverEvents,
     BroadcastHost,
@@ -82,7 +81,6 @@ export class Learner
 {
   readonly watch: LearnerWatch;
   readonly #context: MemberContext;
-  readonly #events: RoleEvents;
   readonly #leader: number;
   readonly #isObserver: boolean;
   readonly #connector: LeaderConnector;
@@ -99,7 +97,6 @@ export class Learner
   #renewal: LeaseRenewal | null = null;
   #phase: Phase = 'dialling';
   #stream: PeerStreamId = 0;
-  #timer = 0;
   /** Whether a stream to the leader has opened, and whether it has brought a byte. */
   #hasConnected = false;
   #hasHeard = false;
@@ -112,23 +109,15 @@ export class Learner
    * @param leader the id of the leader
    * @param master the id of the follower to observe through; null to connect to the leader
    */
-  constructor(
-    context: MemberContext,
-    leader: number,
-    isObserver: boolean,
-    master: number | null,
-    events: RoleEvents,
-  ) {
+  constructor(context: MemberContext, leader: number, isObserver: boolean, master: number | null) {
     this.#context = context;
     this.#leader = leader;
     this.#isObserver = isObserver;
-    this.#events = events;
     const dataBytesMax = context.ensemble.limits.proposalBytesMax;
     this.#reader = new PacketReader({ ...context.packetLimits, dataBytesMax }, this);
     this.#forwardedWrites = new ForwardedWrites(this.#outbox, context);
-    this.#reports = new ProgressReports(context, this.#forwardedWrites);
     this.#takeover = new HistoryTakeover(context, this);
-    this.#membership = new LearnerMembership(context, leader, events);
+    this.#membership = new LearnerMembership(context, leader);
     this.#broadcast = new LearnerBroadcast(
       context,
       this.#outbox,
@@ -136,8 +125,9 @@ export class Learner
       this.#membership,
       this,
     );
+    this.#reports = new ProgressReports(context, this.#forwardedWrites, this.#broadcast);
     const port = master === null ? null : context.ensemble.observerMasterPort;
-    this.watch = new LearnerWatch(context, leader, this, events);
+    this.watch = new LearnerWatch(context, leader, this);
     this.#connector = new LeaderConnector(context, master ?? leader, port, this);
   }
 
@@ -165,10 +155,9 @@ export class Learner
 
   /** Connects to the leader. */
   start(): void {
-    const { clock, runningClock, timeouts } = this.#context;
-    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
+    this.#reports.onTimer();
     this.#context.hold.areMovesLogged = false;
-    runningClock.watch(() => this.watch.check());
+    this.#context.runningClock.watch(() => this.#check());
     this.#connector.start();
   }
 
@@ -247,20 +236,11 @@ export class Learner
     return this.#reports.isAllowed ? 'receiving' : 'registering';
   }
 
-  /** Runs twice per tick. */
-  onTimer(): void {
-    assert(!this.isOver, 'the timer ends with the role');
-    const { clock, timeouts } = this.#context;
-    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
-    if (this.#takeover.isOverLimit) {
-      return this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
-    }
-    this.#reports.onHalfTick(this.#phase === 'serving', this.#broadcast.isCatchingUp);
-  }
-
-  /** Whether this member has the leader's history. */
-  get #isSettled(): boolean {
-    return this.#phase === 'synced' || this.#phase === 'serving';
+  /** See `RunningClock.watch`. */
+  #check(): number {
+    if (!this.#takeover.isOverLimit) return this.watch.check();
+    this.disconnect({ code: 'snapshotTooLarge', leader: this.#leader });
+    return 0;
   }
 
   /** See `PacketReceiver`: a snapshot does not consist of packets. */
@@ -311,7 +291,7 @@ export class Learner
   disconnect(reason: RoleEndReason, nextLeader: number | null = null): void {
     if (this.#phase === 'ended') return;
     this.close();
-    this.#events.onRoleEnded(reason, nextLeader);
+    this.#context.member.onRoleEnded(reason, nextLeader);
   }
 
   /** See `TakeoverEvents`. */
@@ -344,8 +324,9 @@ export class Learner
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, target, key, this.watch);
     const { history } = this.#context.storage;
     // Stores the leader's lists first: a crash may keep its transactions, and lose its epoch.
-    const known = this.#isSettled ? identityOf(claim) : { lists: claim.lists };
-    if (this.#isSettled || history.record !== null) history.updateLater(known);
+    const isSettled = this.#phase === 'synced' || this.#phase === 'serving';
+    const known = isSettled ? identityOf(claim) : { lists: claim.lists };
+    if (isSettled || history.record !== null) history.updateLater(known);
     this.afterFiles(() => this.observerMaster?.announceHistory());
   }
 
@@ -419,7 +400,8 @@ export class Learner
       case PacketType.upToDate:
         return this.#onUpToDate(packet);
       case PacketType.ping:
-        return this.#onPing(packet);
+        this.#reports.onPing(readOverdueMs(packet));
+        return this.#forwardedWrites.answerPing(packet.zxid, this.#renewal !== null);
       case PacketType.revalidate: {
         const revalidation = readRevalidation(packet);
         if (revalidation === null) return this.refuse(packet);
@@ -443,13 +425,6 @@ export class Learner
         known satisfies never;
         return this.refuse(packet);
     }
-  }
-
-  #onPing(packet: ReceivedPacket): void {
-    const { lease, clock } = this.#context;
-    this.#reports.onPing();
-    lease.pingedMs = clock.monotonicMs() - readOverdueMs(packet);
-    this.#forwardedWrites.answerPing(packet.zxid, this.#renewal !== null);
   }
 
   #onNewLeader(packet: ReceivedPacket): void {
@@ -545,7 +520,7 @@ export class Learner
     intake.usePipeline(this.#forwardedWrites);
     intake.isServing = true;
     if (!this.#isObserver) this.#broadcast.acknowledge(durableZxid);
-    this.#events.onServing({
+    this.#context.member.onServing({
       epoch: this.#epoch,
       sync: this.#takeover.kind,
       hasLease: this.#renewal !== null,
@@ -557,12 +532,12 @@ export class Learner
   }
 
   #becomeEnded(): void {
-    const { clock, peers } = this.#context;
+    const { runningClock, peers } = this.#context;
     assert(!this.isOver, 'a learner ends once');
     assert((this.#stream === 0) === (this.#phase === 'dialling'), 'only dialling has no stream');
     this.#phase = 'ended';
-    clock.cancelTimer(this.#timer);
-    this.#context.runningClock.stop();
+    this.#reports.close();
+    runningClock.stop();
     this.#connector.close();
     this.#takeover.close();
     this.observerMaster?.close();

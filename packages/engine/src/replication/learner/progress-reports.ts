@@ -19,18 +19,23 @@ export class ProgressReports {
   isAllowed = false;
   readonly #context: MemberContext;
   readonly #route: ForwardedWrites;
+  readonly #broadcast: { readonly isCatchingUp: boolean };
+  #timer = 0;
   #hasProgressed = false;
   /** Whether a PING has arrived since the last report was due. */
   #isPinged = true;
-  #pingedMs: number;
   /** Since when a sync is pending, at first from the last PING; null when none is. */
   #behindMs: number | null = null;
   #isFarBehind = false;
 
-  constructor(context: MemberContext, route: ForwardedWrites) {
+  constructor(
+    context: MemberContext,
+    route: ForwardedWrites,
+    broadcast: { isCatchingUp: boolean },
+  ) {
     this.#context = context;
     this.#route = route;
-    this.#pingedMs = context.clock.monotonicMs();
+    this.#broadcast = broadcast;
   }
 
   /** Whether a sync has waited for `syncLimit`, and none has been answered in time since. */
@@ -43,14 +48,20 @@ export class ProgressReports {
     this.#hasProgressed = true;
   }
 
-  onPing(): void {
+  onPing(overdueMs: number): void {
     this.#isPinged = true;
-    this.#pingedMs = this.#context.clock.monotonicMs();
+    this.#context.lease.pingedMs = this.#context.clock.monotonicMs() - overdueMs;
+  }
+
+  close(): void {
+    this.#context.clock.cancelTimer(this.#timer);
   }
 
   /** Reports progress that no answer or ACK shows. A member whose disk hangs reports nothing. */
-  onHalfTick(isServing: boolean, isCatchingUp: boolean): void {
-    const { storage, timeouts } = this.#context;
+  onTimer(): void {
+    const { storage, timeouts, clock, lease, intake } = this.#context;
+    const [{ isServing }, { isCatchingUp }] = [intake, this.#broadcast];
+    this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     // A small file takes several syncs, and shows no progress in between.
     const { isBusy, busyMs } = storage.files;
     if (isBusy && busyMs < timeouts.syncLimitMs) this.onProgress();
@@ -59,11 +70,10 @@ export class ProgressReports {
     const isDue = this.isAllowed && this.#hasProgressed && !isShown && isDiskWorking;
     this.#hasProgressed = false;
     // The first PING follows UPTODATE.
-    if (isServing) this.#isPinged = false;
-    else this.onPing();
+    this.#isPinged = !isServing;
     assert(isServing || this.#behindMs === null, 'only a learner with clients sends a sync');
     if (isDue) this.#route.reportProgress();
-    if (isDue && isServing && this.#behindMs === null) this.#sendSync(this.#pingedMs);
+    if (isDue && isServing && this.#behindMs === null) this.#sendSync(lease.pingedMs);
     if (this.#isSyncLate && !this.#isFarBehind) {
       this.#isFarBehind = true;
       this.#context.notice('far behind', null, farBehindText);

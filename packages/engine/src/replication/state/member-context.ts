@@ -90,14 +90,14 @@ export class MemberContext implements MemberServices {
   /** Zxid of the last durable transaction. Roles only read it. */
   durableZxid: Zxid = asZxid(0);
   readonly #parts: MemberParts;
-  readonly #member: RoleEvents & TimerListener;
+  readonly member: RoleEvents & TimerListener;
 
   constructor(parts: MemberParts, member: RoleEvents & TimerListener) {
     const { ports, state } = parts;
     const { ensemble, limits } = state.config;
     assert(ensemble !== null && ports.peers !== undefined, 'a member has peers');
     this.#parts = parts;
-    this.#member = member;
+    this.member = member;
     this.config = state.config;
     this.ensemble = ensemble;
     this.limits = { ...defaultEnsembleLimits, ...ensemble.limits };
@@ -257,7 +257,7 @@ export class MemberContext implements MemberServices {
 
   /** Starts a timer that can begin a round of the election, so `Member.onTimer` handles it. */
   startTimer(delayMs: number, purpose: MemberTimer): number {
-    return this.clock.startTimer(delayMs, this.#member, memberTimers.indexOf(purpose));
+    return this.clock.startTimer(delayMs, this.member, memberTimers.indexOf(purpose));
   }
 
   /** Ends a turn that a timer has begun. */
@@ -276,7 +276,7 @@ export class MemberContext implements MemberServices {
   }
 
   #fail({ message }: DiskError | StorageError): void {
-    this.#member.onFatal(unexpectedExitCode, { code: 'storageFailed', cause: message });
+    this.member.onFatal(unexpectedExitCode, { code: 'storageFailed', cause: message });
   }
 
   /** Whether the history has a reconfiguration that is applied, but not in force. */
