@@ -273,6 +273,19 @@ test('a leader on a slow link gives way to a follower that waits for its history
   assert.ok(cluster.until(() => cluster.world.leader?.id === 2) <= 12_000);
 });
 
+test('a leader on a slow link gives way as soon as a voter returns that can replace it', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  cluster.crash([cluster.member(1)]);
+  cluster.advanceTicks(6);
+  const writer = cluster.open(leader, { timeOut: 40_000 });
+  cluster.fabric.throttle([leader.host], hostsOf(cluster), 12);
+  writer.send(...setData('/data', new Uint8Array(400_000)));
+  cluster.advanceTicks(6);
+  cluster.world.start(cluster.member(1));
+  assert.ok(cluster.until(() => cluster.world.leader?.id === 2) <= 5000);
+});
+
 test('a leader on a slow link stays if no quorum exists without it', () => {
   const cluster = started();
   const { leader } = cluster;

@@ -54,8 +54,8 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'a leader on a slow link keeps a healthy quorum waiting',
     detectedBy: { violation: 'a healthy quorum takes writes in time' },
     file: 'engine/replication/leader/leader-watch.js',
-    find: 'isReplaceable ? Math.min',
-    replace: 'false ? Math.min',
+    find: 'this.#isReplaceable ?',
+    replace: 'false ?',
     isOfLiveness,
   },
   {

@@ -30,6 +30,8 @@ export class LeaderWatch {
   readonly #leftMs = new Map<number, number>();
   /** Since when this leader waits for its quorum. */
   #sinceMs = 0;
+  /** Until when that quorum has at least made progress. */
+  #workedMs = 0;
   /** Since when too few followers are connected; null while enough are. */
   #disconnectedMs: number | null = null;
 
@@ -91,19 +93,20 @@ export class LeaderWatch {
 
   #servingDeadline(): Deadline<LeaderEndReason> {
     const { clock, runningClock, timeouts, view, voters, ensemble } = this.#context;
-    const isReplaceable = this.#isReplaceable;
-    // An election is of no use if the others need this leader, so any progress will do then.
     const sinceMs = this.#quorumMs(({ contact }) =>
-      isReplaceable ? Math.min(contact.heardMs, contact.unansweredMs) : contact.workedMs,
+      Math.min(contact.heardMs, contact.unansweredMs),
     );
+    const workedMs = this.#quorumMs(({ contact }) => contact.workedMs);
     this.#sinceMs = Math.max(this.#sinceMs, sinceMs ?? 0, this.#busyMs());
+    this.#workedMs = Math.max(this.#workedMs, workedMs ?? 0, this.#sinceMs);
     this.#disconnectedMs = sinceMs === null ? (this.#disconnectedMs ?? clock.monotonicMs()) : null;
     const mayReturn = (sid: number): boolean => {
       const { vote } = voters.get(sid);
       return vote === null || vote.state === PeerState.looking || vote.leader === ensemble.myId;
     };
     const health = {
-      waitedMs: runningClock.ageMs(this.#sinceMs),
+      // An election is of no use if the others need this leader, so any progress will do then.
+      waitedMs: runningClock.ageMs(this.#isReplaceable ? this.#sinceMs : this.#workedMs),
       silentMs: runningClock.ageMs(this.#quorumMs(({ contact }) => contact.heardMs) ?? -Infinity),
       disconnectedMs: this.#disconnectedMs && runningClock.ageMs(this.#disconnectedMs),
       isGone: !view.isQuorum(view.voters.filter(mayReturn)),
