@@ -140,6 +140,12 @@ export const ClusterEvent = Type.Object({
       description: 'Of leaderElected: this member has found a leader, and knows of no election',
     }),
   ),
+  reason: Type.Optional(
+    Type.Object(
+      { code: Type.String(), text: Type.String() },
+      { description: 'Of leaderLost: why the role of this member has ended, as in its log' },
+    ),
+  ),
   connections: Type.Optional(HeldConnections),
 });
 export type ClusterEvent = Static<typeof ClusterEvent>;

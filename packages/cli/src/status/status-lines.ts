@@ -27,7 +27,15 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
     cluster.events.slice(0, shownEvents),
     display,
   );
-  return joinBlocks(overviewLines(cluster, display), events);
+  const lost = cluster.events.find(({ kind }) => kind === 'leaderLost');
+  const reason =
+    lost?.reason === undefined || lost.handedOver
+      ? []
+      : proseLines(
+          `Leader lost at ${wording.time(lost.timeMs)} (${lost.reason.code}): ${lost.reason.text}.`,
+          display,
+        );
+  return joinBlocks(overviewLines(cluster, display), events, reason);
 }
 
 /**

@@ -8,11 +8,10 @@ import type {
   ReplicaEvents,
   RoleDetail,
 } from '@meerkat/engine';
+import { reasonText } from '../../messages/reason-texts.ts';
 import { adminLimits } from '../base/limits.ts';
 
-type Details = Partial<
-  Pick<ClusterEvent, 'member' | 'session' | 'durationMs' | 'handedOver' | 'joined' | 'connections'>
->;
+type Details = Partial<Omit<ClusterEvent, 'kind' | 'timeMs' | 'count'>>;
 
 /** Keeps the last events that matter to an operator. */
 export class LastEvents {
@@ -120,7 +119,12 @@ export class LastEvents {
       this.#learners.clear();
       if (this.leaderId === null) return;
       this.leaderLostMs = this.#clock.wallMs();
-      this.add('leaderLost', { member: String(this.leaderId), handedOver, ...this.#earlyHold });
+      this.add('leaderLost', {
+        member: String(this.leaderId),
+        handedOver,
+        ...(reason && { reason: { code: reason.code, text: reasonText(reason) } }),
+        ...this.#earlyHold,
+      });
       this.#earlyHold = {};
     }
     this.leaderId = leader;
