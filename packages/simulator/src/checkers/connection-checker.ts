@@ -283,7 +283,7 @@ export class ConnectionChecker implements ConnectionTap {
     );
     this.establishedMs = this.#host.nowMs();
     session.name = name;
-    session.timeoutMs = Math.min(session.timeoutMs || timeOut, timeOut);
+    session.granted(timeOut, this.establishedMs);
     session.answered(this.askedMs);
     this.#fired = history.indexAt(session.seenZxid);
     this.#host.logEvent(`${this.name} has session ${name} for ${timeOut} ms`);
@@ -329,6 +329,7 @@ export class ConnectionChecker implements ConnectionTap {
       this.#beginReplay(replay);
       return this.checkEventsUpTo(replay.throughZxid);
     }
+    if (err === ErrorCode.sessionExpired) this.#checkExpired(reply);
     if (lateErrors.has(err) && !('end' in expected.request) && !this.#host.isPredicted) return;
     if (
       zxid === 0 &&
@@ -349,6 +350,15 @@ export class ConnectionChecker implements ConnectionTap {
       this.#checkRead(expected, remainder ?? expected.request.read, reply);
     else this.#checkWrite(expected, reply);
     session.seenZxid = zxid;
+  }
+
+  /** A session that was local at the zxid of the reply may have been upgraded since. */
+  #checkExpired({ xid, zxid }: Reply): void {
+    const [{ history }, { name, isLocal }] = [this.#host, this.session];
+    const version = isLocal ? history.at(history.indexAt(zxid)) : history.last;
+    demand(!version.sessions.has(name), 'a live session is never reported as expired', () => {
+      return `${this.name} #${xid} at ${formatZxid(zxid)}`;
+    });
   }
 
   #checkRead(expected: Expected, read: ModelRead, reply: Reply): void {

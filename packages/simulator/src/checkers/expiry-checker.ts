@@ -14,36 +14,59 @@ export interface ServedConnection {
 /**
  * Checks that a client is disconnected before its session expires (`guarantees.md`). It knows only
  * the packets of clients, the answers, and the ends of sessions. A *live* client has sent something
- * in each half of its timeout. It gets no answer to a packet that it sends after the expiry.
+ * in each half of its timeout, during the last timeout before the expiry. It gets no answer to a
+ * packet that it sends after the expiry is committed.
  */
 export class ExpiryChecker {
-  /** By session: when its end was committed, so that another client could take its locks. */
-  readonly #endedMs = new Map<string, number>();
-  /** By connection: its last packet, and the longest time between two. */
-  readonly #heard = new WeakMap<ServedConnection, { lastMs: number; silenceMs: number }>();
+  /** By session and epoch: when a leader has decided the expiry. */
+  readonly #decidedMs = new Map<string, number>();
+  /** By session: that time, and when the end was committed, so that others could take its locks. */
+  readonly #ends = new Map<string, { readonly decidedMs: number; readonly committedMs: number }>();
+  /** By connection: its last packet, and the times of more than half a timeout without one. */
+  readonly #heard = new WeakMap<ServedConnection, { lastMs: number; silences: Silence[] }>();
 
   /** Records that a packet of a client has reached its member. */
   onHeard(connection: ServedConnection, nowMs: number): void {
-    const { lastMs = nowMs, silenceMs = 0 } = this.#heard.get(connection) ?? {};
-    this.#heard.set(connection, { lastMs: nowMs, silenceMs: Math.max(silenceMs, nowMs - lastMs) });
+    const { lastMs = nowMs, silences = [] } = this.#heard.get(connection) ?? {};
+    if (nowMs - lastMs > liveShare * connection.session.timeoutMs)
+      silences.push({ fromMs: lastMs, untilMs: nowMs });
+    this.#heard.set(connection, { lastMs: nowMs, silences });
   }
 
-  onCommitted({ write, session }: ModelVersion, nowMs: number): void {
-    if (write?.kind === 'closeSession') this.#endedMs.set(session, nowMs);
+  /** Records that a leader expires a session. This has no effect unless it is committed. */
+  onExpired(session: string, epoch: number, nowMs: number): void {
+    this.#decidedMs.set(`${session} ${epoch}`, nowMs);
+  }
+
+  onCommitted(
+    { write, session, zxid }: Pick<ModelVersion, 'write' | 'session' | 'zxid'>,
+    nowMs: number,
+  ): void {
+    if (write?.kind !== 'closeSession') return;
+    const decidedMs = this.#decidedMs.get(`${session} ${Math.floor(zxid / 2 ** 32)}`) ?? nowMs;
+    this.#ends.set(session, { decidedMs, committedMs: nowMs });
   }
 
   /** @throws Violation when the session had ended before the answered packet was sent */
   onAnswered(connection: ServedConnection, sentMs: number): void {
     const { name, session } = connection;
-    const endedMs = this.#endedMs.get(session.name);
-    if (endedMs === undefined || sentMs <= endedMs) return;
-    const silenceMs = this.#heard.get(connection)?.silenceMs ?? 0;
-    demand(silenceMs > liveShare * session.timeoutMs, rule, () => {
-      return `${name} is answered ${sentMs - endedMs} ms after the end of ${session.name}`;
+    const end = this.#ends.get(session.name);
+    if (end === undefined || sentMs <= end.committedMs) return;
+    const wasSilent = this.#heard.get(connection)?.silences.some(({ fromMs, untilMs }) => {
+      return fromMs < end.decidedMs && untilMs > end.decidedMs - session.timeoutMs;
+    });
+    demand(wasSilent === true, 'a client is disconnected before its session expires', () => {
+      return `${name} is answered ${sentMs - end.committedMs} ms after the end of ${session.name}`;
     });
   }
 }
 
-const rule = 'a client is disconnected before its session expires';
-/** Half, by clocks that differ by a few percent. */
-const liveShare = 0.47;
+interface Silence {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** Half of a timeout, by clocks that differ by a few percent. */
+export const liveShare = 0.47;
+/** A third of a timeout, less the steps in which members and checkers look at their clocks. */
+export const shareToMove = 0.27;

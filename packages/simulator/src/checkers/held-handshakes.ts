@@ -1,5 +1,4 @@
 import type { Replica } from '@meerkat/engine';
-import { formatLong, JuteReader, readConnectRequest } from '@meerkat/protocol';
 import { type Arrival, demand } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { SessionRecord } from './session-record.ts';
@@ -37,7 +36,7 @@ export class HeldHandshakes {
     const ofMember = this.#arrived.get(member.host);
     this.#arrived.delete(member.host);
     this.#sinceMs.delete(member);
-    return heldHandshakesOf(member.replica).flatMap(({ address }) => ofMember?.get(address) ?? []);
+    return heldHandshakesOf(member.replica).flatMap((address) => ofMember?.get(address) ?? []);
   }
 
   /** @throws Violation when a handshake is held for too long */
@@ -58,12 +57,9 @@ export class HeldHandshakes {
   }
 }
 
-/** Returns the handshakes that a replica holds, each with the session that it asks for. */
-export function heldHandshakesOf(replica: Replica | null): { address: string; name: string }[] {
-  return [...(replica?.intake.connections.all() ?? [])].flatMap((connection) => {
-    const { connectRequest: bytes, address } = connection;
-    if (bytes === null || !connection.isHandshakeHeld) return [];
-    const request = readConnectRequest(new JuteReader().reset(bytes, 0, bytes.length));
-    return { address, name: formatLong(request.sessionIdHi, request.sessionIdLo) };
-  });
+/** Returns the client's address for each handshake that a replica holds. */
+function heldHandshakesOf(replica: Replica | null): string[] {
+  return [...(replica?.intake.connections.all() ?? [])]
+    .filter(({ connectRequest, isHandshakeHeld }) => connectRequest !== null && isHandshakeHeld)
+    .map(({ address }) => address);
 }

@@ -1,7 +1,7 @@
 import { formatLong } from '@meerkat/protocol';
 import { demand, type PeerFabric } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { heldHandshakesOf } from './held-handshakes.ts';
+import { liveShare, shareToMove } from './expiry-checker.ts';
 import type { ModelVersion } from './model-history.ts';
 import type { SessionRecord } from './session-record.ts';
 
@@ -14,11 +14,8 @@ interface Held {
 }
 
 /**
- * Checks that a hold costs no session. Without a hold, a client can move as soon as its member has
- * lost its role. So a member may keep the connection beyond that only while a third of the timeout
- * is left, less the time by which the client's packets were more than a third apart.
- *
- * Members report their sessions twice per tick, so each member on the way may be a tick late.
+ * Checks that a hold costs no session: when a member closes a held connection, a live client has a
+ * third of its timeout left to move (`guarantees.md`). How long the hold lasts does not matter.
  */
 export class HoldChecker {
   readonly #members: readonly EnsembleMember[];
@@ -43,7 +40,7 @@ export class HoldChecker {
     this.#tickTimeMs = tickTimeMs;
   }
 
-  /** Notes the held connections and handshakes. A member that was paused could not close them. */
+  /** Notes the held connections. A member that was paused could not close them. */
   observe(nowMs: number): void {
     for (const member of this.#members) {
       const peers = this.#members.some(({ isJava }) => isJava) ? this.#members : [];
@@ -51,11 +48,8 @@ export class HoldChecker {
       if (delays.some((ms) => ms > 0 && Number.isFinite(ms))) this.#slowMs = nowMs;
       const { replica, role, roleSinceMs: sinceMs } = member;
       if (role !== 'looking' || replica === null || member.wasPausedSince(sinceMs)) continue;
-      const names = heldHandshakesOf(replica).map(({ name }) => name);
       for (const { session } of replica.intake.isHolding ? replica.intake.connections.all() : []) {
-        if (session !== null) names.push(formatLong(session.idHi, session.idLo));
-      }
-      for (const name of names) {
+        const name = session === null ? null : formatLong(session.idHi, session.idLo);
         const record = this.#clients.find((client) => client.record.name === name)?.record;
         if (record === undefined || record.isGreedy || record.isLocal) continue;
         this.#held.set(record.name, { member, sinceMs, untilMs: nowMs, record });
@@ -69,11 +63,7 @@ export class HoldChecker {
     const held = this.#held.get(name);
     if (held === undefined || held.record.isClosing) return;
     const { member, untilMs, record } = held;
-    const lateMs = (member.isVoter ? 1 : 2) * this.#tickTimeMs;
-    const fromMs = nowMs - record.timeoutMs - lateMs;
-    if (this.#slowMs >= fromMs || held.sinceMs <= fromMs) return;
-    const owedMs = (2 * record.timeoutMs) / 3 - longestSilenceMs(held, fromMs) - lateMs;
-    if (nowMs - untilMs >= owedMs) return;
+    if (nowMs - untilMs >= this.#owedMs(held, nowMs)) return;
     const why = `${name} of ${record.timeoutMs} ms expires ${nowMs - untilMs} ms after ${member.id} has held it`;
     this.#blames.set(`${name} ${leader.epoch}`, why);
   }
@@ -83,6 +73,22 @@ export class HoldChecker {
     if (write?.kind !== 'closeSession') return;
     const why = this.#blames.get(`${session} ${Math.floor(zxid / 2 ** 32)}`);
     demand(why === undefined, 'a hold costs no session', () => why ?? '');
+  }
+
+  /** The time that the client is promised from the end of a hold to an expiry. */
+  #owedMs(held: Held, nowMs: number): number {
+    const timeoutMs = held.record.shortestTimeoutSince(held.sinceMs);
+    const promisedMs = shareToMove * timeoutMs;
+    if (!this.#members.some(({ isJava }) => isJava)) {
+      const isLive = longestSilenceMs(held, held.sinceMs - timeoutMs) <= liveShare * timeoutMs;
+      return isLive ? promisedMs : 0;
+    }
+    // Without a lease, the timeout counts from the client's last packet that the leader knows of.
+    // Members report twice per tick, so each member on the way may be a tick late.
+    const lateMs = (held.member.isVoter ? 1 : 2) * this.#tickTimeMs;
+    const fromMs = nowMs - timeoutMs - lateMs;
+    if (this.#slowMs >= fromMs || held.sinceMs <= fromMs) return 0;
+    return Math.min(promisedMs, (2 * timeoutMs) / 3 - longestSilenceMs(held, fromMs) - lateMs);
   }
 }
 

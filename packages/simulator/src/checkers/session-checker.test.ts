@@ -14,13 +14,13 @@ function check(answeredMs: readonly number[], endMs: number): void {
   const checker = new SessionChecker(
     new ModelHistory(),
     clock,
-    new TouchedSessions([], clock, 2000),
+    new TouchedSessions([], 2000),
     2000,
   );
   checker.calmSinceMs = 0;
   const record = new SessionRecord('');
   record.name = '0x1';
-  record.timeoutMs = 4000;
+  record.granted(4000, 0);
   checker.watch(record);
   for (const ms of answeredMs) record.answered(ms);
   checker.onEnded('0x1', 0x100000001, endMs);
@@ -47,6 +47,14 @@ test('a session does not expire within a timeout of a packet that the leader mus
     /a session does not expire while its client is active/,
   );
   check([100_000], 104_000);
+});
+
+test('a short timeout counts only until the client is connected with a longer one', () => {
+  const record = new SessionRecord('');
+  record.granted(4000, 0);
+  record.granted(30_000, 50_000);
+  assert.equal(record.shortestTimeoutSince(49_000), 4000);
+  assert.equal(record.shortestTimeoutSince(51_000), 30_000);
 });
 
 test('earlier activity of a session still counts after many later replies', () => {

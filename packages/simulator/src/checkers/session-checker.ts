@@ -69,12 +69,14 @@ export class SessionChecker {
     for (const record of this.#records) {
       // Requests behind an uncommitted closeSession do not extend the session.
       if (record.name !== name || record.isClosing) continue;
-      const patienceMs = patienceOf(record);
       const heardMs = this.#heard.newestKnownTo(leader, record);
       const [sinceMs, what] =
         heardMs === null ? [leader.roleSinceMs, 'it began to lead'] : [heardMs, 'it was heard'];
-      if (nowMs - sinceMs >= patienceMs || (isLocal && heardMs === null)) continue;
-      const why = `${name} is expired by ${leader.id} ${nowMs - sinceMs} ms after ${what}, of ${record.timeoutMs}`;
+      // A new leader counts the first timeout of a session until it hears of the client.
+      const firstMs = heardMs === null ? this.#history.timeoutOf(name) : Infinity;
+      const timeoutMs = Math.min(firstMs, record.shortestTimeoutSince(sinceMs));
+      if (nowMs - sinceMs >= patienceOf(timeoutMs) || (isLocal && heardMs === null)) continue;
+      const why = `${name} is expired by ${leader.id} ${nowMs - sinceMs} ms after ${what}, of ${timeoutMs}`;
       demand(!isLocal, 'a session does not expire while its client is active', () => why);
       this.#earlyExpiries.set(`${name} ${leader.epoch}`, why);
     }
@@ -114,7 +116,7 @@ export class SessionChecker {
       // Followers report twice per tick. Reports from before the faults ended may have been lost.
       if (heardMs < this.calmSinceMs + 2 * this.#tickTimeMs) continue;
       demand(
-        nowMs - heardMs >= patienceOf(record),
+        nowMs - heardMs >= patienceOf(record.shortestTimeoutSince(heardMs)),
         'a session does not expire while its client is active',
         () => {
           return `${record.name} ends at ${formatZxid(zxid)}, ${nowMs - heardMs} ms after its last activity, of ${record.timeoutMs}`;
@@ -156,7 +158,7 @@ export class SessionChecker {
 /**
  * Minimum lifetime of a session after its last activity, ms, on a clock other than the leader's.
  */
-function patienceOf({ timeoutMs }: SessionRecord): number {
+function patienceOf(timeoutMs: number): number {
   return timeoutMs / fastestRate - 1;
 }
 

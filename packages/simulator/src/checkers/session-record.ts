@@ -6,8 +6,8 @@ import { SessionMoves } from './session-moves.ts';
 export class SessionRecord {
   /** Formatted by `formatLong`; '' until a server has granted the session. */
   name = '';
-  /** The shortest timeout that a member has granted. */
-  timeoutMs = 0;
+  /** The timeout of each connection, and when its client learned it; the newest last. */
+  readonly #grants: { readonly timeoutMs: number; readonly ms: number }[] = [];
   /** The timeout that its client asks each member for; 0 if that is unknown. */
   askedTimeoutMs = 0;
   /** The digest identity of the client; '' without one. */
@@ -44,6 +44,25 @@ export class SessionRecord {
   get caller(): ModelCaller {
     const { name, digestId, otherIds, isSuperuser } = this;
     return { session: name, digestId, otherIds, isSuperuser };
+  }
+
+  /** The timeout of its newest connection; 0 before the first. */
+  get timeoutMs(): number {
+    return this.#grants.at(-1)?.timeoutMs ?? 0;
+  }
+
+  /** Records that a member has accepted the session with this timeout. */
+  granted(timeoutMs: number, nowMs: number): void {
+    this.#grants.push({ timeoutMs, ms: nowMs });
+  }
+
+  /** The shortest timeout of the connection that it had at that time, and of the later ones. */
+  shortestTimeoutSince(sinceMs: number): number {
+    const first = Math.max(
+      0,
+      this.#grants.findLastIndex(({ ms }) => ms <= sinceMs),
+    );
+    return Math.min(...this.#grants.slice(first).map(({ timeoutMs }) => timeoutMs));
   }
 
   /** Records the reply to a packet sent at `sentMs`. */

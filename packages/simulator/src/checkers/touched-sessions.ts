@@ -8,8 +8,8 @@
  * member sends after receiving them come after the answer, and when the leader receives these, it
  * knows that the client is active. With `observerMasterPort`, an observer reports to its follower
  * in the same way, and the follower to the leader. Times in which one of them was paused do not
- * count. A member with a lease reports on a second stream, which can break alone, so only the
- * packets from before the start of its lease count.
+ * count. Members that run Meerkat have two streams, of which one can break alone, so the packets
+ * must have crossed both.
  */
 
 import type { Arrival } from '@meerkat/world';
@@ -24,42 +24,41 @@ import type { Hearing, SessionRecord } from './session-record.ts';
 
 export class TouchedSessions {
   readonly #members: readonly EnsembleMember[];
-  readonly #clock: { monotonicMs(): number };
   readonly #tickTimeMs: number;
-  /** By pair of members: the packets from one to the other, in the order of arrival. */
-  readonly #arrivals = new Map<string, Crossing[]>();
+  /** By pair of members: the two newest streams from one to the other, the newer one last. */
+  readonly #streams = new Map<string, { readonly id: number; crossings: Crossing[] }[]>();
 
-  constructor(
-    members: readonly EnsembleMember[],
-    clock: { monotonicMs(): number },
-    tickTimeMs: number,
-  ) {
-    this.#clock = clock;
+  constructor(members: readonly EnsembleMember[], tickTimeMs: number) {
     this.#members = members;
     this.#tickTimeMs = tickTimeMs;
   }
 
   /** Records an arrival at `nowMs`. `record` is the session of the connection, if any. */
-  arrived({ from, to, port, sentMs }: Arrival, nowMs: number, record: SessionRecord | null): void {
+  arrived(arrival: Arrival, nowMs: number, record: SessionRecord | null): void {
+    const { to, port } = arrival;
     if (port >= clientPort && port < clientPort + clientPortCount) {
       const member = this.#members.find(({ host }) => host === to);
       if (record === null || member === undefined || !member.isServing) return;
       record.hearings.push({ ms: nowMs, member });
       if (record.hearings.length > 2 * hearingsKept) record.hearings.splice(0, hearingsKept);
     } else if (port === quorumPort || port === observerMasterPort) {
-      const key = `${from}>${to}`;
-      const crossings = this.#arrivals.get(key) ?? [];
-      if (crossings.length === 0) this.#arrivals.set(key, crossings);
-      crossings.push({ sentMs, arrivedMs: nowMs });
-      // As long as the longest session.
-      const keptFromMs = nowMs - 25 * this.#tickTimeMs;
-      if (crossings.length % 1000 === 0) {
-        this.#arrivals.set(
-          key,
-          crossings.filter(({ arrivedMs }) => arrivedMs > keptFromMs),
-        );
-      }
+      this.#crossed(arrival, nowMs);
     }
+  }
+
+  #crossed({ from, to, stream: id, sentMs }: Arrival, nowMs: number): void {
+    const key = `${from}>${to}`;
+    const streams = this.#streams.get(key) ?? [];
+    let stream = streams.find((each) => each.id === id);
+    if (stream === undefined) {
+      stream = { id, crossings: [] };
+      this.#streams.set(key, [...streams, stream].sort((a, b) => a.id - b.id).slice(-2));
+    }
+    stream.crossings.push({ sentMs, arrivedMs: nowMs });
+    if (stream.crossings.length % 1000 !== 0) return;
+    // As long as the longest session.
+    const keptFromMs = nowMs - 25 * this.#tickTimeMs;
+    stream.crossings = stream.crossings.filter(({ arrivedMs }) => arrivedMs > keptFromMs);
   }
 
   /**
@@ -81,13 +80,13 @@ export class TouchedSessions {
     if (member === leader) return heardMs;
     const isLearner = member.role === 'following' || member.role === 'observing';
     if (!isLearner || member.epoch !== leader.epoch || member.roleSinceMs > heardMs) return null;
-    if (this.#clock.monotonicMs() - heardMs < leaseAgeMs(member)) return null;
     const upstream = this.#upstreamOf(member, leader);
     if (upstream === undefined) return null;
-    const pingMs = this.#arrival(upstream, member, heardMs + pingTicksMax * this.#tickTimeMs);
-    if (pingMs === null) return null;
-    const answerMs = this.#arrival(member, upstream, pingMs);
-    if (answerMs === null) return null;
+    const streams = [member, upstream, leader].some(({ runsJava }) => runsJava) ? 1 : 2;
+    const askedMs = heardMs + pingTicksMax * this.#tickTimeMs;
+    const pingMs = this.#arrival(upstream, member, streams, askedMs);
+    const answerMs = this.#arrival(member, upstream, streams, pingMs);
+    if (answerMs === Infinity) return null;
     if (member.wasPausedSince(heardMs) || upstream.wasPausedSince(heardMs)) return null;
     return this.#knownAt(leader, upstream, answerMs);
   }
@@ -102,19 +101,14 @@ export class TouchedSessions {
     return this.#members.find((each) => each.id === id);
   }
 
-  /** When something arrived that was sent after `sentMs`. */
-  #arrival(from: EnsembleMember, to: EnsembleMember, sentMs: number): number | null {
-    const crossings = this.#arrivals.get(`${from.host}>${to.host}`) ?? [];
-    return crossings.find((crossing) => crossing.sentMs > sentMs)?.arrivedMs ?? null;
+  /** When each of the newest streams had delivered something sent after `sentMs`, or `Infinity`. */
+  #arrival(from: EnsembleMember, to: EnsembleMember, count: number, sentMs: number): number {
+    const streams = this.#streams.get(`${from.host}>${to.host}`)?.slice(-count) ?? [];
+    const times = streams.map(({ crossings }) => {
+      return crossings.find((crossing) => crossing.sentMs > sentMs)?.arrivedMs ?? Infinity;
+    });
+    return times.length < count ? Infinity : Math.max(...times);
   }
-}
-
-/** The longest time since the start of a member's lease, by any clock; negative without one. */
-function leaseAgeMs({ replica }: EnsembleMember): number {
-  const context = replica?.member?.context;
-  return context === undefined
-    ? -1
-    : 1.04 * (context.clock.monotonicMs() - context.lease.startMs) + 1;
 }
 
 interface Crossing {

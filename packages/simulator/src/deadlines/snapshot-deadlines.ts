@@ -1,4 +1,5 @@
 import { demand } from '@meerkat/world';
+import { durableEnd } from '../checkers/durable-end.ts';
 import type { ModelHistory } from '../checkers/model-history.ts';
 import { cachedByNames } from '../members/disk-listing.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -39,7 +40,7 @@ export class SnapshotDeadlines {
       }
       const before = this.#since.get(member);
       // A snapshot waits for the log, which may be far behind after a synchronisation.
-      const durableZxid = member.replica?.member?.context.durableZxid ?? 0;
+      const durableZxid = durableEnd(member, undefined).zxid;
       const logged = Math.min(durableZxid, zxidOfSnapshot(what.replace('unfinished-', '')));
       const isSame = before?.what === what && before.logged === logged;
       const since = isSame ? before : { what, logged, ms: nowMs };

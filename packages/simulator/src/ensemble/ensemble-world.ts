@@ -87,6 +87,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   #reread: { member: EnsembleMember; zxid: number; bytes: Uint8Array; before: number }[] = [];
   /** The zxid at which each member has last changed its role. */
   readonly #roleZxids = new Map<EnsembleMember, number>();
+  /** The connections whose member has had no lease, because of a member that runs ZooKeeper. */
+  readonly #unleased = new WeakSet<ServedConnection>();
   readonly #membership: MembershipChecker;
   readonly #isolation: IsolationChecker;
   readonly #holds: HoldChecker;
@@ -130,7 +132,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
-    this.#heard = new TouchedSessions(this.members, this.clock, tickTimeMs);
+    this.#heard = new TouchedSessions(this.members, tickTimeMs);
     const files = new ReplacedFiles((zxid) => this.leadership.lastBefore(zxid));
     this.#wire = new WireRules(this.members, configurations, files, (member, pledge) => {
       this.onMoment(member, pledge);
@@ -193,9 +195,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#wire.syncs.onAnswered(connection, sentMs);
   }
 
-  /** Members that run ZooKeeper, or follow one that does, have no lease. */
   onAnswered(connection: ServedConnection, sentMs: number): void {
-    const isExempt = connection.session.isClosing || this.members.some(({ isJava }) => isJava);
+    const isExempt = connection.session.isClosing || this.#unleased.has(connection);
     if (!isExempt) this.expiries.onAnswered(connection, sentMs);
   }
 
@@ -362,6 +363,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       onSessionExpired: (member, session) => {
         this.logEvent(`${member.id} lets ${session} expire`);
         this.sessions.onExpired(member, session);
+        this.expiries.onExpired(session, member.epoch, this.nowMs());
         this.#holds.onExpired(member, session, this.nowMs());
       },
       onSnapshotWritten: (member, elapsedMs) => {
@@ -423,6 +425,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const connection = client?.connection ?? null;
     const isServed = connection !== null && connection.stream === arrival.stream;
     if (isServed) this.expiries.onHeard(connection, this.nowMs());
+    if (isServed && this.#dependsOnJava(arrival.to)) this.#unleased.add(connection);
     const record = isServed && arrival.sentMs >= connection.establishedMs ? client?.record : null;
     this.#heard.arrived(arrival, this.nowMs(), record ?? null);
     const heard = client?.recordOf(arrival.stream);
@@ -431,6 +434,14 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (isServing) heard.moves.arrived(arrival.stream);
     if (record !== heard) this.#handshakes.onArrived(arrival, heard, isServing);
     this.deadlines.onHeard(heard, this.nowMs());
+  }
+
+  /** Whether a member, its leader or its master runs ZooKeeper. */
+  #dependsOnJava(host: string): boolean {
+    const member = this.members.find((each) => each.host === host);
+    const role = member?.replica?.member;
+    const ids = [member?.id, role?.leaderId, role?.learnerMasterId];
+    return this.members.some(({ id, isJava }) => isJava && ids.includes(id));
   }
 
   #observe(): void {

@@ -1,5 +1,6 @@
 import { type ConnectResponse, formatLong, OpCode, SpecialXid } from '@meerkat/protocol';
 import { demand, ScriptedClient, type SimulatedPeerNetwork } from '@meerkat/world';
+import { shareToMove } from '../checkers/expiry-checker.ts';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
@@ -118,7 +119,7 @@ export class LockHolder {
     // A member that is paused or down cannot tell its client.
     if (this.#isConnected ? this.#hasMemberRun : isByRunningMember) {
       demand(toldMs < nowMs, 'a client is disconnected before its session expires', () => text);
-      const hadTime = nowMs - toldMs >= timeToMove * this.timing.timeoutMs;
+      const hadTime = nowMs - toldMs >= shareToMove * this.timing.timeoutMs;
       demand(hadTime, 'a client has the time to move', () => `${text} after ${nowMs - toldMs} ms`);
     }
     this.#loseSession(text);
@@ -144,6 +145,3 @@ export class LockHolder {
     return text;
   }
 }
-
-/** A third of the timeout, less the steps in which the member and this client check. */
-const timeToMove = 0.27;

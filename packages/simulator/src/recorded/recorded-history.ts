@@ -69,7 +69,7 @@ export class RecordedHistory implements ConnectionHost {
       this.history,
       { monotonicMs: () => this.#nowMs },
       // Packets from clients to members are not recorded, only the replies.
-      new TouchedSessions([], { monotonicMs: () => this.#nowMs }, tickTimeMs),
+      new TouchedSessions([], tickTimeMs),
       tickTimeMs,
     );
   }
