@@ -68,6 +68,7 @@ export class LivenessSimulation extends EnsembleWorld {
     const random = this.#random;
     for (const member of this.#belonging) this.start(member);
     this.#untilAllServe();
+    if (this.#slow.percent(50)) this.#takeLocks();
     if (this.settings.spares > 0) reconfigure(this, random);
     else if (random.percent(25)) this.#changeLists();
     this.fabric.obstacles = this.#faults;
@@ -119,7 +120,6 @@ export class LivenessSimulation extends EnsembleWorld {
 
   #harmMinority(): void {
     const random = this.#random;
-    if (this.#slow.percent(50)) this.#takeLocks();
     const healthy = this.#strikeOutsideOfQuorum();
     this.#burst();
     this.#demandWrites(healthy);
@@ -185,7 +185,6 @@ export class LivenessSimulation extends EnsembleWorld {
       const healthy = this.members.filter((each) => each.isServing && this.#isWell(each));
       return healthy.length > 0 ? pick(random, healthy) : last;
     };
-    this.#untilAllServe();
     for (const member of this.members.filter(({ isServing }) => isServing)) {
       for (const canMove of [true, false]) {
         const timeoutMs = pick(random, [2, 2, 3, 5, 10, 20]) * this.tickTimeMs;
@@ -207,7 +206,13 @@ export class LivenessSimulation extends EnsembleWorld {
         this.#holders.push(holder);
       }
     }
+    this.#stepHolders();
     this.#writeFor(1000 + random.below(2000));
+  }
+
+  #stepHolders(): void {
+    for (const holder of this.#holders) holder.step();
+    if (this.#holders.length > 0) this.after(stepMs, () => this.#stepHolders());
   }
 
   /** Whether a member has no fault, and reaches its leader through a master without one. */
@@ -219,7 +224,7 @@ export class LivenessSimulation extends EnsembleWorld {
     if (master === undefined) return true;
     if (master !== leader && !this.#isWell(master)) return false;
     // A leader that is a quorum alone goes on while its followers wait on forgotten streams.
-    const isAlone = leader !== member && leader?.replica?.member?.view.isQuorum([leader.id]);
+    const isAlone = leader !== member && leader !== undefined && this.#isQuorum([leader]);
     if (isAlone && this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)) return false;
     return fabric.reaches(member.host, master.host) && fabric.reaches(master.host, member.host);
   }
@@ -325,17 +330,18 @@ export class LivenessSimulation extends EnsembleWorld {
       Math.max(beganMs, ...writers.map(({ succeededMs }) => succeededMs[kind]));
     const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
     const unproved = new Set(this.#faults.slowUnderLoad);
-    let [slowLeadsMs, spentBackoffMs] = [0, 0];
+    const boundMs = this.#boundMs;
+    let slowLeadsMs = 0;
+    /** The first write that a leader with a hung disk has answered. */
+    let unloggedMs = Infinity;
     while (lastMs('large') < steadyMs() + this.#boundMs) {
       this.#writeFor(stepMs);
-      if (this.#isSlowLeaderNeeded(healthy)) return;
+      if (this.#isSlowMemberNeeded(healthy)) return;
       const nowMs = this.nowMs();
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
       if (this.leader && this.#faults.slowUnderLoad.has(this.leader))
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
       const waitedMs = nowMs - Math.max(lastMs('any'), slowLeadsMs);
-      if (isBackoffSpent(healthy)) spentBackoffMs = nowMs;
-      const boundMs = this.#boundMs + (spentBackoffMs > lastMs('any') ? 1000 : 0);
       this.longestShare = Math.max(this.longestShare, waitedMs / boundMs);
       const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
       demand(waitedMs <= boundMs, 'a healthy quorum takes writes in time', describe);
@@ -344,25 +350,31 @@ export class LivenessSimulation extends EnsembleWorld {
         'a healthy quorum takes large writes',
         describe,
       );
-      const busyMs = this.leader?.isPaused === false ? (this.leader.replica?.log?.busyMs ?? 0) : 0;
-      demand(busyMs <= this.#boundMs, 'a leader whose disk hangs gives way', describe);
+      if (this.leader?.isPaused !== false || this.leader.diskDelayMs === 0) unloggedMs = Infinity;
+      else if (lastMs('any') > steadyMs() + 100) unloggedMs = Math.min(unloggedMs, lastMs('any'));
+      demand(nowMs - unloggedMs <= boundMs, 'a leader whose disk hangs gives way', describe);
       demand(nowMs - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
     }
   }
 
-  /** A slow leader stays if it is also cut off from a part of the quorum (`guarantees.md`). */
-  #isSlowLeaderNeeded(healthy: readonly EnsembleMember[]): boolean {
+  /**
+   * A leader that is cut off from a part of the quorum stays, even if it is slow or needs a slow
+   * follower (`guarantees.md`).
+   */
+  #isSlowMemberNeeded(healthy: readonly EnsembleMember[]): boolean {
     const { leader, fabric } = this;
-    if (leader === undefined || !this.#faults.slow.has(leader)) return false;
-    const reached = healthy.filter(
-      ({ host }) => fabric.reaches(host, leader.host) && fabric.reaches(leader.host, host),
-    );
-    return !this.#isQuorum(reached) && this.#isQuorum([leader, ...reached]);
+    if (leader === undefined) return false;
+    const isReached = ({ host }: EnsembleMember): boolean =>
+      fabric.reaches(host, leader.host) && fabric.reaches(leader.host, host);
+    const reached = healthy.filter(isReached);
+    const slow = [...this.#faults.slow].filter((each) => each.isServing && isReached(each));
+    const fast = slow.includes(leader) ? reached : [leader, ...reached];
+    return !this.#isQuorum(fast) && this.#isQuorum([...fast, ...slow]);
   }
 
   #writeFor(ms: number, writers = this.#writers): void {
     for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
-      for (const client of [...writers, ...this.#holders]) client.step();
+      for (const writer of writers) writer.step();
       this.runFor(stepMs);
     }
   }
@@ -370,7 +382,7 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Ends all faults. All members must then have the same history. */
   #heal(): void {
     this.logEvent('the faults end');
-    for (const client of [...this.#writers, ...this.#holders]) client.close();
+    for (const client of [...this.#writers, ...this.#holders.splice(0)]) client.close();
     this.#faults.endSlowdowns();
     for (const member of this.#faults.faulty) {
       this.crash(member, 'power');
@@ -433,13 +445,6 @@ export class LivenessSimulation extends EnsembleWorld {
   }
 }
 
-/** Whether a voter has seen two elections fail while another still follows (`guarantees.md`). */
-function isBackoffSpent(healthy: readonly EnsembleMember[]): boolean {
-  const hasFailed = ({ role, replica }: EnsembleMember): boolean =>
-    role === 'looking' && (replica?.member?.context.joinTimeout.failedRoles ?? 0) > 2;
-  return healthy.some(({ isServing }) => isServing) && healthy.some(hasFailed);
-}
-
 /** Keeps the defaults that the promise assumes, and draws what it does not depend on. */
 function drawSettings(random: SeededRandom): EnsembleSettings {
   const separateLogs = random.percent(50);
@@ -452,7 +457,7 @@ function drawSettings(random: SeededRandom): EnsembleSettings {
     observerMasters: observers > 0 && random.percent(50),
     spares,
     // It asks for the reconfigurations.
-    clients: Math.sign(spares),
+    clients: 1,
     linearizableReads: random.percent(25),
     keeperExtensions: random.percent(25),
     tickTimeMs: pick(random, [1000, 2000]),
