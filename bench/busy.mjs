@@ -4,8 +4,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { meerkatPath } from '../tests/dist/harness/paths.js';
 import { buildRelease, releases } from '../tests/dist/support/releases.js';
+import { openHolders, takeLocks } from './failures/holders.mjs';
+import { meerkatLibrary } from './failures/libraries.mjs';
 import { measure } from './load.mjs';
-import { LockHolders } from './lock-holders.mjs';
 import { startEnsemble, withDirectory } from './servers.mjs';
 import { fixed, median, printTable, whole } from './table.mjs';
 import { turnsOf } from './turns.mjs';
@@ -67,14 +68,19 @@ function measureBuild(build, load, { data, connections, seconds }) {
   return withDirectory(data, async (directory) => {
     const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, build);
     const address = ensemble.members.map(({ connectString }) => connectString).join();
-    const holders = new LockHolders(address, sessionTimeoutMs);
+    /** @type {import('./failures/holders.mjs').Holder[]} */
+    let holders = [];
     try {
-      await holders.start();
+      const library = meerkatLibrary(address);
+      holders = await openHolders('Meerkat', library, sessionTimeoutMs, ensemble.members.length);
+      await takeLocks(holders);
       const result = await measure({ ...load, address, connections, seconds, warmUpSeconds: 1 });
-      const log = [holders, ...ensemble.members].map((each) => each.log).join('');
-      return { ...result, ...holders.harm, log };
+      const events = holders.flatMap((holder) => holder.events);
+      const disconnections = events.filter(({ type }) => type === 'disconnected').length;
+      const log = [JSON.stringify(holders), ...ensemble.members.map((each) => each.log)].join('\n');
+      return { ...result, disconnections, log };
     } finally {
-      await holders.close();
+      for (const holder of holders) holder.close();
       await ensemble.kill();
     }
   });

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
+import { buildAll, installWhenNeeded, root } from '../tools/set-up.mjs';
 
 /**
  * @typedef {object} BenchSettings
@@ -18,6 +18,8 @@ import { buildAll, installWhenNeeded } from '../tools/set-up.mjs';
  * @property {string[] | undefined} rows
  * @property {string[] | undefined} systems
  * @property {string | undefined} logs
+ * @property {string} results
+ * @property {number | undefined} parallel
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {number} tlsClients
@@ -49,15 +51,16 @@ Scenarios (default: throughput):
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
   all         all of these
-  failures    time without writes, lost sessions and two holders of a lock after faults of network,
-              disk and processor; beside the newest release, Java and etcd (Linux)
+  failures    lost sessions, disconnects, time without writes and with two holders of a lock after
+              faults, under three client libraries; beside the newest release and Java (Linux)
+  failures-page writes the saved results of failures into docs/internals/performance.md
   busy        speed and closed connections of three saturated members, beside the newest release
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
   report      writes docs/internals/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
-  --rounds <n>         rounds of each measurement (3)
+  --rounds <n>         rounds of each measurement (3; failures: 1)
   --seconds <s>        measured in each (8; secure: 11)
   --warm-up <s>        before that (3; secure: 20); repeated in comparisons while Java compiles
   --connections <n>    of the load (50)
@@ -68,12 +71,13 @@ Options:
   --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
-  --rows <a,b>         of failures: kill, proxies, firewall, closed-port, mtu, dns, disk, cut-off,
-                       leader-link, follower-link, follower-uplink, leader-disk, follower-disk,
-                       slow-disks, leader-cpu, follower-cpu (all)
-  --systems <a,b>      of failures and secure: meerkat, java, etcd; of failures also release,
-                       and of secure also plain, floor (all)
-  --logs <directory>   keeps the logs of the members and clients in failures and busy
+  --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
+                       docs/internals/benchmarks.md (all)
+  --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
+                       of secure: meerkat, java, etcd, plain, floor (all)
+  --results <directory> where failures saves its trials (.build/failures)
+  --parallel <n>       trials of failures at a time (four for each core)
+  --logs <directory>   keeps the logs of all rounds of failures and busy
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
   --quota <n>          fairServiceQuota during floods; 0 turns fair service off
   --tls-clients <n>    of tls-storm (2000)
@@ -86,7 +90,7 @@ The load runs on the same machine, so leave it alone meanwhile. The Java server 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: 'string', default: '3' },
+    rounds: { type: 'string' },
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
     connections: { type: 'string', default: '50' },
@@ -100,6 +104,8 @@ const { values, positionals } = parseArgs({
     rows: { type: 'string' },
     systems: { type: 'string' },
     logs: { type: 'string' },
+    results: { type: 'string', default: resolve(root, '.build/failures') },
+    parallel: { type: 'string' },
     floods: { type: 'string' },
     quota: { type: 'string' },
     'tls-clients': { type: 'string', default: '2000' },
@@ -128,7 +134,7 @@ async function runScenarios(names) {
   const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
-  const { failures } = await import('./failures.mjs');
+  const { failures, failuresPage } = await import('./failures.mjs');
   const { busy } = await import('./busy.mjs');
   const { linearizable } = await import('./linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
@@ -162,17 +168,28 @@ async function runScenarios(names) {
     ...tls,
   };
   /** @type {typeof scenarios} */
-  const withOthers = { ...scenarios, failures, busy, linearizable, secure, report };
+  const withOthers = {
+    ...scenarios,
+    failures,
+    'failures-page': failuresPage,
+    busy,
+    linearizable,
+    secure,
+    report,
+  };
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {
     const scenario = withOthers[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
-    await scenario(readSettings(name === 'secure' ? secureTimes : undefined));
+    await scenario(readSettings({ secure: secureTimes, failures: { rounds: 1 } }[name]));
   }
 }
 
-/** @returns {BenchSettings} */
-function readSettings(times = { seconds: 8, warmUpSeconds: 3 }) {
+/**
+ * @param {Partial<BenchSettings>} [defaults] of the scenario
+ * @returns {BenchSettings}
+ */
+function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3 } = {}) {
   const { only } = values;
   if (only !== undefined && only !== 'java' && only !== 'meerkat') {
     throw new Error(`Cannot run the benchmarks: --only is ${only}, expected java or meerkat`);
@@ -180,9 +197,9 @@ function readSettings(times = { seconds: 8, warmUpSeconds: 3 }) {
   return {
     data: resolve(values.data),
     reportParts: values['report-parts']?.split(','),
-    rounds: Number(values.rounds),
-    seconds: Number(values.seconds ?? times.seconds),
-    warmUpSeconds: Number(values['warm-up'] ?? times.warmUpSeconds),
+    rounds: Number(values.rounds ?? rounds),
+    seconds: Number(values.seconds ?? seconds),
+    warmUpSeconds: Number(values['warm-up'] ?? warmUpSeconds),
     connections: Number(values.connections),
     sessions: Number(values.sessions),
     failovers: Number(values.failovers),
@@ -191,6 +208,8 @@ function readSettings(times = { seconds: 8, warmUpSeconds: 3 }) {
     rows: values.rows?.split(','),
     systems: values.systems?.split(','),
     logs: values.logs === undefined ? undefined : resolve(values.logs),
+    results: resolve(values.results),
+    parallel: values.parallel === undefined ? undefined : Number(values.parallel),
     floods: values.floods?.split(','),
     quota: values.quota,
     generator: values.generator,

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 /** @import { Command } from '../../tests/dist/harness/running-program.js' */
 
 const subnet = '10.77.0';
-/** The address of the writers and the name server. */
+/** The address of the clients and the name server. */
 const bridgeAddress = `${subnet}.254`;
 /** Time for which an answer of the name server may be cached. */
 export const nameLifeSeconds = 1;
@@ -24,11 +24,72 @@ function ip(words) {
   return run(['ip', ...words.split(' ')]);
 }
 
-/** Creates the bridge. There is no route to any other network. */
-export async function createBridge() {
-  await ip('link set lo up');
-  await ip('link add name lan up type bridge');
-  await ip(`address add ${bridgeAddress}/24 dev lan`);
+/** The machines of the members, and the bridge between them, at which the clients run. */
+export class Network {
+  /** @param {Machine[]} machines */
+  constructor(machines) {
+    this.machines = machines;
+  }
+
+  /** There is no route to any other network. */
+  async create() {
+    await ip('link set lo up');
+    await ip('link add name lan up type bridge');
+    await ip(`address add ${bridgeAddress}/24 dev lan`);
+    await Promise.all(this.machines.map((machine) => machine.create()));
+    // A packet that the sender's own firewall drops would be an error for its TCP, not a loss.
+    await nft([
+      'add table bridge faults',
+      'add chain bridge faults wire',
+      ...['input', 'forward', 'output'].flatMap((hook) => [
+        `add chain bridge faults ${hook} { type filter hook ${hook} priority 0; }`,
+        `add rule bridge faults ${hook} ether type ip jump wire`,
+      ]),
+    ]);
+  }
+
+  /**
+   * Drops the packets between two groups, in both directions.
+   * @param {Machine[]} some
+   * @param {Machine[]} others
+   */
+  separate(some, others) {
+    const [a, b] = [some, others].map(addressSetOf);
+    return this.#drop([`ip saddr ${a} ip daddr ${b}`, `ip saddr ${b} ip daddr ${a}`]);
+  }
+
+  /**
+   * Drops all packets of these machines, also those from and to clients.
+   * @param {Machine[]} machines
+   */
+  cutOff(machines) {
+    const addresses = addressSetOf(machines);
+    return this.#drop([`ip saddr ${addresses}`, `ip daddr ${addresses}`]);
+  }
+
+  /** @param {number} percent */
+  losePackets(percent) {
+    return this.#drop([`meta random < ${Math.round((percent / 100) * 2 ** 32)}`]);
+  }
+
+  repair() {
+    return nft(['flush chain bridge faults wire']);
+  }
+
+  /** @param {string[]} matches expressions of nft */
+  #drop(matches) {
+    return nft(matches.map((match) => `add rule bridge faults wire ${match} drop`));
+  }
+}
+
+/** @param {string[]} commands take effect together */
+async function nft(commands) {
+  await run(['nft', commands.join('; ')]);
+}
+
+/** @param {Machine[]} machines */
+function addressSetOf(machines) {
+  return `{ ${machines.map(({ address }) => address).join()} }`;
 }
 
 /** @param {number} id */
@@ -67,7 +128,6 @@ export class Machine {
     await this.#nft([
       'add table ip faults',
       'add chain ip faults input { type filter hook input priority 0; }',
-      'add chain ip faults output { type filter hook output priority 0; }',
     ]);
   }
 
@@ -78,14 +138,6 @@ export class Machine {
   async drop(matches) {
     if (matches.length === 0) return;
     await this.#nft(matches.map((match) => `add rule ip faults input ${match} drop`));
-  }
-
-  /** Silently drops all packets from and to other machines. */
-  async cutOff() {
-    await this.#nft([
-      'add rule ip faults input iif eth0 drop',
-      'add rule ip faults output oif eth0 drop',
-    ]);
   }
 
   /**

@@ -1,5 +1,5 @@
-// The faults. Each of them is permanent. All but `slow-disks` leave two healthy members that reach
-// each other.
+// The rows of the benchmark. The faults in this file are permanent. All but `slow-disks` leave two
+// healthy members that reach each other.
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,62 +9,36 @@ import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
 import { processorMs } from '../servers.mjs';
 import { nameLifeSeconds } from './network.mjs';
-import { sessionTimeoutMs, timeoutMs } from './systems.mjs';
+import { operations } from './operations.mjs';
+import { outages } from './outages.mjs';
+import { faultyFollower, faultyOf } from './scene.mjs';
 
 /** @import { Command } from '../../tests/dist/harness/running-program.js' */
-/** @import { Machine, NameServer } from './network.mjs' */
-/** @import { Server, System } from './systems.mjs' */
-
-/** @typedef {{ machine: Machine, directory: string }} Place */
-/** @typedef {Place & { server: Server }} Member */
-/**
- * @typedef {{ members: Member[], leader: Member, followers: Member[], names: NameServer }} Scene
- */
-
-/**
- * @typedef {object} Situation
- * @property {string} name as in --rows
- * @property {string} title
- * @property {(place: Place, system: System) => Promise<void>} [prepare] before the start
- * @property {(place: Place) => Command} [wrapper] executes the command of a server
- * @property {(scene: Scene) => Promise<void>} [precede] the fault, while the writers run
- * @property {(scene: Scene) => Promise<void>} strike
- * @property {number} [lateId] a member that starts when the others serve, and therefore follows
- * @property {number} [faultyId] a follower that is not healthy
- * @property {number} [pauseMs] without writes before the fault, so that all histories are equal
- * @property {number} [writeBytes]
- * @property {number} [watchMs] for a fault that may interrupt the writes only later
- * @property {number} [outageMs] the longest usual time between two writes. Default: 1,000
- * @property {boolean} [hasHostNames]
- * @property {boolean} [listensOnAllAddresses]
- * @property {string[]} [programs] that only this situation needs
- */
+/** @import { Member, Place, Scene, Situation } from './scene.mjs' */
+/** @import { System } from './systems.mjs' */
 
 /** A real firewall waits for minutes. */
-const idleMs = 2 * timeoutMs;
+const idleMs = 20_000;
 
 const slowSyncMs = 1000;
 const slowCoreShare = 0.02;
-/** A session expires up to a tick after its timeout. Its lock then needs time to move. */
-const slowWatchMs = sessionTimeoutMs + 3000;
-const slowLink = { programs: ['tc'], watchMs: slowWatchMs };
-const slowDisk = { programs: ['gcc'], watchMs: slowWatchMs, wrapper: withSlowDisk };
-/** The highest id wins an election among equal histories. */
-const faultyFollower = { lateId: 3, faultyId: 3 };
+const slowLink = { programs: ['tc'] };
+const slowDisk = { programs: ['gcc'], wrapper: withSlowDisk };
+/** These writes need more than the member's share of a core. */
+const slowCore = { writeIntervalMs: 25 };
 
 /** @param {Scene} scene */
 const killLeader = ({ leader }) => leader.server.kill();
 
-/** @param {Scene} scene */
-const faultyOf = ({ members }) => /** @type {Member} */ (members[faultyFollower.faultyId - 1]);
-
 /** @type {Situation[]} */
 export const situations = [
+  ...outages,
+  ...operations,
   { name: 'kill', title: 'kill -9 of the leader', strike: killLeader },
   {
     name: 'proxies',
     title: 'sidecar proxies, then kill -9',
-    listensOnAllAddresses: true,
+    config: { quorumListenOnAllIPs: 'true' },
     prepare: startSidecar,
     strike: killLeader,
   },
@@ -110,7 +84,6 @@ export const situations = [
     name: 'disk',
     title: 'the disk of the leader hangs',
     ...slowDisk,
-    watchMs: 3 * timeoutMs,
     strike: async ({ leader }) => {
       delaySyncs(leader, -1);
       await untilSyncWaits(leader);
@@ -118,8 +91,8 @@ export const situations = [
   },
   {
     name: 'cut-off',
-    title: 'the leader is cut off silently',
-    strike: ({ leader }) => leader.machine.cutOff(),
+    title: 'leader cut off from members and clients',
+    strike: ({ leader, network }) => network.cutOff([leader.machine]),
   },
   {
     name: 'leader-link',
@@ -185,15 +158,14 @@ export const situations = [
   {
     name: 'leader-cpu',
     title: 'slow processor of the leader',
-    // Its queue grows for a while before writes time out.
-    watchMs: 3 * timeoutMs,
+    ...slowCore,
     strike: async ({ leader }) => void throttle(leader),
   },
   {
     name: 'follower-cpu',
     title: 'slow processor of a follower',
     ...faultyFollower,
-    watchMs: slowWatchMs,
+    ...slowCore,
     strike: async (scene) => void throttle(faultyOf(scene)),
   },
 ];
@@ -248,13 +220,9 @@ async function startSidecar({ machine, directory }, { memberPorts }) {
 /** @param {Scene} scene */
 async function forgetIdleLinks({ leader, followers }) {
   await delay(idleMs);
-  let ends = 0;
   for (const { machine } of [leader, ...followers]) {
-    const matches = await machine.idleConnections(idleMs);
-    await machine.drop(matches);
-    ends += matches.length;
+    await machine.drop(await machine.idleConnections(idleMs));
   }
-  console.error(`    the firewall forgets ${Math.ceil(ends / 2)} connections`);
 }
 
 /**

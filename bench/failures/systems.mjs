@@ -1,5 +1,6 @@
-// The members of Meerkat, ZooKeeper and etcd behind one interface, with equal timeouts.
+// The members of Meerkat, ZooKeeper and etcd behind one interface, with their usual timeouts.
 import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
 import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js';
@@ -17,8 +18,7 @@ import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
  * @property {number} id
  * @property {string} directory
  * @property {Command} launcher
- * @property {boolean} hasHostNames whether the members know each other by name
- * @property {boolean} listensOnAllAddresses for other members
+ * @property {import('./scene.mjs').Situation} situation
  */
 
 /**
@@ -29,6 +29,7 @@ import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
  * @property {(signal: NodeJS.Signals) => void} signal
  * @property {() => boolean} isRunning
  * @property {() => Promise<boolean>} isLeader
+ * @property {() => Promise<number>} epoch in etcd the term, or 0 without an answer
  * @property {(data: Buffer, attemptMsMax: number) => import('./writers.mjs').Write} writeOf
  * @property {() => string} log
  */
@@ -44,11 +45,17 @@ import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
  */
 
 export const memberIds = [1, 2, 3];
-const tickTimeMs = 1000;
-const syncLimitTicks = 5;
-export const timeoutMs = syncLimitTicks * tickTimeMs;
-export const sessionTimeoutMs = 6 * tickTimeMs;
-export const clientPort = 2181;
+export const tickTimeMs = 2000;
+const clientPort = 2181;
+/** Options of a JVM that needs little processor time for a short, light load. */
+export const lightJvm = [
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UnlockDiagnosticVMOptions',
+  '-XX:-BytecodeVerificationRemote',
+  // These files are named by process ids, which other namespaces use too.
+  '-XX:-UsePerfData',
+];
 const newestRelease = releases.at(-1) ?? '';
 
 /** @type {System[]} */
@@ -88,6 +95,11 @@ export const systems = [
   },
 ];
 
+/** @param {import('./scene.mjs').Place[]} members */
+export function connectStringOf(members) {
+  return members.map(({ machine }) => `${machine.address}:${clientPort}`).join();
+}
+
 /** @param {string} title @returns {never} */
 function missing(title) {
   throw new Error(
@@ -108,15 +120,15 @@ function findEtcd() {
  * @returns {Server}
  */
 function zooKeeperServer(target, options, command) {
-  const { id, directory, launcher, hasHostNames, listensOnAllAddresses } = options;
-  const hostOf = hasHostNames ? hostNameOf : addressOf;
+  const { id, directory, launcher, situation } = options;
+  const hostOf = situation.hasHostNames ? hostNameOf : addressOf;
   const config = {
     tickTime: tickTimeMs,
-    syncLimit: syncLimitTicks,
+    syncLimit: 5,
     initLimit: 10,
     dataLogDir: join(directory, 'log'),
     maxSessionTimeout: undefined,
-    quorumListenOnAllIPs: String(listensOnAllAddresses),
+    ...situation.config,
     ...Object.fromEntries(memberIds.map((n) => [`server.${n}`, `${hostOf(n)}:2888:3888`])),
   };
   const usual = asInProduction({ target, dataDirectory: join(directory, 'data'), config });
@@ -124,8 +136,11 @@ function zooKeeperServer(target, options, command) {
     ...(usual.javaOptions ?? []),
     // Java keeps an address for 30 s, whatever DNS says. This spares the trial that wait.
     `-Dsun.net.inetaddr.ttl=${nameLifeSeconds}`,
-    // These files are named by process ids, which other namespaces use too.
-    '-XX:-UsePerfData',
+    '-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.quorum=info',
+    '-Dorg.slf4j.simpleLogger.showDateTime=true',
+    '-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSSX',
+    ...lightJvm,
+    ...(situation.javaOptions ?? []),
   ];
   const host = addressOf(id);
   const server = new ServerProcess(clientPort, {
@@ -144,6 +159,8 @@ function zooKeeperServer(target, options, command) {
     signal: (signal) => server.signal(signal),
     isRunning: () => server.isRunning,
     isLeader: async () => (await server.mode()) === 'leader',
+    epoch: async () =>
+      Number(readFileSync(join(server.dataDirectory, 'version-2/currentEpoch'), 'utf8')),
     writeOf: (data, attemptMsMax) => zooKeeperWrite(host, clientPort, data, attemptMsMax),
     log: () => server.log,
   };
@@ -153,9 +170,9 @@ function zooKeeperServer(target, options, command) {
  * @param {MemberOptions} options
  * @returns {Server}
  */
-function etcdServer({ id, directory, launcher, hasHostNames }) {
+function etcdServer({ id, directory, launcher, situation }) {
   const peerUrlOf = (/** @type {number} */ n) =>
-    `http://${hasHostNames ? hostNameOf(n) : addressOf(n)}:2380`;
+    `http://${situation.hasHostNames ? hostNameOf(n) : addressOf(n)}:2380`;
   const url = `http://${addressOf(id)}:2379`;
   const args = [
     `--name=m${id}`,
@@ -166,14 +183,16 @@ function etcdServer({ id, directory, launcher, hasHostNames }) {
     '--listen-peer-urls=http://0.0.0.0:2380',
     `--initial-advertise-peer-urls=${peerUrlOf(id)}`,
     `--initial-cluster=${memberIds.map((n) => `m${n}=${peerUrlOf(n)}`).join(',')}`,
-    `--election-timeout=${timeoutMs}`,
-    `--heartbeat-interval=${tickTimeMs / 2}`,
     '--pre-vote',
   ];
   /** @type {Command} */
   const command = [...launcher, findEtcd()];
   /** @type {RunningProgram[]} */
   const programs = [];
+  const askStatus = async () =>
+    /** @type {{ leader?: string, raftTerm: string, header: { member_id: string } } | null} */ (
+      await askEtcd(`${url}/v3/maintenance/status`, {})
+    );
   return {
     start: () => void programs.push(new RunningProgram(args, directory, command)),
     kill: async () => programs.at(-1)?.close('SIGKILL'),
@@ -181,11 +200,10 @@ function etcdServer({ id, directory, launcher, hasHostNames }) {
     signal: (signal) => programs.at(-1)?.signal(signal),
     isRunning: () => programs.at(-1)?.ending === null,
     isLeader: async () => {
-      const status = /** @type {{ leader?: string, header: { member_id: string } } | null} */ (
-        await askEtcd(`${url}/v3/maintenance/status`, {})
-      );
+      const status = await askStatus();
       return status !== null && status.leader === status.header.member_id;
     },
+    epoch: async () => Number((await askStatus())?.raftTerm ?? 0),
     writeOf: (data, attemptMsMax) => etcdWrite(url, data, attemptMsMax),
     log: () => programs.map(({ output }) => output).join('--- restart\n'),
   };

@@ -1,17 +1,24 @@
-// Measures one system in one situation, and prints the result as JSON. It is the first process of
-// new namespaces, so its end takes all others with it.
+// Measures one system in one situation. It prints an empty line when its programs have started, and
+// then the trial as JSON. It is the first process of new namespaces, so its end takes all others
+// with it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../tests/dist/harness/until.js';
-import { LockHolders } from '../lock-holders.mjs';
-import { createBridge, Machine, NameServer } from './network.mjs';
+import { isConnected, lossOf } from './figures.mjs';
+import { contend, openHolders, takeLocks } from './holders.mjs';
+import { externalLibrary, meerkatLibrary } from './libraries.mjs';
+import { Machine, NameServer, Network } from './network.mjs';
 import { situations } from './situations.mjs';
-import { clientPort, memberIds, sessionTimeoutMs, systems, timeoutMs } from './systems.mjs';
+import { raisePriority, watchStalls } from './stalls.mjs';
+import { connectStringOf, memberIds, systems, tickTimeMs } from './systems.mjs';
 import { Writer } from './writers.mjs';
 
-/** @import { Member, Situation } from './situations.mjs' */
+/** @import { Command } from '../../tests/dist/harness/running-program.js' */
+/** @import { HolderRecord, Trial } from './figures.mjs' */
+/** @import { Holder } from './holders.mjs' */
+/** @import { Member, Scene, Situation } from './scene.mjs' */
 /** @import { System } from './systems.mjs' */
 
 /**
@@ -19,138 +26,163 @@ import { Writer } from './writers.mjs';
  * @property {string} system
  * @property {string} situation
  * @property {string} directory
- * @property {number} limitMs the time without a write at which the trial ends
- * @property {string | undefined} logPrefix the start of the paths for the members' logs
+ * @property {Record<string, Command>} libraries the programs of the external ones, by name
+ * @property {string} logPrefix the start of the paths for the members' logs
  */
 
-/**
- * @typedef {object} Result
- * @property {number | null} longestMs without a write; null if the system has not recovered
- * @property {import('../lock-holders.mjs').Harm | undefined} harm only of systems with sessions
- */
-
+const sessionTimeoutsMs = [4000, 6000, 10_000, 18_000, 30_000];
+/** A session expires up to a tick after its timeout. Its lock then needs time to move. */
+const watchMsMin = Math.max(...sessionTimeoutsMs) + tickTimeMs + 1000;
+const watchMsMax = 60_000;
 /** Writes have to succeed for this long before the fault, and before the end. */
 const steadyMs = 2000;
+const writeMsMax = 5000;
 /** Behind proxies, ZooKeeper can need several times `initLimit` for its first leader. */
-const startMsMax = 120_000;
-let timeline = '';
+const startMsMax = 180_000;
 
 if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0) {
   throw new Error('Cannot run a trial outside of new namespaces: use npm run bench -- failures');
 }
-console.log(
-  JSON.stringify(await runTrial(/** @type {Order} */ (JSON.parse(process.argv[2] ?? '')))),
-);
-process.exit(0);
+// Ctrl-C reaches only the parent, whose end closes this input.
+process.stdin.on('end', () => process.exit(1)).resume();
+const order = /** @type {Order} */ (JSON.parse(process.argv[2] ?? ''));
+const system = /** @type {System} */ (systems.find(({ name }) => name === order.system));
+const situation = /** @type {Situation} */ (situations.find((s) => s.name === order.situation));
+const data = Buffer.alloc(situation.writeBytes ?? 100, 'x');
+process.stdout.write(JSON.stringify(await runTrial()), () => process.exit(0));
 
-/**
- * @param {Order} order
- * @returns {Promise<Result>}
- */
-async function runTrial(order) {
-  const system = /** @type {System} */ (systems.find(({ name }) => name === order.system));
-  const situation = /** @type {Situation} */ (situations.find((s) => s.name === order.situation));
-  await createBridge();
-  const members = await Promise.all(
-    memberIds.map((id) => createMember(id, order.directory, system, situation)),
-  );
-  const names = new NameServer(members.map(({ machine }) => machine));
-  if (situation.hasHostNames) await names.start(order.directory);
-  const connectString = members.map(({ machine }) => `${machine.address}:${clientPort}`).join();
-  const holders = system.hasSessions ? new LockHolders(connectString, sessionTimeoutMs) : null;
-  try {
-    const longestMs = await measure(members, names, holders, situation, order.limitMs);
-    return { longestMs, harm: holders?.harm };
-  } finally {
-    if (order.logPrefix !== undefined) {
-      for (const { machine, server } of members) {
-        writeFileSync(`${order.logPrefix}-${machine.id}.log`, server.log());
-      }
-      writeFileSync(`${order.logPrefix}-clients.log`, `${timeline}${holders?.log ?? ''}`);
+async function runTrial() {
+  const network = new Network(memberIds.map((id) => new Machine(id, order.directory)));
+  await network.create();
+  const members = await Promise.all(network.machines.map(createMember));
+  process.on('exit', () => {
+    for (const { machine, server } of members) {
+      writeFileSync(`${order.logPrefix}-${machine.id}.log`, server.log());
     }
-  }
+  });
+  const names = new NameServer(network.machines);
+  if (situation.hasHostNames) await names.start(order.directory);
+  await start(members.filter(({ machine }) => machine.id !== situation.lateId));
+  await start(members);
+  const leader = await leaderOf(members);
+  const followers = members.filter((member) => member !== leader);
+  const scene = { members, leader, followers, network, names };
+  await situation.fill?.(scene);
+  const holders = system.hasSessions ? await openAllHolders(members) : [];
+  console.log();
+  await raisePriority();
+  // The fault must not have a fixed place between two ticks.
+  await delay(Math.random() * tickTimeMs);
+  await takeLocks(holders);
+  return measure(scene, holders);
 }
 
 /**
- * @param {number} id
- * @param {string} parent
- * @param {System} system
- * @param {Situation} situation
+ * @param {Machine} machine
  * @returns {Promise<Member>}
  */
-async function createMember(id, parent, system, situation) {
-  const { hasHostNames = false, listensOnAllAddresses = false } = situation;
-  const place = { machine: new Machine(id, parent), directory: join(parent, `${id}`) };
-  const { machine, directory } = place;
+async function createMember(machine) {
+  const directory = join(order.directory, `${machine.id}`);
+  const place = { machine, directory };
   mkdirSync(directory);
-  await machine.create();
   await situation.prepare?.(place, system);
   const server = await system.create({
-    id,
+    id: machine.id,
     directory,
     launcher: [...machine.launcher, ...(situation.wrapper?.(place) ?? [])],
-    hasHostNames,
-    listensOnAllAddresses,
+    situation,
   });
   return { ...place, server };
 }
 
-/**
- * @param {Member[]} members
- * @param {NameServer} names
- * @param {LockHolders | null} holders
- * @param {Situation} situation
- * @param {number} limitMs
- */
-async function measure(members, names, holders, situation, limitMs) {
-  const { lateId, faultyId, pauseMs, writeBytes = 100, watchMs = 0, outageMs = 1000 } = situation;
-  const data = Buffer.alloc(writeBytes, 'x');
-  await start(
-    members.filter(({ machine }) => machine.id !== lateId),
-    data,
+/** @param {Member[]} members */
+async function openAllHolders(members) {
+  const servers = connectStringOf(members);
+  const libraries = Object.entries(order.libraries)
+    .map(([name, command]) => ({ name, library: externalLibrary(command, servers) }))
+    .concat({ name: 'Meerkat', library: meerkatLibrary(servers) });
+  const groups = libraries.flatMap(({ name, library }) =>
+    sessionTimeoutsMs.map((timeoutMs) => openHolders(name, library, timeoutMs, members.length)),
   );
-  await start(members, data);
-  const leader = await leaderOf(members);
-  const followers = members.filter((member) => member !== leader);
+  return (await Promise.all(groups)).flat();
+}
+
+/**
+ * @param {Scene} scene
+ * @param {Holder[]} holders
+ * @returns {Promise<Trial>}
+ */
+async function measure(scene, holders) {
+  const { faultyId, pauseMs, writeIntervalMs = 100, outageMs = 1000 } = situation;
+  const { members, leader, followers } = scene;
   const healthy = followers.filter(({ machine }) => machine.id !== faultyId);
+  if (system.hasSessions) for (const member of healthy) contend(holders, connectStringOf([member]));
   const writers = healthy.map(
-    ({ server }) => new Writer(server.writeOf(data, timeoutMs), outageMs),
+    ({ server }) => new Writer(server.writeOf(data, writeMsMax), writeIntervalMs, outageMs),
   );
   const isSteady = () => writers.every((writer) => writer.steadyMs >= steadyMs);
-  const scene = { members, leader, followers, names };
-  await holders?.start();
   await until('writes succeed before the fault', isSteady);
+  if (holders.some(({ events }) => events.length > 1)) {
+    throw new Error('Cannot measure: a holder was disconnected before the fault');
+  }
   await situation.precede?.(scene);
-  // The fault must not have a fixed place between two heartbeats.
-  await delay(Math.random() * 500);
   if (leader.machine.id === faultyId || !(await leader.server.isLeader()) || !isSteady()) {
-    throw new Error(
-      'Cannot measure: the leader has changed before the fault. Is the machine busy?',
-    );
+    throw new Error('Cannot measure: the leader has changed before the fault');
   }
 
+  const epoch = await epochOf(members);
+  const stallMs = await watchStalls(order.directory);
   if (pauseMs !== undefined) await Promise.all(writers.map((writer) => writer.pause(pauseMs)));
   for (const writer of writers) writer.reset();
-  timeline += `${new Date().toISOString()} the fault begins, member ${leader.machine.id} leads\n`;
-  await situation.strike(scene);
-  const struckMs = performance.now();
-  for (;;) {
-    await delay(100);
-    const longestMs = Math.max(...writers.map((writer) => writer.longestMs));
-    const elapsedMs = performance.now() - struckMs;
-    // The second limit ends a trial in which outages keep returning.
-    if (longestMs >= limitMs || elapsedMs > 2 * limitMs) return null;
-    const isSettled = (holders?.isSettled ?? true) || elapsedMs >= limitMs;
-    if (elapsedMs >= Math.max(watchMs, steadyMs) && isSteady() && isSettled) return longestMs;
-  }
+  const beganMs = Date.now();
+  await Promise.all([situation.strike(scene), delay(watchMsMin)]);
+  const isOver = () => isSteady() && holders.every(isSettled);
+  while (!isOver() && Date.now() - beganMs < watchMsMax) await delay(200);
+  const longestMs = Math.round(Math.max(...writers.map((writer) => writer.longestMs)));
+  return {
+    beganAt: new Date(beganMs).toISOString(),
+    leaderId: leader.machine.id,
+    withoutWritesMs: isSteady() ? longestMs : null,
+    elections: Math.max(0, (await epochOf(members)) - epoch),
+    endMs: Date.now() - beganMs,
+    stallMs: stallMs(),
+    holders: holders.map(({ library, timeoutMs, memberId, events }) => ({
+      library,
+      timeoutMs,
+      role: roleOf(memberId, leader),
+      events: events.map(({ type, atMs }) => ({ type, atMs: atMs - beganMs })),
+    })),
+  };
+}
+
+/**
+ * Whether the holder is connected and has its session, or neither.
+ * @param {Holder} holder
+ */
+function isSettled(holder) {
+  return isConnected(holder) === (lossOf(holder) === undefined);
+}
+
+/**
+ * @param {number} memberId
+ * @param {Member} leader
+ * @returns {HolderRecord['role']}
+ */
+function roleOf(memberId, leader) {
+  if (memberId === leader.machine.id) return 'leader';
+  return memberId === situation.faultyId ? 'faulty follower' : 'follower';
+}
+
+/** @param {Member[]} members */
+async function epochOf(members) {
+  return Math.max(...(await Promise.all(members.map(({ server }) => server.epoch()))));
 }
 
 /**
  * Starts those of the members that do not run, and waits until each has taken a write.
  * @param {Member[]} members
- * @param {Buffer} data
  */
-async function start(members, data) {
+async function start(members) {
   const starting = members.filter(({ server }) => !server.isRunning());
   for (const { server } of starting) server.start();
   for (const { machine, server } of starting) {
@@ -160,6 +192,7 @@ async function start(members, data) {
       if (!server.isRunning()) {
         throw new Error(`Cannot measure: member ${machine.id} has ended\n${detail()}`);
       }
+      await delay(100);
       return write();
     };
     await until(`member ${machine.id} serves`, takesWrite, { deadlineMs: startMsMax, detail });

@@ -13,9 +13,6 @@ import { connectFrame, requestFrame } from '../frames.mjs';
  * @typedef {() => Promise<boolean>} Write
  */
 
-/** Attempts do not wait for earlier ones, so this is the resolution, whatever their timeout. */
-export const writeIntervalMs = 25;
-
 export class Writer {
   /** The time of the last acknowledgement. */
   #acknowledgedMs = Number.NEGATIVE_INFINITY;
@@ -28,14 +25,15 @@ export class Writer {
   /**
    * Writes until the process ends.
    * @param {Write} write
+   * @param {number} intervalMs attempts do not wait for earlier ones, so this is the resolution
    * @param {number} outageMs a longer time without an acknowledgement is an outage
    */
-  constructor(write, outageMs) {
+  constructor(write, intervalMs, outageMs) {
     this.#outageMs = outageMs;
     setInterval(() => {
       if (this.#isPaused) return;
       void write().then((isAcknowledged) => isAcknowledged && this.#onAcknowledged());
-    }, writeIntervalMs);
+    }, intervalMs);
   }
 
   /** The longest time without an acknowledgement since `reset`, including the present one. */
