@@ -52,6 +52,7 @@ export type PeerName =
   | 'nc'
   | 'image-programs'
   | 'network-namespaces'
+  | 'nft'
   | 'zsh'
   | 'fish'
   | 'util-linux'
@@ -147,6 +148,7 @@ const detectors: Record<PeerName, () => boolean> = {
       existsSync(`/usr/bin/${name}`),
     ),
   'network-namespaces': () => runs('unshare', ['--net', 'ip', 'link', 'add', 'type', 'veth']),
+  nft: () => existsSync('/usr/sbin/nft'),
   zsh: () => runs('zsh', ['--version']),
   fish: () => runs('fish', ['--version']),
   'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),
