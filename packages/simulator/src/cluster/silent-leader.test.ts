@@ -131,7 +131,7 @@ for (const [outcome, epoch] of [
     cluster.advance(3200);
     const answers = [writer, closer, other].flatMap((client) => client.take());
     assert.deepEqual(
-      answers.map((each) => each.kind === 'reply' && each.err),
+      answers.map((each) => each.kind === 'reply' && each.reply.err),
       [0, 0, 0],
     );
     assert.equal(writer.call(...exists('/lock')).err, ErrorCode.noNode);

@@ -7,17 +7,17 @@ export const membershipMutants: readonly Mutant[] = [
     fault: 'a reconfiguration is committed by a quorum of the old voters alone',
     detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
-    find: 'const both = asZxid(newestOf(acked, view));',
-    replace: 'const both = asZxid(newestOf(acked, new QuorumView(view.current)));',
+    find: 'const both = asZxid(agreedNumber(acked, view));',
+    replace: 'const both = asZxid(agreedNumber(acked, new QuorumView(view.current)));',
   },
   {
     name: 'reconfig-counts-new-quorum-only',
     fault: 'a reconfiguration is committed by a quorum of the new voters alone',
     detectedBy: { violation: 'committed transactions are durable on a quorum' },
     file: 'engine/replication/leader/commit-rule.js',
-    find: 'const both = asZxid(newestOf(acked, view));',
+    find: 'const both = asZxid(agreedNumber(acked, view));',
     replace:
-      'const both = asZxid(newestOf(acked, view.lastSeen === null ? view : new QuorumView(view.lastSeen)));',
+      'const both = asZxid(agreedNumber(acked, view.lastSeen === null ? view : new QuorumView(view.lastSeen)));',
   },
   {
     name: 'joint-quorum-left-out',

@@ -173,9 +173,9 @@ export const mutants: readonly Mutant[] = [
       script: 'ended-sessions.test.ts',
       test: 'a leader that is cut off tells no client that its session has expired',
     },
-    file: 'engine/replication/learner/learner.js',
-    find: 'return ensemble.syncLimitTicks',
-    replace: 'return 1000 * ensemble.syncLimitTicks',
+    file: 'engine/replication/liveness/deadlines.js',
+    find: 'limitMs - waitedMs',
+    replace: '1000 * limitMs - waitedMs',
   },
   {
     name: 'election-by-id',

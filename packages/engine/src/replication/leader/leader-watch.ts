@@ -83,12 +83,16 @@ export class LeaderWatch {
     const heardMs = this.#quorumMs(({ sid, contact }) =>
       isStoring ? Infinity : this.#leftMs.has(sid) ? contact.progressMs : contact.heardMs,
     );
-    this.#sinceMs = Math.max(this.#sinceMs, heardMs ?? 0);
+    // Progress counts only while its quorum is connected.
+    this.#workedMs = Math.max(
+      this.#sinceMs,
+      heardMs === null ? 0 : Math.max(this.#workedMs, heardMs),
+    );
     // A learner that stores the history reports only twice per tick.
     const isSyncing = !this.#leader.isDiscovering && heardMs !== null;
     const limitMs = isSyncing ? joinTimeout.longestMs : joinTimeout.limitMs();
     const code = this.#leader.hasProposedEpoch ? 'syncTimeout' : 'epochTimeout';
-    return { leftMs: limitMs - runningClock.ageMs(this.#sinceMs), reason: { code } };
+    return { leftMs: limitMs - runningClock.ageMs(this.#workedMs), reason: { code } };
   }
 
   #servingDeadline(): Deadline<LeaderEndReason> {

@@ -17,10 +17,10 @@ test('the fate of the connections belongs to the loss of the leader that has cau
   };
 
   follow(1);
-  follow(null, 'streamEnded');
+  follow(null, 'quorumLost');
   follow(2);
   events.onHoldEnded({ kept: 1200, closed: { connecting: 2 }, durationMs: 100 });
-  follow(null, 'streamEnded');
+  follow(null, 'quorumLost');
   events.onHoldEnded({ kept: 0, closed: { timeout: 7 }, durationMs: 0 });
   follow(3);
   // Without connections there is no report.
@@ -31,6 +31,10 @@ test('the fate of the connections belongs to the loss of the leader that has cau
   follow(null, 'steppedDown');
 
   const losses = last.list.filter(({ kind }) => kind === 'leaderLost').reverse();
+  assert.deepEqual(losses[0]?.reason, {
+    code: 'quorumLost',
+    text: 'this leader lost its quorum: too few followers are in sync',
+  });
   assert.deepEqual(
     losses.map((event) => eventText(event, { members: [] }, 'en')),
     [
@@ -52,7 +56,7 @@ test('a new leader is called elected only if the member has seen the election', 
     events.onRole(leader === 1 ? 'leading' : 'following', detail);
     return eventText(last.list[0] ?? assert.fail(), { members: [] }, 'en').replace(/.*, /, '');
   };
-  const lost = { code: 'streamEnded' };
+  const lost = { code: 'quorumLost' };
   const [joined, handover, election] = [
     'this server joined it in',
     'handover took',
