@@ -127,6 +127,8 @@ function ensembleOf(memberIndex: number, addresses: readonly string[]): Ensemble
     members: parseQuorumConfig(lines.join('\n')),
     // Messages take no time here: a member without a reply after two ticks has asked the wrong one.
     initLimitTicks: 2,
+    // Tests count on ZooKeeper's time in which a leader that is cut off keeps its followers.
+    leaderTimeoutMs: 0,
     // All votes arrive at once, so there is no better one to wait for.
     election: { ...defaultEnsembleConfig.election, finalizeWaitMs: 10 },
   };

@@ -19,7 +19,8 @@ export function settingsOf(scenario: Scenario): EnsembleSettings {
     snapshotSizeFactor: scenario.snapshotSizeFactor ?? -1,
     preAllocSizeKb: 0,
     containerCheckMs: 10_000,
-    // The lessons show ZooKeeper's elections, which close all connections.
+    // The lessons show ZooKeeper's elections, which wait for `syncLimit` and close all connections.
     electionHoldMs: 0,
+    rare: { ensemble: { leaderTimeoutMs: 0 } },
   };
 }

@@ -109,7 +109,7 @@ const ofLeases = {
   leaseHello: 105,
   /**
    * Asks for a report. Zxid: the start of the round, ms. Data: the leader's shortest session
-   * timeout (int), and whether the round is late (boolean).
+   * timeout (int), a boolean that is false, and `LeaseRound.leaderTimeoutMs` (int).
    */
   leaseRound: 106,
   /** Answers a round, with its zxid. Data: origin, time, id and timeout of each active session. */

@@ -28,7 +28,8 @@ export function describeVote(vote: Notification): Message {
   const { state, leader, peerEpoch, zxid, electionEpoch, claimText } = vote;
   const candidate = `${leader} (epoch ${peerEpoch}, zxid ${zxidText(zxid)})`;
   const choice = leader < 0 ? 'no member' : candidate;
-  const text = `VOTE for ${choice}, round ${electionEpoch}, ${peerStates[state]}`;
+  const suspicion = claimText?.includes('"suspectsLeader":true') ? ', suspects it' : '';
+  const text = `VOTE for ${choice}, round ${electionEpoch}, ${peerStates[state]}${suspicion}`;
   return { topic: 'votes', text, claim: claimText };
 }
 
