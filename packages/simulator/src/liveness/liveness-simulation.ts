@@ -41,8 +41,7 @@ export class LivenessSimulation extends EnsembleWorld {
   /** @param overrides settings that are not drawn */
   constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
     const random = new SeededRandom(seed);
-    // As the kernel repeats a SYN.
-    super({ ...drawSettings(random), ...overrides }, random, { redialMs: 1000, resetMs: 20 });
+    super({ ...drawSettings(random), ...overrides }, random, { backsOff: true, resetMs: 20 });
     this.#random = random;
     this.#slow = new SeededRandom(seed + slowSeed);
     this.#isSlow = this.#slow.percent(50);
