@@ -23,3 +23,17 @@ test("the shell closes its session after a reconfig that changes its own member'
     assert.equal(await leader.monitored('zk_global_sessions'), 0, `as ${role}`);
   }
 });
+
+test('the shell closes its session after it has removed the only member that it knows', async (t) => {
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    hasClientAddresses: true,
+    config: { reconfigEnabled: 'true', skipACL: 'yes' },
+  });
+  await ensemble.start();
+  const { id, connectString } = await ensemble.leader();
+  await runMeerkatOk(['shell', '-server', connectString, 'reconfig', '-remove', `${id}`]);
+  const leader = await ensemble.leader();
+  assert.notEqual(leader.id, id);
+  assert.equal(await leader.monitored('zk_global_sessions'), 0);
+});

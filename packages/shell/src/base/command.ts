@@ -29,6 +29,7 @@ export type ShellClient = Pick<
   | 'onState'
   | 'reconfig'
   | 'removeWatches'
+  | 'sessionTimeoutMs'
   | 'setAcl'
   | 'setData'
   | 'state'

@@ -10,8 +10,6 @@ export const shellLimits = {
   candidatesMax: 200,
   /** Time for a request behind Tab, during which keys have no effect. */
   completionTimeoutMs: 5000,
-  /** Time for the `sync` after a `reconfig`, and again for a new connection if that fails. */
-  reconnectionTimeoutMs: 5000,
   /** Sessions or locks that the admin server is asked for. */
   rowsMax: 1000,
   /** Deeper JSON is shown as it is, because its indentation would grow quadratically. */

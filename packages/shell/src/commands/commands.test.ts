@@ -241,6 +241,15 @@ test('setquota rejects invalid values and nested quotas', async () => {
   assert.equal(out, '[Warning]: the count quota you create is less than the existing count:7\n');
 });
 
+test('reconfig waits for a new connection when it has lost its answer', async (t) => {
+  const script = await ShellScript.start();
+  script.failNext('reconfig', ErrorCode.connectionLoss);
+  t.mock.method(script.client, 'sync', () => Promise.reject(new Error('no connection')));
+  const { mock } = t.mock.method(script.client, 'connected');
+  assert.match((await script.run('reconfig -remove 1')).err, /ConnectionLoss/);
+  assert.equal(mock.calls.at(-1)?.arguments[0]?.timeoutMs, script.client.sessionTimeoutMs);
+});
+
 test('reconfig refuses a file with a misspelt member, which it would remove', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'meerkat-reconfig-'));
   t.after(() => rmSync(directory, { recursive: true }));

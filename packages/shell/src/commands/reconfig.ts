@@ -9,7 +9,6 @@ import {
 import type { ParsedCommandLine } from '../base/command-line.ts';
 import { decodeText } from '../base/encodings.ts';
 import { formatStat } from '../base/java-text.ts';
-import { shellLimits } from '../base/limits.ts';
 import { parseProperties } from '../base/properties.ts';
 
 export const configCommand: ShellCommand = {
@@ -52,25 +51,28 @@ export const reconfigCommand: ShellCommand = {
     const joining = options.get('add')?.toLowerCase();
     const leaving = options.get('remove')?.toLowerCase();
     const newMembers = membersOf(parsed, platform);
-    const { data, stat } = await client.reconfig({
-      ...(joining === undefined ? {} : { joining }),
-      ...(leaving === undefined ? {} : { leaving }),
-      ...(newMembers === undefined ? {} : { newMembers }),
-      fromConfig: versionOf(parsed),
-    });
-    out(`Committed new configuration:\n${decodeText(data)}`);
-    if (options.has('s')) write(formatStat(stat));
-    await awaitReconnection(client, signal);
+    try {
+      const { data, stat } = await client.reconfig({
+        ...(joining === undefined ? {} : { joining }),
+        ...(leaving === undefined ? {} : { leaving }),
+        ...(newMembers === undefined ? {} : { newMembers }),
+        fromConfig: versionOf(parsed),
+      });
+      out(`Committed new configuration:\n${decodeText(data)}`);
+      if (options.has('s')) write(formatStat(stat));
+    } finally {
+      await awaitReconnection(client, signal);
+    }
   },
 };
 
 /**
- * Waits until a member serves the session after a reconfiguration, or the time is up. A member
- * whose role changes closes its connections. A session cannot be closed without one, so it would
- * expire, and the doctor would report that.
+ * Waits until a member serves the session after a reconfiguration, or the session is over. A member
+ * whose role changes closes its connections, sometimes before its answer. A session cannot be
+ * closed without one, so it would expire, and the doctor would report that.
  */
 export function awaitReconnection(client: ShellClient, signal?: AbortSignal): Promise<void> {
-  const options = { timeoutMs: shellLimits.reconnectionTimeoutMs, ...(signal && { signal }) };
+  const options = { timeoutMs: client.sessionTimeoutMs, ...(signal && { signal }) };
   // The client may not have noticed the loss yet, and only a request shows it.
   return client
     .sync('/', options)
