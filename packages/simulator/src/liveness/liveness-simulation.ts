@@ -22,7 +22,7 @@ import { drawLibrary, persistentClient } from './client-libraries.ts';
 import { LockHolder } from './lock-holder.ts';
 import { PermanentFaults } from './permanent-faults.ts';
 import { reconfigure } from './reconfigure.ts';
-import { Writer } from './writer.ts';
+import { requestsPerLargeWrite, Writer } from './writer.ts';
 
 export class LivenessSimulation extends EnsembleWorld {
   /** The longest time without an acknowledged write, as a share of the promised one. */
@@ -344,15 +344,17 @@ export class LivenessSimulation extends EnsembleWorld {
       this.longestShare = Math.max(this.longestShare, waitedMs / boundMs);
       const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
       demand(waitedMs <= boundMs, 'a healthy quorum takes writes in time', describe);
+      // A slow leader has the bound for each request.
+      const slowMs = slowLeadsMs > lastMs('large') ? requestsPerLargeWrite * boundMs : 0;
       demand(
-        nowMs - lastMs('large') <= largeBoundMs,
+        nowMs - lastMs('large') <= largeBoundMs + slowMs,
         'a healthy quorum takes large writes',
         describe,
       );
       if (this.leader?.isPaused !== false || this.leader.diskDelayMs === 0) unloggedMs = Infinity;
       else if (lastMs('any') > steadyMs() + 100) unloggedMs = Math.min(unloggedMs, lastMs('any'));
       demand(nowMs - unloggedMs <= boundMs, 'a leader whose disk hangs gives way', describe);
-      demand(nowMs - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
+      demand(steadyMs() - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
     }
   }
 

@@ -88,7 +88,7 @@ export class Writer {
 
   #write(): void {
     if (this.#client === null || this.#client.isClosed) return;
-    this.#pending = ++this.#writeCount % 4 === 0 ? 'large' : 'small';
+    this.#pending = ++this.#writeCount % writesPerLargeWrite === 0 ? 'large' : 'small';
     this.#create(this.#client, 'x'.repeat(this.#pending === 'large' ? 3 * packetBytesMax : 1));
   }
 
@@ -152,5 +152,8 @@ export class Writer {
   }
 }
 
+const writesPerLargeWrite = 4;
+/** A session, and a linearizable read before each write. */
+export const requestsPerLargeWrite: number = 1 + 2 * writesPerLargeWrite;
 const ephemeral = 1;
 const ephemeralSequential = 3;
