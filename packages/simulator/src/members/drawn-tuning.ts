@@ -29,6 +29,9 @@ export function drawTuning(random: SeededRandom, tickTimeMs: number): DrawnTunin
         notificationIntervalMinMs: 100 + random.below(200),
         notificationIntervalMaxMs: 1000 + random.below(59_000),
       },
+      leaderTimeoutMs: random.percent(20)
+        ? 0
+        : 200 + random.below(random.percent(50) ? tickTimeMs : 5 * tickTimeMs),
     },
   };
 }
