@@ -36,6 +36,10 @@ test('a healthy quorum takes writes in time beside permanent faults', async (t) 
   await assertPasses(t, { kind: 'liveness' }, seedRange('LIVENESS_SEEDS', 30));
 });
 
+test('a single fault does no needless harm', async (t) => {
+  await assertPasses(t, { kind: 'harm' }, seedRange('HARM_SEEDS', 320));
+});
+
 test('backups keep their guarantees under faults', async (t) => {
   await assertPasses(t, { kind: 'backup' }, seedRange('BACKUP_SEEDS', 20));
 });
