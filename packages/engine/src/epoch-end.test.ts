@@ -40,7 +40,7 @@ test('writes beyond the last zxid of an epoch stay pending, and are not logged o
   const lastZxid = makeZxid(3, defaultEnsembleConfig.epochTransactionsMax - 1);
   const { logged, pendingCount } = prepareWrites(lastZxid, 70_000, {
     onPrepared: (_bytes, _start, _end, zxid) => proposed.push(zxid) > 0,
-    beforeLongStep: () => {},
+    beforeStep: () => {},
     requestRound: () => 0,
     confirmQuorum() {},
     logMove() {},

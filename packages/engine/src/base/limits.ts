@@ -547,8 +547,8 @@ export const rememberedPausesMax = 64;
 /** The precision with which a leader remembers when it has sent a packet, ms. */
 export const timelineStepMs = 50;
 
-/** Number of ephemeral znodes from which a leader announces the end of a session as long work. */
-export const longStepZnodesMin = 10_000;
+/** A leader tells its learners before it works on such a multi, or on the end of such a session. */
+export const longStepLimits = { multiBytesMin: 262_144, ephemeralsMin: 10_000 } as const;
 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;

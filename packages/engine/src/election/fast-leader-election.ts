@@ -420,7 +420,7 @@ export class FastLeaderElection implements TimerListener {
   #areAllHeard(tracker: QuorumTracker): boolean {
     return this.#view.voters.every((sid) => {
       if (tracker.acks.has(sid) || this.#ignored.has(sid)) return true;
-      return sid !== this.#myId && this.#outputs.isUnreachable(sid);
+      return sid === this.#candidateState.silentLeader || this.#outputs.isUnreachable(sid);
     });
   }
 

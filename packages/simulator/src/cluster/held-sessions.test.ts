@@ -96,3 +96,13 @@ test('a hold ends with the lease, although voters that were looking seem to be a
   cluster.advance(cutMs + 13_340 - cluster.clock.monotonicMs());
   assert.ok(client.isClosed);
 });
+
+test('a hold counts the first timeout of a session that has reconnected with a longer one', () => {
+  const cluster = running({ voters: 5, electionHoldMs: 10_000 });
+  const member = cluster.member(1);
+  const { session } = cluster.open(cluster.member(2), { timeOut: 4000 });
+  const client = cluster.open(member, { timeOut: 30_000, session });
+  for (const { host } of cluster.followers) cluster.fabric.setBlocked(host, member.host, true);
+  cluster.crash([cluster.leader], 'kill');
+  assert.ok(cluster.until(() => client.isClosed) <= 2700);
+});

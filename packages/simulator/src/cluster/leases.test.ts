@@ -298,6 +298,16 @@ test('a leader on a slow link stays if no quorum exists without it', () => {
   assert.deepEqual(cluster.roles, []);
 });
 
+test('a leader does not give way to a slow follower and one that has just died', () => {
+  const cluster = started();
+  const writer = cluster.open(cluster.leader, { timeOut: 40_000 });
+  cluster.fabric.throttle(['host3'], ['host1'], 12);
+  cluster.crash([cluster.member(2)]);
+  writer.send(...setData('/data', new Uint8Array(200_000)));
+  assert.ok(cluster.until(() => writer.received.length === 2) > 12_000);
+  assert.deepEqual(cluster.roles, []);
+});
+
 test('a leader that commits at a high rate stays, however long the queue is', () => {
   const cluster = started();
   const { leader } = cluster;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import { electionPort, quorumPort } from '../members/ensemble-member.ts';
-import { create, ephemeral, exists } from '../model/operations.ts';
+import { create, ephemeral, exists, multi } from '../model/operations.ts';
 
 /** Member 3 leads, or member 5 of five. */
 function started(options: ScriptedClusterOptions = {}): ScriptedCluster {
@@ -77,18 +77,26 @@ test('followers that miss their leader in turns keep it', () => {
   assert.deepEqual(cluster.roles, []);
 });
 
-for (const downMs of [1500, 3000, 4500]) {
-  test(`after an outage of ${downMs} ms, followers wait as long again for their leader's packets`, () => {
-    const cluster = started();
+for (const [downMs, isOneAway] of [
+  [1500, false],
+  [4500, false],
+  [3000, true],
+] as const) {
+  test(`after an outage of ${downMs} ms${isOneAway ? ' beside a voter without a leader' : ''}, followers wait as long again for their leader's packets`, () => {
+    const cluster = started({ voters: 5 });
+    cluster.fabric.setBlocked('host5', 'host1', isOneAway);
+    cluster.advanceTicks(6);
     for (const member of cluster.members) cluster.isolate(member);
     cluster.advance(downMs);
     forget(cluster, quorumPort);
     cluster.fabric.heal();
+    cluster.fabric.setBlocked('host5', 'host1', isOneAway);
+    cluster.roles.length = 0;
     cluster.advance(downMs + 200);
     cluster.fabric.obstacles = null;
     cluster.fabric.heal();
     cluster.advanceTicks(6);
-    assert.deepEqual(cluster.roles, []);
+    assert.deepEqual(cluster.roles, isOneAway ? ['1 following'] : []);
   });
 }
 
@@ -103,6 +111,12 @@ for (const [name, ids, pauseMs, options] of [
   ],
   ['of a leader whose voter runs ZooKeeper', [5], 8000, { voters: 5, javaIds: [1] }],
   ['of a leader whose observer runs ZooKeeper', [3], 8000, { observers: 1, javaIds: [4] }],
+  [
+    'of a leader whose follower serves an observer of ZooKeeper',
+    [3],
+    8000,
+    { observers: 1, observerMasters: true, javaIds: [4] },
+  ],
 ] as const) {
   test(`a pause ${name} causes no election`, () => {
     const cluster = started(options);
@@ -160,6 +174,17 @@ test('a leader that ends a large session is not taken for silent, but is afterwa
   assert.deepEqual(cluster.roles, []);
   cluster.isolate(leader);
   assert.ok(cluster.until(isReplaced(cluster)) < 3000);
+});
+
+test('neither is one that prepares a large multi', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  const proposed = () => leader.replica?.member?.proposalSizes.max ?? 0;
+  cluster.open(leader).send(...multi([create('/large', { data: new Uint8Array(300_000) })]));
+  cluster.until(() => proposed() > 300_000);
+  leader.pause(3000);
+  cluster.advanceTicks(3);
+  assert.deepEqual(cluster.roles, []);
 });
 
 test('a handover needs no election beside a voter that the leader does not reach', () => {

@@ -77,8 +77,8 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'a leader drops a follower that has acknowledged everything, as if it answered nothing',
     detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/replication/liveness/deadlines.js',
-    find: 'learnerMs - learner.stalledMs',
-    replace: 'Infinity',
+    find: '- learner.waitedMs',
+    replace: '- learner.silentMs',
   },
   {
     name: 'committed-counts-as-outstanding',

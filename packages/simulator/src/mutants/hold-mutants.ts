@@ -56,7 +56,7 @@ export const holdMutants: readonly Mutant[] = [
       test: 'neither does an observer behind a follower that is cut off',
     },
     file: 'engine/replication/state/election-hold.js',
-    find: 'lease.serveUntilMs(sessionTimeoutMs)',
-    replace: 'this.#sinceMs + sessionTimeoutMs / 3',
+    find: 'lease.serveUntilMs(connection)',
+    replace: 'this.#sinceMs + connection.sessionTimeoutMs / 3',
   },
 ];

@@ -120,18 +120,18 @@ export const slowMutants: readonly Mutant[] = [
       test: 'a leader that ends a large session is not taken for silent, but is afterwards',
     },
     file: 'engine/replication/leader/leader-broadcast.js',
-    find: 'isLong &&',
-    replace: 'false &&',
+    find: 'isLarge ||',
+    replace: '',
   },
   {
     name: 'older-learner-left-behind',
     fault: 'followers leave early while a learner of ZooKeeper keeps its clients',
     detectedBy: {
       script: 'silent-leader.test.ts',
-      test: 'a pause of a leader whose observer runs ZooKeeper causes no election',
+      test: 'a pause of a leader whose follower serves an observer of ZooKeeper causes no election',
     },
     file: 'engine/replication/leader/lease-grants.js',
-    find: 'areAllAble &&',
+    find: '!isMixed &&',
     replace: '',
   },
   {

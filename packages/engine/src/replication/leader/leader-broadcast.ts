@@ -24,10 +24,8 @@ import {
   type ReconfigRequest,
   type Zxid,
 } from '@meerkat/protocol';
-import { longStepZnodesMin } from '../../base/limits.ts';
 import {
   counterMax,
-  mayTakeLong,
   type ProposalListener,
   WritePipeline,
 } from '../../requests/writes/write-pipeline.ts';
@@ -181,14 +179,11 @@ export class LeaderBroadcast implements ProposalListener {
   }
 
   /** Tells the learners that the coming silence is work, if it is long or a round is overdue. */
-  beforeLongStep(type: number, sessionHi: number, sessionLo: number): void {
-    const { state, clock, timeouts } = this.#context;
-    const { round } = this.#master.leases;
-    const count = type === OpCode.multi ? 0 : state.tree.ephemerals.countOf(sessionHi, sessionLo);
-    const isLong =
-      count >= longStepZnodesMin || clock.monotonicMs() - round.roundMs > timeouts.roundMs;
-    if (isLong && round.leaderTimeoutMs > 0)
-      this.#master.leases.beginRound({ ...round, leaderTimeoutMs: 0 });
+  beforeStep(isLarge: boolean): void {
+    const [{ clock, timeouts }, { leases }] = [this.#context, this.#master];
+    const roundAgeMs = clock.monotonicMs() - leases.round.roundMs;
+    if (leases.round.leaderTimeoutMs === 0 || !(isLarge || roundAgeMs > timeouts.roundMs)) return;
+    leases.beginRound({ ...leases.round, leaderTimeoutMs: 0 });
   }
 
   /** See `ProposalListener`. */
@@ -296,12 +291,10 @@ export class LeaderBroadcast implements ProposalListener {
     }
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
-    const type = typeIn(block, start);
-    const sessionHi = int32At(block, start);
-    const sessionLo = int32At(block, start + 4);
-    if (mayTakeLong(type)) this.beforeLongStep(type, sessionHi, sessionLo);
     this.#pipeline.commitOne(block, start, end);
-    if (type === OpCode.closeSession) this.#requests?.onSessionEnded(sessionHi, sessionLo);
+    if (typeIn(block, start) === OpCode.closeSession) {
+      this.#requests?.onSessionEnded(int32At(block, start), int32At(block, start + 4));
+    }
     if (zxid === this.#membership.zxid) this.#membership.finish();
     this.#requests?.onCommitted(zxid);
   }

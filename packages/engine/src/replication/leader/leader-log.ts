@@ -58,7 +58,7 @@ export class LeaderLog {
     const { recent, state } = this.#context;
     if (this.#unloggedCount === 0) return;
     for (; this.#unloggedCount > 0; this.#unloggedCount--) recent.removeNewest();
-    // A closeSession that stays is applied before the next role.
+    // A forgotten closeSession closes nothing. One in the log removes its session anyway.
     for (const session of state.sessions.all()) session.closing = false;
   }
 }

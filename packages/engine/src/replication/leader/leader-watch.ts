@@ -69,8 +69,8 @@ export class LeaderWatch {
   /** Whether the followers are a quorum without this leader. */
   get #isReplaceable(): boolean {
     const { runningClock, timeouts, trust } = this.#context;
-    // A slow leader delays the voters that join it, and drops others.
-    const left = [...this.#leftMs].filter(([, ms]) => runningClock.ageMs(ms) < timeouts.learnerMs);
+    // A voter that has just left may only have timed out, because this leader is slow.
+    const left = [...this.#leftMs].filter(([, ms]) => runningClock.ageMs(ms) < timeouts.returnMs);
     const connected = this.#master.learners.map(({ sid }) => sid);
     return trust.canDoWithoutSelf([...connected, ...left.map(([sid]) => sid)]);
   }

@@ -71,9 +71,13 @@ export class LeaseGrants implements TimerListener {
 
   /** A learner that waits for `syncLimit` would keep clients that the next leader expires. */
   get #mayBeLeftEarly(): boolean {
+    const { voters, view } = this.#context;
     const learners = this.#master.learners.filter(({ isForwarding }) => isForwarding);
-    const areAllAble = learners.every(({ addition }) => addition?.capabilities.leavesEarly);
-    return areAllAble && !this.#context.voters.isMixed;
+    // Only its votes show an observer that follows through a follower.
+    const isMixed = [...voters.all].some(
+      ([sid, { runs }]) => view.member(sid) && runs === 'zookeeper',
+    );
+    return !isMixed && learners.every(({ addition }) => addition?.capabilities.leavesEarly);
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {

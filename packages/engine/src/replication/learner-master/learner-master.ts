@@ -271,8 +271,8 @@ export class LearnerMaster implements PeerStreamEvents {
       if (this.#isExcused(learner)) contact.onProgress();
       const hasHistory = stage >= LearnerStage.synced;
       const silentMs = runningClock.ageMs(contact.heardMs);
-      const stalledMs = learner.isFollowing ? runningClock.ageMs(contact.workedMs) : 0;
-      const { leftMs, reason } = learnerDeadline({ hasHistory, silentMs, stalledMs }, timeouts);
+      const waitedMs = runningClock.ageMs(contact.workedMs);
+      const { leftMs, reason } = learnerDeadline({ hasHistory, silentMs, waitedMs }, timeouts);
       if (leftMs <= 0) this.disconnect(learner, overdueTexts[reason]);
     }
   }

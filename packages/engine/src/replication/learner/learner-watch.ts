@@ -11,7 +11,7 @@ import { dialTimedOut } from '../../base/ports.ts';
 import type { LearnerEndReason } from '../../base/role-end-reason.ts';
 import { PeerState } from '../../election/index.ts';
 import { earliest, leaderDeadline } from '../liveness/deadlines.ts';
-import { suspicionShare } from '../liveness/timeouts.ts';
+import { roundShare, suspicionShare } from '../liveness/timeouts.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
 
@@ -36,8 +36,8 @@ export class LearnerWatch {
   #heardMs: number;
   /** The leader's last round, and the timeout in it. */
   #round = { heardMs: 0, timeoutMs: 0 };
-  /** The start of the silence of which the voters were told; see `LeaderHealth` for the rest. */
-  #suspicion: { readonly sinceMs: number; agreedMs: number } | null = null;
+  /** The silence that the voters were told of, and those who have reported it too. */
+  #suspicion: { sinceMs: number; sharers: Set<number>; agreedMs: number } | null = null;
   #leaseFailure: LearnerEndReason | null = null;
 
   constructor(context: MemberContext, leader: number, learner: WatchingLearner) {
@@ -103,27 +103,35 @@ export class LearnerWatch {
   #updateSuspicion(): void {
     const { view, voters, trust, ensemble } = this.#context;
     const isSuspect = this.#round.timeoutMs > 0 && this.suspectsLeader;
-    const sinceMs = Math.max(this.#heardMs, this.#round.heardMs);
+    const sinceMs = this.#silentSinceMs;
     if (this.#suspicion?.sinceMs !== (isSuspect ? sinceMs : undefined)) {
-      this.#suspicion = isSuspect ? { sinceMs, agreedMs: Infinity } : null;
+      this.#suspicion = isSuspect ? { sinceMs, sharers: new Set(), agreedMs: Infinity } : null;
       this.#context.member.onSuspicion();
     }
     if (this.#suspicion === null) return;
-    const [suspecting, gone]: [number[], number[]] = [[ensemble.myId], []];
+    const [{ sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
+    let agreedMs = Math.min(this.#suspicion.agreedMs, this.#silentMs);
     for (const sid of view.voters) {
       const { vote } = voters.get(sid);
       if (vote === null || vote.heardMs <= sinceMs) continue;
-      if (vote.state === PeerState.looking || vote.leader !== this.leader) gone.push(sid);
-      else if (parseClaimFields(vote.claimText).suspectsLeader === true) suspecting.push(sid);
+      const hasLeft = vote.state === PeerState.looking || vote.leader !== this.leader;
+      if (!hasLeft && parseClaimFields(vote.claimText).suspectsLeader !== true) continue;
+      agreeing.push(sid);
+      if (!hasLeft) sharers.add(sid);
+      // It has left because of this silence, and must not wait for the others.
+      else if (sharers.has(sid)) agreedMs = 0;
     }
-    // Once a voter of the quorum has left, the others do not keep it waiting.
-    const agreedMs = gone.length > 0 ? 0 : Math.min(this.#suspicion.agreedMs, this.#silentMs);
-    const canElect = trust.admit([...suspecting, ...gone]) === 'continues';
+    const canElect = trust.admit(agreeing) === 'continues';
     this.#suspicion.agreedMs = canElect ? agreedMs : Infinity;
   }
 
+  /** Counts from the last round, as the lease does, unless bytes come after the next one was due. */
+  get #silentSinceMs(): number {
+    return Math.max(this.#round.heardMs, this.#heardMs - roundShare * this.#round.timeoutMs);
+  }
+
   get #silentMs(): number {
-    return this.#context.runningClock.ageMs(Math.max(this.#heardMs, this.#round.heardMs));
+    return this.#context.runningClock.ageMs(this.#silentSinceMs);
   }
 
   get #limitMs(): number {

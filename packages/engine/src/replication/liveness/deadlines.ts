@@ -1,6 +1,6 @@
 /**
- * The rules that decide who is slow or gone. Each is a pure function of ages, which `RunningClock`
- * measures, and of `Timeouts`. `docs/internals/elections.md` lists what each one guarantees.
+ * The deadlines of members that serve, as pure functions of `Timeouts` and of the ages that
+ * `RunningClock` measures. `docs/internals/elections.md` lists what each one guarantees.
  */
 import type { LeaderEndReason, LearnerEndReason, StuckDisk } from '../../base/role-end-reason.ts';
 import { suspicionShare, type Timeouts } from './timeouts.ts';
@@ -17,13 +17,11 @@ export function earliest<Reason>(...deadlines: readonly Deadline<Reason>[]): Dea
 
 /** When a master drops a learner (`LearnerHandler.SyncLimitCheck`). */
 export function learnerDeadline(
-  learner: { hasHistory: boolean; silentMs: number; stalledMs: number },
+  learner: { hasHistory: boolean; waitedMs: number; silentMs: number },
   { initLimitMs, learnerMs }: Timeouts,
 ): Deadline<'silent' | 'stalled'> {
-  return earliest<'silent' | 'stalled'>(
-    { leftMs: (learner.hasHistory ? learnerMs : initLimitMs) - learner.silentMs, reason: 'silent' },
-    { leftMs: learnerMs - learner.stalledMs, reason: 'stalled' },
-  );
+  const leftMs = (learner.hasHistory ? learnerMs : initLimitMs) - learner.waitedMs;
+  return { leftMs, reason: learner.silentMs < learner.waitedMs / 2 ? 'stalled' : 'silent' };
 }
 
 /** The quorum of a leader that serves. */
@@ -57,7 +55,7 @@ export interface LeaderHealth {
   readonly waitedMs: number;
   /** A stream that has not opened yet, or has ended; null while all work. */
   readonly failure: LearnerEndReason | null;
-  /** The age of its last bytes on any stream. */
+  /** For how long both streams have been silent. */
   readonly silentMs: number;
   /** What `silentMs` was when a quorum had agreed on that silence; `Infinity` while none has. */
   readonly agreedMs: number;

@@ -70,8 +70,8 @@ export class JoinTimeout {
       voters.voteSince(silentLeader, voteCount) === null;
     const suspects = faultyVotersMax(view) - Number(isOneSilent);
     const leftMs = (longestMs - spentMs) / (isDialling ? 2 : 1);
-    // A voter to which the lost leader was not silent has one more suspect, and gives up first. The
-    // other learners must not wait longer, or they miss its next election.
+    // A voter that has heard the lost leader to the end counts one more faulty candidate, so its
+    // share is shorter. Once it gives up, the others use that share, or they miss its next election.
     const hasOneLeft = this.#givenUp.size > 0 && !this.#isLeading;
     const shares = Math.min(2, hasOneLeft ? faultyVotersMax(view) : suspects);
     const shareMs = Math.max(leftMs / suspects, limits.joinSilenceMs / shares);
@@ -159,8 +159,8 @@ export class JoinTimeout {
   onLeaderLost(unheardMs: number): void {
     const { timeouts, voters } = this.#member;
     assert(this.#attempt.leader !== -1, 'a lost leader was elected');
-    // A leader that works is heard twice per tick.
-    const wasSilent = unheardMs >= Math.min(timeouts.tickMs, timeouts.leaderMs || Infinity);
+    // A leader that works is heard with each PING.
+    const wasSilent = unheardMs > timeouts.pingMs + timeouts.roundMs;
     this.#outage = newOutage({
       hasServed: true,
       spentMs: wasSilent ? unheardMs : 0,

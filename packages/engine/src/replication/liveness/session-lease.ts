@@ -4,7 +4,7 @@
  * clients within a session timeout from then. It closes a connection two thirds of the timeout
  * after the start, which leaves the client a third to move.
  *
- * The leader begins a *round* four times in the shortest session timeout. Each learner answers with
+ * The leader begins a *round* at least four times in the shortest session timeout. Each learner answers with
  * a report of its active sessions, and the leader grants it a lease. Three rules make that safe:
  *
  * 1. **This leader waits.** It expires a session only if its member has reported it silent for half
@@ -29,7 +29,7 @@ export class SessionLease implements TimerListener {
   leaderShortestMs = 0;
   readonly #context: MemberServices;
   #startMs = Number.POSITIVE_INFINITY;
-  /** The last PING, less the time by which it has called this learner's reports overdue. */
+  /** When the leader has last heard this member, as far as its PINGs tell. */
   pingedMs = 0;
   #timer = 0;
 
@@ -47,11 +47,10 @@ export class SessionLease implements TimerListener {
     return this.#context.clock.monotonicMs() - Math.min(this.#startMs, this.pingedMs);
   }
 
-  /** Returns until when a connection with this session timeout may stay open without a leader. */
-  serveUntilMs(timeoutMs: number): number {
-    if (this.#startMs === Number.POSITIVE_INFINITY)
-      return this.pingedMs + unleasedShare * timeoutMs;
-    return this.#startMs + leasedShare * timeoutMs;
+  /** Returns until when a connection may stay open without a leader. */
+  serveUntilMs(connection: ClientConnection): number {
+    if (this.#startMs === Infinity) return this.pingedMs + unleasedShare * timeoutOf(connection);
+    return this.#startMs + leasedShare * timeoutOf(connection);
   }
 
   /** Continues from the start of the last lease, which is all that held connections have. */
@@ -85,10 +84,8 @@ export class SessionLease implements TimerListener {
     let closed = 0;
     for (const connection of Array.from(intake.connections.all())) {
       if (!dependsOnLeader(connection)) continue;
-      const { openedMs, sessionTimeoutMs, session } = connection;
-      const timeoutMs = Math.min(sessionTimeoutMs, session?.timeoutMs ?? sessionTimeoutMs);
-      const servedMs = Math.max(leasedShare * timeoutMs, shortestMs);
-      const leftMs = Math.max(this.#startMs, openedMs) + servedMs - nowMs;
+      const servedMs = Math.max(leasedShare * timeoutOf(connection), shortestMs);
+      const leftMs = Math.max(this.#startMs, connection.openedMs) + servedMs - nowMs;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else {
         closed++;
@@ -110,6 +107,11 @@ export class SessionLease implements TimerListener {
 /** Whether a connection has a session that only the leader can end, or asks for one. */
 export function dependsOnLeader({ phase, session }: ClientConnection): boolean {
   return phase !== ConnectionPhase.handshake && session?.isLocal !== true;
+}
+
+/** After a reconnect with a longer timeout, a new leader still counts the first one. */
+function timeoutOf({ sessionTimeoutMs, session }: ClientConnection): number {
+  return Math.min(sessionTimeoutMs, session?.timeoutMs ?? sessionTimeoutMs);
 }
 
 function expiredText(ageMs: number, closed: number): string {

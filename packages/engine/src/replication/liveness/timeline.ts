@@ -22,12 +22,12 @@ export class Timeline {
 
   /** Returns when the number has exceeded `value`, up to a step early; `Infinity` if it has not. */
   passedMs(value: number): number {
-    let passedMs = Number.POSITIVE_INFINITY;
-    for (let at = this.#steps.length - 1; at >= 0; at--) {
-      const step = this.#steps[at];
-      if (step === undefined || step.value <= value) break;
-      passedMs = step.startMs;
+    let low = 0;
+    for (let high = this.#steps.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if ((this.#steps[middle]?.value ?? 0) > value) high = middle;
+      else low = middle + 1;
     }
-    return passedMs;
+    return this.#steps[low]?.startMs ?? Number.POSITIVE_INFINITY;
   }
 }

@@ -15,6 +15,7 @@
  *  reportedSession    4,000  minSessionTimeout, at most     a leader hears of a session four times
  *                            four pings                     in its timeout
  *  leasedSession      4,000  the same, at least 200         there are at most 20 rounds a second
+ *  return             5,000  half of syncLimit              no leader gives way to a dead voter
  *  slowAttempt        9,000  nine tenths of syncLimit       all members count an attempt that the
  *                                                           timeout of one has ended
  *  syncLimit         10,000  syncLimit ticks                it is ZooKeeper's
@@ -30,7 +31,7 @@ import type { EnsembleLimits } from '../../base/limits.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 
 type SessionTime = 'round' | 'reportedSession' | 'leasedSession' | 'readOnly';
-type PeerTime = 'ping' | 'leader' | 'learner' | 'slowAttempt';
+type PeerTime = 'ping' | 'leader' | 'learner' | 'return' | 'slowAttempt';
 type KeyTime = 'tick' | 'syncLimit' | 'initLimit' | 'connectLimit';
 export type Timeouts = Readonly<Record<`${SessionTime | PeerTime | KeyTime}Ms`, number>>;
 
@@ -45,7 +46,9 @@ export function timeoutsOf(
   const leasedSessionMs = Math.max(reportedSessionMs, limits.leaseTimeoutMsMin);
   const wantedMs = Math.max(ensemble.leaderTimeoutMs || Infinity, limits.leaseTimeoutMsMin);
   const leaderMs = wantedMs < syncLimitMs ? wantedMs : 0;
-  const roundMs = Math.ceil(Math.min(pingMs, leasedSessionMs / 4, (leaderMs || Infinity) / 4));
+  const roundMs = Math.ceil(
+    Math.min(pingMs, leasedSessionMs / 4, roundShare * leaderMs || Infinity),
+  );
   assert(leaderMs === 0 || roundMs < suspicionShare * leaderMs, 'a round prevents a suspicion');
   assert(2 * roundMs < leasedShare * leasedSessionMs, 'a lease outlasts two rounds', roundMs);
   return {
@@ -57,6 +60,7 @@ export function timeoutsOf(
     reportedSessionMs,
     leasedSessionMs,
     syncLimitMs,
+    returnMs: syncLimitMs / 2,
     learnerMs: syncLimitMs + pingMs,
     slowAttemptMs: 0.9 * syncLimitMs,
     initLimitMs: ensemble.initLimitTicks * tickMs,
@@ -64,8 +68,9 @@ export function timeoutsOf(
   };
 }
 
-/** The part of `leaderMs` after which a learner tells the voters that its leader is silent. */
-export const suspicionShare: number = 3 / 8;
+/** The parts of `leaderMs` after which a round is due, and a learner suspects its leader. */
+export const roundShare = 0.25;
+export const suspicionShare: number = 1.5 * roundShare;
 /** The part of a session timeout for which a lease lets a member serve. The rest is for a move. */
 export const leasedShare: number = 2 / 3;
 /** The part for a hold without a lease. The client may have been silent for another third. */

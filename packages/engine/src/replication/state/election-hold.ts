@@ -177,9 +177,9 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   }
 
   /** Returns whether a connection may wait longer, and sets the timer for it (rule 6). */
-  #keep({ sessionTimeoutMs }: ClientConnection): boolean {
+  #keep(connection: ClientConnection): boolean {
     const { clock, lease } = this.#context;
-    const untilMs = Math.min(this.#sinceMs + this.limitMs, lease.serveUntilMs(sessionTimeoutMs));
+    const untilMs = Math.min(this.#sinceMs + this.limitMs, lease.serveUntilMs(connection));
     const leftMs = Math.ceil(untilMs - clock.monotonicMs());
     if (leftMs > 0 && untilMs < this.#dueMs) {
       clock.cancelTimer(this.#timer);

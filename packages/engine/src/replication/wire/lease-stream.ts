@@ -70,7 +70,7 @@ export class LeaseStream implements PacketReceiver {
   sendRound({ roundMs, shortestTimeoutMs, leaderTimeoutMs }: LeaseRound): void {
     this.#send(PacketType.leaseRound, roundMs, (writer) => {
       writer.writeInt(shortestTimeoutMs);
-      // 0.5.0 ignores a round with this flag as a sign of life.
+      // 0.5.0 reads here whether the round is late.
       writer.writeBoolean(false);
       writer.writeInt(leaderTimeoutMs);
     });

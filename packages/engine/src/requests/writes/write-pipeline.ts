@@ -14,7 +14,7 @@ import {
 } from '@meerkat/protocol';
 import { Budget } from '../../base/budget.ts';
 import { defaultEnsembleConfig } from '../../base/ensemble-config.ts';
-import { reconfigBytesBeforePermissionMax } from '../../base/limits.ts';
+import { longStepLimits, reconfigBytesBeforePermissionMax } from '../../base/limits.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplySink } from '../../connections/reply-sink.ts';
 import { EndedSessions } from '../../sessions/ended-sessions.ts';
@@ -58,8 +58,8 @@ export interface ProposalListener {
    * @returns false if the listener logs it itself
    */
   onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean;
-  /** A multi or a closeSession is about to be prepared or applied, which can take long. */
-  beforeLongStep(type: number, sessionHi: number, sessionLo: number): void;
+  /** A multi or a closeSession is about to be prepared or applied. A large one takes long. */
+  beforeStep(isLarge: boolean): void;
   /**
    * Requests a round of the quorum (`QuorumRounds`).
    * @returns its number
@@ -186,8 +186,9 @@ export class WritePipeline implements WriteRoute {
     context.writer = writer;
     const { limits } = this.#state;
     const type = proposedType(request.type);
-    if (mayTakeLong(type))
-      this.#proposals?.beforeLongStep(type, request.sessionHi, request.sessionLo);
+    const ending: SessionId | null =
+      type === OpCode.closeSession ? [request.sessionHi, request.sessionLo] : null;
+    this.#announceStep(type, reader.remaining, ending);
     this.#transactionBytesMax = causedBytesMax(limits, type, reader.remaining);
     context.lengthMax = writer.length + this.#transactionBytesMax - digestBytes;
     context.readableLengthMax = writer.length + transactionBytesMax(limits) - digestBytes;
@@ -223,6 +224,15 @@ export class WritePipeline implements WriteRoute {
     const sequence = this.#enqueue(request);
     if (context.unnamedPaths.length > 0) this.#closeRemainingPaths(request, wallMs);
     return sequence;
+  }
+
+  /** @param ending the session of a closeSession */
+  #announceStep(type: number, sizeBytes: number, ending: SessionId | null): void {
+    if (type === OpCode.multi)
+      this.#proposals?.beforeStep(sizeBytes >= longStepLimits.multiBytesMin);
+    if (ending === null) return;
+    const count = this.#state.tree.ephemerals.countOf(...ending);
+    this.#proposals?.beforeStep(count >= longStepLimits.ephemeralsMin);
   }
 
   #endRecord(start: number, zxid: Zxid): void {
@@ -285,6 +295,7 @@ export class WritePipeline implements WriteRoute {
     const ending = type === OpCode.closeSession ? sessionIn(bytes, start) : null;
     if (ending !== null) reportSessionEnd(this.#state.sessions, bytes, start);
     if (ending !== null) this.#onSessionEnding(ending, connection === null);
+    this.#announceStep(proposedType(type as OpCode), end - start, ending);
     const answer = connection !== null && connection.session !== null ? this.#body.clear() : null;
     const error = this.#applier.apply(bytes, start, end, answer, pending.known);
     this.#state.outstanding.onApplied(this.#state.lastProcessedZxid);
@@ -471,10 +482,6 @@ export class WritePipeline implements WriteRoute {
     }
     return sequence;
   }
-}
-
-export function mayTakeLong(type: number): boolean {
-  return type === OpCode.multi || type === OpCode.closeSession;
 }
 
 /** The last counter that a leader uses in an epoch, as in `Leader.propose`. */
