@@ -337,6 +337,19 @@ function throttle({ clock }: ScriptedCluster, member: EnsembleMember, pauseMs: n
   pause();
 }
 
+for (const [timeoutMs, epoch] of [
+  [4000, 2],
+  [30_000, 1],
+] as const) {
+  test(`a leader that runs once a second is replaced only if a session needs that: ${timeoutMs} ms`, () => {
+    const cluster = started({ electionHoldMs: 2000 });
+    const holder = new Holder(cluster, cluster.member(1), timeoutMs);
+    throttle(cluster, cluster.leader, 1100);
+    holder.run(30_000);
+    assert.deepEqual([cluster.member(1).epoch, holder.client.isClosed], [epoch, false]);
+  });
+}
+
 test('a member that is joining a leader which hardly runs leaves it with its last follower', () => {
   const cluster = started();
   const { leader } = cluster;

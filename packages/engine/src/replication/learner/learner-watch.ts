@@ -14,6 +14,7 @@ import { earliest, leaderDeadline } from '../liveness/deadlines.ts';
 import { roundShare, suspicionShare } from '../liveness/timeouts.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { parseClaimFields } from '../wire/history-claim.ts';
+import type { LeaseRound } from '../wire/lease-stream.ts';
 
 /** The learner that watches its leader. */
 export interface WatchingLearner {
@@ -35,7 +36,9 @@ export class LearnerWatch {
   /** The last bytes on the first stream. */
   #heardMs: number;
   /** The leader's last round, and the timeout in it. */
-  #round = { heardMs: 0, timeoutMs: 0 };
+  #round = { heardMs: 0, timeoutMs: 0, roundMs: 0 };
+  /** The last round that it has begun late, and the age that leases could afford then. */
+  #late = { heardMs: -1, leaseMs: 0 };
   /** The silence that the voters were told of, and those who have reported it too. */
   #suspicion: { sinceMs: number; sharers: Set<number>; agreedMs: number } | null = null;
   #leaseFailure: LearnerEndReason | null = null;
@@ -64,8 +67,16 @@ export class LearnerWatch {
     if (this.#suspicion !== null) this.#context.runningClock.checkSoon();
   }
 
-  onRound(timeoutMs: number): void {
-    this.#round = { heardMs: this.#context.clock.monotonicMs(), timeoutMs };
+  onRound({ roundMs, leaderTimeoutMs: timeoutMs }: LeaseRound): void {
+    const { clock, state, timeouts } = this.#context;
+    const [heardMs, last] = [clock.monotonicMs(), this.#round];
+    this.#round = { heardMs, timeoutMs, roundMs };
+    if (last.timeoutMs > 0 && roundMs - last.roundMs > suspicionShare * last.timeoutMs) {
+      let leaseMs = timeouts.syncLimitMs;
+      for (const session of state.sessions.all())
+        leaseMs = Math.min(leaseMs, session.timeoutMs / 2);
+      this.#late = { heardMs, leaseMs };
+    }
     if (this.#suspicion !== null) this.#context.runningClock.checkSoon();
   }
 
@@ -103,13 +114,13 @@ export class LearnerWatch {
   #updateSuspicion(): void {
     const { view, voters, trust, ensemble } = this.#context;
     const isSuspect = this.#round.timeoutMs > 0 && this.suspectsLeader;
-    const sinceMs = this.#silentSinceMs;
-    if (this.#suspicion?.sinceMs !== (isSuspect ? sinceMs : undefined)) {
+    if (isSuspect !== (this.#suspicion !== null)) {
+      const sinceMs = this.#silentSinceMs;
       this.#suspicion = isSuspect ? { sinceMs, sharers: new Set(), agreedMs: Infinity } : null;
       this.#context.member.onSuspicion();
     }
     if (this.#suspicion === null) return;
-    const [{ sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
+    const [{ sinceMs, sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
     let agreedMs = Math.min(this.#suspicion.agreedMs, this.#silentMs);
     for (const sid of view.voters) {
       const { vote } = voters.get(sid);
@@ -125,9 +136,15 @@ export class LearnerWatch {
     this.#suspicion.agreedMs = canElect ? agreedMs : Infinity;
   }
 
-  /** Counts from the last round, as the lease does, unless bytes come after the next one was due. */
+  /**
+   * Counts from the last round, as the lease does, unless bytes come after the next one was due. A
+   * leader that hardly runs does send, but renews the lease too late for the shortest session.
+   */
   get #silentSinceMs(): number {
-    return Math.max(this.#round.heardMs, this.#heardMs - roundShare * this.#round.timeoutMs);
+    const [{ startMs }, { heardMs, timeoutMs }] = [this.#context.lease, this.#round];
+    const sinceMs = Math.max(heardMs, this.#heardMs - roundShare * timeoutMs);
+    if (this.#late.heardMs < startMs || this.#learner.step !== 'serving') return sinceMs;
+    return Math.min(sinceMs, startMs + Math.max(0, this.#late.leaseMs - timeoutMs));
   }
 
   get #silentMs(): number {

@@ -71,7 +71,7 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   onRound(round: LeaseRound): void {
     this.#context.lease.leaderShortestMs = round.shortestTimeoutMs;
     this.#round = round;
-    this.#watch.onRound(round.leaderTimeoutMs);
+    this.#watch.onRound(round);
   }
 
   onGrant(origin: number, startMs: number): void {
