@@ -51,7 +51,7 @@ export class Elector implements TimerListener {
   readonly #options: ElectorOptions;
   readonly #events: ElectorEvents;
   readonly #clock: Clock;
-  readonly #links: ElectionLinks;
+  readonly links: ElectionLinks;
   readonly #port: ElectionPort;
   /**
    * The state for an election that starts once other members can connect; null when there is none.
@@ -80,7 +80,7 @@ export class Elector implements TimerListener {
       },
       onNotice: (notice) => events.onNotice(notice),
     });
-    this.#links = links;
+    this.links = links;
     this.#port = new ElectionPort(options.listenAttemptsMax, ports, links, {
       onListening: () => this.#startPostponed(),
       onUnableToListen: (failure) => events.onUnableToListen(failure),
@@ -106,16 +106,6 @@ export class Elector implements TimerListener {
     });
   }
 
-  /** See `ElectionLinks.failureOf`. */
-  failureOf(sid: number): string | null {
-    return this.#links.failureOf(sid);
-  }
-
-  /** See `ElectionLinks.disconnect`. */
-  disconnect(sid: number): void {
-    this.#links.disconnect(sid);
-  }
-
   /** Listens for other members. */
   listen(): void {
     this.#port.listen(this.#options.listenAddresses);
@@ -138,7 +128,7 @@ export class Elector implements TimerListener {
 
   /** Sets the configurations that count. A running election starts again with this state. */
   setView(view: QuorumView, standing: CandidateState): void {
-    this.#links.setView(view);
+    this.links.setView(view);
     if (this.#postponed !== null) this.#postponed = standing;
     this.election.setView(view, standing);
   }
@@ -154,7 +144,7 @@ export class Elector implements TimerListener {
     this.#timer = 0;
     const needsVotes = this.election.state === PeerState.looking || this.#events.needsVotes?.();
     if (this.election.isStopped || !needsVotes) return;
-    this.#links.replaceSilent();
+    this.links.replaceSilent();
     this.#watchLinks(Math.min(2 * this.#watchMs, silentLinkMsMax));
   }
 
@@ -164,7 +154,7 @@ export class Elector implements TimerListener {
     this.#postponed = null;
     this.election.close();
     this.#port.close();
-    this.#links.close();
+    this.links.close();
   }
 
   #onMessage(sid: number, bytes: Uint8Array, start: number, end: number): void {
@@ -193,7 +183,7 @@ export class Elector implements TimerListener {
   }
 
   #watchAnew(): void {
-    this.#links.listenAnew();
+    this.links.listenAnew();
     this.#watchLinks(silentLinkMsMin);
   }
 

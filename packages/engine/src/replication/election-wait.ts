@@ -5,7 +5,6 @@
  */
 import { assert } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
-import type { EnsembleEvents } from '../database/replica-events.ts';
 import type { Elector } from '../election/index.ts';
 import type { MemberContext } from './state/member-context.ts';
 
@@ -28,21 +27,19 @@ interface Wait {
 export class ElectionWait {
   readonly #context: MemberContext;
   readonly #member: Waiter;
-  readonly #events: EnsembleEvents | undefined;
   /** Null while the member serves, and undefined before its first election. */
   #wait: Wait | null | undefined;
 
-  constructor(context: MemberContext, member: Waiter, events: EnsembleEvents | undefined) {
+  constructor(context: MemberContext, member: Waiter) {
     this.#context = context;
     this.#member = member;
-    this.#events = events;
   }
 
   /** Begins a wait, unless one is running. */
   start(): void {
     const { clock, voters } = this.#context;
     if (this.#wait) return;
-    if (this.#wait === undefined) this.#events?.onFirstElection?.();
+    if (this.#wait === undefined) this.#context.events?.onFirstElection?.();
     const [sinceMs, timer] = [clock.monotonicMs(), this.#startTimer()];
     this.#wait = { sinceMs, voteCount: voters.voteCount, timer, reportedMs: 0, loggedText: null };
   }
@@ -62,7 +59,7 @@ export class ElectionWait {
     const others = view.voters.filter((sid) => sid !== self.id).sort((a, b) => a - b);
     const voters = others.map((sid) => {
       const vote = this.#context.voters.voteSince(sid, wait.voteCount);
-      const failure = elector.failureOf(sid);
+      const failure = elector.links.failureOf(sid);
       return { sid, failure, vote: vote && { ...vote, ageMs: nowMs - vote.heardMs } };
     });
     const { phase, leaderId, waitText: filesText } = this.#member;
@@ -94,6 +91,6 @@ export class ElectionWait {
     const intervalMs = Math.min(wait.reportedMs + waitReportMsMin, waitReportMsMax);
     if (report === null || report.waitedMs < wait.reportedMs + intervalMs) return;
     wait.reportedMs = report.waitedMs;
-    this.#events?.onWaiting?.(report);
+    this.#context.events?.onWaiting?.(report);
   }
 }

@@ -129,7 +129,7 @@ export abstract class MemberStatus {
 
   /** The observers that receive transactions from this leader or follower. */
   get observers(): Leader['learners'] {
-    const links = this.learner?.observerMaster?.observers ?? this.leader?.learners;
+    const links = this.learner?.observerMaster?.master.learners ?? this.leader?.learners;
     return (links ?? []).filter((link) => link.type === 'observer' && link.isForwarding);
   }
 

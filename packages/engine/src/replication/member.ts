@@ -28,7 +28,7 @@ import { assert, type Zxid } from '@meerkat/protocol';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import { DiskError, type TimerListener } from '../base/ports.ts';
 import { type MemberFailure, type RoleEndReason, silentLeaderOf } from '../base/role-end-reason.ts';
-import type { ReplicaEvents, RoleDetail } from '../database/replica-events.ts';
+import type { RoleDetail } from '../database/replica-events.ts';
 import {
   type Candidate,
   type CandidateState,
@@ -63,7 +63,6 @@ import type { MembershipChange } from './state/membership.ts';
 
 export class Member extends MemberStatus implements RoleEvents, TimerListener {
   readonly context: MemberContext;
-  readonly #events: ReplicaEvents;
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #attempts: JoinAttempts;
   readonly #wait: ElectionWait;
@@ -82,10 +81,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   constructor(parts: MemberParts) {
     super();
     this.context = new MemberContext(parts, this);
-    this.#events = parts.events;
     this.#readOnlyMode = new ReadOnlyMode(this.context);
     this.#attempts = new JoinAttempts(this.context);
-    this.#wait = new ElectionWait(this.context, this, parts.events.ensemble);
+    this.#wait = new ElectionWait(this.context, this);
     this.#elector = this.#newElector();
   }
 
@@ -253,7 +251,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     // An old link may bring the votes of a candidate that nothing reaches, and that so never backs
     // off. A new one needs both directions.
     const silentLeader = silentLeaderOf(reason);
-    if (silentLeader !== null) this.#elector.disconnect(silentLeader);
+    if (silentLeader !== null) this.#elector.links.disconnect(silentLeader);
     this.#reason = reason;
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
@@ -274,7 +272,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const isNext =
       recent.outstandingCount > 0 && recent.zxidOf(recent.committedEnd) === now.version;
     if (!isNext) this.context.writeConfigNode();
-    this.#events.ensemble?.onMembersChanged(formatQuorumConfig(now), now.version);
+    this.context.events?.onMembersChanged(formatQuorumConfig(now), now.version);
     const { myId } = this.context.ensemble;
     const addressesOf = (config: typeof now): string =>
       JSON.stringify(config.members.get(myId)?.addresses ?? []);
@@ -296,7 +294,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   /** See `RoleEvents`. */
   onFatal(exitCode: number, failure: MemberFailure): void {
     this.close();
-    this.#events.ensemble?.onEnsembleFailed(exitCode, failure);
+    this.context.events?.onEnsembleFailed(exitCode, failure);
   }
 
   /** Handles the end of a pause or a grace period, and the periodic check during a wait. */
@@ -525,7 +523,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   #reportRole(joining: Pick<RoleDetail, 'electionMs' | 'syncMs' | 'sync'>): void {
     const { role, leaderId: leader, epoch } = this;
-    this.#events.ensemble?.onRole(role, { leader, epoch, ...joining, reason: this.#reason });
+    this.context.events?.onRole(role, { leader, epoch, ...joining, reason: this.#reason });
   }
 
   #newLearner(leader: number, isObserving: boolean): Learner {
@@ -548,7 +546,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
         needsVotes: () => this.learner?.watch.needsVotes === true,
         areEnough: (sids) => this.context.trust.areEnough(sids),
         isMixed: () => this.context.voters.isMixed,
-        onListenFailed: (failure) => this.context.onListenFailed(failure),
+        onListenFailed: (failure) => this.context.events?.onListenFailed(failure),
         onUnableToListen: (failure) => this.onFatal(unableToBindExitCode, failure),
         onNotice: ({ kind, sid, text }) => this.context.notice(kind, sid, text),
       },

@@ -18,7 +18,6 @@ import {
   ErrorCode,
   epochOf,
   JuteReader,
-  type JuteWriter,
   makeZxid,
   OpCode,
   type ReconfigRequest,
@@ -49,8 +48,6 @@ export class LeaderBroadcast implements ProposalListener {
   readonly log: LeaderLog;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
-  readonly #toFollowers: JuteWriter;
-  readonly #toObservers: JuteWriter;
   readonly #membership: LeaderMembership;
   readonly #followers: FollowerWait;
   readonly #rounds: QuorumRounds;
@@ -77,8 +74,6 @@ export class LeaderBroadcast implements ProposalListener {
     this.#context = context;
     this.log = new LeaderLog(context, this);
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
-    this.#toFollowers = master.buffers.toFollowers;
-    this.#toObservers = master.buffers.toObservers;
     this.#membership = new LeaderMembership(context);
   }
 
@@ -155,7 +150,11 @@ export class LeaderBroadcast implements ProposalListener {
     this.#isExhausted ||= counterOf(zxid) >= Math.min(epochTransactionsMax, counterMax);
     const number = recent.end - 1;
     const block = recent.blockOf(number);
-    this.#toFollowers.writeBytes(block, recent.packetStart(number), recent.packetEnd(number));
+    this.#master.buffers.toFollowers.writeBytes(
+      block,
+      recent.packetStart(number),
+      recent.packetEnd(number),
+    );
     return this.log.admit();
   }
 
@@ -283,11 +282,11 @@ export class LeaderBroadcast implements ProposalListener {
     if (zxid === this.#membership.zxid) {
       this.#announceReconfig(block, start, end, zxid);
     } else {
-      writeBarePacket(this.#toFollowers, PacketType.commit, zxid);
+      writeBarePacket(this.#master.buffers.toFollowers, PacketType.commit, zxid);
       this.#context.counters.committed++;
     }
     if (this.#master.learners.some(isInformed) && zxid !== this.#membership.zxid) {
-      writeInform(this.#toObservers, block, start, end, zxid, null);
+      writeInform(this.#master.buffers.toObservers, block, start, end, zxid, null);
     }
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
@@ -315,8 +314,8 @@ export class LeaderBroadcast implements ProposalListener {
     const leader = this.#membership.activate(this.#ackedZxids(), zxid);
     this.#hasResigned = leader !== this.#context.ensemble.myId || this.#membership.hasMoved;
     this.#nextLeader = this.#hasResigned ? leader : null;
-    writeCommitAndActivate(this.#toFollowers, zxid, leader);
-    writeInform(this.#toObservers, block, start, end, zxid, leader);
+    writeCommitAndActivate(this.#master.buffers.toFollowers, zxid, leader);
+    writeInform(this.#master.buffers.toObservers, block, start, end, zxid, leader);
   }
 }
 

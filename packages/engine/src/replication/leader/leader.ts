@@ -134,7 +134,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   start(): void {
     const { ensemble, clock, runningClock, timeouts, epochs, hold } = this.#context;
     hold.areMovesLogged = hold.limitMs > 0;
-    this.#master.listen(null);
+    this.#master.acceptor.listen(null);
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     this.#watch.beginStep();
     runningClock.watch(() => this.#watch.check());

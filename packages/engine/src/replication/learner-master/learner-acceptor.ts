@@ -93,7 +93,7 @@ export class LearnerAcceptor implements PeerListenerEvents, TimerListener {
     };
     this.#listeners.delete(listener);
     if (this.#listeners.size === 0) return this.#master.onListenFailed(failure);
-    this.#context.onListenFailed(failure);
+    this.#context.events?.onListenFailed(failure);
     if (this.#missing.length === 0) {
       this.#timer = this.#context.clock.startTimer(retryMs, this, 0);
     }

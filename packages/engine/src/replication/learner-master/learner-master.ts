@@ -47,7 +47,7 @@ export class LearnerMaster implements PeerStreamEvents {
   readonly leases: LeaseStreams;
   readonly #context: MemberContext;
   readonly #role: LearnerMasterRole;
-  readonly #acceptor: LearnerAcceptor;
+  readonly acceptor: LearnerAcceptor;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
   #isClosed = false;
 
@@ -55,7 +55,7 @@ export class LearnerMaster implements PeerStreamEvents {
     this.#context = context;
     this.#role = role;
     this.buffers = options;
-    this.#acceptor = new LearnerAcceptor(context, this);
+    this.acceptor = new LearnerAcceptor(context, this);
     this.sync = new LearnerSync(context);
     this.leases = new LeaseStreams(context);
   }
@@ -64,19 +64,10 @@ export class LearnerMaster implements PeerStreamEvents {
     return this.#isClosed;
   }
 
-  /**
-   * Listens for learners on this member's addresses.
-   *
-   * @param port instead of the quorum port of each address; null for that port
-   */
-  listen(port: number | null): void {
-    this.#acceptor.listen(port);
-  }
-
   /** Disconnects all learners, and accepts no others. */
   close(): void {
     this.#isClosed = true;
-    this.#acceptor.close();
+    this.acceptor.close();
     this.sync.close();
     for (const learner of this.learners) {
       learner.close();

@@ -327,7 +327,7 @@ export class Learner
     const isSettled = this.#phase === 'synced' || this.#phase === 'serving';
     const known = isSettled ? identityOf(claim) : { lists: claim.lists };
     if (isSettled || history.record !== null) history.updateLater(known);
-    this.afterFiles(() => this.observerMaster?.announceHistory());
+    this.afterFiles(() => this.observerMaster?.master.announceHistory());
   }
 
   /** See `BroadcastHost`. */

@@ -30,7 +30,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   readonly #reports: ProgressReports;
   /** INFORM packets of this turn, for all observers. */
   readonly #toObservers = new JuteWriter(16 * 1024);
-  readonly #master: LearnerMaster;
+  readonly master: LearnerMaster;
   /** Observers that are ahead of this follower, and wait for it. */
   readonly #ahead = new Set<LearnerHandler>();
   #timer = 0;
@@ -46,7 +46,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     this.#epoch = epoch;
     this.#forwardedWrites = route;
     this.#reports = reports;
-    this.#master = new LearnerMaster(context, this, {
+    this.master = new LearnerMaster(context, this, {
       toFollowers: new JuteWriter(1),
       toObservers: this.#toObservers,
       unsentBytesMax: context.ensemble.observerMasterBytesMax,
@@ -63,11 +63,6 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     return asZxid(Math.max(this.#context.recent.newestZxid, this.epochZxid));
   }
 
-  /** The connected observers. */
-  get observers(): readonly LearnerHandler[] {
-    return this.#master.learners;
-  }
-
   /**
    * Listens for observers. If the port is in use, the follower continues; Java's restarts.
    *
@@ -75,7 +70,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    */
   start(renewal: LeaseRenewal | null): void {
     const { clock, timeouts, epochs } = this.#context;
-    renewal?.relay(this.#master.leases);
+    renewal?.relay(this.master.leases);
     assert(epochs.currentEpoch === this.#epoch, 'a follower passes on its own epoch', this.#epoch);
     this.listen();
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
@@ -83,27 +78,22 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   /** Listens on the member's present addresses. A server that was removed has none. */
   listen(): void {
-    this.#master.listen(this.#context.ensemble.observerMasterPort);
-  }
-
-  /** See `LearnerMaster`. */
-  announceHistory(): void {
-    this.#master.announceHistory();
+    this.master.acceptor.listen(this.#context.ensemble.observerMasterPort);
   }
 
   /** Disconnects all observers. */
   close(): void {
     this.#context.clock.cancelTimer(this.#timer);
-    this.#master.close();
+    this.master.close();
   }
 
   /** Sends the packets written in this turn. */
   flush(): void {
-    if (this.#master.isClosed) return;
-    for (const link of this.#master.learners) {
+    if (this.master.isClosed) return;
+    for (const link of this.master.learners) {
       if (link.isPaused && this.#forwardedWrites.hasRoomForObservers) link.resume();
     }
-    this.#master.flush();
+    this.master.flush();
   }
 
   /**
@@ -118,7 +108,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     zxid: Zxid,
     leader: number | null,
   ): void {
-    if (this.observers.length > 0) writeInform(this.#toObservers, block, start, end, zxid, leader);
+    if (this.master.learners.length > 0)
+      writeInform(this.#toObservers, block, start, end, zxid, leader);
     for (const link of this.#ahead) {
       if (link.peerLastZxid <= zxid) this.#synchronise(link);
     }
@@ -126,7 +117,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   /** Only logs the failure: the observers connect to another member. */
   onListenFailed(failure: ListenFailure): void {
-    this.#context.onListenFailed(failure);
+    this.#context.events?.onListenFailed(failure);
   }
 
   onPacketsHandled(): void {}
@@ -139,10 +130,10 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     if (link.type !== 'observer') return 'it is no observer, and this server is not the leader';
     if (this.#reports.isFarBehind) return farBehindText;
     const refusal =
-      learnerRefusal(this.#context, link, this.#master.activeRivalOf(link), false) ??
+      learnerRefusal(this.#context, link, this.master.activeRivalOf(link), false) ??
       this.#context.trust.refusalOf(link.claim, true);
     if (refusal !== null) return refusal;
-    this.#master.replaceOlder(link);
+    this.master.replaceOlder(link);
     link.sendEpoch(this.#epoch);
     return null;
   }
@@ -154,7 +145,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     const { state } = this.#context;
     if (link.acceptedEpoch > this.#epoch) {
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.#epoch}`;
-      return this.#master.disconnect(link, text);
+      return this.master.disconnect(link, text);
     }
     const isAhead = link.peerLastZxid > state.lastProcessedZxid;
     // The first zxid of an epoch is no transaction that could be missing here.
@@ -163,7 +154,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   }
 
   onSynced(link: LearnerHandler): void {
-    this.#master.endSynchronising(link);
+    this.master.endSynchronising(link);
     link.sendUpToDate();
   }
 
@@ -189,7 +180,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
    * Runs twice per tick: sends PINGs, and drops the observers that are silent or served too late.
    */
   onTimer(): void {
-    assert(!this.#master.isClosed, 'the timer ends with the role');
+    assert(!this.master.isClosed, 'the timer ends with the role');
     const { clock, runningClock, timeouts, state } = this.#context;
     this.#timer = clock.startTimer(timeouts.pingMs, this, 0);
     const waitMs = Math.min(timeouts.syncLimitMs, timeouts.initLimitMs);
@@ -198,11 +189,10 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
       // truncated.
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
-    this.#master.disconnectOverdue();
-    for (const link of this.#master.learners) {
-      if (this.#reports.isFarBehind) this.#master.disconnect(link, farBehindText);
-      else if (link.stage === LearnerStage.serving)
-        this.#master.ping(link, state.lastProcessedZxid);
+    this.master.disconnectOverdue();
+    for (const link of this.master.learners) {
+      if (this.#reports.isFarBehind) this.master.disconnect(link, farBehindText);
+      else if (link.stage === LearnerStage.serving) this.master.ping(link, state.lastProcessedZxid);
     }
     this.#context.endTurn();
   }
@@ -211,7 +201,7 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
     assert(link.stage === LearnerStage.promised, 'an observer gets the history after ACKEPOCH');
     this.#ahead.delete(link);
     const config = (): QuorumConfig => this.#context.membership.current;
-    this.#master.synchronise(link, this.epochZxid, config);
+    this.master.synchronise(link, this.epochZxid, config);
   }
 }
 

@@ -34,7 +34,7 @@
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from '../../connections/client-connection.ts';
-import type { HoldEndReason, HoldReport } from '../../database/replica-events.ts';
+import type { HoldEndReason, ReplicaEvents } from '../../database/replica-events.ts';
 import type { HandshakeHolder } from '../../requests/session-opening.ts';
 import { HeldRoute } from '../../requests/writes/held-route.ts';
 import type { TransactionApplier } from '../../transactions/transaction-applier.ts';
@@ -46,7 +46,7 @@ interface HoldContext extends MemberServices {
   readonly applier: TransactionApplier;
   readonly lease: SessionLease;
   readonly counters: MemberCounters;
-  reportHold(report: HoldReport): void;
+  readonly events: ReplicaEvents['ensemble'];
 }
 
 /** A running hold. */
@@ -214,7 +214,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
   }
 
   #end(hold: Hold): void {
-    const { intake, clock, counters } = this.#context;
+    const { intake, clock, counters, events } = this.#context;
     assert(hold === this.#hold, 'a hold ends once');
     assert(intake.isServing || hold.held.size === 0, 'only a member that serves sends (rule 1)');
     this.#hold = null;
@@ -227,7 +227,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
     const { closed } = hold;
     counters.connectionsKept += kept;
     if (kept + Object.keys(closed).length === 0) return;
-    this.#context.reportHold({ kept, closed, durationMs: clock.monotonicMs() - this.#sinceMs });
+    events?.onHoldEnded?.({ kept, closed, durationMs: clock.monotonicMs() - this.#sinceMs });
   }
 
   #count({ closed }: Hold, reason: HoldEndReason): void {

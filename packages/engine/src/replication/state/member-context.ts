@@ -11,15 +11,10 @@ import {
   type TimerListener,
 } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
-import type {
-  ListenFailure,
-  MemberFailure,
-  RoleEndReason,
-  StuckDisk,
-} from '../../base/role-end-reason.ts';
+import type { MemberFailure, RoleEndReason, StuckDisk } from '../../base/role-end-reason.ts';
 import type { Summary } from '../../base/summary.ts';
 import type { Database } from '../../database/database.ts';
-import type { HoldReport, ReplicaEvents } from '../../database/replica-events.ts';
+import type { ReplicaEvents } from '../../database/replica-events.ts';
 import type { ReplicaStorage } from '../../database/replica-storage.ts';
 import { formatQuorumConfig, type QuorumConfig } from '../../quorum/quorum-config.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
@@ -89,14 +84,17 @@ export class MemberContext implements MemberServices {
   readonly membership: Membership;
   /** Zxid of the last durable transaction. Roles only read it. */
   durableZxid: Zxid = asZxid(0);
-  readonly #parts: MemberParts;
+  readonly events: ReplicaEvents['ensemble'];
+  /** Ends a turn that a timer has begun. */
+  readonly endTurn: () => void;
   readonly member: RoleEvents & TimerListener;
 
   constructor(parts: MemberParts, member: RoleEvents & TimerListener) {
     const { ports, state } = parts;
     const { ensemble, limits } = state.config;
     assert(ensemble !== null && ports.peers !== undefined, 'a member has peers');
-    this.#parts = parts;
+    this.events = parts.events.ensemble;
+    this.endTurn = parts.endTurn;
     this.member = member;
     this.config = state.config;
     this.ensemble = ensemble;
@@ -242,27 +240,12 @@ export class MemberContext implements MemberServices {
 
   /** Reports an event that deserves a log line. */
   notice(kind: string, peer: number | null, text: string): void {
-    this.#parts.events.ensemble?.onEnsembleNotice(kind, peer, text);
-  }
-
-  /** Reports the end of a hold. */
-  reportHold(report: HoldReport): void {
-    this.#parts.events.ensemble?.onHoldEnded?.(report);
-  }
-
-  /** Reports an own address that cannot be listened on. */
-  onListenFailed(failure: ListenFailure): void {
-    this.#parts.events.ensemble?.onListenFailed(failure);
+    this.events?.onEnsembleNotice(kind, peer, text);
   }
 
   /** Starts a timer that can begin a round of the election, so `Member.onTimer` handles it. */
   startTimer(delayMs: number, purpose: MemberTimer): number {
     return this.clock.startTimer(delayMs, this.member, memberTimers.indexOf(purpose));
-  }
-
-  /** Ends a turn that a timer has begun. */
-  endTurn(): void {
-    this.#parts.endTurn();
   }
 
   /** Runs `action`, and ends the process when it fails because of this member's disk. */
