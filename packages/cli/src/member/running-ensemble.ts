@@ -67,9 +67,13 @@ export function runningEnsemble(
       // A member that leaves could not close the session, which would then be reported as expired.
       const { members } = await folder.readManifest();
       const staying = members.filter(({ id }) => id !== leaving);
-      await asSuperuser(folder, addressesOf(staying, superuser).server, (zk) =>
-        zk.reconfig(change).finally(() => awaitReconnection(zk)),
-      ).catch((error: unknown) => {
+      await asSuperuser(folder, addressesOf(staying, superuser).server, async (zk) => {
+        try {
+          await zk.reconfig(change);
+        } finally {
+          await awaitReconnection(zk);
+        }
+      }).catch((error: unknown) => {
         if (!(error instanceof ZooKeeperError && error.code === ErrorCode.reconfigDisabled))
           throw error;
         throw new Error(
