@@ -333,7 +333,7 @@ export class LivenessSimulation extends EnsembleWorld {
     let slowLeadsMs = 0;
     /** The first write that a leader with a hung disk has answered. */
     let unloggedMs = Infinity;
-    while (lastMs('large') < steadyMs() + this.#boundMs) {
+    while (lastMs('large') < steadyMs() + boundMs || unloggedMs < Infinity) {
       this.#writeFor(stepMs);
       if (this.#isSlowMemberNeeded(healthy)) return;
       const nowMs = this.nowMs();
