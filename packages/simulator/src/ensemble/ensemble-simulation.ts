@@ -361,22 +361,24 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
    */
   #pauseNowAndThen(member: EnsembleMember): void {
     this.after((0.3 + this.#variety.below(100) / 100) * this.tickTimeMs, () => {
-      member.pause((this.#variety.below(20) / 100) * this.tickTimeMs);
+      this.#pauseBriefly(member, (this.#variety.below(20) / 100) * this.tickTimeMs);
       this.#pauseNowAndThen(member);
     });
   }
 
-  /**
-   * Pauses the leader several times, each time long enough to extend all sessions by a part of the
-   * pause, and short enough to keep its followers. A `syncLimit` of two ticks is the exception: two
-   * pauses in a row can fill it, so the leader counts as slow (`guarantees.md`).
-   */
+  /** A leader stays through three quarters of `leaderTimeoutMs`, less jitter and drift. */
+  #pauseBriefly(member: EnsembleMember | undefined, ms: number): void {
+    if (member === undefined || member.isPaused) return;
+    const timeoutMs =
+      (member.role === 'leading' && member.config.ensemble?.leaderTimeoutMs) || Infinity;
+    member.pause(Math.min(ms, 0.7 * timeoutMs - this.settings.latencyMs[1]));
+  }
+
+  /** Pauses the leader several times. A part of each pause extends all sessions. */
   #pauseLeader(untilMs: number): void {
     this.after((1 + this.#variety.below(100) / 100) * this.tickTimeMs, () => {
       if (this.nowMs() >= untilMs) return;
-      this.leader?.pause((0.5 + this.#variety.below(40) / 100) * this.tickTimeMs);
-      const syncLimitTicks = this.settings.rare?.ensemble?.syncLimitTicks;
-      if (syncLimitTicks === 2) this.steadiness.expectLosses(this.nowMs());
+      this.#pauseBriefly(this.leader, (0.5 + this.#variety.below(40) / 100) * this.tickTimeMs);
       this.#pauseLeader(untilMs);
     });
   }
