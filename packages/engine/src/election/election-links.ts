@@ -130,10 +130,10 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#startDialling(peer);
   }
 
-  /** Closes the link to a server. The next message for it opens a new one. */
+  /** Closes the link to a server, and an attempt to open one. The next message for it opens a new one. */
   disconnect(sid: number): void {
-    const link = this.#peers.get(sid)?.link;
-    if (link) this.#drop(link);
+    const peer = this.#peers.get(sid);
+    for (const stream of [peer?.link, peer?.dialling]) if (stream) this.#drop(stream);
   }
 
   /** Connects to all servers that something was sent to (`connectAll`). */
@@ -470,8 +470,8 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     const unknownPeers = [...this.#peers.values()].filter(({ sid }) => this.#isUnknown(sid));
     const tooMany = unknownPeers.length + 1 - this.#options.limits.unknownServersMax;
     for (const peer of unknownPeers.slice(0, Math.max(0, tooMany))) {
+      this.disconnect(peer.sid);
       this.#peers.delete(peer.sid);
-      for (const stream of [peer.link, peer.dialling]) if (stream !== null) this.#drop(stream);
     }
   }
 
