@@ -541,9 +541,6 @@ export const defaultEnsembleLimits: Required<EnsembleLimits> = {
   heldHandshakeBytesMax: 1024,
 };
 
-/** Number of its own pauses that a member leaves out of its timeouts. Older ones count. */
-export const rememberedPausesMax = 64;
-
 /** The precision with which a leader remembers when it has sent a packet, ms. */
 export const timelineStepMs = 50;
 

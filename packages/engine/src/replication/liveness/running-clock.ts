@@ -1,23 +1,22 @@
 /**
- * Measures times without the pauses of this process. It reads nothing during a pause, so a silence
+ * Measures times without the last pause of this process. It reads nothing during a pause, so a silence
  * in it says nothing about a peer. Leases use real time instead, because other members run on.
  *
  * The clock also has the one timer that checks the deadlines of a role, at least once in a step.
- * A pause is the time by which that timer is more than a step late. Shorter delays count, or a
- * process that is always a little late would never reach a deadline.
+ * A pause is the time by which that timer is more than a step late. Shorter delays and earlier
+ * pauses count, or a process that hardly runs would never reach a deadline.
  */
 
 import { assert } from '@meerkat/protocol';
 import { LateTimer } from '../../base/late-timer.ts';
-import { rememberedPausesMax } from '../../base/limits.ts';
 import type { Clock, TimerListener } from '../../base/ports.ts';
 
 export class RunningClock implements TimerListener {
   readonly #clock: Clock;
   readonly #stepMs: number;
-  readonly #pauses: { readonly startMs: number; readonly endMs: number }[] = [];
-  /** The packets that have arrived during a pause are read before the next check. */
-  readonly #lateTimer: LateTimer;
+  #pause = { startMs: 0, endMs: 0 };
+  /** The packets that have arrived during any delay are read before the next check. */
+  readonly #lateTimer = new LateTimer(lateMsMin);
   #check: (() => number) | null = null;
   #dueMs = Number.POSITIVE_INFINITY;
   #timer = 0;
@@ -25,16 +24,13 @@ export class RunningClock implements TimerListener {
   constructor(clock: Clock, stepMs: number) {
     this.#clock = clock;
     this.#stepMs = stepMs;
-    this.#lateTimer = new LateTimer(stepMs);
   }
 
   /** Returns for how long this process has run since a monotonic time, ms. */
   ageMs(sinceMs: number): number {
-    let ageMs = Math.min(this.#clock.monotonicMs(), this.#dueMs + this.#stepMs) - sinceMs;
-    for (const { startMs, endMs } of this.#pauses) {
-      if (endMs > sinceMs) ageMs -= endMs - Math.max(startMs, sinceMs);
-    }
-    return Math.max(0, ageMs);
+    const { startMs, endMs } = this.#pause;
+    const nowMs = Math.min(this.#clock.monotonicMs(), this.#dueMs + this.#stepMs);
+    return Math.max(0, nowMs - sinceMs - Math.max(0, endMs - Math.max(startMs, sinceMs)));
   }
 
   /** @param check acts on the deadlines that have passed, and returns the time until the next */
@@ -60,8 +56,7 @@ export class RunningClock implements TimerListener {
     assert(check !== null, 'the timer ends with the role');
     const [startMs, endMs] = [this.#dueMs + this.#stepMs, this.#clock.monotonicMs()];
     const isLate = this.#lateTimer.mustWait(endMs);
-    if (endMs > startMs) this.#pauses.push({ startMs, endMs });
-    if (this.#pauses.length > rememberedPausesMax) this.#pauses.shift();
+    if (endMs > startMs) this.#pause = { startMs, endMs };
     this.#dueMs = endMs;
     const leftMs = isLate ? 1 : check();
     if (this.#check === check) this.#checkAfter(Math.min(this.#stepMs, Math.ceil(leftMs)));
@@ -75,3 +70,6 @@ export class RunningClock implements TimerListener {
     this.#timer = this.#clock.startTimer(delayMs, this, 0);
   }
 }
+
+/** Each timer may be this late, ms. */
+const lateMsMin = 2;
