@@ -236,7 +236,7 @@ test("a voter that supports a worse candidate, or is new, gets this member's vot
   assert.deepEqual(other.takeSent(), ['1: looking 2 @1']);
 });
 
-test('a voter whose link comes up gets the result', () => {
+test('a server whose link comes up gets the result, also one that is no member', () => {
   const two = member(2);
   two.takeSent();
   two.election.onPeerConnected(1);
@@ -246,7 +246,7 @@ test('a voter whose link comes up gets the result', () => {
   two.takeSent();
   two.election.onPeerConnected(3);
   two.election.onPeerConnected(7);
-  assert.deepEqual(two.takeSent(), ['3: leading 2 @1']);
+  assert.deepEqual(two.takeSent(), ['3: leading 2 @1', '7: leading 2 @1']);
 });
 
 test('a member joins an existing ensemble when a quorum follows a leader that confirms it', () => {

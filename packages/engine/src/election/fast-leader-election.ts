@@ -211,10 +211,10 @@ export class FastLeaderElection implements TimerListener {
       this.#sendToVoters(this.#currentVote);
   }
 
-  /** Handles a new link. The other member may have missed the election result. */
+  /** Handles a new link. The other server, which may have been removed, can have missed a vote. */
   onPeerConnected(sid: number): void {
     const vote = this.#currentVote;
-    if (this.#phase !== 'elected' || vote === null || this.#view.member(sid) === null) return;
+    if (this.#phase !== 'elected' || vote === null) return;
     this.#outputs.send(sid, this.#encode(this.#state, vote, vote.electionEpoch));
   }
 

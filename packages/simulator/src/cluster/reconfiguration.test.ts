@@ -178,3 +178,28 @@ test('a follower with a slow disk answers the removal of its leader, which has e
   assert.deepEqual(client.takeSummary(), ['#1']);
   cluster.until(() => cluster.member(2).isServing && cluster.member(2).epoch === 2);
 });
+
+/** Member 1 was removed, and still follows member 5. */
+function besideRemovedMember(): ScriptedCluster {
+  const cluster = running();
+  removeMember(cluster.open(cluster.leader), 1);
+  cluster.advanceTicks(1);
+  assert.deepEqual(
+    [cluster.member(1).role, cluster.leader.replica?.member?.view.voters.length],
+    ['following', 4],
+  );
+  return cluster;
+}
+
+test('a removed member that still follows blocks no handover, and is no successor', () => {
+  const cluster = besideRemovedMember();
+  assert.equal(cluster.leader.replica?.member?.stepDown(1), 'noSuccessor');
+  assert.equal(cluster.leader.replica?.member?.stepDown(2), null);
+  assert.ok(cluster.until(() => cluster.member(2).role === 'leading') < 200);
+});
+
+test('a removed member leaves a silent leader with the voters', () => {
+  const cluster = besideRemovedMember();
+  cluster.isolate(cluster.leader);
+  assert.ok(cluster.until(() => cluster.member(1).epoch === 2) < 3000);
+});
