@@ -60,7 +60,7 @@ export type LeaderEndReason =
   | { readonly code: 'syncTimeout' }
   /** Fewer than a quorum of followers are in sync. */
   | { readonly code: 'quorumLost' }
-  /** A packet has waited `syncLimit` for a quorum that is heard, although it commits little. */
+  /** A packet has waited too long for a quorum that is heard, although it commits little. */
   | { readonly code: 'leaderTooSlow' }
   /** A voter looks for a leader while this one waits for its quorum. */
   | { readonly code: 'voterLooking'; readonly voter: number }

@@ -45,8 +45,8 @@ export function candidateStateOf(
 }
 
 /**
- * Returns the claim for a vote. An observer adds its last transaction, which its vote does not show,
- * because it may be a former voter.
+ * Returns the claim for a vote. An observer adds its last transaction, which its vote does not
+ * show, because it may be a former voter.
  */
 export function claimTextOf(
   vote: Candidate,

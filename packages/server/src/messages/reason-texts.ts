@@ -64,7 +64,7 @@ const texts: {
     `the disk does not keep up: a write of the transaction log or of an epoch has waited ${waitedMs} ms. This server takes part again when it has caught up. Check the disk`,
   quorumLost: () => 'this leader lost its quorum: too few followers are in sync',
   leaderTooSlow: () =>
-    'a packet of this leader has waited syncLimit for the answers of a quorum, so it lets another member lead. Check its network link, and the disks of its followers',
+    'a packet of this leader has waited most of syncLimit for the answers of a quorum, so it lets another member lead. Check its network link, and the disks of its followers',
   voterLooking: ({ voter }) => `server ${voter} is looking for a leader again`,
   voterAhead: ({ voter, epoch, zxid }) =>
     `server ${voter} has newer transactions: epoch ${epoch}, zxid ${formatZxid(zxid)}`,

@@ -146,6 +146,15 @@ export const slowMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'outage-taken-for-backlog',
+    fault: 'a leader resigns as slow while TCP backs off after an outage',
+    detectedBy: { violation: 'a working leader stays' },
+    file: 'engine/replication/leader/leader-watch.js',
+    find: 'silentMs > timeouts.marginMs',
+    replace: 'false',
+    isOfHarm: true,
+  },
+  {
     name: 'slow-candidate-stays',
     fault: 'a candidate with a slow disk keeps a healthy quorum waiting',
     detectedBy: { violation: 'a healthy quorum takes writes in time' },

@@ -32,6 +32,8 @@ export class LeaderWatch {
   #sinceMs = 0;
   /** Until when that quorum has at least made progress. */
   #workedMs = 0;
+  /** When it has last been silent for `marginMs`, as in an outage of the network. */
+  #outageMs = 0;
   /** Since when too few followers are connected; null while enough are. */
   #disconnectedMs: number | null = null;
 
@@ -96,10 +98,13 @@ export class LeaderWatch {
   }
 
   #servingDeadline(): Deadline<LeaderEndReason> {
-    const { clock, runningClock, timeouts, view, voters, ensemble } = this.#context;
-    const sinceMs = this.#quorumMs(({ contact }) =>
-      Math.min(contact.heardMs, contact.unansweredMs),
-    );
+    const { clock, runningClock, timeouts, view, voters, ensemble, lease } = this.#context;
+    const heardMs = this.#quorumMs(({ contact }) => contact.heardMs);
+    const silentMs = runningClock.ageMs(heardMs ?? Number.NEGATIVE_INFINITY);
+    if (silentMs > timeouts.marginMs) this.#outageMs = clock.monotonicMs();
+    // After an outage, a PING may wait for TCP's backoff. Otherwise it waits behind data.
+    const pingedMs = lease.pingedMs - (this.#outageMs < lease.pingedMs ? timeouts.marginMs : 0);
+    const sinceMs = this.#quorumMs(({ contact }) => Math.min(pingedMs, contact.unackedMs));
     const workedMs = this.#quorumMs(({ contact }) => contact.workedMs);
     this.#sinceMs = Math.max(this.#sinceMs, sinceMs ?? 0, this.#busyMs());
     this.#workedMs = Math.max(this.#workedMs, workedMs ?? 0, this.#sinceMs);
@@ -111,7 +116,7 @@ export class LeaderWatch {
     const health = {
       // An election is of no use if the others need this leader, so any progress will do then.
       waitedMs: runningClock.ageMs(this.#isReplaceable ? this.#sinceMs : this.#workedMs),
-      silentMs: runningClock.ageMs(this.#quorumMs(({ contact }) => contact.heardMs) ?? -Infinity),
+      silentMs,
       disconnectedMs: this.#disconnectedMs && runningClock.ageMs(this.#disconnectedMs),
       isGone: !view.isQuorum(view.voters.filter(mayReturn)),
     };

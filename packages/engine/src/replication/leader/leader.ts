@@ -54,6 +54,8 @@ type LeaderState =
 
 export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, WatchedLeader {
   readonly ackTimes: AcknowledgementTimes;
+  /** Monotonic time at which the leader began to serve, ms; 0 before. */
+  servingSinceMs = 0;
   readonly #context: MemberContext;
   readonly #isDesignated: boolean;
   readonly #agreement: EpochAgreement;
@@ -73,7 +75,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly #electedMs: number;
   #state: LeaderState = { kind: 'epoch' };
   #timer = 0;
-  #servingSinceMs = 0;
 
   /**
    * @param isDesignated whether the former leader has designated this member, without an election
@@ -109,11 +110,6 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   /** The connected learners, for monitoring. */
   get learners(): readonly LearnerHandler[] {
     return this.#master.learners;
-  }
-
-  /** Monotonic time at which the leader began to serve, ms; 0 before. */
-  get servingSinceMs(): number {
-    return this.#servingSinceMs;
   }
 
   get hasProposedEpoch(): boolean {
@@ -461,7 +457,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     applier.differingZxid = 0;
     this.broadcast.begin(this.epoch, synced);
     this.#watch.beginStep();
-    this.#servingSinceMs = clock.monotonicMs();
+    this.servingSinceMs = clock.monotonicMs();
     this.#leases.beginRound();
     this.#context.member.onServing({ epoch: this.epoch, sync: 'none', hasLease: true });
     for (const link of this.#master.learners) {

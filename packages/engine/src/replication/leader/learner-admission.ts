@@ -52,8 +52,9 @@ export class LearnerAdmission {
   }
 
   /**
-   * Sends the epoch to the learners that wait for it. One without a vote gets it only after a quorum
-   * has: if the epoch failed, it would be shut out of the next one, which may have a lower number.
+   * Sends the epoch to the learners that wait for it. One without a vote gets it only after a
+   * quorum has: if the epoch failed, it would be shut out of the next one, which may have a lower
+   * number.
    */
   sendEpoch(): void {
     const { isDiscovering, epoch } = this.#leader;

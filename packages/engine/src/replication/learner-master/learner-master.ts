@@ -42,6 +42,7 @@ export interface LearnerMasterOptions extends LearnerBuffers {
 export class LearnerMaster implements PeerStreamEvents {
   /** Each change replaces the array, so a loop over it may disconnect learners. */
   learners: readonly LearnerHandler[] = [];
+  isClosed = false;
   readonly buffers: LearnerMasterOptions;
   readonly sync: LearnerSync;
   readonly leases: LeaseStreams;
@@ -49,7 +50,6 @@ export class LearnerMaster implements PeerStreamEvents {
   readonly #role: LearnerMasterRole;
   readonly acceptor: LearnerAcceptor;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
-  #isClosed = false;
 
   constructor(context: MemberContext, role: LearnerMasterRole, options: LearnerMasterOptions) {
     this.#context = context;
@@ -60,13 +60,9 @@ export class LearnerMaster implements PeerStreamEvents {
     this.leases = new LeaseStreams(context);
   }
 
-  get isClosed(): boolean {
-    return this.#isClosed;
-  }
-
   /** Disconnects all learners, and accepts no others. */
   close(): void {
-    this.#isClosed = true;
+    this.isClosed = true;
     this.acceptor.close();
     this.sync.close();
     for (const learner of this.learners) {
@@ -117,7 +113,7 @@ export class LearnerMaster implements PeerStreamEvents {
 
   onPeerBytes(stream: PeerStreamId, bytes: Uint8Array, start: number, end: number): void {
     const learner = this.#byStream.get(stream);
-    if (this.#isClosed) return;
+    if (this.isClosed) return;
     if (learner === undefined) return this.leases.receive(stream, bytes, start, end);
     this.#context.intake.beginCommit();
     this.#context.attempt(() => learner.received(bytes, start, end));
@@ -135,7 +131,7 @@ export class LearnerMaster implements PeerStreamEvents {
 
   onPeerDrained(stream: PeerStreamId): void {
     const learner = this.#byStream.get(stream);
-    if (learner === undefined || this.#isClosed) return;
+    if (learner === undefined || this.isClosed) return;
     // A long snapshot may take time, as long as the learner keeps reading.
     if (learner.isStreaming && learner.stage === LearnerStage.syncing) learner.contact.onProgress();
     learner.onDrained();
@@ -144,7 +140,7 @@ export class LearnerMaster implements PeerStreamEvents {
   onPeerClosed(stream: PeerStreamId, reason: string): void {
     const learner = this.#byStream.get(stream);
     if (learner === undefined) this.leases.onClosed(stream);
-    else if (!this.#isClosed) this.disconnect(learner, reason);
+    else if (!this.isClosed) this.disconnect(learner, reason);
   }
 
   /** Whether a learner has sent something within a tick. */

@@ -26,7 +26,7 @@ export function learnerDeadline(
 
 /** The quorum of a leader that serves. */
 export interface QuorumHealth {
-  /** The age of the oldest proposal or PING that waits for it. */
+  /** The age of the last PING that it has answered, or of an older proposal that waits for it. */
   readonly waitedMs: number;
   /** The age of its last bytes. */
   readonly silentMs: number;
@@ -36,7 +36,7 @@ export interface QuorumHealth {
   readonly isGone: boolean;
 }
 
-/** When a leader gives up. A slow quorum has as long as a silent one: they can look alike. */
+/** When a leader gives up. */
 export function quorumDeadline(
   { waitedMs, silentMs, disconnectedMs, isGone }: QuorumHealth,
   { syncLimitMs, pingMs }: Timeouts,

@@ -71,7 +71,8 @@ export class JoinTimeout {
     const suspects = faultyVotersMax(view) - Number(isOneSilent);
     const leftMs = (longestMs - spentMs) / (isDialling ? 2 : 1);
     // A voter that has heard the lost leader to the end counts one more faulty candidate, so its
-    // share is shorter. Once it gives up, the others use that share, or they miss its next election.
+    // share is shorter. Once it gives up, the others use that share, or they miss its next
+    // election.
     const hasOneLeft = this.#givenUp.size > 0 && !this.#isLeading;
     const shares = Math.min(2, hasOneLeft ? faultyVotersMax(view) : suspects);
     const shareMs = Math.max(leftMs / suspects, limits.joinSilenceMs / shares);
@@ -134,7 +135,9 @@ export class JoinTimeout {
     );
   }
 
-  /** Does without a voter that backs off and has a longer history. It may be needed as the leader. */
+  /**
+   * Does without a voter that backs off and has a longer history. It may be needed as the leader.
+   */
   giveUp(sid: number): void {
     assert(this.#isLeading, 'only a leader counts the voters of its attempt', sid);
     this.#givenUp.add(sid);

@@ -1,6 +1,7 @@
 /**
- * Measures times without the last pause of this process. It reads nothing during a pause, so a silence
- * in it says nothing about a peer. Leases use real time instead, because other members run on.
+ * Measures times without the last pause of this process. It reads nothing during a pause, so a
+ * silence in it says nothing about a peer. Leases use real time instead, because other members run
+ * on.
  *
  * The clock also has the one timer that checks the deadlines of a role, at least once in a step.
  * A pause is the time by which that timer is more than a step late. Shorter delays and earlier

@@ -4,8 +4,9 @@
  * clients within a session timeout from then. It closes a connection two thirds of the timeout
  * after the start, which leaves the client a third to move.
  *
- * The leader begins a *round* at least four times in the shortest session timeout. Each learner answers with
- * a report of its active sessions, and the leader grants it a lease. Three rules make that safe:
+ * The leader begins a *round* at least four times in the shortest session timeout. Each learner
+ * answers with a report of its active sessions, and the leader grants it a lease. Three rules make
+ * that safe:
  *
  * 1. **This leader waits.** It expires a session only if its member has reported it silent for half
  *    its timeout, or has reported nothing for the whole timeout (`SessionExpirer`). Client

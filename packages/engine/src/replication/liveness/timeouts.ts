@@ -11,6 +11,7 @@
  *  leader             2,000  leaderTimeoutMs; 0 unless      the next leader serves before the
  *                            below syncLimit                shortest lease ends
  *  readOnly           2,000  a tick, at least 2,000         it is ZooKeeper's
+ *  margin             2,500  a quarter of syncLimit         a slow leader is replaced in time
  *  (shortest lease)   2,667  two thirds of leasedSession    a client has a third to move
  *  reportedSession    4,000  minSessionTimeout, at most     a leader hears of a session four times
  *                            four pings                     in its timeout
@@ -31,7 +32,7 @@ import type { EnsembleLimits } from '../../base/limits.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 
 type SessionTime = 'round' | 'reportedSession' | 'leasedSession' | 'readOnly';
-type PeerTime = 'ping' | 'leader' | 'learner' | 'return' | 'slowAttempt';
+type PeerTime = 'ping' | 'leader' | 'learner' | 'margin' | 'return' | 'slowAttempt';
 type KeyTime = 'tick' | 'syncLimit' | 'initLimit' | 'connectLimit';
 export type Timeouts = Readonly<Record<`${SessionTime | PeerTime | KeyTime}Ms`, number>>;
 
@@ -60,6 +61,7 @@ export function timeoutsOf(
     reportedSessionMs,
     leasedSessionMs,
     syncLimitMs,
+    marginMs: syncLimitMs / 4,
     returnMs: syncLimitMs / 2,
     learnerMs: syncLimitMs + pingMs,
     slowAttemptMs: 0.9 * syncLimitMs,

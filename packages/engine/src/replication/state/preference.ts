@@ -5,13 +5,12 @@
  * The follower has to have kept up for `preferredAfterMs`. A fault may show only while it leads, so
  * each handover to it within a day makes that time four times as long.
  */
-import type { LearnerContact } from '../liveness/learner-contact.ts';
 
 interface Learner {
   readonly sid: number;
   readonly isFollowing: boolean;
   readonly addition: { readonly priority: number } | null;
-  readonly contact: LearnerContact;
+  readonly contact: { readonly behindMs: number };
 }
 
 export class Preference {

@@ -91,7 +91,7 @@
  *
  *       A leader gives way, and backs off by 5.5, if the others can do without it and
  *  5.8  its small files take longer than those of its followers (`disk-wait.ts`)
- *  5.9  a packet has waited `syncLimit` for them, and it commits little (`leader-watch.ts`)
+ *  5.9  a packet has waited too long for them, and it commits little (`leader-watch.ts`)
  *  5.10 they tell each other that it is silent (`learner-watch.ts`)
  *
  *       A voter that connects after the leader has proposed its epoch
