@@ -130,10 +130,7 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#startDialling(peer);
   }
 
-  /**
-   * Closes the link to a server, and an attempt to open one. The next message for it opens a new
-   * one.
-   */
+  /** Closes the link and the dial to a server. The next message for it opens a new link. */
   disconnect(sid: number): void {
     const peer = this.#peers.get(sid);
     for (const stream of [peer?.link, peer?.dialling]) if (stream) this.#drop(stream);

@@ -1,4 +1,4 @@
-/** What each kind of fault may cost the clients. All times are in ms. */
+/** The cost that each kind of fault may have for the clients. All times are in ms. */
 
 /** The shortest session timeout that a promise covers. */
 export interface CoveredSessions {

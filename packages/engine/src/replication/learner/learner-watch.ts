@@ -50,7 +50,7 @@ export class LearnerWatch {
     this.#heardMs = context.clock.monotonicMs();
   }
 
-  /** What this member's votes say. One that is still joining counts for the others' quorum too. */
+  /** The flag in this member's votes. One that is still joining counts for the others' quorum too. */
   get suspectsLeader(): boolean {
     const joiningMs = this.#learner.step === 'serving' ? 0 : this.#context.timeouts.leaderMs;
     const timeoutMs = this.#round.timeoutMs || joiningMs;

@@ -57,7 +57,7 @@ export interface LeaderHealth {
   readonly failure: LearnerEndReason | null;
   /** For how long both streams have been silent. */
   readonly silentMs: number;
-  /** What `silentMs` was when a quorum had agreed on that silence; `Infinity` while none has. */
+  /** The length of that silence when a quorum had agreed on it; `Infinity` while none has. */
   readonly agreedMs: number;
   /** The `leaderMs` of its last round. */
   readonly timeoutMs: number;

@@ -135,9 +135,7 @@ export class JoinTimeout {
     );
   }
 
-  /**
-   * Does without a voter that backs off and has a longer history. It may be needed as the leader.
-   */
+  /** Shortens the timeout for a voter that backs off with a longer history: it may be needed. */
   giveUp(sid: number): void {
     assert(this.#isLeading, 'only a leader counts the voters of its attempt', sid);
     this.#givenUp.add(sid);
