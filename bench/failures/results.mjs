@@ -30,7 +30,9 @@ export class Results {
    */
   of(system, row) {
     const file = `${this.pathOf(system, row)}.json`;
-    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+    if (!existsSync(file)) return [];
+    const trials = /** @type {SavedTrial[]} */ (JSON.parse(readFileSync(file, 'utf8')));
+    return trials;
   }
 
   /**

@@ -28,10 +28,12 @@ import { formatFigures } from './tables.mjs';
  * @property {string | undefined} [logPrefix] Default: beside the saved trials
  */
 
-/** A trial needs up to a quarter of a core, and 1 GB. */
+/** A trial needs about a quarter of a core, and under 1 GB. */
 const usualParallel = Math.min(4 * availableParallelism(), Math.ceil(totalmem() / 2 ** 31));
 /** A longer stall can decide the outcome for a session of 4 s. */
 const stallMsMax = 400;
+/** Ends a trial in which a request never returns. */
+const trialMsMax = 600_000;
 const attemptsMax = 4;
 /** A start that takes longer is waiting for a timeout, and needs no processor. */
 const startMsMax = 20_000;
@@ -157,13 +159,19 @@ async function run({ situation, system }, resources, progress) {
   const order = { situation: situation.name, system: system.name, ...resources };
   const args = [...namespaces, process.execPath, trialPath, JSON.stringify(order)];
   // Linux gives a detached process and its children their own share of the processors.
-  const child = spawn('unshare', args, { env, detached: true });
+  const child = spawn('unshare', args, {
+    env,
+    detached: true,
+    timeout: trialMsMax,
+    killSignal: 'SIGKILL',
+  });
   child.stdout.once('readable', () => progress.dispatchEvent(new Event('started')));
   const [output, errors] = await Promise.all([
     text(child.stdout),
     text(child.stderr),
     once(child, 'close'),
   ]);
+  if (child.killed) throw new Error(`the trial has not ended within ${trialMsMax} ms\n${errors}`);
   if (child.exitCode !== 0) throw new Error(`the trial has failed\n${errors}`);
   const trial = /** @type {Trial} */ (JSON.parse(output));
   if (trial.stallMs > stallMsMax && !situation.fillsMachine) {

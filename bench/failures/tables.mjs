@@ -34,7 +34,11 @@ export function formatResults(results, rows) {
   const columns = columnsOf(results, rows);
   const series = columns.flatMap(({ name }) => rows.map((row) => results.of(name, row.name)));
   const days = distinct(series.flat().map(({ beganAt }) => beganAt.slice(0, 10))).sort();
-  const machines = distinct(series.flat().map(({ machine }) => machine));
+  const machines = distinct(series.flat().map(({ machine }) => machine)).map((machine) => {
+    const users = columns.filter(({ trials }) => trials.some((trial) => trial.machine === machine));
+    const titles = users.map(({ title }) => title).join(', ');
+    return users.length < columns.length ? `${machine} (for ${titles})` : machine;
+  });
   const counts = distinct(series.map(({ length }) => length).filter(Boolean)).sort((a, b) => a - b);
   const source = counts.at(-1) === 1 ? 'one trial' : `the median of ${counts.join(' or ')} trials`;
   const others = columns.filter(({ name, hasSessions }) => hasSessions && name !== 'meerkat');
@@ -85,9 +89,9 @@ function columnsOf(results, rows) {
   return systems.flatMap((system) => {
     const trials = rows.flatMap((row) => results.of(system.name, row.name));
     if (trials.length === 0) return [];
-    // A clone has the version number of the release before it.
+    // The version number of a clone does not identify its code.
     const versions = system.name === 'meerkat' ? [] : trials.map(({ version }) => version);
-    return [{ ...system, title: [system.title, ...distinct(versions)].join(' ') }];
+    return [{ ...system, trials, title: [system.title, ...distinct(versions)].join(' ') }];
   });
 }
 
