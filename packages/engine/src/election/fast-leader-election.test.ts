@@ -603,3 +603,12 @@ test('a candidate that has withdrawn leads only beside ZooKeeper, where its foll
     assert.equal(member.election.state, isMixed ? leading : looking);
   }
 });
+
+test('a late voter votes for the leader of its round, although it hears none of its followers', () => {
+  const five = [1, 2, 3, 4, 5].map((id) => `server.${id}=host${id}:2888:3888`).join('\n');
+  const one = member(1, fresh, five).hear(3, { state: leading });
+  assert.deepEqual([one.election.proposal.leader, one.elected], [3, null]);
+  one.hear(2, { leader: 3 });
+  one.clock.advance(200);
+  assert.equal(one.elected, `${following} 3 @1 by 1,2,3`);
+});

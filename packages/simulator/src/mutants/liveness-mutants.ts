@@ -113,8 +113,8 @@ export const livenessMutants: readonly Mutant[] = [
     name: 'missed-candidate-ignored',
     fault: 'a late voter does not vote for the leader that its round has elected',
     detectedBy: {
-      script: 'partial-partitions.test.ts',
-      test: 'late voters join a leader although they cannot hear those that have elected it',
+      script: 'fast-leader-election.test.ts',
+      test: 'a late voter votes for the leader of its round, although it hears none of its followers',
     },
     file: 'engine/election/fast-leader-election.js',
     find: '!isMissed ||',
@@ -125,8 +125,8 @@ export const livenessMutants: readonly Mutant[] = [
     name: 'withdrawn-candidate-leads',
     fault: 'a candidate leads although its followers have heard it withdraw',
     detectedBy: {
-      script: 'partial-partitions.test.ts',
-      test: 'a candidate that has withdrawn does not wait for the followers that leave it',
+      script: 'fast-leader-election.test.ts',
+      test: 'a candidate that has withdrawn leads only beside ZooKeeper, where its follower waits',
     },
     file: 'engine/election/fast-leader-election.js',
     find: ' && !isLeft',

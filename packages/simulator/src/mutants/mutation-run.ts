@@ -153,6 +153,7 @@ const scriptFolders: readonly string[] = [
   'simulator/dist/cluster',
   'simulator/dist/requests',
   'simulator/dist/subtree',
+  'engine/dist/election',
   'engine/dist/replication/trust',
 ];
 

@@ -237,7 +237,7 @@ for (const [kind, list] of [
 }
 
 test('a seed with old counters takes them past their ends', () => {
-  const simulation = new EnsembleSimulation(2, { beginsWithOldCounters: true });
+  const simulation = new EnsembleSimulation(3, { beginsWithOldCounters: true });
   simulation.run();
   const root = simulation.history.last.tree.get('/') ?? assert.fail();
   assert.equal(root.created, createCounterMax);

@@ -15,7 +15,8 @@ function nextLeader(cluster: ScriptedCluster, old: EnsembleMember): EnsembleMemb
 }
 
 test('a leader that is cut off tells no client that its session has expired', () => {
-  const cluster = new ScriptedCluster().start();
+  // An earlier successor would expire the session before this leader ends.
+  const cluster = new ScriptedCluster({ ensemble: () => ({ leaderTimeoutMs: 0 }) }).start();
   const old = cluster.leader;
   const holder = cluster.open(old, { timeOut: 4000 });
   assert.equal(holder.call(...ephemeral('/lock')).err, ErrorCode.ok);

@@ -10,6 +10,8 @@ const container = { type: OpCode.createContainer, flags: CreateFlag.container };
 /** A cluster that looks for unused znodes every second, with a client of its leader. */
 function running() {
   const cluster = new ScriptedCluster({
+    // The leader has to stay while its packets are delayed.
+    ensemble: () => ({ leaderTimeoutMs: 0 }),
     config: {
       extendedTypesEnabled: true,
       container: { checkIntervalMs: 1000, maxPerMinute: 10_000, maxNeverUsedIntervalMs: 0 },
