@@ -67,6 +67,15 @@ for (const earlierMs of [4000, 30_000]) {
   });
 }
 
+test('a leader that learns of its successor only from votes joins it, and keeps its clients', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  const client = cluster.open(leader, { timeOut: 4000 });
+  forget(cluster, quorumPort);
+  assert.ok(cluster.until(() => leader.role === 'following') < 2500);
+  assert.equal(client.call(...create('/after')).err, ErrorCode.ok);
+});
+
 test('followers that miss their leader in turns keep it', () => {
   const cluster = started();
   for (const host of ['host1', 'host2', 'host1']) {

@@ -111,7 +111,8 @@ export class LeaderWatch {
     this.#disconnectedMs = sinceMs === null ? (this.#disconnectedMs ?? clock.monotonicMs()) : null;
     const mayReturn = (sid: number): boolean => {
       const { vote } = voters.get(sid);
-      return vote === null || vote.state === PeerState.looking || vote.leader === ensemble.myId;
+      if (vote === null || vote.heardMs < lease.pingedMs) return true;
+      return vote.state === PeerState.looking || vote.leader === ensemble.myId;
     };
     const health = {
       // An election is of no use if the others need this leader, so any progress will do then.

@@ -29,8 +29,8 @@ export interface WatchingLearner {
 
 export class LearnerWatch {
   readonly leader: number;
-  /** The last grant, which shows that the leader hears a quorum; `Infinity` without a lease. */
-  grantedMs: number = Number.POSITIVE_INFINITY;
+  /** The next grant shows that the leader hears a quorum; `Infinity` without a lease. */
+  grantDueMs: number = Number.POSITIVE_INFINITY;
   readonly #context: MemberContext;
   readonly #learner: WatchingLearner;
   /** The last bytes on the first stream. */
@@ -93,7 +93,7 @@ export class LearnerWatch {
     assert(step !== 'dialling' || this.#leaseFailure === null, 'a second stream follows the first');
     this.#updateSuspicion();
     const [silentMs, { timeoutMs }] = [this.#silentMs, this.#round];
-    const ageMs = runningClock.ageMs(Math.min(this.#heardMs, this.grantedMs));
+    const ageMs = runningClock.ageMs(Math.min(this.#heardMs, this.grantDueMs));
     const health = {
       leader: this.leader,
       limitMs: this.#limitMs,

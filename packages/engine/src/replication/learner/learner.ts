@@ -509,7 +509,7 @@ export class Learner
     assert(this.#phase === 'synced' && !intake.isServing, 'clients are served from UPTODATE on');
     assert(epochs.acceptedEpoch === this.#epoch, 'a learner has accepted no later epoch');
     this.#phase = 'serving';
-    if (this.#renewal !== null) this.watch.grantedMs = this.#context.clock.monotonicMs();
+    if (this.#renewal !== null) this.watch.grantDueMs = this.#context.clock.monotonicMs();
     writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
     // Commits that the leader made while it sent the snapshot have arrived before UPTODATE, so the
     // tree is complete.

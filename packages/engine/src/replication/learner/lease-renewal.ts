@@ -75,9 +75,9 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
   }
 
   onGrant(origin: number, startMs: number): void {
-    const { lease, clock } = this.#context;
+    const { lease, clock, timeouts } = this.#context;
     if (origin !== 0) return this.#observers?.grant(origin, 0, startMs);
-    this.#watch.grantedMs = clock.monotonicMs();
+    this.#watch.grantDueMs = clock.monotonicMs() + timeouts.roundMs;
     lease.renew(Math.min(startMs, clock.monotonicMs()));
   }
 

@@ -41,8 +41,8 @@ export function quorumDeadline(
   { waitedMs, silentMs, disconnectedMs, isGone }: QuorumHealth,
   { syncLimitMs, pingMs }: Timeouts,
 ): Deadline<LeaderEndReason> {
-  const returnMs = disconnectedMs === null ? Infinity : isGone ? 0 : pingMs - disconnectedMs;
-  const code = silentMs < syncLimitMs / 2 ? 'leaderTooSlow' : 'quorumLost';
+  const returnMs = isGone && silentMs > pingMs ? 0 : pingMs - (disconnectedMs ?? -Infinity);
+  const code = !isGone && silentMs < syncLimitMs / 2 ? 'leaderTooSlow' : 'quorumLost';
   return { leftMs: Math.min(syncLimitMs - waitedMs, returnMs), reason: { code } };
 }
 
@@ -51,7 +51,7 @@ export interface LeaderHealth {
   readonly leader: number;
   /** `syncLimit`, or that of `JoinTimeout` until the learner has the history. */
   readonly limitMs: number;
-  /** The age of its last bytes on the first stream, or of its last grant if that is older. */
+  /** The age of its last bytes on the first stream, or for how long a grant is overdue. */
   readonly waitedMs: number;
   /** A stream that has not opened yet, or has ended; null while all work. */
   readonly failure: LearnerEndReason | null;
