@@ -350,6 +350,12 @@ for (const [timeoutMs, epoch] of [
   });
 }
 
+test('a leader that hardly runs is replaced although leaderTimeoutMs is above syncLimit', () => {
+  const cluster = started({ ensemble: () => ({ leaderTimeoutMs: 60_000 }) });
+  throttle(cluster, cluster.leader, 4000);
+  assert.ok(cluster.until(() => cluster.member(2).role === 'leading') <= 12_000);
+});
+
 test('a member that is joining a leader which hardly runs leaves it with its last follower', () => {
   const cluster = started();
   const { leader } = cluster;

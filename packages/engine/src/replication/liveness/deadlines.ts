@@ -41,7 +41,8 @@ export function quorumDeadline(
   { waitedMs, silentMs, disconnectedMs, isGone }: QuorumHealth,
   { syncLimitMs, pingMs }: Timeouts,
 ): Deadline<LeaderEndReason> {
-  const returnMs = isGone && silentMs > pingMs ? 0 : pingMs - (disconnectedMs ?? -Infinity);
+  const graceMs = disconnectedMs === null ? Infinity : pingMs - disconnectedMs;
+  const returnMs = isGone && silentMs > pingMs ? 0 : graceMs;
   const code = !isGone && silentMs < syncLimitMs / 2 ? 'leaderTooSlow' : 'quorumLost';
   return { leftMs: Math.min(syncLimitMs - waitedMs, returnMs), reason: { code } };
 }

@@ -8,8 +8,8 @@
  *                            leader and of leasedSession    follower suspects a leader that runs
  *  (suspicion)          750  one and a half such rounds     a quorum agrees in time for `leader`
  *  ping               1,000  half a tick                    it is ZooKeeper's
- *  leader             2,000  leaderTimeoutMs; 0 unless      the next leader serves before the
- *                            below syncLimit                shortest lease ends
+ *  leader             2,000  leaderTimeoutMs, at most       the next leader serves before the
+ *                            syncLimit; 0 for none          shortest lease ends
  *  readOnly           2,000  a tick, at least 2,000         it is ZooKeeper's
  *  margin             2,500  a quarter of syncLimit         a slow leader is replaced in time
  *  (shortest lease)   2,667  two thirds of leasedSession    a client has a third to move
@@ -45,12 +45,12 @@ export function timeoutsOf(
   const syncLimitMs = ensemble.syncLimitTicks * tickMs;
   const reportedSessionMs = Math.min(minSessionTimeoutMs, 4 * pingMs);
   const leasedSessionMs = Math.max(reportedSessionMs, limits.leaseTimeoutMsMin);
-  const wantedMs = Math.max(ensemble.leaderTimeoutMs || Infinity, limits.leaseTimeoutMsMin);
-  const leaderMs = wantedMs < syncLimitMs ? wantedMs : 0;
+  const wantedMs = Math.max(ensemble.leaderTimeoutMs ?? 0, limits.leaseTimeoutMsMin);
+  const leaderMs = ensemble.leaderTimeoutMs ? Math.min(wantedMs, syncLimitMs) : 0;
   const roundMs = Math.ceil(
     Math.min(pingMs, leasedSessionMs / 4, roundShare * leaderMs || Infinity),
   );
-  assert(leaderMs === 0 || roundMs < suspicionShare * leaderMs, 'a round prevents a suspicion');
+  assert(leaderMs === 0 || roundMs <= Math.ceil(suspicionShare * leaderMs), 'a round is in time');
   assert(2 * roundMs < leasedShare * leasedSessionMs, 'a lease outlasts two rounds', roundMs);
   return {
     tickMs,

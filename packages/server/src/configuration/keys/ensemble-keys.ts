@@ -98,7 +98,7 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'leaderTimeoutMs',
     integer({ min: 0, unit: 'ms' }),
     '2000',
-    'silence after which a quorum of followers [replaces its leader](guarantees.md#a-silent-leader); less than 200 counts as 200; 0 waits for `syncLimit`, as ZooKeeper does; only in Meerkat',
+    'silence after which a quorum of followers [replaces its leader](guarantees.md#a-silent-leader); it counts as at least 200, and at most `syncLimit`; 0 waits for `syncLimit`, as ZooKeeper does; only in Meerkat',
     'ensemble.leaderTimeoutMs',
   ),
   supported(
