@@ -69,7 +69,9 @@ export function lostLeader(circumstances: Circumstances): AllowedCost {
 
 export function silentLeader(circumstances: Circumstances): AllowedCost {
   const isBrief = circumstances.silenceMs <= 0.7 * circumstances.tickTimeMs;
-  return { ...lostLeader(circumstances), leaderStaysMs: isBrief ? Infinity : 0 };
+  const cost = { ...lostLeader(circumstances), leaderStaysMs: isBrief ? Infinity : 0 };
+  // A leader can be heard again on one stream while TCP backs off on the other (`guarantees.md`).
+  return circumstances.silenceMs < 3200 ? { ...cost, withoutWritesMs: 3300 } : cost;
 }
 
 /** A client leaves by itself if the answer to its ping takes more than a third of the timeout. */

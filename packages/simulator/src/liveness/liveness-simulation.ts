@@ -148,7 +148,11 @@ export class LivenessSimulation extends EnsembleWorld {
   #slowAllDown(): void {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
-    const stepsMs = slowElectionSteps * healthySyncMs * this.#faults.slowestFactor;
+    const hasNewList = this.members.some(({ otherList }) => otherList !== null);
+    const stepsMs =
+      (slowElectionSteps + (hasNewList ? newListSteps : 0)) *
+      healthySyncMs *
+      this.#faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
     const crashedMs = this.nowMs();
     this.crash(leader, 'kill');
@@ -478,5 +482,7 @@ const idleMs = 6000;
 const burstBytesMax = 400_000;
 /** The syncs in a row of an election and a write, where each directory runs one at a time. */
 const slowElectionSteps = 8;
+/** The further syncs of a leader with other `server.N` lines (`elections.md`). */
+const newListSteps = 3;
 /** The round trips and syncs of a new epoch, at the longest latency, and none of an election. */
 const handoverMsMax = 250;
