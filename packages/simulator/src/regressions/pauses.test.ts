@@ -38,3 +38,13 @@ test('an ensemble whose members all pause at once continues with the same leader
   assert.equal(leader.epoch, epoch);
   for (const client of resumed) assert.equal(client.call(...exists('/')).err, ErrorCode.ok);
 });
+
+test('a short pause right after a long one of all members causes no election either', () => {
+  const cluster = new ScriptedCluster().start();
+  for (const pauseMs of [60_000, 600]) {
+    for (const member of cluster.members) member.pause(pauseMs);
+    cluster.advance(pauseMs);
+  }
+  cluster.advanceTicks(2);
+  assert.equal(cluster.leader.epoch, 1);
+});

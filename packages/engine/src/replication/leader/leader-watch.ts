@@ -86,10 +86,8 @@ export class LeaderWatch {
       isStoring ? Infinity : this.#leftMs.has(sid) ? contact.progressMs : contact.heardMs,
     );
     // Progress counts only while its quorum is connected.
-    this.#workedMs = Math.max(
-      this.#sinceMs,
-      heardMs === null ? 0 : Math.max(this.#workedMs, heardMs),
-    );
+    const workedMs = heardMs === null ? 0 : Math.max(this.#workedMs, heardMs);
+    this.#workedMs = Math.max(this.#sinceMs, workedMs);
     // A learner that stores the history reports only twice per tick.
     const isSyncing = !this.#leader.isDiscovering && heardMs !== null;
     const limitMs = isSyncing ? joinTimeout.longestMs : joinTimeout.limitMs();

@@ -5,7 +5,6 @@
  * of raft. It goes on serving, and takes that back with the leader's next byte. So only a quorum
  * can leave a leader before `syncLimit`, and a member with a bad link deposes none.
  */
-
 import { assert } from '@meerkat/protocol';
 import { dialTimedOut } from '../../base/ports.ts';
 import type { LearnerEndReason } from '../../base/role-end-reason.ts';
@@ -29,7 +28,7 @@ export interface WatchingLearner {
 
 export class LearnerWatch {
   readonly leader: number;
-  /** The next grant shows that the leader hears a quorum; `Infinity` without a lease. */
+  /** When the next grant is due, which shows that the leader hears a quorum; else `Infinity`. */
   grantDueMs: number = Number.POSITIVE_INFINITY;
   readonly #context: MemberContext;
   readonly #learner: WatchingLearner;
@@ -37,7 +36,7 @@ export class LearnerWatch {
   #heardMs: number;
   /** The leader's last round, and the timeout in it. */
   #round = { heardMs: 0, timeoutMs: 0, roundMs: 0 };
-  /** The last round that it has begun late, and the age that leases could afford then. */
+  /** The last round that it has begun late, and half the shortest session timeout at that time. */
   #late = { heardMs: -1, leaseMs: 0 };
   /** The silence that the voters were told of, and those who have reported it too. */
   #suspicion: { sinceMs: number; sharers: Set<number>; agreedMs: number } | null = null;
@@ -50,7 +49,7 @@ export class LearnerWatch {
     this.#heardMs = context.clock.monotonicMs();
   }
 
-  /** The flag in this member's votes. One that is still joining counts for the others' quorum too. */
+  /** The flag in its votes. A member that is still joining counts for the others' quorum too. */
   get suspectsLeader(): boolean {
     const joiningMs = this.#learner.step === 'serving' ? 0 : this.#context.timeouts.leaderMs;
     const timeoutMs = this.#round.timeoutMs || joiningMs;

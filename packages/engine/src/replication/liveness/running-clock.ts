@@ -1,13 +1,11 @@
 /**
- * Measures times without the last pause of this process. It reads nothing during a pause, so a
- * silence in it says nothing about a peer. Leases use real time instead, because other members run
- * on.
+ * Measures times without a pause of this process. It reads nothing meanwhile, so that silence says
+ * nothing about a peer. Leases use real time instead, because other members run on.
  *
  * The clock also has the one timer that checks the deadlines of a role, at least once in a step.
- * A pause is the time by which that timer is more than a step late. Shorter delays and earlier
- * pauses count, or a process that hardly runs would never reach a deadline.
+ * A pause is the time by which that timer is more than a step late. Only the longer of the last two
+ * is left out, or a process that hardly runs would never reach a deadline.
  */
-
 import { assert } from '@meerkat/protocol';
 import { LateTimer } from '../../base/late-timer.ts';
 import type { Clock, TimerListener } from '../../base/ports.ts';
@@ -15,7 +13,7 @@ import type { Clock, TimerListener } from '../../base/ports.ts';
 export class RunningClock implements TimerListener {
   readonly #clock: Clock;
   readonly #stepMs: number;
-  #pause = { startMs: 0, endMs: 0 };
+  #pauses: { startMs: number; endMs: number }[] = [];
   /** The packets that have arrived during any delay are read before the next check. */
   readonly #lateTimer = new LateTimer(lateMsMin);
   #check: (() => number) | null = null;
@@ -29,9 +27,9 @@ export class RunningClock implements TimerListener {
 
   /** Returns for how long this process has run since a monotonic time, ms. */
   ageMs(sinceMs: number): number {
-    const { startMs, endMs } = this.#pause;
+    const pausedMs = this.#pauses.map(({ startMs, endMs }) => endMs - Math.max(startMs, sinceMs));
     const nowMs = Math.min(this.#clock.monotonicMs(), this.#dueMs + this.#stepMs);
-    return Math.max(0, nowMs - sinceMs - Math.max(0, endMs - Math.max(startMs, sinceMs)));
+    return Math.max(0, nowMs - sinceMs - Math.max(0, ...pausedMs));
   }
 
   /** @param check acts on the deadlines that have passed, and returns the time until the next */
@@ -57,7 +55,7 @@ export class RunningClock implements TimerListener {
     assert(check !== null, 'the timer ends with the role');
     const [startMs, endMs] = [this.#dueMs + this.#stepMs, this.#clock.monotonicMs()];
     const isLate = this.#lateTimer.mustWait(endMs);
-    if (endMs > startMs) this.#pause = { startMs, endMs };
+    if (endMs > startMs) this.#pauses = [...this.#pauses.slice(-1), { startMs, endMs }];
     this.#dueMs = endMs;
     const leftMs = isLate ? 1 : check();
     if (this.#check === check) this.#checkAfter(Math.min(this.#stepMs, Math.ceil(leftMs)));
