@@ -85,6 +85,10 @@ export class LivenessSimulation extends EnsembleWorld {
     return this.members.filter(({ id }) => this.configurations.has(id));
   }
 
+  get #doListsDiffer(): boolean {
+    return this.members.some(({ otherList }) => otherList !== null);
+  }
+
   /** The voters that each list has which may be in force. */
   get #commonVoters(): EnsembleMember[] {
     const { possible } = this.configurations;
@@ -148,9 +152,8 @@ export class LivenessSimulation extends EnsembleWorld {
   #slowAllDown(): void {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
-    const hasNewList = this.members.some(({ otherList }) => otherList !== null);
     const stepsMs =
-      (slowElectionSteps + (hasNewList ? newListSteps : 0)) *
+      (slowElectionSteps + (this.#doListsDiffer ? newListSteps : 0)) *
       healthySyncMs *
       this.#faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
@@ -226,9 +229,15 @@ export class LivenessSimulation extends EnsembleWorld {
     const master = members.find(({ id }) => id === masterId) ?? leader;
     if (master === undefined) return true;
     if (master !== leader && !this.#isWell(master)) return false;
-    // A leader that is a quorum alone goes on while its followers wait on forgotten streams.
-    const isAlone = leader !== member && leader !== undefined && this.#isQuorum([leader]);
-    if (isAlone && this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)) return false;
+    // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it is a
+    // quorum alone, or if their lines differ (`guarantees.md`).
+    const mayGoOn = leader !== undefined && (this.#isQuorum([leader]) || this.#doListsDiffer);
+    if (
+      mayGoOn &&
+      leader !== member &&
+      this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)
+    )
+      return false;
     return fabric.reaches(member.host, master.host) && fabric.reaches(master.host, member.host);
   }
 
@@ -433,7 +442,7 @@ export class LivenessSimulation extends EnsembleWorld {
    * those whose own lines lack the leader, or have a quorum that does not serve (`guarantees.md`).
    */
   #untilAllServe(): void {
-    const haveOneList = this.members.every(({ otherList }) => otherList === null);
+    const haveOneList = !this.#doListsDiffer;
     const members = haveOneList ? this.#belonging : this.#commonVoters;
     const mayWait = ({ otherList }: EnsembleMember): boolean => {
       const { leader, configurations } = this;
