@@ -13,6 +13,7 @@ import { endOfFile, startOfFile } from './reporter.mjs';
 process.execArgv = [];
 useBundledThreads();
 
+process.once('beforeExit', onStalled);
 const variables = { ...process.env };
 await load(process.argv.pop() ?? '');
 for (;;) {
@@ -25,6 +26,13 @@ for (;;) {
   const loading = load(file);
   // Otherwise the first test would begin at once, before the declarations below it.
   await test(startOfFile, () => loading);
+}
+process.off('beforeExit', onStalled);
+
+/** Ends a file whose event loop is empty. Node.js 20 names its test meanwhile; 26 waits forever. */
+function onStalled() {
+  console.error('A test waits for a promise that can never settle.');
+  setTimeout(() => process.exit(1), 200);
 }
 
 /** @param {string} file */
