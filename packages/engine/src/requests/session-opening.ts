@@ -170,6 +170,11 @@ export class SessionOpening {
     const mayBeLocal = this.#state.config.ensemble?.localSessionsEnabled === true;
     const session = this.#state.sessions.get(idHi, idLo);
     if (mayBeLocal && session === undefined) this.#askedEarly.add(connection);
+    if (session?.closing === false && this.#dispatcher.pipeline.ownsSessions) {
+      // The answer waits for a commit, which can take longer than the client waits.
+      const { nowMs } = this.#host.clock;
+      this.#state.sessions.expiry.touch(session, nowMs, connection.sessionTimeoutMs);
+    }
     this.#awaitLeader(connection, session);
     this.#dispatcher.pipeline.revalidate(connection, idHi, idLo);
   }

@@ -170,6 +170,23 @@ test('a session does not expire while its handshake waits behind a burst', () =>
   assert.equal(client.call(...ephemeral('/lock')).err, ErrorCode.ok);
 });
 
+for (const id of [1, 3]) {
+  test(`a session does not expire while its client tries member ${id} again and again`, () => {
+    const cluster = started({ electionHoldMs: 2000 });
+    const holder = new Holder(cluster, cluster.member(2), 4000);
+    holder.client.disconnect();
+    for (const member of cluster.members) member.syncMs = 2000;
+    for (let attempts = 0; attempts < 12; attempts++) {
+      const client = new ScriptedClient(cluster.server(cluster.member(id)));
+      client.sendHandshake({ timeOut: 4000, session: holder.client.session });
+      cluster.advance(1300);
+      assert.equal(client.session, null);
+      client.disconnect();
+    }
+    assert.ok(!holder.isExpired);
+  });
+}
+
 test('a late handshake at another member leaves a client its time to move', () => {
   for (const beforeMs of [9000, 10_000, 11_000, 12_000]) {
     const cluster = started({ voters: 5 });
