@@ -76,6 +76,17 @@ test('a leader that learns of its successor only from votes joins it, and keeps 
   assert.equal(client.call(...create('/after')).err, ErrorCode.ok);
 });
 
+test('a follower that still hears a replaced leader joins the successor, and keeps its clients', () => {
+  const cluster = started({ voters: 5 });
+  const client = cluster.open(cluster.member(4), { timeOut: 10_000 });
+  for (const host of ['host1', 'host2', 'host3']) {
+    cluster.fabric.setBlocked(host, 'host5', true);
+    cluster.fabric.setBlocked('host5', host, true);
+  }
+  assert.ok(cluster.until(() => cluster.member(4).epoch === 2) < 3000);
+  assert.equal(client.call(...create('/after')).err, ErrorCode.ok);
+});
+
 test('followers that miss their leader in turns keep it', () => {
   const cluster = started();
   for (const host of ['host1', 'host2', 'host1']) {

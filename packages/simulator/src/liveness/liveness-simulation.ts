@@ -229,8 +229,8 @@ export class LivenessSimulation extends EnsembleWorld {
     const master = members.find(({ id }) => id === masterId) ?? leader;
     if (master === undefined) return true;
     if (master !== leader && !this.#isWell(master)) return false;
-    // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it is a
-    // quorum alone, or if their lines differ (`guarantees.md`).
+    // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it
+    // is a quorum alone, or if their lines differ (`guarantees.md`).
     const mayGoOn = leader !== undefined && (this.#isQuorum([leader]) || this.#doListsDiffer);
     if (
       mayGoOn &&

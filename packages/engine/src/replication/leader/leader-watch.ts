@@ -1,7 +1,6 @@
 /** Applies the deadlines of `liveness/` to a leader: to its learners, its quorum and its disk. */
 import { assert } from '@meerkat/protocol';
 import type { LeaderEndReason } from '../../base/role-end-reason.ts';
-import { PeerState } from '../../election/index.ts';
 import { type LearnerHandler, LearnerStage } from '../learner-master/learner-handler.ts';
 import type { LearnerMaster } from '../learner-master/learner-master.ts';
 import { type Deadline, earliest, quorumDeadline } from '../liveness/deadlines.ts';
@@ -96,7 +95,7 @@ export class LeaderWatch {
   }
 
   #servingDeadline(): Deadline<LeaderEndReason> {
-    const { clock, runningClock, timeouts, view, voters, ensemble, lease } = this.#context;
+    const { clock, runningClock, timeouts, voters, ensemble, lease } = this.#context;
     const heardMs = this.#quorumMs(({ contact }) => contact.heardMs);
     const silentMs = runningClock.ageMs(heardMs ?? Number.NEGATIVE_INFINITY);
     if (silentMs > timeouts.marginMs) this.#outageMs = clock.monotonicMs();
@@ -107,17 +106,12 @@ export class LeaderWatch {
     this.#sinceMs = Math.max(this.#sinceMs, sinceMs ?? 0, this.#busyMs());
     this.#workedMs = Math.max(this.#workedMs, workedMs ?? 0, this.#sinceMs);
     this.#disconnectedMs = sinceMs === null ? (this.#disconnectedMs ?? clock.monotonicMs()) : null;
-    const mayReturn = (sid: number): boolean => {
-      const { vote } = voters.get(sid);
-      if (vote === null || vote.heardMs < lease.pingedMs) return true;
-      return vote.state === PeerState.looking || vote.leader === ensemble.myId;
-    };
     const health = {
       // An election is of no use if the others need this leader, so any progress will do then.
       waitedMs: runningClock.ageMs(this.#isReplaceable ? this.#sinceMs : this.#workedMs),
       silentMs,
       disconnectedMs: this.#disconnectedMs && runningClock.ageMs(this.#disconnectedMs),
-      isGone: !view.isQuorum(view.voters.filter(mayReturn)),
+      isGone: voters.haveReplaced(ensemble.myId, lease.pingedMs),
     };
     return quorumDeadline(health, timeouts);
   }

@@ -120,7 +120,7 @@ export class LearnerWatch {
     }
     if (this.#suspicion === null) return;
     const [{ sinceMs, sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
-    let agreedMs = Math.min(this.#suspicion.agreedMs, this.#silentMs);
+    let agreedMs = this.#isReplaced ? 0 : Math.min(this.#suspicion.agreedMs, this.#silentMs);
     for (const sid of view.voters) {
       const { vote } = voters.get(sid);
       if (vote === null || vote.heardMs <= sinceMs) continue;
@@ -141,9 +141,16 @@ export class LearnerWatch {
    */
   get #silentSinceMs(): number {
     const [{ startMs }, { heardMs, timeoutMs }] = [this.#context.lease, this.#round];
+    if (this.#isReplaced) return startMs;
     const sinceMs = Math.max(heardMs, this.#heardMs - roundShare * timeoutMs);
     if (this.#late.heardMs < startMs || this.#learner.step !== 'serving') return sinceMs;
     return Math.min(sinceMs, startMs + Math.max(0, this.#late.leaseMs - timeoutMs));
+  }
+
+  /** A leader that is cut off in part may still be heard after a quorum has left it. */
+  get #isReplaced(): boolean {
+    const { voters, lease } = this.#context;
+    return this.#learner.step === 'serving' && voters.haveReplaced(this.leader, lease.startMs);
   }
 
   get #silentMs(): number {

@@ -73,6 +73,16 @@ export class HeardVoters {
     return this.#all.get(sid) ?? unknown;
   }
 
+  /** Whether so many voters have taken another leader since a time that this one has no quorum. */
+  haveReplaced(leader: number, sinceMs: number): boolean {
+    const staying = this.#member.view.voters.filter((sid) => {
+      const { vote } = this.get(sid);
+      if (vote === null || vote.heardMs < sinceMs) return true;
+      return vote.state === PeerState.looking || vote.leader === leader;
+    });
+    return !this.#member.view.isQuorum(staying);
+  }
+
   /** Returns the last vote of a voter if its number is above `voteCount`; else null. */
   voteSince(sid: number, voteCount: number): HeardVote | null {
     const { vote } = this.get(sid);
