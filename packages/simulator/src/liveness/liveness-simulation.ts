@@ -231,9 +231,9 @@ export class LivenessSimulation extends EnsembleWorld {
     if (master !== leader && !this.#isWell(master)) return false;
     // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it
     // is a quorum alone, or if their lines differ (`guarantees.md`).
-    const mayGoOn = leader !== undefined && (this.#isQuorum([leader]) || this.#doListsDiffer);
+    const mayStay = leader !== undefined && (this.#isQuorum([leader]) || this.#doListsDiffer);
     if (
-      mayGoOn &&
+      mayStay &&
       leader !== member &&
       this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)
     )
