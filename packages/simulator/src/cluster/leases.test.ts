@@ -374,15 +374,19 @@ test('a leader that hardly runs is replaced although leaderTimeoutMs is above sy
 });
 
 test('a member that is joining a leader which hardly runs leaves it with its last follower', () => {
-  const cluster = started();
-  const { leader } = cluster;
-  cluster.crash([cluster.member(1)]);
-  cluster.advance(100);
-  cluster.world.start(cluster.member(1));
-  cluster.fabric.setSlow('host1', leader.host, 50);
-  cluster.until(() => leader.replica?.member?.learners.some(({ sid }) => sid === 1) === true);
-  throttle(cluster, leader, 5600);
-  assert.ok(cluster.until(() => cluster.member(2).role === 'leading') <= 12_000);
+  for (const hasHistory of [false, true]) {
+    const cluster = started();
+    const { leader } = cluster;
+    cluster.crash([cluster.member(1)]);
+    cluster.advance(100);
+    cluster.world.start(cluster.member(1));
+    cluster.fabric.setSlow('host1', leader.host, 50);
+    cluster.takeNotices();
+    cluster.until(() => leader.replica?.member?.learners.some(({ sid }) => sid === 1) === true);
+    if (hasHistory) cluster.until(() => cluster.notices.join().includes('follower 1 at'));
+    throttle(cluster, leader, 5600);
+    assert.ok(cluster.until(() => cluster.member(2).role === 'leading') <= 12_000);
+  }
 });
 
 test('short pauses do not keep a leader that hears nothing', () => {

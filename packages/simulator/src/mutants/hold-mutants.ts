@@ -53,7 +53,7 @@ export const holdMutants: readonly Mutant[] = [
     fault: 'a member that was cut off holds its connections while their sessions expire',
     detectedBy: {
       script: 'held-sessions.test.ts',
-      test: 'neither does an observer behind a follower that is cut off',
+      test: 'a hold ends with the lease, although voters that were looking seem to be a quorum',
     },
     file: 'engine/replication/state/election-hold.js',
     find: 'lease.serveUntilMs(connection)',

@@ -91,7 +91,7 @@ export const slowMutants: readonly Mutant[] = [
     detectedBy: { violation: 'a working leader stays' },
     file: 'engine/replication/liveness/deadlines.js',
     find: '2 * delayMs',
-    replace: '0',
+    replace: '(delayMs === Infinity ? delayMs : 0)',
     isOfHarm: true,
   },
   {

@@ -12,7 +12,11 @@ import { create } from '../model/operations.ts';
  *
  * @param directions those that lose all packets, such as `1>5 4>3`; by default drawn
  */
-export function writeBesidePartition(seed: number, directions?: string): void {
+export function writeBesidePartition(
+  seed: number,
+  directions?: string,
+  leaderTimeoutMs = 2000,
+): void {
   const random = new SeededRandom(seed);
   const syncLimitTicks = random.percent(50) ? 2 : 5;
   const cluster = new ScriptedCluster({
@@ -22,7 +26,7 @@ export function writeBesidePartition(seed: number, directions?: string): void {
     resetMs: 20,
     preAllocSizeKb: 4,
     latencyMs: [1, 10],
-    ensemble: () => ({ initLimitTicks: 300, syncLimitTicks }),
+    ensemble: () => ({ initLimitTicks: 300, syncLimitTicks, leaderTimeoutMs }),
   }).start();
   const { id, epoch } = cluster.leader;
   assert.equal(id, 5);
