@@ -384,7 +384,7 @@ test('a member that is joining a leader which hardly runs leaves it with its las
     cluster.takeNotices();
     cluster.until(() => leader.replica?.member?.learners.some(({ sid }) => sid === 1) === true);
     if (hasHistory) cluster.until(() => cluster.notices.join().includes('follower 1 at'));
-    throttle(cluster, leader, 5600);
+    throttle(cluster, leader, hasHistory ? 3000 : 5600);
     assert.ok(cluster.until(() => cluster.member(2).role === 'leading') <= 12_000);
   }
 });
