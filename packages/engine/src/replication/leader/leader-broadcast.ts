@@ -179,7 +179,8 @@ export class LeaderBroadcast implements ProposalListener {
 
   /** Tells the learners that the coming silence is work, if it is long or a round is overdue. */
   beforeStep(isLarge: boolean): void {
-    const [{ clock, timeouts }, { leases }] = [this.#context, this.#master];
+    const { clock, timeouts } = this.#context;
+    const { leases } = this.#master;
     const roundAgeMs = clock.monotonicMs() - leases.round.roundMs;
     if (leases.round.leaderTimeoutMs === 0 || !(isLarge || roundAgeMs > timeouts.roundMs)) return;
     leases.beginRound({ ...leases.round, leaderTimeoutMs: 0 });

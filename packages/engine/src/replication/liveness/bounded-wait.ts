@@ -20,6 +20,7 @@ export class BoundedWait {
 
   end(): void {
     this.#cancel?.();
+    this.#cancel = null;
     this.state = 'idle';
   }
 }

@@ -108,7 +108,8 @@ export class LeaseStream implements PacketReceiver {
     const { type, zxid } = packet;
     const data = dataReader(packet);
     if (type === PacketType.leaseRound) {
-      const [shortestTimeoutMs] = [data.readInt(), data.readBoolean()];
+      const shortestTimeoutMs = data.readInt();
+      data.readBoolean(); // Only 0.5.0 uses this field, and its rounds end here.
       const leaderTimeoutMs = data.remaining < 4 ? 0 : data.readInt();
       this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, leaderTimeoutMs });
     }
