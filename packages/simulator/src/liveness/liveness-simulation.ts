@@ -227,7 +227,7 @@ export class LivenessSimulation extends EnsembleWorld {
     if (this.#faults.faulty.has(member)) return false;
     const masterId = member.replica?.member?.learnerMasterId;
     const master = members.find(({ id }) => id === masterId) ?? leader;
-    if (master === undefined) return true;
+    if (master === undefined || master === member) return true;
     if (master !== leader && !this.#isWell(master)) return false;
     // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it
     // is a quorum alone, or if their lines differ (`guarantees.md`).
@@ -344,6 +344,8 @@ export class LivenessSimulation extends EnsembleWorld {
     const unproved = new Set(this.#faults.slowUnderLoad);
     const boundMs = this.#boundMs;
     let slowLeadsMs = 0;
+    /** The last write of a slow leader's own client. One through a follower takes twice as long. */
+    let ownMs = 0;
     /** The first write that a leader with a hung disk has answered. */
     let unloggedMs = Infinity;
     while (lastMs('large') < steadyMs() + boundMs || unloggedMs < Infinity) {
@@ -351,9 +353,12 @@ export class LivenessSimulation extends EnsembleWorld {
       if (this.#isSlowMemberNeeded(healthy)) return;
       const nowMs = this.nowMs();
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
-      if (this.leader && this.#faults.slowUnderLoad.has(this.leader))
+      if (this.leader && this.#faults.slowUnderLoad.has(this.leader)) {
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
-      const waitedMs = nowMs - Math.max(lastMs('any'), slowLeadsMs);
+        ownMs = this.#writers.find(({ member }) => member === this.leader)?.succeededMs.any ?? 0;
+      }
+      const sinceMs = Math.max(lastMs('any'), slowLeadsMs);
+      const waitedMs = nowMs - Math.max(sinceMs, Math.min(ownMs, sinceMs + boundMs));
       this.longestShare = Math.max(this.longestShare, waitedMs / boundMs);
       const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
       demand(waitedMs <= boundMs, 'a healthy quorum takes writes in time', describe);
@@ -378,8 +383,10 @@ export class LivenessSimulation extends EnsembleWorld {
   #isSlowMemberNeeded(healthy: readonly EnsembleMember[]): boolean {
     const { leader, fabric } = this;
     if (leader === undefined) return false;
-    const isReached = ({ host }: EnsembleMember): boolean =>
-      fabric.reaches(host, leader.host) && fabric.reaches(leader.host, host);
+    const isReached = ({ host, isServing }: EnsembleMember): boolean =>
+      (isServing || !this.#faults.hasWrongMtu(leader)) &&
+      fabric.reaches(host, leader.host) &&
+      fabric.reaches(leader.host, host);
     const reached = healthy.filter(isReached);
     const slow = [...this.#faults.slow].filter((each) => each.isServing && isReached(each));
     const fast = slow.includes(leader) ? reached : [leader, ...reached];

@@ -104,6 +104,10 @@ export class PermanentFaults implements Obstacles {
     return this.#unresolved.has(host) && !isForClients ? 'EAI_AGAIN' : null;
   }
 
+  hasWrongMtu({ host }: EnsembleMember): boolean {
+    return this.#narrow.has(`${host}>`) || this.#narrow.has(`>${host}`);
+  }
+
   passes(from: string, to: string, port: number, bytes: number, openedMs: number): boolean {
     if (!isMember(from) || !isMember(to)) return true;
     const isNarrow = this.#narrow.has(`${from}>`) || this.#narrow.has(`>${to}`);
@@ -117,9 +121,11 @@ export class PermanentFaults implements Obstacles {
   #promisedFactorMax(slowdown: string, isOfAll: boolean): number {
     const peers = this.#world.members.length - 1;
     if (slowdown === 'computes slowly') return factorMax;
-    // A proposal may wait for three syncs, and has `syncLimit` for them.
+    // A proposal may wait for three syncs, and has `syncLimit` for them. It waits for two more
+    // while a new list is stored (`elections.md`).
+    const share = this.#world.members.some(({ otherList }) => otherList !== null) ? 0.18 : 0.3;
     if (slowdown === 'syncs slowly')
-      return isOfAll ? (0.3 * this.#syncLimitMs) / healthySyncMs : factorMax;
+      return isOfAll ? (share * this.#syncLimitMs) / healthySyncMs : factorMax;
     // Votes need 3 bytes per millisecond for each peer. A leader needs a frame in a second.
     return healthyBytesPerMs / ((isOfAll ? 3 : 1.5) * peers);
   }
