@@ -92,9 +92,9 @@ export class ElectionLinks implements PeerStreamEvents, TimerListener {
     this.#peers.clear();
   }
 
-  /** Whether there is a link to this server. */
-  isLinked(sid: number): boolean {
-    return (this.#peers.get(sid)?.link ?? null) !== null;
+  /** Returns the servers to which there is a link. */
+  linkedServers(): number[] {
+    return [...this.#peers.values()].flatMap(({ sid, link }) => (link === null ? [] : sid));
   }
 
   /** Whether there is no link to this server and the last attempt has failed. */

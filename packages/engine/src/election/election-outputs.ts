@@ -29,8 +29,8 @@ export type Weight = 'count' | 'ignore' | 'answerAndIgnore';
 export interface ElectionOutputs {
   /** Sends a frame to a server, replacing a waiting one. */
   send(sid: number, frame: Uint8Array): void;
-  /** Returns whether there is a link to a server. */
-  isLinked(sid: number): boolean;
+  /** Returns the servers to which there is a link. */
+  linkedServers(): number[];
   /** Returns whether there is no link to a server and the last attempt has failed. */
   isUnreachable(sid: number): boolean;
   /** Returns whether no message waits for at least one server. */

@@ -89,7 +89,7 @@ export class Elector implements TimerListener {
     });
     this.election = new FastLeaderElection(options.myId, view, options, ports.clock, {
       send: (sid, frame) => links.send(sid, frame),
-      isLinked: (sid) => links.isLinked(sid),
+      linkedServers: () => links.linkedServers(),
       isUnreachable: (sid) => links.isUnreachable(sid),
       hasEmptyQueue: () => links.hasEmptyQueue(),
       clearMessages: () => links.clearMessages(),

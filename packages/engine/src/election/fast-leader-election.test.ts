@@ -44,7 +44,7 @@ class Member {
         assert.ok(!('malformed' in said));
         this.sent.push({ sid, said });
       },
-      isLinked: (sid) => sid !== 5,
+      linkedServers: () => [...this.view.current.config.members.keys()].filter((sid) => sid !== 5),
       isUnreachable: (sid) => this.unreachable.has(sid),
       clearMessages: () => {},
       hasEmptyQueue: () => this.delivers,
@@ -586,10 +586,10 @@ test('a member joins its silent leader again also if the interval of its votes c
 
 function assertJoinsSilentLeaderLate(one: Member): void {
   one.election.startLooking({ ...fresh, silentLeader: 3 });
-  one.hear(3, { state: leading });
+  one.hear(3, { state: leading, electionEpoch: 0 });
   assert.equal(one.election.state, looking);
   one.clock.advance(1400);
-  one.hear(3, { state: leading });
+  one.hear(3, { state: leading, electionEpoch: 0 });
   assert.equal(one.election.state, following);
 }
 
@@ -611,4 +611,18 @@ test('a late voter votes for the leader of its round, although it hears none of 
   one.hear(2, { leader: 3 });
   one.clock.advance(200);
   assert.equal(one.elected, `${following} 3 @1 by 1,2,3`);
+});
+
+test('a member joins the leader that it has left as silent at once if that was elected again', () => {
+  const one = member(1, { ...fresh, silentLeader: 3 });
+  one.hear(3, { state: leading, electionEpoch: 0 });
+  assert.equal(one.elected, null);
+  one.hear(3, { state: leading, electionEpoch: 2 });
+  assert.equal(one.elected, `${following} 3 @2 by 1,3`);
+});
+
+test('a failed leader does not name itself to an observer, which may vote by another list', () => {
+  const failed = member(3, { ...fresh, reserve: 'failedLeader' });
+  failed.hear(2, {}).takeSent();
+  assert.deepEqual(failed.hear(9, {}).takeSent(), [`9: looking ${noCandidate} @1`]);
 });

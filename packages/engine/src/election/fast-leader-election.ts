@@ -122,7 +122,6 @@ export class FastLeaderElection implements TimerListener {
     this.#ignored.clear();
     this.#recentAnswers.clear();
     this.#intervalMs = this.#timing.notificationIntervalMinMs;
-    this.#currentVote ??= this.#initialVote();
     this.#proposal = initialCandidate(this.#myId, this.#view, standing);
     this.#waitForVotes();
     this.#sendProposal();
@@ -199,23 +198,15 @@ export class FastLeaderElection implements TimerListener {
     assert(this.#isLooking === (this.#state === PeerState.looking), 'only a looking member elects');
     if (!this.#view.isVoter(sid)) this.#answerNonVoter(sid, vote);
     else if (!this.#isLooking) {
-      if (vote.state === PeerState.looking) this.#answerVoter(sid);
+      if (vote.state === PeerState.looking) this.#sendOutcomeTo(sid);
     } else if (hasLostData(this.#proposal, sid, vote)) this.startLooking(this.#candidateState);
     else if (weight === 'count') this.#takeVote(sid, vote);
     else this.#ignore(sid, weight);
   }
 
-  /** Sends the result of the last election to the voters, for example with a new claim. */
-  sendOutcome(): void {
-    if (this.#phase === 'elected' && this.#currentVote !== null)
-      this.#sendToVoters(this.#currentVote);
-  }
-
   /** Handles a new link. The other server, which may have been removed, can have missed a vote. */
   onPeerConnected(sid: number): void {
-    const vote = this.#currentVote;
-    if (this.#phase !== 'elected' || vote === null) return;
-    this.#outputs.send(sid, this.#encode(this.#state, vote, vote.electionEpoch));
+    if (this.#phase === 'elected') this.#sendOutcomeTo(sid);
   }
 
   /** Handles a lost link. The last message may be lost, so it is sent again soon. */
@@ -373,8 +364,9 @@ export class FastLeaderElection implements TimerListener {
 
   #joinIfDecided(votes: ReadonlyMap<number, Vote>, vote: Vote): boolean {
     const { currentEpoch, silentLeader } = this.#candidateState;
+    const isLeft = vote.leader === silentLeader && vote.electionEpoch < this.#electionEpoch;
     // Its other followers are about to give up too. They would take turns, and never elect another.
-    if (vote.leader === silentLeader && !this.#isLate) return false;
+    if (isLeft && !this.#isLate) return false;
     const supporters = supportersOf(vote, votes, {
       myId: this.#myId,
       view: this.#view,
@@ -450,7 +442,7 @@ export class FastLeaderElection implements TimerListener {
     this.#recentAnswers.clear();
     // A later link must bring the result, not a vote of this round.
     this.#outputs.clearMessages();
-    this.#sendToVoters(this.#currentVote);
+    this.sendOutcome();
     this.#outputs.onElected({
       vote: this.#currentVote,
       state: this.#state,
@@ -460,17 +452,17 @@ export class FastLeaderElection implements TimerListener {
   }
 
   /**
-   * Sends the result to all voters. Java sends it only when asked, and a member that has missed a
-   * vote may ask only after a minute. A leader also connects to members without a link: a member
-   * that was down while all others changed their addresses cannot ask any of them.
+   * Sends the result on all links, also to removed members. Java sends it only when asked, which
+   * may be after a minute. A leader also connects to members without a link: one that was down
+   * while all others changed their addresses cannot ask any of them.
    */
-  #sendToVoters(vote: Vote): void {
+  sendOutcome(): void {
+    const vote = this.#currentVote;
+    if (this.#phase !== 'elected' || vote === null) return;
     const frame = this.#encode(this.#state, vote, vote.electionEpoch);
-    const isLeading = this.#state === PeerState.leading;
-    for (const id of this.#view.current.config.members.keys()) {
-      if (id !== this.#myId && (isLeading || this.#outputs.isLinked(id))) {
-        this.#outputs.send(id, frame);
-      }
+    const members = this.#state === PeerState.leading ? this.#view.current.config.members : [];
+    for (const id of new Set([...members.keys(), ...this.#outputs.linkedServers()])) {
+      if (id !== this.#myId) this.#outputs.send(id, frame);
     }
   }
 
@@ -483,8 +475,7 @@ export class FastLeaderElection implements TimerListener {
     this.#outputs.send(sid, this.#encode(PeerState.looking, this.#proposal, electionEpoch));
   }
 
-  /** Answers a voter that looks for a leader, when this member knows one. */
-  #answerVoter(sid: number): void {
+  #sendOutcomeTo(sid: number): void {
     const vote = this.#currentVote;
     if (vote === null) return;
     this.#outputs.send(sid, this.#encode(this.#state, vote, vote.electionEpoch));
@@ -495,7 +486,8 @@ export class FastLeaderElection implements TimerListener {
    * two members with different configurations would then answer each other forever.
    */
   #answerNonVoter(sid: number, notification: Notification): void {
-    const vote = this.#currentVote;
+    const own = initialCandidate(this.#myId, this.#view, this.#candidateState);
+    const vote = this.#isLooking ? own : this.#currentVote;
     if (vote === null || notification.state !== PeerState.looking) return;
     if (!this.#recentAnswers.mayAnswer(sid)) return;
     this.#outputs.send(sid, this.#encode(this.#state, vote, this.#electionEpoch));
@@ -563,12 +555,6 @@ export class FastLeaderElection implements TimerListener {
     return (
       this.#proposal.zxid !== -1 && this.#asReserve(this.#proposal, vote, vote.leader) === vote
     );
-  }
-
-  #initialVote(): Vote {
-    const { lastZxid, currentEpoch } = this.#candidateState;
-    const candidate = { leader: this.#myId, zxid: lastZxid, peerEpoch: currentEpoch };
-    return { ...candidate, electionEpoch: -1, state: PeerState.looking, version: 0 };
   }
 
   /** Starts the interval again after a vote that decides nothing, unless a quorum agrees. */

@@ -1,35 +1,29 @@
 import { votersOf } from '../quorum/quorum-config.ts';
+import { Learner } from './learner/learner.ts';
 import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
 import type { MemberContext } from './state/member-context.ts';
 
-/**
- * Decides how long a member pauses before the next election, and which follower an observer tries
- * next.
- */
+/** Decides how long a member pauses before the next election, and whom its learner dials. */
 export class JoinAttempts {
   readonly #context: MemberContext;
   readonly #masters: ObserverMasterChoice;
-  #masterId: number | null = null;
+  /** The follower that the last learner has observed through; null for the leader. */
+  masterId: number | null = null;
 
   constructor(context: MemberContext) {
     this.#context = context;
     this.#masters = new ObserverMasterChoice(context.random);
   }
 
-  /** The follower that the last learner has observed through; null for the leader. */
-  get masterId(): number | null {
-    return this.#masterId;
-  }
-
-  /** Returns the follower that a new learner observes through; null for the leader. */
-  chooseMaster(leader: number, isObserver: boolean): number | null {
+  /** Returns the learner of the next attempt. An observer may join through a follower. */
+  newLearner(leader: number, isObserver: boolean): Learner {
     const { ensemble, view, joinTimeout, trust } = this.#context;
     // A leader may need a former voter before any follower serves.
-    this.#masterId =
+    this.masterId =
       isObserver && ensemble.observerMasterPort !== 0 && !trust.isFormerVoter(ensemble.myId)
         ? this.#masters.next(votersOf(view.current.config), leader, joinTimeout.failedRoles)
         : null;
-    return this.#masterId;
+    return new Learner(this.#context, leader, isObserver, this.masterId);
   }
 
   /** Returns the pause before the next election, ms. */
@@ -39,7 +33,7 @@ export class JoinAttempts {
 
   #drawObserverPauseMs(): number {
     const { ensemble, random } = this.#context;
-    const hasMore = this.#masterId !== null && !this.#masters.isExhausted;
+    const hasMore = this.masterId !== null && !this.#masters.isExhausted;
     const reconnectMs = hasMore ? 0 : ensemble.observerReconnectDelayMs;
     return reconnectMs + random.below(ensemble.observerElectionDelayMs + 1);
   }

@@ -10,7 +10,7 @@ import type { MemberCounters } from './state/member-counters.ts';
 export type OpenState =
   /** `nextLeader` was designated by the former leader; null when an election decides. */
   | { readonly kind: 'settling'; readonly nextLeader: number | null }
-  | { readonly kind: 'pausing' }
+  | { readonly kind: 'pausing'; readonly timer: number; readonly voteCount: number }
   | { readonly kind: 'electing'; readonly sinceMs: number }
   | ({ readonly kind: 'joining'; readonly electionMs: number } & InRole)
   | ({ readonly kind: 'serving'; readonly name: Exclude<MemberRole, 'looking'> } & InRole);

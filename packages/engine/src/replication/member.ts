@@ -46,7 +46,6 @@ import { ElectionWait } from './election-wait.ts';
 import { JoinAttempts } from './join-attempts.ts';
 import type { HandoverRefusal } from './leader/handover.ts';
 import { Leader } from './leader/leader.ts';
-import { Learner } from './learner/learner.ts';
 import { BoundedWait } from './liveness/bounded-wait.ts';
 import { memberTimers } from './liveness/member-services.ts';
 import { type MemberState, MemberStatus, type OpenState } from './member-status.ts';
@@ -323,8 +322,17 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #becomePausing(pauseMs: number): void {
     assert(this.#state.kind === 'settling', 'a pause follows the settling of the history');
     assert(this.#state.nextLeader === null, 'a designated leader is joined at once');
-    this.#state = { kind: 'pausing' };
-    this.context.startTimer(pauseMs, 'pause');
+    const timer = this.context.startTimer(pauseMs, 'pause');
+    this.#state = { kind: 'pausing', timer, voteCount: this.context.voters.voteCount };
+  }
+
+  /** A pause spares a leader that this member fails to join. It must not delay an election. */
+  #endPauseForElection(): void {
+    const [state, { clock, voters, view, ensemble }] = [this.#state, this.context];
+    if (state.kind !== 'pausing' || !view.isVoter(ensemble.myId)) return;
+    if (!voters.isQuorumLooking(state.voteCount)) return;
+    clock.cancelTimer(state.timer);
+    this.#becomeElecting();
   }
 
   #becomeElecting(): void {
@@ -371,7 +379,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const role =
       state === PeerState.leading
         ? new Leader(context, isDesignated)
-        : this.#newLearner(vote.leader, state === PeerState.observing);
+        : this.#attempts.newLearner(vote.leader, state === PeerState.observing);
     this.#state = { kind: 'joining', role, leaderId: vote.leader, sinceMs, electionMs };
     context.attempt(() => role.start());
     context.endTurn();
@@ -419,6 +427,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       this.#takeMissedProposal(sid, vote);
     } else this.#hear(sid, () => this.context.voters.hearObserver(sid, vote));
     election.count(sid, vote, this.context.trust.weigh(sid, vote));
+    this.#endPauseForElection();
   }
 
   /**
@@ -524,11 +533,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #reportRole(joining: Pick<RoleDetail, 'electionMs' | 'syncMs' | 'sync'>): void {
     const { role, leaderId: leader, epoch } = this;
     this.context.events?.onRole(role, { leader, epoch, ...joining, reason: this.#reason });
-  }
-
-  #newLearner(leader: number, isObserving: boolean): Learner {
-    const master = this.#attempts.chooseMaster(leader, isObserving);
-    return new Learner(this.context, leader, isObserving, master);
   }
 
   #newElector(): Elector {

@@ -542,3 +542,16 @@ test('a new leader with a higher minSessionTimeout keeps the short sessions of o
     assert.ok(!holder.isExpired, `after ${delayMs} ms`);
   }
 });
+
+test('the end of a session does not excuse the pause of a leader that has come before it', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  const closers = Array.from({ length: 3 }, () => cluster.open(leader));
+  cluster.open(cluster.member(1), { timeOut: 4000 });
+  throttle(cluster, leader, 1400);
+  for (const closer of closers) {
+    closer.send(OpCode.closeSession);
+    cluster.advance(1401);
+  }
+  assert.equal(cluster.member(1).epoch, 2);
+});

@@ -203,3 +203,12 @@ test('a removed member leaves a silent leader with the voters', () => {
   cluster.isolate(cluster.leader);
   assert.ok(cluster.until(() => cluster.member(1).epoch === 2) < 3000);
 });
+
+test('a removed member that still hears a replaced leader joins the successor', () => {
+  const cluster = besideRemovedMember();
+  for (const host of ['host2', 'host3', 'host4']) {
+    cluster.fabric.setBlocked(host, 'host5', true);
+    cluster.fabric.setBlocked('host5', host, true);
+  }
+  assert.ok(cluster.until(() => cluster.member(1).epoch === 2) < 3000);
+});

@@ -221,3 +221,28 @@ test('a handover needs no election beside a voter that the leader does not reach
     ['2 looking', '2 leading'],
   );
 });
+
+test('a voter that still receives the history of a frozen leader counts for the quorum', () => {
+  const cluster = started();
+  const { leader } = cluster;
+  cluster.crash([cluster.member(1)]);
+  cluster.open(leader).call(...create('/large', { data: new Uint8Array(90_000) }));
+  cluster.fabric.throttle(['host3'], ['host1'], 8, 100);
+  cluster.member(1).start();
+  cluster.advance(3000);
+  assert.equal(cluster.member(1).replica?.member?.phase, 'synchronization');
+  leader.pause(60_000);
+  assert.ok(cluster.until(isReplaced(cluster)) < 3000);
+});
+
+test('one short pause of a distant leader causes no election, wherever in a round it begins', () => {
+  for (let offsetMs = 0; offsetMs < 500; offsetMs += 100) {
+    const cluster = new ScriptedCluster({ latencyMs: [100, 100], clients: 1 }).start();
+    cluster.client(1, cluster.followers[0], 4000);
+    cluster.advance(1200 + offsetMs);
+    cluster.roles.length = 0;
+    cluster.leader.pause(1450);
+    cluster.advance(5000);
+    assert.deepEqual(cluster.roles, []);
+  }
+});

@@ -299,3 +299,39 @@ for (const outcome of ['lost', 'ECONNREFUSED'] as const) {
     assert.equal(tookMs, cluster.tickTimeMs);
   });
 }
+
+test('a voter that pauses between its attempts to join does not delay an election', () => {
+  const cluster = started();
+  obstruct(cluster, {
+    onDial: (_from, to, port) => (to === 'host3' && port === quorumPort ? 'ECONNREFUSED' : 'open'),
+  });
+  cluster.member(1).crash('kill');
+  cluster.member(1).start();
+  const failures = () => cluster.roles.filter((role) => role === '1 looking').length;
+  cluster.until(() => failures() === 12, 120_000);
+  cluster.leader.crash('kill');
+  untilElected(cluster, [1, 2], 500);
+});
+
+test('a leader whose slow link is full from its start gives way in time', () => {
+  const cluster = started();
+  const slow = cluster.member(2);
+  const client = cluster.open(slow);
+  cluster.fabric.throttle(['host2'], ['host1', 'host3'], 50, 100);
+  cluster.leader.replica?.member?.stepDown(2);
+  cluster.until(() => slow.role === 'looking');
+  client.send(...create('/large', { data: 'x'.repeat(400_000) }));
+  cluster.until(() => slow.role === 'leading');
+  const tookMs = cluster.until(() => slow.role === 'looking');
+  assert.ok(tookMs < 0.9 * syncLimitMs, `${tookMs} ms`);
+});
+
+test('a failed leader votes for a candidate that lacks only its uncommitted proposals', () => {
+  const cluster = started({ voters: 5 });
+  const client = cluster.open(cluster.leader);
+  cluster.crash([cluster.member(3), cluster.member(4)], 'kill');
+  obstruct(cluster, { passes: (from, _to, _port, bytes) => from !== 'host5' || bytes <= 3000 });
+  client.send(...create('/large', { data: 'x'.repeat(4000) }));
+  untilElected(cluster, [1, 2, 5], syncLimitMs + 2000);
+  assert.equal(cluster.leader.id, 2);
+});

@@ -289,7 +289,7 @@ test('servers outside the configuration are dialled back at their address, or ac
   assert.ok(world.take().includes('2 from 9: joining'));
   two.links.send(9, frame('welcome'));
   world.settle();
-  assert.equal(two.links.isLinked(9), true);
+  assert.equal(two.links.linkedServers().includes(9), true);
 });
 
 test('an observer without an id gets a negative one and is answered on its own stream', () => {
@@ -326,7 +326,7 @@ for (const [looking, other] of [
     world.settle();
     network.crash();
     world.server(other);
-    assert.equal(links.isLinked(other), false);
+    assert.equal(links.linkedServers().includes(other), false);
     world.take();
     links.replaceSilent();
     world.settle();

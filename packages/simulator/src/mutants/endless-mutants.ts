@@ -76,9 +76,9 @@ export const endlessMutants: readonly Mutant[] = [
     name: 'idle-follower-is-late',
     fault: 'a leader drops a follower that has acknowledged everything, as if it answered nothing',
     detectedBy: { violation: 'no role or connection is lost without faults' },
-    file: 'engine/replication/liveness/deadlines.js',
-    find: '- learner.waitedMs',
-    replace: '- learner.silentMs',
+    file: 'engine/replication/liveness/learner-contact.js',
+    find: 'Math.max(this.progressMs, this.unackedMs)',
+    replace: 'this.progressMs',
   },
   {
     name: 'committed-counts-as-outstanding',

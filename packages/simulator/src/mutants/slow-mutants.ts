@@ -90,8 +90,8 @@ export const slowMutants: readonly Mutant[] = [
     fault: "followers elect after an outage, before the leader's packets are repeated",
     detectedBy: { violation: 'a working leader stays' },
     file: 'engine/replication/liveness/deadlines.js',
-    find: '2 * delayMs',
-    replace: '(delayMs === Infinity ? delayMs : 0)',
+    find: '2 * agreedMs',
+    replace: '(agreedMs === Infinity ? agreedMs : 0)',
     isOfHarm: true,
   },
   {
@@ -170,18 +170,6 @@ export const slowMutants: readonly Mutant[] = [
     file: 'engine/replication/liveness/disk-wait.js',
     find: 'Math.max(this.#followersMs, tookMs)',
     replace: '0',
-    isOfLiveness,
-  },
-  {
-    name: 'leader-without-followers-kept',
-    fault: 'a member goes on joining a slow leader that its followers have left',
-    detectedBy: {
-      script: 'leases.test.ts',
-      test: 'a member that is joining a leader which hardly runs leaves it with its last follower',
-    },
-    file: 'engine/replication/liveness/join-timeout.js',
-    find: 'left.length > 0 &&',
-    replace: 'false &&',
     isOfLiveness,
   },
   {

@@ -181,9 +181,10 @@ export class LeaderBroadcast implements ProposalListener {
   beforeStep(isLarge: boolean): void {
     const { clock, timeouts } = this.#context;
     const { leases } = this.#master;
-    const roundAgeMs = clock.monotonicMs() - leases.round.roundMs;
+    const roundMs = Math.floor(clock.monotonicMs());
+    const roundAgeMs = roundMs - leases.round.roundMs;
     if (leases.round.leaderTimeoutMs === 0 || !(isLarge || roundAgeMs > timeouts.roundMs)) return;
-    leases.beginRound({ ...leases.round, leaderTimeoutMs: 0 });
+    leases.beginRound({ ...leases.round, roundMs, leaderTimeoutMs: 0 });
   }
 
   /** See `ProposalListener`. */

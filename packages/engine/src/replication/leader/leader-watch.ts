@@ -46,7 +46,9 @@ export class LeaderWatch {
 
   /** Gives the quorum its whole time for the next step towards serving. */
   beginStep(): void {
-    this.#sinceMs = this.#context.clock.monotonicMs();
+    const { clock, timeouts } = this.#context;
+    // The first PING has no more time than the later ones.
+    this.#sinceMs = clock.monotonicMs() - (this.#leader.isEstablished ? timeouts.marginMs : 0);
     this.diskWait.beginStep();
   }
 

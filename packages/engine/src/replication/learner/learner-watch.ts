@@ -19,12 +19,14 @@ import type { LeaseRound } from '../wire/lease-stream.ts';
 export interface WatchingLearner {
   /** `receiving` begins with the leader's claim, so it never does for ZooKeeper. */
   readonly step: 'dialling' | 'registering' | 'receiving' | 'synced' | 'serving';
-  readonly epoch: number;
   /** Whether it reads nothing, because its own disk works. */
   readonly isPaused: boolean;
   dialFailure(cause: string): LearnerEndReason;
   disconnect(reason: LearnerEndReason): void;
 }
+
+/** A silence, when the voters were told of it, and those who have reported it too. */
+type Suspicion = { sinceMs: number; toldMs: number; sharers: Set<number>; agreedMs: number };
 
 export class LearnerWatch {
   readonly leader: number;
@@ -38,8 +40,7 @@ export class LearnerWatch {
   #round = { heardMs: 0, timeoutMs: 0, roundMs: 0 };
   /** The last round that it has begun late, and half the shortest session timeout at that time. */
   #late = { heardMs: -1, leaseMs: 0 };
-  /** The silence that the voters were told of, and those who have reported it too. */
-  #suspicion: { sinceMs: number; sharers: Set<number>; agreedMs: number } | null = null;
+  #suspicion: Suspicion | null = null;
   #leaseFailure: LearnerEndReason | null = null;
 
   constructor(context: MemberContext, leader: number, learner: WatchingLearner) {
@@ -70,11 +71,12 @@ export class LearnerWatch {
     const { clock, state, timeouts } = this.#context;
     const [heardMs, last] = [clock.monotonicMs(), this.#round];
     this.#round = { heardMs, timeoutMs, roundMs };
-    if (last.timeoutMs > 0 && roundMs - last.roundMs > suspicionShare * last.timeoutMs) {
+    if (roundMs - last.roundMs > suspicionShare * (last.timeoutMs || timeoutMs || Infinity)) {
       let leaseMs = timeouts.syncLimitMs;
       for (const session of state.sessions.all())
         leaseMs = Math.min(leaseMs, session.timeoutMs / 2);
-      this.#late = { heardMs, leaseMs };
+      // A delay that the leader has announced was work.
+      this.#late = { heardMs: last.timeoutMs > 0 ? heardMs : -1, leaseMs };
     }
     if (this.#suspicion !== null) this.#context.runningClock.checkSoon();
   }
@@ -111,16 +113,17 @@ export class LearnerWatch {
   }
 
   #updateSuspicion(): void {
-    const { view, voters, trust, ensemble } = this.#context;
+    const { view, voters, trust, ensemble, clock, runningClock } = this.#context;
     const isSuspect = this.#round.timeoutMs > 0 && this.suspectsLeader;
     if (isSuspect !== (this.#suspicion !== null)) {
-      const sinceMs = this.#silentSinceMs;
-      this.#suspicion = isSuspect ? { sinceMs, sharers: new Set(), agreedMs: Infinity } : null;
+      const times = { sinceMs: this.#silentSinceMs, toldMs: clock.monotonicMs() };
+      this.#suspicion = isSuspect ? { ...times, sharers: new Set(), agreedMs: Infinity } : null;
       this.#context.member.onSuspicion();
     }
     if (this.#suspicion === null) return;
-    const [{ sinceMs, sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
-    let agreedMs = this.#isReplaced ? 0 : Math.min(this.#suspicion.agreedMs, this.#silentMs);
+    const [{ sinceMs, toldMs, sharers }, agreeing] = [this.#suspicion, [ensemble.myId]];
+    const waitedMs = this.#isReplaced ? 0 : runningClock.ageMs(toldMs);
+    let agreedMs = Math.min(this.#suspicion.agreedMs, waitedMs);
     for (const sid of view.voters) {
       const { vote } = voters.get(sid);
       if (vote === null || vote.heardMs <= sinceMs) continue;
@@ -142,9 +145,14 @@ export class LearnerWatch {
   get #silentSinceMs(): number {
     const [{ startMs }, { heardMs, timeoutMs }] = [this.#context.lease, this.#round];
     if (this.#isReplaced) return startMs;
-    const sinceMs = Math.max(heardMs, this.#heardMs - roundShare * timeoutMs);
+    // The history may go on arriving from the buffers of a leader that has long stopped.
+    if (this.#learner.step !== 'serving' && timeoutMs > 0) return heardMs;
+    const roundMs = roundShare * timeoutMs;
+    const sinceMs = Math.max(heardMs, this.#heardMs - roundMs);
     if (this.#late.heardMs < startMs || this.#learner.step !== 'serving') return sinceMs;
-    return Math.min(sinceMs, startMs + Math.max(0, this.#late.leaseMs - timeoutMs));
+    // The grant for the late round has half a round to arrive.
+    const dueMs = Math.max(startMs + this.#late.leaseMs, this.#late.heardMs + roundMs / 2);
+    return Math.min(sinceMs, Math.max(startMs, dueMs - timeoutMs));
   }
 
   /** A leader that is cut off in part may still be heard after a quorum has left it. */
@@ -159,12 +167,12 @@ export class LearnerWatch {
 
   get #limitMs(): number {
     const { joinTimeout, timeouts } = this.#context;
-    const { step, epoch } = this.#learner;
+    const { step } = this.#learner;
     // A handover may still arrive on the first stream.
     if (this.#leaseFailure !== null) return timeouts.tickMs;
     if (step === 'serving') return timeouts.syncLimitMs;
     if (step === 'dialling') return Math.min(joinTimeout.limitMs(true), timeouts.connectLimitMs);
-    if (step === 'registering' || joinTimeout.hasQuorumLeft(epoch)) return joinTimeout.limitMs();
+    if (step === 'registering') return joinTimeout.limitMs();
     return step === 'synced' ? timeouts.syncLimitMs : joinTimeout.longestMs;
   }
 }

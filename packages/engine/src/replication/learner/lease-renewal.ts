@@ -102,13 +102,9 @@ export class LeaseRenewal implements PeerStreamEvents, LeaseListener {
     const { clock, limits } = this.#context;
     const [{ leader }, cause] = [this.#watch, `its second connection, for the lease: ${reason}`];
     assert(this.#timer === 0, 'a stream is closed once');
+    const redial = { onTimer: () => this.#redial(cause) };
     if (this.#hasHeard) this.#watch.onLeaseFailed({ code: 'leaderDisconnected', leader, cause });
-    else
-      this.#timer = clock.startTimer(
-        limits.handoverMsMax,
-        { onTimer: () => this.#redial(cause) },
-        0,
-      );
+    else this.#timer = clock.startTimer(limits.handoverMsMax, redial, 0);
   }
 
   #redial(cause: string): void {

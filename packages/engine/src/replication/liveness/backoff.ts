@@ -24,8 +24,8 @@ export class Backoff {
   #turns = 0;
   /** Whether the present election has needed this member. */
   #isNeeded = false;
-  /** The round of the last leader that has gone first, and whether its turn has been counted. */
-  #lastTurn = { round: -1, isCounted: true };
+  /** The last leader that has gone first, its round, and whether its turn has been counted. */
+  #lastTurn = { leader: -1, round: -1, isCounted: true };
   /** The last commit of the last role that has served, and whether that was the leader's. */
   #committed = { zxid: 0, isOwn: false };
   /** The number of the last vote before the election, and its timer; null between elections. */
@@ -68,7 +68,11 @@ export class Backoff {
 
   /** Records that this member looks for a leader. */
   onLooking(): void {
-    if (!this.#lastTurn.isCounted && this.#turns > 0) this.#turns--;
+    const { leader, round, isCounted } = this.#lastTurn;
+    const { vote } = this.#member.voters.get(leader);
+    // A candidate that has begun another round instead of leading has not had its turn.
+    const stillStands = vote?.leader === leader && vote.electionEpoch > round;
+    if (!isCounted && !stillStands && this.#turns > 0) this.#turns--;
     this.#lastTurn.isCounted = true;
     this.#isNeeded = false;
     this.#election ??= { voteCount: this.#member.voters.voteCount, timer: 0 };
@@ -82,7 +86,7 @@ export class Backoff {
    * @param round the round of this member
    */
   onVote(vote: Notification, before: HeardVote | null, round: number): void {
-    const { ensemble, view } = this.#member;
+    const { ensemble, view, voters } = this.#member;
     assert(this.#election !== null, 'the backoff follows the votes of an election');
     const isFollowing = ({ state, leader }: Notification): boolean =>
       state === PeerState.following && leader === ensemble.myId;
@@ -90,15 +94,16 @@ export class Backoff {
     const hasFollowed = isRecent && isFollowing(before) && before.electionEpoch === round;
     // The others have elected this member in vain, because it hears too few of them to know that.
     if (hasFollowed && !isFollowing(vote) && !this.isActive) this.#begin();
+    const behind = voters.lookingSince(this.#election.voteCount, this.#committed.zxid);
     // Only a disk that was set back lets a quorum lack a committed write.
-    if (this.isActive && view.isQuorum(this.#lookingVoters(this.#committed.zxid))) this.stand();
+    if (this.isActive && view.isQuorum(behind)) this.stand();
     else this.#updateGracePeriod();
   }
 
-  onElected({ state, electionEpoch: round }: Vote): void {
+  onElected({ state, leader, electionEpoch: round }: Vote): void {
     assert(this.#election !== null, 'a leader is elected after this member has looked for one');
     const isTurn = state === PeerState.following && round !== this.#lastTurn.round;
-    if (isTurn) this.#lastTurn = { round, isCounted: false };
+    if (isTurn) this.#lastTurn = { leader, round, isCounted: false };
     this.close();
   }
 
@@ -122,8 +127,8 @@ export class Backoff {
   /** Lets the grace period run while a quorum looks for a leader, and stops it otherwise. */
   #updateGracePeriod(): void {
     if (this.#election === null || !this.isActive) return;
-    const { ensemble, limits, view } = this.#member;
-    if (!view.isQuorum([ensemble.myId, ...this.#lookingVoters()])) return this.#stopGracePeriod();
+    const { limits, voters } = this.#member;
+    if (!voters.isQuorumLooking(this.#election.voteCount)) return this.#stopGracePeriod();
     const graceMs = ((this.#turns + 1) * limits.standBackMs) / 2;
     this.#election.timer ||= this.#member.startTimer(graceMs, 'gracePeriod');
   }
@@ -132,15 +137,6 @@ export class Backoff {
     if (this.#election === null) return;
     this.#member.clock.cancelTimer(this.#election.timer);
     this.#election.timer = 0;
-  }
-
-  /** Returns the voters that look for a leader in this election, and vote for less than a zxid. */
-  #lookingVoters(belowZxid = Number.POSITIVE_INFINITY): number[] {
-    const { view, voters } = this.#member;
-    return view.voters.filter((sid) => {
-      const vote = voters.voteSince(sid, this.#election?.voteCount ?? voters.voteCount);
-      return vote?.state === PeerState.looking && vote.zxid < belowZxid;
-    });
   }
 }
 

@@ -3,7 +3,7 @@
  * `RunningClock` measures. `docs/internals/elections.md` lists what each one guarantees.
  */
 import type { LeaderEndReason, LearnerEndReason, StuckDisk } from '../../base/role-end-reason.ts';
-import { suspicionShare, type Timeouts } from './timeouts.ts';
+import type { Timeouts } from './timeouts.ts';
 
 export interface Deadline<Reason> {
   /** 0 or less when it has passed. */
@@ -58,7 +58,7 @@ export interface LeaderHealth {
   readonly failure: LearnerEndReason | null;
   /** For how long both streams have been silent. */
   readonly silentMs: number;
-  /** The length of that silence when a quorum had agreed on it; `Infinity` while none has. */
+  /** The time from its suspicion until a quorum had agreed; `Infinity` while none has. */
   readonly agreedMs: number;
   /** The `leaderMs` of its last round. */
   readonly timeoutMs: number;
@@ -76,11 +76,10 @@ export function leaderDeadline(
   { tickMs }: Timeouts,
 ): Deadline<LearnerEndReason> {
   const ticks = Math.round((10 * limitMs) / tickMs) / 10;
-  const delayMs = Math.max(0, agreedMs - suspicionShare * timeoutMs);
   return earliest<LearnerEndReason>(
     { leftMs: limitMs - waitedMs, reason: failure ?? { code: 'leaderSilent', leader, ticks } },
     {
-      leftMs: timeoutMs + 2 * delayMs - silentMs,
+      leftMs: timeoutMs + 2 * agreedMs - silentMs,
       reason: { code: 'leaderSilentToQuorum', leader, silentMs: Math.round(silentMs) },
     },
   );

@@ -12,9 +12,8 @@
  *  initLimit               a voter runs ZooKeeper, which does not back off
  *  0 ms                    the leader has given up
  *  a share of syncLimit    a faulty voter may still win, and no history has arrived yet
- *  joinSilenceMs           another voter has given up, and no history has arrived yet or a
- *                          quorum has left the leader; it doubles with each election after those
- *                          of the faulty voters
+ *  joinSilenceMs           another voter has given up, and no history has arrived yet; it doubles
+ *                          with each election after those of the faulty voters
  *  initLimit               syncLimit was too short twice, so the ensemble seems to be slow
  *  syncLimit               otherwise
  * ```
@@ -100,16 +99,6 @@ export class JoinTimeout {
     const { all, asLeader } = this.#outage.failures;
     if (this.#member.voters.isMixed) return false;
     return this.#isLeading ? asLeader < 2 : all <= faultyVotersMax(this.#member.view) + 1;
-  }
-
-  /**
-   * Whether voters have left the leader's epoch, and are a quorum with this member. The leader has
-   * no quorum until this member has joined, and may be too slow to notice that.
-   */
-  hasQuorumLeft(epoch: number): boolean {
-    const { view, voters, ensemble } = this.#member;
-    const left = [...this.#givenUp].filter((sid) => voters.get(sid).claim?.epoch === epoch);
-    return left.length > 0 && view.isQuorum([ensemble.myId, ...left]);
   }
 
   /** Whether this member has failed as a leader in this outage. */

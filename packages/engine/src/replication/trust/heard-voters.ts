@@ -89,6 +89,20 @@ export class HeardVoters {
     return vote !== null && vote.number > voteCount ? vote : null;
   }
 
+  /** Returns the voters that have looked for a leader since then, and vote for less than a zxid. */
+  lookingSince(voteCount: number, belowZxid: number = Number.POSITIVE_INFINITY): number[] {
+    return this.#member.view.voters.filter((sid) => {
+      const vote = this.voteSince(sid, voteCount);
+      return vote?.state === PeerState.looking && vote.zxid < belowZxid;
+    });
+  }
+
+  /** Whether those voters are a quorum with this member. */
+  isQuorumLooking(voteCount: number): boolean {
+    const { view, ensemble } = this.#member;
+    return view.isQuorum([ensemble.myId, ...this.lookingSince(voteCount)]);
+  }
+
   /**
    * Records the vote of a voter. ZooKeeper makes no claim, so only its vote for itself shows
    * whether it is empty.
