@@ -28,14 +28,12 @@ export class JoinAttempts {
 
   /** Returns the pause before the next election, ms. */
   drawPauseMs(isObserver: boolean): number {
-    return Math.max(isObserver ? this.#drawObserverPauseMs() : 0, this.#failurePauseMs());
-  }
-
-  #drawObserverPauseMs(): number {
+    if (!isObserver) return this.#failurePauseMs();
     const { ensemble, random } = this.#context;
     const hasMore = this.masterId !== null && !this.#masters.isExhausted;
     const reconnectMs = hasMore ? 0 : ensemble.observerReconnectDelayMs;
-    return reconnectMs + random.below(ensemble.observerElectionDelayMs + 1);
+    const delayMs = reconnectMs + random.below(ensemble.observerElectionDelayMs + 1);
+    return Math.max(delayMs, this.#failurePauseMs());
   }
 
   /** The pause after repeated failures, at most a tick; ten for a member that was removed. */

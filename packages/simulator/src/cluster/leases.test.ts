@@ -555,3 +555,11 @@ test('the end of a session does not excuse the pause of a leader that has come b
   }
   assert.equal(cluster.member(1).epoch, 2);
 });
+
+test('answers that have waited through a pause do not revive the lease of a leader', () => {
+  const cluster = started();
+  const client = cluster.open(cluster.leader, { timeOut: 4000 });
+  throttle(cluster, cluster.leader, 1400);
+  cluster.advance(2900);
+  assert.equal(client.isClosed, true);
+});

@@ -65,7 +65,10 @@ export class SessionLease implements TimerListener {
 
   renew(startMs: number): void {
     assert(startMs <= this.#context.clock.monotonicMs(), 'a lease starts in the past', startMs);
-    if (this.#timer !== 0) this.#startMs = Math.max(this.#startMs, startMs);
+    if (this.#timer === 0) return;
+    // After a pause, an old grant may come before the timer. It must not revive an ended lease.
+    this.#closeOverdue();
+    this.#startMs = Math.max(this.#startMs, startMs);
   }
 
   /** Leaves the connections to `ElectionHold`. */
@@ -76,28 +79,30 @@ export class SessionLease implements TimerListener {
   }
 
   onTimer(): void {
+    this.#checkAfter(this.#closeOverdue());
+    this.#context.endTurn();
+  }
+
+  /** Returns the time until the next check, ms. */
+  #closeOverdue(): number {
     const { clock, intake, timeouts } = this.#context;
-    const nowMs = clock.monotonicMs();
+    const ageMs = clock.monotonicMs() - this.#startMs;
     const shortestMs = leasedShare * Math.max(timeouts.leasedSessionMs, this.leaderShortestMs);
-    if (nowMs < this.#startMs + shortestMs)
-      return this.#checkAfter(this.#startMs + shortestMs - nowMs);
+    if (ageMs < shortestMs) return shortestMs - ageMs;
     let nextMs = shortestMs;
     let closed = 0;
-    for (const connection of Array.from(intake.connections.all())) {
-      if (!dependsOnLeader(connection)) continue;
+    for (const connection of Array.from(intake.connections.all()).filter(dependsOnLeader)) {
       const servedMs = Math.max(leasedShare * timeoutOf(connection), shortestMs);
-      const leftMs = Math.max(this.#startMs, connection.openedMs) + servedMs - nowMs;
+      const leftMs = Math.max(0, connection.openedMs - this.#startMs) + servedMs - ageMs;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
       else {
         closed++;
         intake.close(connection, 'the leader has not confirmed the session in time');
       }
     }
+    if (closed > 0) this.#context.notice('lease expired', null, expiredText(ageMs, closed));
     // Each check reads all connections, so it does not follow each of their deadlines.
-    this.#checkAfter(Math.max(nextMs, timeouts.roundMs / 8));
-    if (closed === 0) return;
-    this.#context.notice('lease expired', null, expiredText(nowMs - this.#startMs, closed));
-    this.#context.endTurn();
+    return Math.max(nextMs, timeouts.roundMs / 8);
   }
 
   #checkAfter(delayMs: number): void {
