@@ -16,7 +16,7 @@ export const errorTable: readonly ErrorRow[] = [
   row(-12, 'UNKNOWNSESSION', 'The session is not known to this server'),
   row(-13, 'NEWCONFIGNOQUORUM', 'No quorum of the new configuration is connected and synchronised'),
   row(-14, 'RECONFIGINPROGRESS', 'Another reconfiguration is in progress'),
-  row(-100, 'APIERROR', 'Marks the beginning of the errors of operations'),
+  row(-100, 'APIERROR', 'Meerkat has no room for the write; its client reports QUOTAEXCEEDED'),
   row(-101, 'NONODE', 'The znode does not exist'),
   row(-102, 'NOAUTH', 'The session does not have the required permission'),
   row(-103, 'BADVERSION', 'The znode has another version'),
@@ -87,6 +87,17 @@ export const ErrorCode = {
 
 /** One of the wire codes. */
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
+
+/**
+ * The answer to a write for which the memory or a limit has no room. Every client library knows this
+ * code, and ZooKeeper never sends it. QUOTAEXCEEDED would end the session of kazoo before 2.10.
+ */
+export const noRoomCode: ErrorCode = ErrorCode.apiError;
+
+/** Returns the code that Meerkat's client reports for that of a reply. */
+export function reportedCode(code: number): number {
+  return code === noRoomCode ? ErrorCode.quotaExceeded : code;
+}
 
 /** The name ZooKeeper gives a code, or the number itself when it is not in the table. */
 export function errorName(code: number): string {

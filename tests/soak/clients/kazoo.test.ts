@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { runProgram } from '../../harness/child-processes.ts';
 import { programsDirectory } from '../../harness/paths.ts';
@@ -26,5 +27,13 @@ peerTest('kazoo and its recipes work with the server', ['kazoo'], () =>
       'session',
       'four_letter_words',
     ]);
+  }),
+);
+
+peerTest('a write without room fails, and kazoo keeps its session', ['kazoo'], () =>
+  withServer({ config: { maxEphemeralsPerSession: 1 } }, async (server) => {
+    const program = join(programsDirectory, 'kazoo_refused.py');
+    const { stdout, stderr } = await runProgram(pythonPath, [program, server.connectString]);
+    assert.equal(stdout, 'APIError() [APIError()] True\n', stderr);
   }),
 );

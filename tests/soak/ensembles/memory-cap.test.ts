@@ -84,7 +84,7 @@ for (const [kind, batch, leak] of leaks) {
     let count = 0;
     for (let isRefused = false; !isRefused; ) {
       const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
-      isRefused = answers.some(({ err }) => err === ErrorCode.quotaExceeded);
+      isRefused = answers.some(({ err }) => err === ErrorCode.apiError);
     }
     assert.match(leader.log, /of server 1 has no room/);
     await until('status warns', async () =>

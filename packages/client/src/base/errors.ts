@@ -294,7 +294,7 @@ export class SessionClosedRequireSaslAuthError extends ZooKeeperError {
   }
 }
 
-/** QUOTAEXCEEDED (-125): the write would exceed a quota. */
+/** QUOTAEXCEEDED (-125): the write would exceed a quota, a limit, or the memory of a member. */
 export class QuotaExceededError extends ZooKeeperError {
   override readonly name: string = 'QuotaExceededError';
   constructor(details?: ZooKeeperErrorDetails) {

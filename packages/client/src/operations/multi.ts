@@ -5,6 +5,7 @@ import {
   type JuteWriter,
   OpCode,
   raiseType,
+  reportedCode,
   writeRaiseHeader,
 } from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
@@ -220,7 +221,7 @@ function decodeWrites(
   const codes: number[] = [];
   for (const operation of operations) {
     const type = readHeader(reader);
-    if (type === OpCode.error) codes.push(reader.readInt());
+    if (type === OpCode.error) codes.push(reportedCode(reader.readInt()));
     else results.push(decodeWrite(reader, type, operation, chroot));
   }
   readEnd(reader);

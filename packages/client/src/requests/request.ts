@@ -1,4 +1,4 @@
-import { ErrorCode, type JuteReader, type JuteWriter } from '@meerkat/protocol';
+import { ErrorCode, type JuteReader, type JuteWriter, reportedCode } from '@meerkat/protocol';
 import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
 import {
   ConnectionLossError,
@@ -159,7 +159,7 @@ export class Request<Body, Result> implements PendingRequest {
       this.resolve(null as Result);
       return true;
     }
-    this.rejectWithCode(code);
+    this.rejectWithCode(reportedCode(code));
     return false;
   }
 

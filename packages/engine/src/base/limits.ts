@@ -177,7 +177,7 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
 }
 
 /**
- * The capacity of the tree. The leader refuses writes that need more, with QUOTAEXCEEDED. Those
+ * The capacity of the tree. The leader refuses writes that need more, with APIERROR. Those
  * that it has accepted are applied in any case. Not in ZooKeeper.
  */
 export interface TreeCapacity {

@@ -5,7 +5,7 @@ import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
 import { create, ephemeral, exists, getData, remove, setData } from '../model/operations.ts';
 
-const { ok, quotaExceeded } = ErrorCode;
+const { ok, apiError } = ErrorCode;
 
 test('without room, only the writes that add data are refused', () => {
   const server = new InProcessServer().start();
@@ -21,7 +21,7 @@ test('without room, only the writes that add data are refused', () => {
   ];
   assert.deepEqual(
     requests.map((request) => client.call(...request).err),
-    [quotaExceeded, quotaExceeded, ok, ok, ok],
+    [apiError, apiError, ok, ok, ok],
   );
   assert.equal(ScriptedClient.open(server).call(OpCode.closeSession).err, ok);
   assert.deepEqual(server.notices.at(-1), { kind: 'write-refused', detail: 'no room' });
@@ -76,7 +76,7 @@ test('a session has at most maxEphemeralsPerSession', () => {
   ];
   assert.deepEqual(
     writes.map((write) => client.call(...write).err),
-    [ok, ok, quotaExceeded, ok, ok, ok],
+    [ok, ok, apiError, ok, ok, ok],
   );
   assert.equal(other.call(...ephemeral('/e')).err, ok);
 });

@@ -15,7 +15,7 @@ import {
   setData,
 } from '../model/operations.ts';
 
-const { ok, quotaExceeded } = ErrorCode;
+const { ok, apiError } = ErrorCode;
 const data = new Uint8Array(1000);
 
 function clusterWith(limits: Partial<Limits>): ScriptedCluster {
@@ -44,19 +44,19 @@ for (const role of ['leading', 'following', 'observing'] as const) {
     assert.equal(client.call(...create('/small')).err, ok);
     let count = 0;
     while (client.call(...create(`/n${count}`, { data })).err === ok) assert.ok(++count < 2048);
-    assert.equal(client.call(...create('/a', { data })).err, quotaExceeded);
-    assert.equal(client.call(...setData('/small', data)).err, quotaExceeded);
+    assert.equal(client.call(...create('/a', { data })).err, apiError);
+    assert.equal(client.call(...setData('/small', data)).err, apiError);
     const results = readMultiResults(client.call(...multi([create('/b'), create('/a', { data })])));
     assert.deepEqual(
       results.map(({ err }) => err),
-      [ok, quotaExceeded],
+      [ok, apiError],
     );
     assert.equal(client.call(...exists('/b')).err, ErrorCode.noNode);
     assert.equal(client.call(...setData('/n0', data)).err, ok);
     assert.equal(client.call(...remove('/n0')).err, ok);
     assert.equal(owner.call(OpCode.closeSession).err, ok);
     const errors = ['/a', '/b', '/c'].map((path) => client.call(...create(path, { data })).err);
-    assert.deepEqual(errors, [ok, ok, quotaExceeded]);
+    assert.deepEqual(errors, [ok, ok, apiError]);
     // No page is left for its new size.
     assert.equal(client.call(...setData('/n1', new Uint8Array(500))).err, ok);
     assertRefusedByLeader(cluster, `${2 ** -9} GiB`);
@@ -70,7 +70,7 @@ test('writes that were accepted together are applied beyond the limit, also afte
   client.send(...multi(creates));
   cluster.advance(1000);
   client.take();
-  assert.equal(client.call(...create('/a', { data })).err, quotaExceeded);
+  assert.equal(client.call(...create('/a', { data })).err, apiError);
   const follower = cluster.first('following');
   follower.crash('kill');
   follower.start();
@@ -85,7 +85,7 @@ test('a tree with too many znodes refuses another one until one is deleted', () 
   const client = cluster.open(cluster.first('following'));
   const writes = [create('/a'), create('/b'), create('/c'), setData('/a', data), remove('/a')];
   const errors = [...writes, create('/c')].map((write) => client.call(...write).err);
-  assert.deepEqual(errors, [ok, ok, quotaExceeded, ok, ok, ok]);
+  assert.deepEqual(errors, [ok, ok, apiError, ok, ok, ok]);
   assertRefusedByLeader(cluster, '7 znodes');
 });
 
@@ -97,6 +97,6 @@ test('a tree with too many ACLs refuses new ones, and accepts those that it has'
   const writes = [create('/a', { acl: known }), create('/b', { acl: known }), create('/c')];
   writes.push(create('/d', { acl: other }), setAcl('/c', other), setAcl('/c', known));
   const errors = writes.map((write) => client.call(...write).err);
-  assert.deepEqual(errors, [ok, ok, ok, quotaExceeded, quotaExceeded, ok]);
+  assert.deepEqual(errors, [ok, ok, ok, apiError, apiError, ok]);
   assertRefusedByLeader(cluster, '2 distinct ACLs');
 });

@@ -1,4 +1,4 @@
-import { CreateFlag, checkPath, ErrorCode, OpCode, Perms } from '@meerkat/protocol';
+import { CreateFlag, checkPath, ErrorCode, noRoomCode, OpCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import type { ChangeRecord } from '../../transactions/change-record.ts';
@@ -127,7 +127,7 @@ function checkRoom(context: WriteContext, request: CreateRequest, bytes: number)
   const isFull =
     (isEphemeralOwner(ownerHi, ownerLo, config) && exceedsEphemerals(context)) ||
     exceedsCapacity(context, true, bytes, request.acl);
-  return isFull ? ErrorCode.quotaExceeded : ErrorCode.ok;
+  return isFull ? noRoomCode : ErrorCode.ok;
 }
 
 function fixAcl(context: WriteContext, request: CreateRequest): ErrorCode {

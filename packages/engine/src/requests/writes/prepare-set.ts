@@ -1,4 +1,4 @@
-import { type Acl, checkPath, ErrorCode, Perms } from '@meerkat/protocol';
+import { type Acl, checkPath, ErrorCode, noRoomCode, Perms } from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
@@ -42,8 +42,7 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
     if (error !== ErrorCode.ok) return error;
   } else if (growth > 0) {
     const nameBytes = end - lastSlash(bytes, start, end) - 1;
-    if (exceedsCapacity(context, false, nameBytes + dataLength, null))
-      return ErrorCode.quotaExceeded;
+    if (exceedsCapacity(context, false, nameBytes + dataLength, null)) return noRoomCode;
   }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);
@@ -92,7 +91,7 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   }
   if (state.rules.forbids(context.authIds, bytes, start, end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
-  if (exceedsCapacity(context, false, 0, acl)) return ErrorCode.quotaExceeded;
+  if (exceedsCapacity(context, false, 0, acl)) return noRoomCode;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);

@@ -28,7 +28,7 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'maxEphemeralsPerSession',
     integer({ min: 0, unit: 'znodes' }),
     '250000',
-    'maximum number of ephemeral znodes of a session; further ones fail with QUOTAEXCEEDED; 0 for no limit. Only in Meerkat',
+    'maximum number of ephemeral znodes of a session; further ones fail with APIERROR; 0 for no limit. Only in Meerkat',
     'server.replica.limits.sessionEphemeralsMax',
   ),
   supported(
