@@ -56,6 +56,22 @@ test('an operator finds, confines and stops a client through any member', async 
     assert.match((await meerkat('sessions', '--by', 'user')).stdout, /^USER .*\ndigest:ann /);
   });
 
+  await t.test(
+    'the largest subtrees are named at any depth, also those of empty znodes',
+    async () => {
+      const queue = '/secret/hidden/deep/queue';
+      for (const path of ['/secret/hidden/deep', queue]) await other.create(path);
+      await Promise.all(Array.from({ length: 500 }, (_, i) => other.create(`${queue}/${i}`)));
+      const listed = async () => (await meerkat('sessions', '--by', 'subtree')).stdout;
+      await until('all are counted', async () => /\/deep\/queue +500 +0 B/.test(await listed()));
+      const { largest = [] } = await superuser.get<CostList>('/costs?by=subtree');
+      assert.deepEqual(
+        largest.map(({ path }) => path),
+        ['/', '/ann', '/ann/large', queue],
+      );
+    },
+  );
+
   await t.test('a session that was left on another member has its address', async () => {
     (await RawConnection.connect(ensemble.member(3).port)).destroy();
     await until('it is listed', async () => {
@@ -94,6 +110,7 @@ test('an operator finds, confines and stops a client through any member', async 
       stdout,
       /digest:ann +confine +writes \/ann, reads \/shared\n\nAll members enforce/,
     );
+    assert.match(stdout, /The new rule meets 1 connection\./);
     await assert.rejects(zk.getData('/secret/hidden'), NoAuthError);
     await assert.rejects(zk.setData('/shared', ''), NoAuthError);
     await zk.setData('/ann', 'mine');
@@ -112,6 +129,7 @@ test('an operator finds, confines and stops a client through any member', async 
     ];
     const lists = ['changes', 'watches', 'locks', 'sessions', 'costs', 'cluster', 'rules'];
     const others = [
+      '/api/v1/costs?by=subtree',
       ...[...lists, `sessions/0x${other.sessionId.toString(16)}`].map((each) => `/api/v1/${each}`),
       ...['dump', 'watches', 'watches_by_path', 'snapshot'].map((each) => `/commands/${each}`),
     ];

@@ -54,7 +54,7 @@ async function stopClient(journey: Journey): Promise<void> {
   assert.match(await journey.follow(operator, heading, 1), /500.*10\.0\.3\.7/s);
   await journey.follow(operator, heading, 2);
   assert.doesNotMatch(await journey.run(operator, 'meerkat rules'), /CN=orders/);
-  assert.match(await journey.follow(1, heading, 3), /\/zookeeper\n.*children: \d/);
+  assert.match(await journey.follow(operator, heading, 3), /LARGEST SUBTREE.*\n\/\S* +\d/);
 }
 
 async function repair(journey: Journey): Promise<void> {

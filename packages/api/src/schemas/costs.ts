@@ -45,6 +45,14 @@ export const Cost = Type.Object({
 });
 export type Cost = Static<typeof Cost>;
 
+/** The size of a subtree. */
+export const SubtreeSize = Type.Object({
+  path: Type.String(),
+  descendants: Type.Integer(),
+  bytes: Type.Integer({ description: 'The data of the descendants' }),
+});
+export type SubtreeSize = Static<typeof SubtreeSize>;
+
 /** The query of `GET /costs`. */
 export const CostsQuery = Type.Object({
   by: Type.Optional(Type.Enum(['address', 'user', 'subtree'], { description: 'Default: all' })),
@@ -61,6 +69,9 @@ export const CostList = Type.Object({
   address: Type.Array(Cost),
   user: Type.Array(Cost),
   subtree: Type.Array(Cost, { description: 'Of the first two levels, if the visitor can read it' }),
+  largest: Type.Optional(
+    Type.Array(SubtreeSize, { description: 'With by=subtree: those that hold most of the tree' }),
+  ),
   unmeasured: Type.Array(Type.String(), {
     description: 'The names of the members that have reported no rates',
   }),

@@ -50,5 +50,8 @@ export const RuleList = Type.Object({
   rules: Type.Array(Rule, { description: 'Those in force' }),
   problem: nullable(Type.String(), 'Why a part of the stored table is ignored'),
   notEnforcedBy: Type.Array(LaxMember),
+  connections: Type.Optional(
+    Type.Integer({ description: 'Those of the client of a new rule, if they could be counted' }),
+  ),
 });
 export type RuleList = Static<typeof RuleList>;

@@ -115,6 +115,7 @@ Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer 
 
 Examples:
   meerkat sessions --by address -n 10        the clients that cost most
+  meerkat sessions --by subtree              the busiest and the largest subtrees
   meerkat sessions --sort bytes --user orders
   meerkat sessions --ended --address 10.0.3.7
   meerkat sessions 0x1000a2f                 its state, or why it ended

@@ -1,4 +1,4 @@
-import type { Cost, CostList } from '@meerkat/api';
+import type { Cost, CostList, SubtreeSize } from '@meerkat/api';
 import { bytesText, causeText, countText, percentText, unmeasuredText } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../terminal/table.ts';
@@ -15,7 +15,7 @@ export function costLines(list: CostList, display: Display): string[] {
   const { unmeasured } = list;
   const note =
     unmeasured.length > 0 ? proseLines(unmeasuredText(unmeasured, 'en'), display, 'dim') : [];
-  return joinBlocks(...tables, note);
+  return joinBlocks(...tables, tableLines(sizeColumns, list.largest ?? [], display), note);
 }
 
 function optional(title: string, cell: (cost: Cost) => string): Column<Cost> {
@@ -28,6 +28,12 @@ const subtreeColumns: readonly Column<Cost>[] = [
   { title: 'MOSTLY', cell: (cost) => causeText(cost, 'en') },
   optional('TIME', (cost) => percentText(cost.timeMsPerSecond / 1000)),
   optional('BYTES/S', (cost) => bytesText(cost.bytesPerSecond)),
+];
+
+const sizeColumns: readonly Column<SubtreeSize>[] = [
+  { title: 'LARGEST SUBTREE', cell: ({ path }) => path },
+  { title: 'ZNODES', isNumber: true, cell: ({ descendants }) => countText(descendants) },
+  { title: 'DATA', isNumber: true, cell: ({ bytes }) => bytesText(bytes) },
 ];
 
 const clientColumns: readonly Column<Cost>[] = [

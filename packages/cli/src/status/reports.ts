@@ -177,7 +177,7 @@ export async function costsReport(
   { by, sort, limit }: SessionsOptions,
 ): Promise<Report> {
   const list = await client.get('/costs', CostList, { by, sort: costOrderOf(sort), limit });
-  const isEmpty = by !== undefined && list[by].length === 0;
+  const isEmpty = by !== undefined && list[by].length === 0 && !list.largest?.length;
   return {
     json: list,
     exitStatus: ExitStatus.ok,
@@ -191,7 +191,7 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
   const list = await (change === null
     ? client.get('/rules', RuleList)
     : client.post(change.path, RuleList, change.body));
-  const { rules, problem, nowMs } = list;
+  const { rules, problem, nowMs, connections } = list;
   const warnings = [
     ...(problem === null ? [] : [`A part of the stored rules is ignored: ${problem}.`]),
     ...(rules.length === 0 ? [] : list.notEnforcedBy.map((member) => laxMemberText(member, 'en'))),
@@ -212,9 +212,19 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
         warnings.length === 0
           ? [summary]
           : warnings.flatMap((text) => proseLines(text, display, 'yellow')),
+        connections === undefined
+          ? []
+          : proseLines(metText(connections), display, connections === 0 ? 'yellow' : 'green'),
         advice === null ? [] : proseLines(advice, display, 'dim'),
       ),
   };
+}
+
+function metText(connections: number): string {
+  if (connections === 0) {
+    return 'The new rule meets no connection. If its client is connected, copy the name from meerkat top.';
+  }
+  return `The new rule meets ${connections} ${connections === 1 ? 'connection' : 'connections'}.`;
 }
 
 const signInAdvice =

@@ -61,7 +61,7 @@ export async function createRoutes(services: Services): Promise<Api> {
     new UndoRoutes(admin, { log, past, authors, sessions }).add(api);
     sessionRoutes(api, admin, new SessionLists(admin.main, open, ended));
     costRoutes(api, costs);
-    ruleRoutes(api, admin, sessions, others);
+    ruleRoutes(api, admin, sessions, others, open);
     lockRoutes(api, admin.main, open, log);
   };
   await root.register(addApi, { prefix: '/api/v1' });

@@ -179,6 +179,8 @@ export const adminLimits = {
   costNamesMax: 2000,
   /** Length of the path of such a subtree. */
   subtreeBytesMax: 256,
+  /** The share of the tree from which on a subtree is listed as large. */
+  largeSubtreeShare: 0.01,
   /** The load from which on `meerkat status` names a client. */
   heavyLoad: 0.2,
   /** Time that a change of the rules waits for the other members, ms. */

@@ -1,8 +1,10 @@
+import type { SubtreeSize } from '@meerkat/api';
 import type { AdminContext } from '../access/admin-context.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MemberRates } from '../inquiries/questions.ts';
 import { CostMeter } from './cost-meter.ts';
+import { largestSubtrees } from './largest-subtrees.ts';
 
 /** Answers the queries about the costs of this member's clients. */
 export class CostAnswers {
@@ -17,6 +19,10 @@ export class CostAnswers {
 
   costRates(): MemberRates {
     return this.#meter.rates();
+  }
+
+  *largestSubtrees(visitor: Visitor, limit: number): Sliced<SubtreeSize[]> {
+    return (yield* largestSubtrees(this.#context, visitor)).slice(0, limit);
   }
 
   /** Returns the first `limit` of the paths that the visitor can read. */

@@ -1,5 +1,4 @@
-import type { Cost, CostList, CostsQuery, Session } from '@meerkat/api';
-import { ApiError } from '../base/api-error.ts';
+import type { Cost, CostList, CostsQuery } from '@meerkat/api';
 import { adminLimits } from '../base/limits.ts';
 import { SharedRuns } from '../base/shared-runs.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -27,10 +26,11 @@ export class EnsembleCosts {
     await this.#main.ask('admitToSessions', visitor);
     const [{ rates, unmeasured }, sessions] = await Promise.all([
       this.#rates.current(),
-      by === 'subtree' ? [] : this.#sessions(),
+      by === 'subtree' ? [] : this.#open.listIfFew(),
     ]);
     const tables = tablesOf(rates);
-    for (const { address, users, watches, ephemerals, unreadBytes } of sessions) {
+    // With too many sessions for a list, the rates are still of use.
+    for (const { address, users, watches, ephemerals, unreadBytes } of sessions ?? []) {
       const held = {
         sessions: 1,
         watches: watches ?? 0,
@@ -50,6 +50,7 @@ export class EnsembleCosts {
       address: ranked('address').slice(0, limit),
       user: ranked('user').slice(0, limit),
       subtree: subtrees.filter(({ name }) => readable.has(name)),
+      ...(by === 'subtree' && { largest: await this.#main.ask('largestSubtrees', visitor, limit) }),
       unmeasured,
     };
   }
@@ -61,16 +62,6 @@ export class EnsembleCosts {
     return [address, user]
       .flatMap((table) => table.ranked().slice(0, 1))
       .filter(({ load }) => load >= adminLimits.heavyLoad);
-  }
-
-  /** With too many sessions for a list, the rates are still of use. */
-  async #sessions(): Promise<Iterable<Session>> {
-    try {
-      return (await this.#open.list()).sessions.values();
-    } catch (error) {
-      if (error instanceof ApiError && error.code === 'TOOLARGE') return [];
-      throw error;
-    }
   }
 
   async #askMembers(): Promise<{ rates: MemberRates[]; unmeasured: string[] }> {

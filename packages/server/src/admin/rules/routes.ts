@@ -12,8 +12,10 @@ import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { requireWriter } from '../identity/require-writer.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
+import type { OpenSessions } from '../sessions/open-sessions.ts';
 import type { WriteSessions } from '../writes/write-sessions.ts';
 import { changeRules, withRule } from './change-rules.ts';
+import { checkSpelling, countConnections } from './rule-clients.ts';
 
 /** Registers `/rules`. */
 export function ruleRoutes(
@@ -21,6 +23,7 @@ export function ruleRoutes(
   admin: Admin,
   sessions: WriteSessions,
   others: OtherMembers,
+  open: OpenSessions,
 ): void {
   const list = async (visitor: Visitor, waitMs = 0): Promise<RuleList> => {
     const { zxid, rules, problem } = await admin.main.ask('storedRules', visitor);
@@ -32,6 +35,14 @@ export function ruleRoutes(
     );
     return { nowMs, rules: current, problem, notEnforcedBy };
   };
+  const meet = async (client: string): Promise<Pick<RuleList, 'connections'>> => {
+    await admin.main.ask('checkRuleClient', client);
+    checkSpelling(client);
+    // A member that hangs must not delay the rule for long.
+    const late = delay(adminLimits.rulesWaitMs, null, { ref: false });
+    const all = await Promise.race([open.listIfFew(), late]);
+    return all === null ? {} : { connections: countConnections(client, all) };
+  };
   const change = async (
     request: FastifyRequest & { body: RuleRemoval },
     operation: 'setRule' | 'removeRule',
@@ -40,7 +51,7 @@ export function ruleRoutes(
     // The advice of `requireWriter` would be to sign in as any user.
     await admin.main.ask('admitToRules', request.visitor);
     await requireWriter(admin, request);
-    if (operation === 'setRule') await admin.main.ask('checkRuleClient', request.body.client);
+    const met = operation === 'setRule' && (await meet(request.body.client));
     await sessions.run(request, (zk) => changeRules(zk, edit));
     await admin.main.ask(
       'onRulesChanged',
@@ -48,7 +59,7 @@ export function ruleRoutes(
       operation,
       JSON.stringify(request.body),
     );
-    return list(request.visitor, adminLimits.rulesWaitMs);
+    return { ...(await list(request.visitor, adminLimits.rulesWaitMs)), ...met };
   };
   api.get('/rules', { schema: schemas.list }, ({ visitor }) => list(visitor));
   api.post('/rules', { schema: schemas.set }, (request) =>

@@ -39,6 +39,16 @@ export class OpenSessions {
     return this.#runs.next();
   }
 
+  /** Returns the sessions of `list`; null if they are too many for one. */
+  async listIfFew(): Promise<Session[] | null> {
+    try {
+      return [...(await this.list()).sessions.values()];
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 'TOOLARGE') return null;
+      throw error;
+    }
+  }
+
   async #collect(): Promise<EnsembleSessions> {
     const { hasSecurePort, hasLocalSessions } = await this.#main.ask('sessionSettings');
     const known = await ownSessions(this.#main);
