@@ -39,7 +39,7 @@ import { keepAddresses } from './members/member-addresses.ts';
 import { stepDown } from './members/step-down.ts';
 import { MemoryBudget, withinMemory } from './memory/memory-budget.ts';
 import { MemoryWatch } from './memory/memory-watch.ts';
-import { processLimits } from './memory/process-limits.ts';
+import { type ProcessLimits, processLimits } from './memory/process-limits.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -87,7 +87,7 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   readonly #syncs: SyncWatch;
-  readonly #limits = processLimits();
+  readonly #limits: ProcessLimits;
   readonly #memory: MemoryBudget;
   readonly #memoryWatch: MemoryWatch;
   readonly #backup: MemberBackup;
@@ -118,6 +118,7 @@ export class Server implements RunningServer {
     this.#security = security;
     this.#audit = audit;
     this.#locks = locks;
+    this.#limits = processLimits(config.memoryLimitBytes);
     this.failed = new Promise((resolve) => {
       this.#resolveFailed = resolve;
     });

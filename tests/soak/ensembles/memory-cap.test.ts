@@ -21,7 +21,6 @@ const capBytes = 400 * 2 ** 20;
 
 async function start(t: TestContext, smallId: number) {
   const adminPort = await freePort();
-  const preload = new URL('../../support/memory-cap.js', import.meta.url).href;
   const ensemble = await Ensemble.of(t, {
     voters: ['meerkat', 'meerkat'],
     config: {
@@ -34,14 +33,9 @@ async function start(t: TestContext, smallId: number) {
       maxEphemeralsPerSession: 0,
     },
     memberOptions: (id) => ({
-      config: id === smallId ? adminKeys(adminPort) : {},
-      environment:
-        id === smallId
-          ? {
-              MEMORY_CAP_BYTES: `${capBytes}`,
-              NODE_OPTIONS: `--import=${preload} --max-old-space-size=200`,
-            }
-          : {},
+      config:
+        id === smallId ? { ...adminKeys(adminPort), memoryLimit: `${capBytes / 2 ** 20}M` } : {},
+      environment: id === smallId ? { NODE_OPTIONS: '--max-old-space-size=200' } : {},
     }),
   });
   await ensemble.start();

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { controlGroup, type ReadText, readText } from '../base/control-group.ts';
 
 /** The limits at which the process is ended, bytes. */
 export interface ProcessLimits {
@@ -9,11 +10,30 @@ export interface ProcessLimits {
   readonly heapBytes: number;
 }
 
-export function processLimits(): ProcessLimits {
-  // Without a limit, versions of Node.js return 0, undefined or the largest number.
-  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
+/** @param configuredBytes the value of `memoryLimit`: null for the kernel's, Infinity for none */
+export function processLimits(configuredBytes: number | null = null): ProcessLimits {
+  if (configuredBytes === Infinity) return { memoryBytes: Infinity, heapBytes: Infinity };
+  const memoryBytes = configuredBytes ?? Math.min(groupLimitBytes(), totalmem());
   const options = [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' ');
   return { memoryBytes, heapBytes: oldSpaceBytes(getHeapStatistics().heap_size_limit, options) };
+}
+
+/**
+ * Returns the lowest hard limit of the cgroup and its ancestors. `process.constrainedMemory`
+ * misses the ancestors, and includes soft limits, at which the kernel ends nothing.
+ */
+export function groupLimitBytes(read: ReadText = readText): number {
+  const { version, folders } = controlGroup('memory', read);
+  const limits = folders.flatMap((folder) =>
+    version === 2
+      ? read(`${folder}/memory.max`)
+      : [
+          read(`${folder}/memory.limit_in_bytes`),
+          // This one covers the ancestors that a container cannot see.
+          /^hierarchical_memory_limit (\d+)/m.exec(read(`${folder}/memory.stat`))?.[1],
+        ],
+  );
+  return Math.min(...limits.map(Number).filter((bytes) => bytes > 0));
 }
 
 /**

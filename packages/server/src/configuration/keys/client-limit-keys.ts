@@ -1,5 +1,5 @@
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
-import { integer, oneOf, strictBoolean } from '../values/readers.ts';
+import { integer, memoryLimit, oneOf, strictBoolean } from '../values/readers.ts';
 
 /** Limits on the memory and time that clients use. ZooKeeper has no such keys. */
 export const clientLimitKeys: readonly ConfigurationKey[] = [
@@ -51,6 +51,13 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     '1000000',
     'maximum number of watches per connection; further ones fail with SYSTEMERROR. Only in Meerkat',
     'server.replica.limits.connectionWatchesMax',
+  ),
+  supported(
+    'memoryLimit',
+    memoryLimit,
+    'auto',
+    'memory within which the server [stays by refusing requests](sizing.md#when-memory-gets-short), in MiB or GiB; `auto` for the limit of its container, service or machine. Only in Meerkat',
+    'server.memoryLimitBytes',
   ),
   supported(
     'watchReplay',

@@ -119,6 +119,7 @@ export function emptyDraft(): ConfigurationDraft {
       backup: { ...defaultBackupConfig },
       recordsAuthors: true,
       acceptsLoss: false,
+      memoryLimitBytes: null,
       admin: defaultAdminConfig() as Draft<ServerConfig['admin']>,
     },
     dataDir: null,

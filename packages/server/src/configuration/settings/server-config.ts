@@ -29,6 +29,8 @@ export interface ServerConfig {
   readonly recordsAuthors: boolean;
   /** Whether a member ends a wait by itself. `acceptLossAutomatically`. Default: false. */
   readonly acceptsLoss?: boolean;
+  /** `memoryLimit`; Infinity for none. Default: null, which is the limit of the kernel. */
+  readonly memoryLimitBytes?: number | null;
   readonly admin: AdminConfig;
 }
 

@@ -255,3 +255,17 @@ export function orWord<Value>(word: string, reader: Reader<Value>): Reader<Value
     },
   };
 }
+
+/** Reads a size such as `512M` or `4Gi`, in bytes. `auto` is null, and `off` is Infinity. */
+export const memoryLimit: Reader<number | null> = {
+  type: 'a number with M or G; auto; off',
+  read(written) {
+    const value = written.toLowerCase();
+    if (value === 'auto') return null;
+    if (value === 'off') return Infinity;
+    const [, count, unit] = /^(\d+(?:\.\d+)?) ?([mg])i?b?$/.exec(value) ?? [];
+    const megabytes = Number(count) * (unit === 'g' ? 1024 : 1);
+    if (megabytes >= 128) return Math.floor(megabytes) * 2 ** 20;
+    throw invalidValue(written, 'auto, off, or a size of at least 128M, such as 512M or 4G');
+  },
+};

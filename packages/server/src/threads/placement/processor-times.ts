@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
+import { controlGroup, type ReadText, readText } from '../../base/control-group.ts';
 
 /**
  * Asks the operating system about the processor.
@@ -36,8 +36,6 @@ export interface ProcessorTimes {
   readonly quotaCores: number;
 }
 
-type ReadText = (path: string) => string;
-
 /** The unit of /proc/stat, fixed by the interface of Linux. */
 const tickMs = 10;
 
@@ -60,28 +58,16 @@ function idleMsByCore(read: ReadText): number[] | null {
 
 /** The lowest quota of the control group and its ancestors, in version 1 or 2 of their files. */
 function quotaCores(read: ReadText): number {
-  const groups = read('/proc/self/cgroup');
-  const version1 = /^\d+:[^:]*\bcpu\b[^:]*:(.*)/m.exec(groups)?.[1];
-  const group = version1 ?? /^0::(.*)/m.exec(groups)?.[1] ?? '';
-  let folder = version1 === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
+  const { version, folders } = controlGroup('cpu', read);
   let lowest = Number.POSITIVE_INFINITY;
-  for (const name of group.replace(/\/$/, '').split('/')) {
-    folder += `${name}/`;
+  for (const folder of folders) {
     const [quota, period] =
-      version1 === undefined
-        ? read(`${folder}cpu.max`).split(' ')
-        : [read(`${folder}cpu.cfs_quota_us`), read(`${folder}cpu.cfs_period_us`)];
+      version === 2
+        ? read(`${folder}/cpu.max`).split(' ')
+        : [read(`${folder}/cpu.cfs_quota_us`), read(`${folder}/cpu.cfs_period_us`)];
     const cores = Number(quota) / Number(period);
     // A group without a limit has the quota `max` or -1.
     if (cores > 0) lowest = Math.min(lowest, cores);
   }
   return lowest;
-}
-
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
 }
