@@ -30,7 +30,7 @@ export function createReplicaState(
   // A random seed, so that clients cannot choose colliding paths.
   const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
   const changesBytesMax = config.watchReplay ? config.limits.recentChangesBytesMax : 0;
-  return {
+  const state: ReplicaState = {
     config,
     limits: config.limits,
     schemes,
@@ -42,7 +42,9 @@ export function createReplicaState(
     audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),
     authors,
     tree,
-    watches: new WatchTable(config.limits, tree.hashSeed),
+    watches: new WatchTable(config.limits, tree.hashSeed, (bytes, isRestored) =>
+      state.memory.admitsWatches(bytes, isRestored),
+    ),
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions: new SessionTable(config.tickTimeMs),
     outstanding: new OutstandingChanges(tree, config.digestEnabled, config.limits),
@@ -52,6 +54,7 @@ export function createReplicaState(
     offersKeeperWrites: () => true,
     lastProcessedZxid: 0,
   };
+  return state;
 }
 
 /** Number of possible seeds for the path index. */

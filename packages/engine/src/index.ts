@@ -16,7 +16,12 @@ export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
 export { foundingText, type LeaderWait, type VoterContact } from './base/leader-wait.ts';
 export * from './base/limits.ts';
-export type { MemoryGuard } from './base/memory-guard.ts';
+export {
+  type GrowthKind,
+  type GuardedWrite,
+  type MemoryGuard,
+  unlimitedMemory,
+} from './base/memory-guard.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
 export {
@@ -57,6 +62,7 @@ export { operationName } from './requests/operations.ts';
 export type { ClientRules } from './rules/client-rules.ts';
 export { recordPath } from './rules/record-path.ts';
 export * from './rules/rule-format.ts';
+export { isSuperuser } from './rules/rule-set.ts';
 export { moveXid, Session } from './sessions/session.ts';
 export * from './sessions/session-observer.ts';
 export { passwordBytes, writeSessionPassword } from './sessions/session-password.ts';

@@ -39,7 +39,7 @@ import { keepAddresses } from './members/member-addresses.ts';
 import { stepDown } from './members/step-down.ts';
 import { MemoryBudget, withinMemory } from './memory/memory-budget.ts';
 import { MemoryWatch } from './memory/memory-watch.ts';
-import { type ProcessLimits, processLimits } from './memory/process-limits.ts';
+import { ProcessMemory } from './memory/process-memory.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -71,12 +71,18 @@ export class Server implements RunningServer {
   readonly #clock = new NodeClock();
   readonly #startTimeMs = this.#clock.wallMs();
   readonly #disk = new NodeDisk(
-    (bytes) => this.#admin?.health.onRead(bytes),
+    (bytes) => {
+      this.#admin?.health.onRead(bytes);
+      this.#memoryWatch.onRead();
+    },
     (isBlocked) => this.#admin?.health.onDiskCall(isBlocked),
   );
   readonly #events = new LastEvents(this.#clock);
   readonly #random = new NodeRandom();
-  readonly #turn = new Turn(() => this.replica.onTurnEnd());
+  readonly #turn = new Turn(() => {
+    this.replica.onTurnEnd();
+    this.#memoryWatch.onWork();
+  });
   readonly #throttle: ConnectionThrottle;
   readonly #network: NodeNetwork;
   readonly #peers: NodePeerNetwork;
@@ -87,7 +93,7 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   readonly #syncs: SyncWatch;
-  readonly #limits: ProcessLimits;
+  readonly #process: ProcessMemory;
   readonly #memory: MemoryBudget;
   readonly #memoryWatch: MemoryWatch;
   readonly #backup: MemberBackup;
@@ -118,7 +124,7 @@ export class Server implements RunningServer {
     this.#security = security;
     this.#audit = audit;
     this.#locks = locks;
-    this.#limits = processLimits(config.memoryLimitBytes);
+    this.#process = new ProcessMemory(config.memoryLimitBytes ?? null);
     this.failed = new Promise((resolve) => {
       this.#resolveFailed = resolve;
     });
@@ -141,7 +147,7 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
-    this.#memory = new MemoryBudget(this.replica, this.#limits, config.listener.secure !== null);
+    this.#memory = new MemoryBudget(this.replica, this.#process);
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
     this.#syncs = new SyncWatch(clock, log, () => this.replica.diskBusyMs, warningMs);
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
@@ -152,7 +158,11 @@ export class Server implements RunningServer {
     );
     const inquirer = new Inquirer(this.#peers, this.replica);
     this.#backup = this.#createBackup(words, inquirer);
-    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, { inquirer, clock, log });
+    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, this.#process, {
+      inquirer,
+      clock,
+      log,
+    });
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
     this.#connectPeers(desk);
@@ -346,7 +356,7 @@ export class Server implements RunningServer {
   #createReplica(): Replica {
     const { file, replica } = this.#config;
     const config = {
-      ...withinMemory(replica, this.#limits),
+      ...withinMemory(replica, this.#process.limits),
       configPath: resolvePath(file ?? replica.dataDir),
     };
     const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';
@@ -365,9 +375,7 @@ export class Server implements RunningServer {
         ...this.#security.schemes,
         audit: this.#audit?.writes,
         authors: this.#authors && new AuthorTracker(this.#authors),
-        admitSession: (isRenewal) =>
-          (isRenewal || this.#memory.hasRoomForSession) &&
-          this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
+        admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
       },
     );
   }

@@ -550,6 +550,14 @@ export const longStepLimits = { multiBytesMin: 262_144, ephemeralsMin: 10_000 } 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 
+/** The room that is left when the memory or the tree is full. */
+export const spareLimits = {
+  /** For the watches of each connection, bytes. A watch that it has already counts as a new one. */
+  watchBytes: 1024,
+  /** Number of znodes and of ACLs that superusers can add beyond `TreeCapacity`. */
+  superuserCount: 1000,
+} as const;
+
 /** Limits for the watches that a client sets again after a reconnect. */
 export const restoredWatchLimits = {
   /**

@@ -1,4 +1,4 @@
-import type { Acl } from '@meerkat/protocol';
+import type { Acl, Id } from '@meerkat/protocol';
 
 /** Tells a replica how much memory is left. The server measures it (`docs/reference/sizing.md`). */
 export interface MemoryGuard {
@@ -14,8 +14,37 @@ export interface MemoryGuard {
    * @param acl the ACL that a znode gets; null for none
    * @returns why a member has no room for it; null when all have
    */
-  admit(zxid: number, bytes: number, acl: readonly Acl[] | null): string | null;
+  admit(
+    write: GuardedWrite,
+    kind: GrowthKind,
+    bytes: number,
+    acl: readonly Acl[] | null,
+  ): string | null;
+  /** Whether an address that has `count` sessions gets another one. */
+  admitsSession(count: number): boolean;
+  /**
+   * Whether the watches of a connection may grow to `bytes`.
+   *
+   * @param isRestored whether the client has had them on its last connection
+   */
+  admitsWatches(bytes: number, isRestored: boolean): boolean;
 }
 
+/** The transaction of a write, and its author. */
+export interface GuardedWrite {
+  readonly zxid: number;
+  readonly sessionHi: number;
+  readonly sessionLo: number;
+  readonly authIds: readonly Id[];
+}
+
+/** The kind of a new znode, or the change of an existing one. */
+export type GrowthKind = 'persistent' | 'ephemeral' | 'container' | 'change';
+
 /** For a replica that does not know its memory. */
-export const unlimitedMemory: MemoryGuard = { queueBytesMax: Infinity, admit: () => null };
+export const unlimitedMemory: MemoryGuard = {
+  queueBytesMax: Infinity,
+  admit: () => null,
+  admitsSession: () => true,
+  admitsWatches: () => true,
+};

@@ -19,6 +19,7 @@ import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import type { TouchedSessions } from '../connections/touched-sessions.ts';
+import { isSuperuser } from '../rules/rule-set.ts';
 import type { Session } from '../sessions/session.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { checkHandshake, readHandshake, writeHandshakeAnswer } from './handshake.ts';
@@ -135,11 +136,15 @@ export class SessionOpening {
   }
 
   #createSession(connection: ClientConnection): void {
-    const { sessions, limits, config } = this.#state;
+    const { sessions, limits, config, memory } = this.#state;
     const { address, sessionTimeoutMs } = connection;
     const count = sessions.countCreatedBy(address);
     if (limits.addressSessionsMax > 0 && count >= limits.addressSessionsMax) {
       const detail = `its address has ${count} sessions, the limit of maxSessionsPerAddress`;
+      return this.#host.refuse(connection, 'address-sessions', detail);
+    }
+    if (!memory.admitsSession(count) && !isSuperuser(connection.authIds)) {
+      const detail = `memory is short, and its address has ${count} sessions. Close some, or give the server more memory`;
       return this.#host.refuse(connection, 'address-sessions', detail);
     }
     const { nowMs } = this.#host.clock;

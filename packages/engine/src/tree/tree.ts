@@ -116,13 +116,19 @@ export class Tree {
    *
    * @param bytes size of the name and data that need new memory; 0 for none
    * @param acl the ACL that a znode gets; null for none
+   * @param spare number of znodes and of ACLs that may exceed their limits
    */
-  exceededLimit(isNew: boolean, bytes: number, acl: readonly Acl[] | null): string | null {
+  exceededLimit(
+    isNew: boolean,
+    bytes: number,
+    acl: readonly Acl[] | null,
+    spare = 0,
+  ): string | null {
     const { treeBytesMax, znodesMax, aclsMax } = this.#limits;
     const { acls } = this;
     if (bytes > 0 && !this.#store.slab.canAllocate(bytes)) return `${treeBytesMax / 2 ** 30} GiB`;
-    if (isNew && this.znodes.count >= znodesMax) return `${znodesMax} znodes`;
-    return acls.size < aclsMax || acls.contains(acl) ? null : `${aclsMax} distinct ACLs`;
+    if (isNew && this.znodes.count >= znodesMax + spare) return `${znodesMax} znodes`;
+    return acls.size < aclsMax + spare || acls.contains(acl) ? null : `${aclsMax} distinct ACLs`;
   }
 
   /** Resets the tree to that of a new server. */

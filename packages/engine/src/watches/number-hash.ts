@@ -29,7 +29,8 @@ export class NumberHash {
   add(number: number, hash: number): void {
     const part = hash >>> partShift;
     const count = (this.#counts[part] as number) + 1;
-    if (count * 4 > (this.#parts[part] as Int32Array).length * 3) this.#grow(part);
+    // The parts fill evenly. Their limits differ, so that the memory does not double at once.
+    if (count * 64 > (this.#parts[part] as Int32Array).length * (48 - part)) this.#grow(part);
     this.#counts[part] = count;
     place(this.#parts[part] as Int32Array, number, hash);
   }

@@ -1,27 +1,21 @@
 /**
  * The set of watched paths. Each path has a small number; its bytes are in a slab, and a hash table
- * finds it. `first` has a value per path for the owner of the table, which stores its list of
+ * finds it. `firstOf` has a value per path for the owner of the table, which stores its list of
  * watches there.
  */
 
 import { assert, decodeUtf8 } from '@meerkat/protocol';
 import type { Thresholds } from '../base/thresholds.ts';
+import { RowPool } from '../tree/memory/row-pool.ts';
 import { NumberHash } from './number-hash.ts';
 import { offsetOf, PathSlab } from './path-slab.ts';
 
 /** Numbers paths from 1; 0 means "no such path". Numbers are reused after `remove`. */
 export class PathTable {
-  /** For each path, its first watch; 0 when there is none. Set by the owner. */
-  first: Int32Array = new Int32Array(capacityAtFirst);
+  #rows = new RowPool(rowInts);
   #slab: PathSlab = new PathSlab();
-  #numbers = new NumberHash((path) => this.#hash[path] as number);
-  #hash = new Int32Array(capacityAtFirst);
-  /** Address in the slab; for a free number, the next free one. */
-  #address = new Uint32Array(capacityAtFirst);
-  #length = new Int32Array(capacityAtFirst);
-  #used = 1;
-  #free = 0;
-  #count = 0;
+  #numbers = new NumberHash((path) => this.#rows.get(path, hashColumn));
+  #textBytes = 0;
   readonly #limits: Thresholds;
 
   constructor(limits: Thresholds) {
@@ -30,7 +24,12 @@ export class PathTable {
 
   /** Number of paths. */
   get count(): number {
-    return this.#count;
+    return this.#rows.count;
+  }
+
+  /** Total length of the paths, bytes. */
+  get textBytes(): number {
+    return this.#textBytes;
   }
 
   /** Memory for the texts of the paths, bytes, including free space. */
@@ -45,7 +44,7 @@ export class PathTable {
 
   /** All used numbers are below this one. */
   get numberEnd(): number {
-    return this.#used;
+    return this.#rows.rowEnd;
   }
 
   /**
@@ -61,9 +60,9 @@ export class PathTable {
       const path = slots[slot] as number;
       if (path === 0) return 0;
       if (
-        this.#hash[path] === hash &&
-        this.#length[path] === length &&
-        this.#slab.equals(this.#address[path] as number, length, bytes, start)
+        this.#rows.get(path, hashColumn) === hash &&
+        this.#rows.get(path, lengthColumn) === length &&
+        this.#slab.equals(this.#addressOf(path), length, bytes, start)
       ) {
         return path;
       }
@@ -72,83 +71,72 @@ export class PathTable {
 
   /**
    * Adds a path that is not in the table.
-   * @returns its number; its `first` is 0
+   * @returns its number; it has no first watch
    */
   add(hash: number, bytes: Uint8Array, start: number, end: number): number {
-    const path = this.#takeNumber();
-    this.#hash[path] = hash;
-    this.#address[path] = this.#slab.store(bytes, start, end);
-    this.#length[path] = end - start;
-    this.first[path] = 0;
+    const path = this.#rows.allocate();
+    this.#rows.set(path, hashColumn, hash);
+    this.#rows.set(path, addressColumn, this.#slab.store(bytes, start, end));
+    this.#rows.set(path, lengthColumn, end - start);
     this.#numbers.add(path, hash);
-    this.#count++;
+    this.#textBytes += end - start;
     return path;
   }
 
   /** Removes a path. */
   remove(path: number): void {
-    assert(path > 0 && path < this.#used, 'a path has a number of the table', path, this.#used);
-    this.#numbers.remove(path, this.#hash[path] as number);
-    this.#slab.release(this.#address[path] as number, this.#length[path] as number);
-    this.#address[path] = this.#free;
-    this.#length[path] = freeLength;
-    this.#free = path;
-    this.#count--;
-    if (this.#count > 0) return;
+    assert(this.isPath(path), 'a path has a number of the table', path);
+    this.#numbers.remove(path, this.#rows.get(path, hashColumn));
+    this.#slab.release(this.#addressOf(path), this.#rows.get(path, lengthColumn));
+    this.#textBytes -= this.lengthOf(path);
+    this.#rows.release(path);
+    if (this.count > 0) return;
     const { watchesKeptMax, watchPathsKeptBytesMax } = this.#limits;
-    if (this.#length.length > watchesKeptMax || this.allocatedBytes > watchPathsKeptBytesMax) {
+    if (this.numberEnd > watchesKeptMax || this.allocatedBytes > watchPathsKeptBytesMax) {
       this.#startAgain();
     }
   }
 
   /** Whether a number below `numberEnd` is in use. */
   isPath(path: number): boolean {
-    return path > 0 && path < this.#used && this.#length[path] !== freeLength;
+    return this.#rows.isLive(path);
   }
 
   /** Returns the length of a path, bytes. */
   lengthOf(path: number): number {
-    return this.#length[path] as number;
+    return this.#rows.get(path, lengthColumn);
+  }
+
+  /** Returns the first watch of a path; 0 when there is none. */
+  firstOf(path: number): number {
+    return this.#rows.get(path, firstColumn);
+  }
+
+  setFirst(path: number, entry: number): void {
+    this.#rows.set(path, firstColumn, entry);
+  }
+
+  /** Returns the bytes of a path, which are valid until it is removed. */
+  bytesOf(path: number): Uint8Array {
+    const address = this.#addressOf(path);
+    const start = offsetOf(address);
+    return this.#slab.bytesAt(address).subarray(start, start + this.lengthOf(path));
   }
 
   /** Returns a path as a string. */
   textOf(path: number): string {
-    const address = this.#address[path] as number;
-    const start = offsetOf(address);
-    const end = start + (this.#length[path] as number);
-    return decodeUtf8(this.#slab.bytesAt(address), start, end);
+    return decodeUtf8(this.bytesOf(path), 0, this.lengthOf(path));
   }
 
-  #takeNumber(): number {
-    if (this.#free !== 0) {
-      const path = this.#free;
-      this.#free = this.#address[path] as number;
-      return path;
-    }
-    if (this.#used === this.#length.length) this.#grow();
-    return this.#used++;
-  }
-
-  #grow(): void {
-    const capacity = this.#length.length * 2;
-    this.first = grownInt32(this.first, capacity);
-    this.#hash = grownInt32(this.#hash, capacity);
-    this.#length = grownInt32(this.#length, capacity);
-    const address = new Uint32Array(capacity);
-    address.set(this.#address);
-    this.#address = address;
+  #addressOf(path: number): number {
+    return this.#rows.get(path, addressColumn) >>> 0;
   }
 
   /** Returns the memory of a large, empty table to the system. */
   #startAgain(): void {
     this.#slab = new PathSlab();
-    this.#numbers = new NumberHash((path) => this.#hash[path] as number);
-    this.first = new Int32Array(capacityAtFirst);
-    this.#hash = new Int32Array(capacityAtFirst);
-    this.#address = new Uint32Array(capacityAtFirst);
-    this.#length = new Int32Array(capacityAtFirst);
-    this.#used = 1;
-    this.#free = 0;
+    this.#numbers = new NumberHash((path) => this.#rows.get(path, hashColumn));
+    this.#rows = new RowPool(rowInts);
   }
 }
 
@@ -159,6 +147,9 @@ export function grownInt32(from: Int32Array, capacity: number): Int32Array<Array
   return grown;
 }
 
-/** Small, so that every test with some watches makes it grow. */
-const capacityAtFirst = 4;
-const freeLength = -1;
+const lengthColumn = 0;
+const hashColumn = 1;
+/** The address in the slab. */
+const addressColumn = 2;
+const firstColumn = 3;
+const rowInts = 4;

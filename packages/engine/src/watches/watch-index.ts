@@ -25,9 +25,10 @@ export interface WatchedPath {
 
 /** The watches of one table. Paths are UTF-8 in `bytes[start, end)`. */
 export class WatchIndex {
-  readonly #paths: PathTable;
-  readonly #pool: WatchPool;
+  #paths: PathTable;
+  #pool: WatchPool;
   readonly #pathHash: PathHash;
+  readonly #limits: Thresholds;
   readonly #ancestors: AncestorHashes;
   /** The number of watches per watcher. */
   readonly load: WatcherLoad = new WatcherLoad();
@@ -41,6 +42,7 @@ export class WatchIndex {
     this.#paths = new PathTable(limits);
     this.#pool = new WatchPool(limits.watchesKeptMax);
     this.#pathHash = pathHash;
+    this.#limits = limits;
     this.#ancestors = new AncestorHashes(pathHash);
   }
 
@@ -65,6 +67,36 @@ export class WatchIndex {
   /** See `PathTable`. */
   get pathBytes(): number {
     return this.#paths.allocatedBytes;
+  }
+
+  /** The memory that the watches occupy, without free space, bytes. */
+  get usedBytes(): number {
+    return this.watchCount * watchBytes + this.pathCount * pathRowBytes + this.#paths.textBytes;
+  }
+
+  /**
+   * Copies the watches into new arrays if the present ones are large and nearly empty.
+   * @returns whether it has done so
+   */
+  trim(): boolean {
+    const [paths, pool] = [this.#paths, this.#pool];
+    const { watchesKeptMax, watchPathsKeptBytesMax } = this.#limits;
+    const keptBytes = watchPathsKeptBytesMax + 8 * this.usedBytes;
+    if (pool.reservedBytes + paths.allocatedBytes <= keptBytes) return false;
+    this.#paths = new PathTable(this.#limits);
+    this.#pool = new WatchPool(watchesKeptMax);
+    for (let path = 1; path < paths.numberEnd; path++) {
+      if (!paths.isPath(path)) continue;
+      const bytes = paths.bytesOf(path);
+      const hash = this.#pathHash.of(bytes, 0, bytes.length);
+      const copy = this.#paths.add(hash, bytes, 0, bytes.length);
+      let entry = paths.firstOf(path);
+      do {
+        this.#pool.setModes(this.#linkEntry(pool.watcherOf(entry), copy), pool.modesOf(entry));
+        entry = pool.next(entry);
+      } while (entry !== paths.firstOf(path));
+    }
+    return true;
   }
 
   /** See `PathSlab.growthFor`. */
@@ -141,7 +173,7 @@ export class WatchIndex {
     const path = this.#paths.find(hash, bytes, start, end);
     if (path === 0) return;
     const pool = this.#pool;
-    let entry = this.#paths.first[path] as number;
+    let entry = this.#paths.firstOf(path);
     assert(entry !== 0, 'a watched path has a watch', path);
     const last = pool.previous(entry);
     for (;;) {
@@ -173,42 +205,33 @@ export class WatchIndex {
     }
   }
 
-  /** Returns the paths of a watcher, newest watch first. */
+  /** Returns the paths of a watcher, newest watch first unless `trim` has moved them. */
   *pathsOf(watcher: number): IterableIterator<string> {
-    const pool = this.#pool;
+    const [pool, table] = [this.#pool, this.#paths];
     // The list can change between two steps, so the numbers are copied first. Removed watches are
     // skipped.
     const paths: number[] = [];
     let entry = pool.firstOfWatcher(watcher);
     for (; entry !== 0; entry = pool.nextOfWatcher(entry)) paths.push(pool.pathOf(entry));
     for (const path of paths) {
-      if (pool.find(watcher, path) !== 0) yield this.#paths.textOf(path);
+      if (pool.find(watcher, path) !== 0) yield table.textOf(path);
     }
   }
 
   /** Returns all watched paths with their watchers. */
   *pathsWatched(): IterableIterator<WatchedPath> {
-    for (let path = 1; path < this.#paths.numberEnd; path++) {
-      if (!this.#paths.isPath(path)) continue;
-      yield { path: this.#paths.textOf(path), watchers: this.#watchersOf(path) };
+    // `trim` may replace both between two steps.
+    const [pool, paths] = [this.#pool, this.#paths];
+    for (let path = 1; path < paths.numberEnd; path++) {
+      if (!paths.isPath(path)) continue;
+      yield { path: paths.textOf(path), watchers: watchersOf(pool, paths.firstOf(path)) };
     }
   }
 
   /** Returns the watchers of a path. */
   watchersAt(bytes: Uint8Array, start: number, end: number): number[] {
     const path = this.#paths.find(this.#pathHash.of(bytes, start, end), bytes, start, end);
-    return path === 0 ? [] : this.#watchersOf(path);
-  }
-
-  #watchersOf(path: number): number[] {
-    const watchers: number[] = [];
-    const first = this.#paths.first[path] as number;
-    let entry = first;
-    do {
-      watchers.push(this.#pool.watcherOf(entry));
-      entry = this.#pool.next(entry);
-    } while (entry !== first);
-    return watchers;
+    return path === 0 ? [] : watchersOf(this.#pool, this.#paths.firstOf(path));
   }
 
   #find(watcher: number, bytes: Uint8Array, start: number, end: number): number {
@@ -225,7 +248,7 @@ export class WatchIndex {
   ): void {
     const path = this.#paths.find(hash, bytes, start, end);
     if (path === 0) return;
-    const first = this.#paths.first[path] as number;
+    const first = this.#paths.firstOf(path);
     let entry = first;
     do {
       if ((this.#pool.modesOf(entry) & WatchMode.persistentRecursive) === 0) return;
@@ -234,10 +257,14 @@ export class WatchIndex {
     } while (entry !== first);
   }
 
-  #addEntry(watcher: number, path: number): number {
+  #linkEntry(watcher: number, path: number): number {
     const entry = this.#pool.add(watcher, path);
-    const firsts = this.#paths.first;
-    firsts[path] = this.#pool.linkLast(firsts[path] as number, entry);
+    this.#paths.setFirst(path, this.#pool.linkLast(this.#paths.firstOf(path), entry));
+    return entry;
+  }
+
+  #addEntry(watcher: number, path: number): number {
+    const entry = this.#linkEntry(watcher, path);
     this.load.add(watcher, this.#paths.lengthOf(path));
     this.#addWatcher(watcher);
     return entry;
@@ -247,8 +274,8 @@ export class WatchIndex {
     const path = this.#pool.pathOf(entry);
     if ((this.#pool.modesOf(entry) & WatchMode.persistentRecursive) !== 0) this.#recursiveCount--;
     this.load.remove(this.#pool.watcherOf(entry), this.#paths.lengthOf(path));
-    const first = this.#pool.unlink(this.#paths.first[path] as number, entry);
-    this.#paths.first[path] = first;
+    const first = this.#pool.unlink(this.#paths.firstOf(path), entry);
+    this.#paths.setFirst(path, first);
     this.#pool.remove(entry);
     if (first === 0) this.#paths.remove(path);
     assert(this.#recursiveCount >= 0, 'recursive watches are counted', this.#recursiveCount);
@@ -256,15 +283,16 @@ export class WatchIndex {
 
   #moveFirst(entry: number): void {
     const path = this.#pool.pathOf(entry);
-    const firsts = this.#paths.first;
-    this.#pool.linkLast(this.#pool.unlink(firsts[path] as number, entry), entry);
-    firsts[path] = entry;
+    this.#pool.linkLast(this.#pool.unlink(this.#paths.firstOf(path), entry), entry);
+    this.#paths.setFirst(path, entry);
   }
 
   #moveLast(entry: number): void {
     const path = this.#pool.pathOf(entry);
-    const firsts = this.#paths.first;
-    firsts[path] = this.#pool.linkLast(this.#pool.unlink(firsts[path] as number, entry), entry);
+    this.#paths.setFirst(
+      path,
+      this.#pool.linkLast(this.#pool.unlink(this.#paths.firstOf(path), entry), entry),
+    );
   }
 
   #addWatcher(watcher: number): void {
@@ -285,4 +313,20 @@ export class WatchIndex {
       this.#watcherCount--;
     }
   }
+}
+
+/** Size of the row of a watch, and of its part of a hash table. */
+export const watchBytes = 36;
+/** The same for a path. */
+const pathRowBytes = 24;
+
+/** Returns the watchers in the ring that starts with `first`. */
+function watchersOf(pool: WatchPool, first: number): number[] {
+  const watchers: number[] = [];
+  let entry = first;
+  do {
+    watchers.push(pool.watcherOf(entry));
+    entry = pool.next(entry);
+  } while (entry !== first);
+  return watchers;
 }

@@ -7,10 +7,11 @@
  * A million watches need no objects: entries are in typed arrays and paths in slabs.
  */
 import { assert, EventType, WatcherType, type Zxid } from '@meerkat/protocol';
-import { defaultLimits, type Limits, restoredWatchLimits } from '../base/limits.ts';
+import { defaultLimits, type Limits, restoredWatchLimits, spareLimits } from '../base/limits.ts';
+import type { MemoryGuard } from '../base/memory-guard.ts';
 import { Summary } from '../base/summary.ts';
 import { PathHash } from './path-hash.ts';
-import { type WatchedPath, WatchIndex } from './watch-index.ts';
+import { type WatchedPath, WatchIndex, watchBytes } from './watch-index.ts';
 import { WatchMode } from './watch-pool.ts';
 import { WatcherSet } from './watcher-set.ts';
 
@@ -63,10 +64,6 @@ export type WatchBounds = Pick<
 export class WatchTable {
   /** Number of watches that `hasRoomFor` has refused. */
   refusedCount = 0;
-  /** Limit for `bytes`. Watchers with few watches are exempt, so that a leak stops only itself. */
-  bytesMax: number = Infinity;
-  /** Memory above `bytesMax` for the watches that clients bring along when they reconnect. */
-  reserveBytes = 0;
   /** Number of watchers per fired event, by kind (`node_created_watch_count` and similar). */
   readonly firedCounts: Readonly<Record<ZnodeEvent, Summary>> = {
     [EventType.nodeCreated]: new Summary(),
@@ -79,12 +76,20 @@ export class WatchTable {
   readonly #data: WatchIndex;
   readonly #children: WatchIndex;
   readonly #watchers = new WatcherSet();
+  readonly #admits: MemoryGuard['admitsWatches'];
+  /** For each watcher, the largest size of its watches that the memory has had room for. */
+  readonly #admittedBytes: number[] = [];
   #isFiring = false;
 
   /** @param hashSeed 32 random bits, so that clients cannot choose colliding paths */
-  constructor(bounds: WatchBounds = defaultLimits, hashSeed = 0) {
+  constructor(
+    bounds: WatchBounds = defaultLimits,
+    hashSeed = 0,
+    admits: MemoryGuard['admitsWatches'] = () => true,
+  ) {
     const limits = { ...defaultLimits, ...bounds };
     this.#bounds = bounds;
+    this.#admits = admits;
     this.#pathHash = new PathHash(hashSeed);
     this.#data = new WatchIndex(this.#pathHash, limits);
     this.#children = new WatchIndex(this.#pathHash, limits);
@@ -119,14 +124,22 @@ export class WatchTable {
     const [data, children] = [this.#data.load, this.#children.load];
     const pathBytes = data.pathBytesOf(watcher) + children.pathBytesOf(watcher);
     const count = this.watchCountOf(watcher);
-    const bytesMax = this.bytesMax + (isRestored ? this.reserveBytes : 0);
     // The watches that have fitted into one connection fit into the next, in any order.
     const tables = isRestored ? 1 : tablesOfWatch;
     return (
-      (this.bytes <= bytesMax || count * watchBytes + pathBytes + pathLength < exemptBytes) &&
       count + tables <= connectionWatchesMax &&
-      pathBytes + tables * pathLength <= connectionWatchBytesMax
+      pathBytes + tables * pathLength <= connectionWatchBytesMax &&
+      this.#hasMemory(watcher, (count + 1) * watchBytes + pathBytes + pathLength, isRestored)
     );
+  }
+
+  /** A watcher can always set the watches again that have fired. */
+  #hasMemory(watcher: WatcherId, bytes: number, isRestored: boolean): boolean {
+    const admittedBytes = this.#admittedBytes[watcher] ?? 0;
+    if (bytes <= admittedBytes) return true;
+    if (!this.#admits(bytes, isRestored)) return bytes <= admittedBytes + spareLimits.watchBytes;
+    this.#admittedBytes[watcher] = bytes;
+    return true;
   }
 
   /** Returns the number of watches of a watcher in both tables. */
@@ -134,9 +147,14 @@ export class WatchTable {
     return this.#data.load.countOf(watcher) + this.#children.load.countOf(watcher);
   }
 
-  /** An upper estimate of the memory for all watches, bytes. */
-  get bytes(): number {
-    return this.watchCount * watchBytes + this.pathBytes;
+  /** The memory that the watches occupy, without free space, bytes. */
+  get usedBytes(): number {
+    return this.#data.usedBytes + this.#children.usedBytes;
+  }
+
+  /** Gives up the memory of removed watches, if few are left. Returns whether it has done so. */
+  trimMemory(): boolean {
+    return [this.#data.trim(), this.#children.trim()].includes(true);
   }
 
   /** Memory for watched paths, bytes. */
@@ -262,6 +280,7 @@ export class WatchTable {
    */
   removeWatcher(watcher: WatcherId, watchesMax: number = Number.POSITIVE_INFINITY): boolean {
     assert(watchesMax > 0, 'each call removes watches', watchesMax);
+    this.#admittedBytes[watcher] = 0;
     const dataDone = this.#data.removeWatcher(watcher, watchesMax);
     const childrenDone = this.#children.removeWatcher(watcher, watchesMax);
     return dataDone && childrenDone;
@@ -378,8 +397,3 @@ function childModes(type: WatcherType): number {
       return 0;
   }
 }
-
-/** Memory for a watch without its path, while its arrays grow. */
-const watchBytes = 128;
-/** Memory for the watches that a watcher may always have: about a thousand. */
-const exemptBytes = 160_000;

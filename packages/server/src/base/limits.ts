@@ -243,50 +243,57 @@ const sendQueue = {
 
 /** The division of the memory (`MemoryBudget`). */
 const memory = {
-  /** Interval in which it is counted, ms. */
-  intervalMs: 200,
+  /** Interval in which an idle server measures it, and any server reads its limit, ms. */
+  intervalMs: 500,
+  /** Interval in which a busy server measures it, ms. */
+  busyIntervalMs: 20,
+  /** The pause after a forced collection of garbage, as a multiple of its duration. */
+  collectionPauseFactor: 4,
   /** Interval in which a leader asks each member for its room, ms. */
   askIntervalMs: 2000,
   /** The same for a follower, which may have to lead while the smallest member is down, ms. */
   followerAskIntervalMs: 60_000,
-  /** Number of sessions that are admitted in any case, so that an operator can delete znodes. */
-  sessionsMin: 1000,
+  /** Number of sessions that are admitted in any case, so that an operator can sign in. */
+  sessionsMin: 100,
+  /** A session of a superuser may add this much in any case, bytes. */
+  superuserBytesMin: 262_144,
+  /** A client may have this fraction of the reserve that is still free. */
+  clientFraction: 0.0078125,
+  /**
+   * The parts of the reserve for data that outlives its session, and for superusers. A leak through
+   * ever new sessions fills its whole part, and has to leave room for locks.
+   */
+  reserveParts: { lasting: 0.5, superuser: 0.75 },
   /** Fractions of the limit. */
   shares: {
-    /** From here on the server warns, and refuses the watches of clients that have many. */
+    /** From here on the server gives up the memory of removed watches. */
+    trimming: 0.5,
+    /** From here on the server warns. */
     warning: 0.7,
-    /** From here on the leader refuses writes that add data. The rest is for queues and garbage. */
+    /** From here on sessions and watches need the reserve, so that their leaks stop no writes. */
+    clients: 0.75,
+    /** From here on writes that add data need the reserve. */
     refusal: 0.8,
-    /** Watches may always have this much. */
-    watches: 0.05,
-    /** Clients that reconnect get this much more for their watches. */
-    restoredWatches: 0.08,
-    /** From here on new sessions are refused. */
-    sessions: 0.9,
+    /** The memory of deleted data lets writes go on at most up to here. */
+    reuse: 0.86,
+    /** The reserve ends here. The rest is for queues and garbage. */
+    reserve: 0.92,
+    /** Less garbage is not worth a forced collection. */
+    garbage: 0.02,
     /** The queues are sized as if at least this much were free. */
     freeMin: 0.1,
     /** Pending transactions have at most this much, and so have those kept for learners. */
     transactions: 0.03125,
     /** The requests of a connection that wait for its writes have at most this much. */
     deferred: 0.002,
-    /** The memory of deleted znodes counts as free up to this much. */
-    idle: 0.04,
   },
-  /** Estimates, bytes. */
+  /** Estimates for the heap, and for the growth between two measurements, bytes. */
   sizes: {
-    /**
-     * A server with its threads, 128 MiB, and 32 MiB for uncollected buffers. These reach about
-     * 50 MiB. In a small memory, the share above `refusal` cannot hold them beside the queues.
-     */
-    process: 167_772_160,
     /** The part of an idle server in the heap of the main thread. */
     processHeap: 16_777_216,
     /** A session and a connection in the heap. */
     session: 1024,
     connection: 6144,
-    /** A connection outside the heap, and the same on a server with a secure port. */
-    socket: 2048,
-    secureSocket: 32_768,
     /** The entries of a znode in the index and among the ephemerals. */
     index: 32,
     /** The same with its row. */

@@ -1,53 +1,123 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { GrowthKind } from '@meerkat/engine';
+import type { Acl } from '@meerkat/protocol';
 import { InProcessServer } from '@meerkat/world/node';
 import { MemoryBudget } from './memory-budget.ts';
 
 const megabyte = 2 ** 20;
 
-function budgetOf(memoryMegabytes: number, heapMegabytes = 1000) {
+/** A server that has measured `usedMegabytes`, and applies no write. */
+function serverWith(usedMegabytes: number, { memory = 1000, heap = 1000 } = {}) {
   const { replica } = new InProcessServer().start();
-  const limits = { memoryBytes: memoryMegabytes * megabyte, heapBytes: heapMegabytes * megabyte };
-  const budget = new MemoryBudget(replica, limits);
+  const { state } = replica;
+  const limits = { memoryBytes: memory * megabyte, heapBytes: heap * megabyte };
+  const budget = new MemoryBudget(replica, { limits, measure: () => usedMegabytes * megabyte });
   budget.update();
-  return { budget, state: replica.state };
+  let zxid = 0;
+  /** Opens a session, and returns its function for writes. */
+  const open = (scheme = 'ip') => {
+    const { idHi, idLo } = state.sessions.create(1000, 0);
+    const author = { sessionHi: idHi, sessionLo: idLo, authIds: [{ scheme, id: '' }] };
+    return (bytes: number, kind: GrowthKind = 'persistent', acl: Acl[] | null = null) =>
+      budget.admit({ zxid: ++zxid, ...author }, kind, bytes, acl);
+  };
+  return { budget, state, open };
 }
 
-/** Returns the number of writes that are admitted while none is applied. */
-function admitted(admit: (zxid: number) => string | null): number {
+/** Returns the number of writes before the first refusal. */
+function admitted(write: (count: number) => string | null): number {
   let count = 0;
-  while (admit(count + 1) === null) count++;
+  while (write(count) === null) assert.ok(++count < 100_000, 'no write is refused');
   return count;
 }
 
 test('pending writes count, until they are applied', () => {
-  const { budget, state } = budgetOf(500);
-  // 80 % of the memory, without the 160 MB of the process.
-  const count = admitted((zxid) => budget.admit(zxid, megabyte, null));
-  assert.ok(count > 228 && count <= 240, `${count}`);
-  assert.match(budget.admit(999, megabyte, null) ?? '', /memory of this server has no room/);
-  assert.equal(budget.admit(999, 0, null), null);
+  const { state, open } = serverWith(599.5);
+  const write = open();
+  assert.equal(
+    admitted(() => write(megabyte)),
+    200,
+  );
+  assert.match(write(megabyte) ?? '', /memory of this server has no room/);
+  assert.equal(write(0, 'change'), null);
   state.lastProcessedZxid = 999;
-  assert.equal(budget.admit(1000, megabyte, null), null);
+  assert.equal(write(megabyte), null);
 });
 
-test('the member with the least room counts', () => {
-  const { budget } = budgetOf(5000);
-  const bytes = 10.5 * megabyte;
-  budget.rooms.set(7, { dataBytes: bytes, aclBytes: bytes });
-  budget.update();
-  assert.equal(
-    admitted((zxid) => budget.admit(zxid, megabyte, null)),
-    10,
-  );
+test('the member with the least room counts, also for a leader without a limit', () => {
+  for (const memory of [5000, Infinity]) {
+    const { budget, open } = serverWith(100, { memory });
+    const room = { dataBytes: 10.5 * megabyte, aclBytes: megabyte };
+    budget.rooms.set(7, { ...room, reserve: room });
+    budget.update();
+    const write = open();
+    assert.equal(
+      admitted(() => write(megabyte)),
+      10,
+    );
+  }
 });
 
 test('a full heap refuses new ACLs, but neither known ones nor data', () => {
-  const { budget, state } = budgetOf(5000, 24);
+  const { state, open } = serverWith(100, { heap: 24 });
   const aclOf = (n: number) => [{ perms: 31, id: { scheme: 'digest', id: `user${n}:hash` } }];
   state.tree.acls.convertAcls(aclOf(0));
-  const count = admitted((zxid) => budget.admit(zxid, 10, aclOf(zxid)));
+  const write = open();
+  const count = admitted((n) => write(10, 'persistent', aclOf(n)));
   assert.ok(count > 1000 && count < 10_000, `${count}`);
-  assert.match(budget.admit(1e6, 10, aclOf(-1)) ?? '', /no room for another distinct ACL/);
-  assert.equal(budget.admit(1e6, megabyte, aclOf(0)), null);
+  assert.match(write(10, 'persistent', aclOf(1e6)) ?? '', /no room for another distinct ACL/);
+  assert.equal(write(megabyte, 'persistent', aclOf(0)), null);
+  assert.equal(open()(10, 'ephemeral', aclOf(1e6)), null);
+});
+
+test('a session that keeps adding data leaves the reserve to the others', () => {
+  const { budget, open } = serverWith(800);
+  const [leak, other] = [open(), open()];
+  assert.ok(admitted(() => leak(1000)) < 500);
+  budget.update();
+  assert.notEqual(leak(1000), null);
+  for (let i = 0; i < 10_000; i++)
+    assert.equal(other(20, 'container') ?? other(60, 'ephemeral'), null);
+  assert.equal(other(1000) ?? other(2000, 'change'), null);
+  assert.equal(open('super')(20 * megabyte), null);
+});
+
+test('leaks through new sessions and by a superuser leave room for locks and operators', () => {
+  const { open } = serverWith(800);
+  for (const bytes of [100_000, 1000, 1]) admitted(() => open()(bytes));
+  const leak = open('super');
+  admitted(() => leak(10_000));
+  assert.equal(open()(1000, 'ephemeral'), null);
+  assert.equal(open('super')(megabyte), null);
+});
+
+test('beyond the reserve, only a superuser can add a little', () => {
+  const { open } = serverWith(950);
+  assert.notEqual(open()(1, 'ephemeral'), null);
+  const write = open('super');
+  assert.equal(
+    admitted(() => write(100_000)),
+    2,
+  );
+});
+
+test('sessions and watches are refused first for the clients that have many', () => {
+  const answers = (usedMegabytes: number, memory = 1000): boolean[] => {
+    const { budget, open } = serverWith(usedMegabytes, { memory, heap: memory });
+    assert.ok(budget.admitsSession(99));
+    for (let i = 0; i < 100; i++) open();
+    return [
+      budget.admitsSession(9000),
+      budget.admitsWatches(20 * megabyte, false),
+      budget.admitsSession(60),
+      budget.admitsWatches(100_000, false),
+      budget.admitsWatches(20 * megabyte, true),
+    ];
+  };
+  assert.deepEqual(answers(749), [true, true, true, true, true]);
+  assert.deepEqual(answers(760), [false, false, true, true, true]);
+  assert.deepEqual(answers(860), [false, false, true, true, true]);
+  assert.deepEqual(answers(920), [false, false, false, false, false]);
+  assert.deepEqual(answers(1e6, Infinity), [true, true, true, true, true]);
 });

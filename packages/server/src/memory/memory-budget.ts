@@ -1,5 +1,8 @@
 import {
   aclHeapBytes,
+  type GrowthKind,
+  type GuardedWrite,
+  isSuperuser,
   type MemoryGuard,
   openAcl,
   type Replica,
@@ -7,173 +10,237 @@ import {
 } from '@meerkat/engine';
 import type { Acl } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
+import { MemoryUsage } from './memory-usage.ts';
 import type { ProcessLimits } from './process-limits.ts';
+import type { ProcessMemory } from './process-memory.ts';
 
 /** How large the data may become for one member, bytes. Members send it to their leader. */
 export interface Room {
-  /** For znodes and ACLs, as `MemoryBudget` counts them. */
+  /** The limit for `MemoryBudget.dataBytes`. */
   readonly dataBytes: number;
   /** For the ACLs in the heap. */
   readonly aclBytes: number;
+  /** The reserves above these two. */
+  readonly reserve: { readonly dataBytes: number; readonly aclBytes: number };
 }
 
 /**
- * Divides the memory of a server, and refuses the writes for which a member has no room.
+ * Refuses the writes, sessions and watches for which a member has no room.
  *
- * It counts what the server holds instead of measuring the process. The heap contains garbage until
- * it is collected, and the resident size never shrinks, so a measure would refuse too early, and
- * still refuse after a deletion. The count of the data is also the same on all members and after a
- * restart: each member says once how much it can hold, and the leader need not wait for reports.
+ * Each member measures its free memory, and adds the size of its data. That size is the same on all
+ * members and after a restart. So the sum limits the leader's writes until the next measurement,
+ * also while the member is behind or down.
+ *
+ * Above that limit lies a reserve. A client may have only a fraction of the part that is still
+ * free. So those that have much are refused first, and leave room for those that have little.
  */
 export class MemoryBudget implements MemoryGuard {
   queueBytesMax: number = Infinity;
-  readonly #replica: Pick<Replica, 'state' | 'intake' | 'config'>;
-  readonly #limits: ProcessLimits;
-  /** The room of this member and, on a leader, of the others. */
+  /** The room of this member and of the others. A member without a limit has no entry. */
   readonly rooms: Map<number, Room> = new Map();
-  /** The least of each kind. */
-  #least: Room = { dataBytes: Infinity, aclBytes: Infinity };
+  readonly #replica: Pick<Replica, 'state' | 'intake' | 'config'>;
+  readonly #process: Pick<ProcessMemory, 'limits' | 'measure'>;
+  readonly #usage = new MemoryUsage();
   readonly #pending = new PendingGrowth();
-  #usage = { memoryBytes: 0, memoryLimitBytes: Infinity, heapBytes: 0, heapLimitBytes: Infinity };
+  readonly #least = { dataBytes: Infinity, aclBytes: Infinity };
+  /** The data that each session has added to the reserve, bytes. */
+  #taken = new WeakMap<object, number>();
+  /** The values of `heldBytes` at which sessions and watches need the reserve, and exhaust it. */
+  #clientsBytesMax = Infinity;
+  #reserveBytesMax = Infinity;
   #refusedWrites = 0;
-  /** Memory of a connection outside the heap. */
-  readonly #socketBytes: number;
-  /** The size of the tree at the last count. Only a smaller tree has more to give up. */
-  #untrimmedBytes = 0;
 
   /** Becomes the guard of the replica's memory. */
   constructor(
     replica: Pick<Replica, 'state' | 'intake' | 'config'>,
-    limits: ProcessLimits,
-    hasSecurePort = false,
+    process: Pick<ProcessMemory, 'limits' | 'measure'>,
   ) {
-    this.#socketBytes = hasSecurePort ? sizes.secureSocket : sizes.socket;
     this.#replica = replica;
-    this.#limits = limits;
+    this.#process = process;
     replica.state.memory = this;
-  }
-
-  /** Sessions go on after writes are refused. This stops only a leak from many addresses. */
-  get hasRoomForSession(): boolean {
-    return this.usedShare < shares.sessions || this.#replica.state.sessions.count < sessionsMin;
   }
 
   /** The larger one of the shares of the memory and of the heap that are in use. */
   get usedShare(): number {
-    const { memoryBytes, memoryLimitBytes, heapBytes, heapLimitBytes } = this.#usage;
-    return Math.max(memoryBytes / memoryLimitBytes, heapBytes / heapLimitBytes);
+    const { memoryBytes, heapBytes } = this.#process.limits;
+    return Math.max(this.#usage.usedBytes / memoryBytes, this.#heapBytes / heapBytes);
   }
 
-  /** Counts again. Call it several times a second, and after a change of `rooms`. */
-  update(): void {
-    const { state, intake, config } = this.#replica;
-    const { tree, watches, sessions } = state;
-    const { memoryBytes, heapBytes } = this.#limits;
-    const { count } = intake.connections;
-    const clientBytes = sessions.count * sizes.session + count * sizes.connection;
-    const processBytes = Math.min(sizes.process, memoryBytes / 2);
-    const baseBytes = processBytes + clientBytes + count * this.#socketBytes + this.#idleBytes();
-    const heapBaseBytes = sizes.processHeap + clientBytes;
-    const heldBytes = baseBytes + this.#dataBytes;
-    this.#usage = {
-      memoryBytes: heldBytes + watches.bytes,
-      memoryLimitBytes: memoryBytes,
-      heapBytes: heapBaseBytes + tree.acls.heapBytes,
-      heapLimitBytes: heapBytes,
-    };
-    // Watches end before the data does, and keep a share of their own: neither leak stops the
-    // other.
-    watches.bytesMax = Math.max(
-      shares.watches * memoryBytes,
-      shares.warning * memoryBytes - heldBytes,
-    );
-    watches.reserveBytes = shares.restoredWatches * memoryBytes;
-    const freeBytes = Math.max(memoryBytes - this.#usage.memoryBytes, shares.freeMin * memoryBytes);
-    this.queueBytesMax = Math.floor(freeBytes / 3);
-    const dataBytes = shares.refusal * memoryBytes - baseBytes - watches.bytes;
-    const aclBytes = shares.refusal * heapBytes - heapBaseBytes;
-    this.rooms.set(config.serverId, { dataBytes, aclBytes });
-    const least = (kind: keyof Room): number => this.#smallest(kind)[1][kind];
-    this.#least = {
-      dataBytes: least('dataBytes'),
-      aclBytes: least('aclBytes'),
-    };
-  }
-
-  /** See `MemoryGuard`. */
-  admit(zxid: number, bytes: number, acl: readonly Acl[] | null): string | null {
-    const { tree, lastProcessedZxid } = this.#replica.state;
-    const pending = this.#pending.after(lastProcessedZxid);
-    let aclBytes = acl === null || acl === openAcl ? 0 : aclHeapBytes(acl);
-    // The search for a known ACL costs more than the rest, so it is left out while there is room.
-    if (aclBytes > 0 && this.#lacking(bytes, aclBytes) !== null && tree.acls.contains(acl)) {
-      aclBytes = 0;
-    }
-    const kind = this.#lacking(bytes, aclBytes);
-    if (kind === null) {
-      pending.add(zxid, growthOf(bytes, aclBytes), aclBytes);
-      return null;
-    }
-    this.#refusedWrites++;
-    const [id] = this.#smallest(kind);
-    const server = this.#replica.config.ensemble === null ? 'this server' : `server ${id}`;
-    return kind === 'aclBytes'
-      ? `the heap of ${server} has no room for another distinct ACL. Delete znodes, or raise --max-old-space-size in NODE_OPTIONS`
-      : `the memory of ${server} has no room for more data. Delete znodes, or give it more memory`;
-  }
-
-  /** The lines of `mntr`. */
-  *figures(): Generator<[string, number]> {
-    const { memoryBytes, memoryLimitBytes, heapBytes, heapLimitBytes } = this.#usage;
-    if (memoryLimitBytes === Infinity) return;
-    yield ['meerkat_memory_used_bytes', memoryBytes];
-    yield ['meerkat_memory_limit_bytes', memoryLimitBytes];
-    yield ['meerkat_heap_used_bytes', heapBytes];
-    yield ['meerkat_heap_limit_bytes', heapLimitBytes];
-    yield ['meerkat_acls', this.#replica.state.tree.acls.size];
-    yield ['meerkat_memory_refused_writes', this.#refusedWrites];
-  }
-
-  get #dataBytes(): number {
+  /** The size of znodes and ACLs. Members of all releases have to count it in the same way. */
+  get dataBytes(): number {
     const { tree } = this.#replica.state;
     return (
       tree.usedBytes + tree.znodes.count * sizes.index + sizes.heapFactor * tree.acls.heapBytes
     );
   }
 
-  /**
-   * Returns the memory of deleted znodes that counts as used. New znodes can take it only if they
-   * have a similar size. A part does not count, so that they get the chance.
-   */
-  #idleBytes(): number {
-    const { tree } = this.#replica.state;
-    const excessBytes = (): number => {
-      const { rowBytes, slabBytes } = tree.memory();
-      return rowBytes + slabBytes - tree.usedBytes - shares.idle * this.#limits.memoryBytes;
-    };
-    if (excessBytes() > 0 && tree.usedBytes < this.#untrimmedBytes) tree.trimMemory();
-    this.#untrimmedBytes = tree.usedBytes;
-    return Math.max(0, excessBytes());
+  /** The memory that znodes, ACLs and watches occupy. */
+  get heldBytes(): number {
+    const { tree, watches } = this.#replica.state;
+    return tree.usedBytes + tree.acls.heapBytes + watches.usedBytes;
   }
 
-  /** Returns the kind of room that is missing for a write; null if none is. */
-  #lacking(bytes: number, aclBytes: number): keyof Room | null {
-    const { acls } = this.#replica.state.tree;
-    const pending = this.#pending;
-    if (aclBytes > 0 && acls.heapBytes + pending.aclBytes + aclBytes > this.#least.aclBytes) {
-      return 'aclBytes';
+  /** Measures again. Call it often, and after a change of `rooms`. */
+  update(): void {
+    if (this.#process.limits.memoryBytes < Infinity) this.#measure();
+    const rooms = [...this.rooms.values()];
+    for (const kind of kinds) this.#least[kind] = Math.min(...rooms.map((room) => room[kind]));
+    const isFarFromFull = (room: Room): boolean =>
+      kinds.every((kind) => room[kind] - this.#sizeOf(kind) > room.reserve[kind] / 2);
+    if (rooms.every(isFarFromFull)) this.#taken = new WeakMap();
+  }
+
+  /** See `MemoryGuard`. */
+  admit(
+    write: GuardedWrite,
+    growth: GrowthKind,
+    bytes: number,
+    acl: readonly Acl[] | null,
+  ): string | null {
+    const { tree, lastProcessedZxid } = this.#replica.state;
+    const pending = this.#pending.after(lastProcessedZxid);
+    let aclBytes = acl === null || acl === openAcl ? 0 : aclHeapBytes(acl);
+    // The search for a known ACL costs more than the rest, so it is left out while there is room.
+    if (aclBytes > 0 && !this.#fits(bytes, aclBytes) && tree.acls.contains(acl)) aclBytes = 0;
+    const dataBytes = growthOf(bytes, aclBytes);
+    const refusal = this.#fits(bytes, aclBytes)
+      ? null
+      : this.#takeFromReserve(write, growth, { dataBytes, aclBytes });
+    if (refusal === null) pending.add(write.zxid, dataBytes, aclBytes);
+    else this.#refusedWrites++;
+    return refusal;
+  }
+
+  /** See `MemoryGuard`. */
+  admitsSession(count: number): boolean {
+    if (this.#replica.state.sessions.count < sessionsMin) return true;
+    const neededBytes = ((count + 1) * sizes.session) / clientFraction;
+    const { heapBytes } = this.#process.limits;
+    const heapBytesMax = Math.max(
+      shares.clients * heapBytes,
+      shares.reserve * heapBytes - neededBytes,
+    );
+    return this.#heapBytes <= heapBytesMax && this.#hasOwnRoom(neededBytes);
+  }
+
+  /** See `MemoryGuard`. */
+  admitsWatches(bytes: number, isRestored: boolean): boolean {
+    return this.#hasOwnRoom(isRestored ? bytes : bytes / clientFraction);
+  }
+
+  /** The lines of `mntr`. */
+  *figures(): Generator<[string, number]> {
+    const { memoryBytes, heapBytes } = this.#process.limits;
+    if (memoryBytes < Infinity) {
+      yield ['meerkat_memory_used_bytes', this.#usage.usedBytes];
+      yield ['meerkat_memory_limit_bytes', memoryBytes];
+      yield ['meerkat_heap_used_bytes', this.#heapBytes];
+      yield ['meerkat_heap_limit_bytes', heapBytes];
     }
-    if (bytes + aclBytes === 0) return null;
-    const dataBytes = this.#dataBytes + pending.bytes + growthOf(bytes, aclBytes);
-    return dataBytes > this.#least.dataBytes ? 'dataBytes' : null;
+    yield ['meerkat_acls', this.#replica.state.tree.acls.size];
+    yield ['meerkat_memory_refused_writes', this.#refusedWrites];
   }
 
-  #smallest(kind: keyof Room): [number, Room] {
-    return [...this.rooms].reduce((a, b) => (b[1][kind] < a[1][kind] ? b : a));
+  /** An estimate: V8 knows the live part of its heap only after a full collection. */
+  get #heapBytes(): number {
+    const { state, intake } = this.#replica;
+    const clientBytes =
+      state.sessions.count * sizes.session + intake.connections.count * sizes.connection;
+    return sizes.processHeap + clientBytes + state.tree.acls.heapBytes;
+  }
+
+  #measure(): void {
+    const { state, config } = this.#replica;
+    const { memoryBytes, heapBytes } = this.#process.limits;
+    const [measuredBytes, heldBytes] = [this.#process.measure(), this.heldBytes];
+    this.#usage.update(measuredBytes, heldBytes, memoryBytes);
+    const { roomBytes } = this.#usage;
+    const untilEndBytes = shares.reserve * memoryBytes - measuredBytes;
+    this.#clientsBytesMax = heldBytes + roomBytes - (shares.refusal - shares.clients) * memoryBytes;
+    this.#reserveBytesMax = heldBytes + untilEndBytes;
+    const freeBytes = Math.max(memoryBytes - measuredBytes, shares.freeMin * memoryBytes);
+    this.queueBytesMax = Math.floor(freeBytes / 3);
+    this.rooms.set(config.serverId, {
+      dataBytes: this.dataBytes + roomBytes,
+      aclBytes: state.tree.acls.heapBytes + shares.refusal * heapBytes - this.#heapBytes,
+      reserve: {
+        dataBytes: untilEndBytes - roomBytes,
+        aclBytes: (shares.reserve - shares.refusal) * heapBytes,
+      },
+    });
+  }
+
+  /** Whether sessions and watches need no reserve yet, or `neededBytes` of it are free. */
+  #hasOwnRoom(neededBytes: number): boolean {
+    return this.heldBytes <= Math.max(this.#clientsBytesMax, this.#reserveBytesMax - neededBytes);
+  }
+
+  /** Returns a size that `Room` limits, with the pending writes. */
+  #sizeOf(kind: Kind): number {
+    return kind === 'dataBytes'
+      ? this.dataBytes + this.#pending.bytes
+      : this.#replica.state.tree.acls.heapBytes + this.#pending.aclBytes;
+  }
+
+  /** Whether a write needs no member's reserve. */
+  #fits(bytes: number, aclBytes: number): boolean {
+    if (aclBytes > 0 && this.#sizeOf('aclBytes') + aclBytes > this.#least.aclBytes) return false;
+    return this.#sizeOf('dataBytes') + growthOf(bytes, aclBytes) <= this.#least.dataBytes;
+  }
+
+  /** Returns why the reserve of a member has no room for a write; null when all have. */
+  #takeFromReserve(
+    write: GuardedWrite,
+    growth: GrowthKind,
+    added: Record<Kind, number>,
+  ): string | null {
+    const { sessions, tree } = this.#replica.state;
+    const { sessionHi, sessionLo, authIds } = write;
+    // The local sessions of other members are unknown here, and count as one.
+    const session = sessions.get(sessionHi, sessionLo) ?? sessions;
+    const isEphemeral = growth === 'ephemeral';
+    const isOperator = isSuperuser(authIds);
+    // Locks come and go, and their containers with them. So only the present ones count.
+    const isLasting = growth === 'container' ? isOperator : !isEphemeral;
+    const ownBytes = isLasting
+      ? added.dataBytes + (this.#taken.get(session) ?? 0)
+      : added.dataBytes * (1 + tree.ephemerals.countOf(sessionHi, sessionLo));
+    let refusal: string | null = null;
+    if (!isOperator) {
+      refusal = this.#refusal(
+        added,
+        ownBytes / clientFraction,
+        isEphemeral ? 1 : reserveParts.lasting,
+      );
+    } else if (ownBytes > superuserBytesMin) {
+      refusal = this.#refusal(added, ownBytes, reserveParts.superuser);
+    }
+    if (refusal === null && isLasting) this.#taken.set(session, ownBytes);
+    return refusal;
+  }
+
+  /** Names a full member that lacks `neededBytes` in the first `part` of its reserve. */
+  #refusal(added: Record<Kind, number>, neededBytes: number, part: number): string | null {
+    for (const [id, room] of this.rooms) {
+      for (const kind of kinds) {
+        const excessBytes = this.#sizeOf(kind) + added[kind] - room[kind];
+        const allowedBytes = Math.max(0, part * room.reserve[kind] - neededBytes);
+        if (added[kind] === 0 || excessBytes <= allowedBytes) continue;
+        const server = this.#replica.config.ensemble === null ? 'this server' : `server ${id}`;
+        return kind === 'aclBytes'
+          ? `the heap of ${server} has no room for another distinct ACL. Delete znodes, or raise --max-old-space-size in NODE_OPTIONS`
+          : `the memory of ${server} has no room for more data. Delete znodes, or give it more memory`;
+      }
+    }
+    return null;
   }
 }
 
-const { shares, sizes, sessionsMin } = serverLimits.memory;
+const kinds = ['aclBytes', 'dataBytes'] as const;
+type Kind = (typeof kinds)[number];
+
+const { shares, sizes, sessionsMin, superuserBytesMin, clientFraction, reserveParts } =
+  serverLimits.memory;
 
 /** Returns a configuration whose caches and queues suit a small memory. */
 export function withinMemory(config: ReplicaConfig, { memoryBytes }: ProcessLimits): ReplicaConfig {

@@ -3,7 +3,9 @@ import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
 import type { Inquirer } from '../members/inquirer.ts';
 import { roomQuestion } from '../members/inquiry.ts';
+import { GarbageCollector } from './garbage-collector.ts';
 import type { MemoryBudget, Room } from './memory-budget.ts';
+import type { ProcessMemory } from './process-memory.ts';
 
 /**
  * Keeps a `MemoryBudget` current, and warns when memory gets short. A voter also asks the other
@@ -11,20 +13,26 @@ import type { MemoryBudget, Room } from './memory-budget.ts';
  */
 export class MemoryWatch implements TimerListener {
   readonly #budget: MemoryBudget;
-  readonly #replica: Pick<Replica, 'member' | 'config'>;
+  readonly #replica: Pick<Replica, 'member' | 'config' | 'state'>;
+  readonly #process: ProcessMemory;
+  readonly #collector: GarbageCollector;
   readonly #inquirer: Pick<Inquirer, 'ask'>;
   readonly #clock: Clock;
   readonly #log: Log;
-  /** When each member was last asked; Infinity until it has answered. */
-  readonly #askedMs = new Map<number, number>();
+  /** The size of the data at the last question to each member. Infinity means no answer yet. */
+  readonly #asked = new Map<number, { answeredMs: number; dataBytes: number }>();
+  #dueMs = 0;
 
   constructor(
     budget: MemoryBudget,
-    replica: Pick<Replica, 'member' | 'config'>,
+    replica: Pick<Replica, 'member' | 'config' | 'state'>,
+    process: ProcessMemory,
     { inquirer, clock, log }: { inquirer: Pick<Inquirer, 'ask'>; clock: Clock; log: Log },
   ) {
     this.#budget = budget;
     this.#replica = replica;
+    this.#process = process;
+    this.#collector = new GarbageCollector(process, clock, () => replica.state.tree.trimMemory());
     this.#inquirer = inquirer;
     this.#clock = clock;
     this.#log = log;
@@ -33,8 +41,10 @@ export class MemoryWatch implements TimerListener {
   /** Starts the watch, too. */
   onTimer(): void {
     this.#clock.startTimer(intervalMs, this, 0);
-    this.#askOthers();
-    this.#budget.update();
+    this.#process.readLimits();
+    const isShort = this.#process.measure() > shares.trimming * this.#process.limits.memoryBytes;
+    if (isShort && this.#replica.state.watches.trimMemory()) this.#collector.collect();
+    this.#update();
     const { usedShare } = this.#budget;
     if (usedShare < shares.warning) return;
     this.#log.warnRateLimited(
@@ -44,44 +54,80 @@ export class MemoryWatch implements TimerListener {
     );
   }
 
+  /** Call it after each turn: a busy server can fill its memory between two timers. */
+  onWork(): void {
+    if (this.#clock.monotonicMs() >= this.#dueMs) this.#update();
+  }
+
+  /** Call it while files are read: the replay of a log leaves garbage, and has no turns. */
+  onRead(): void {
+    this.#collector.collectIfDue(this.#budget.heldBytes);
+  }
+
   /** Answers `roomQuestion`. */
   answer(): string {
     return JSON.stringify(this.#budget.rooms.get(this.#replica.config.serverId) ?? null);
+  }
+
+  #update(): void {
+    this.#dueMs = this.#clock.monotonicMs() + busyIntervalMs;
+    this.#collector.collectIfDue(this.#budget.heldBytes);
+    this.#askOthers();
+    this.#budget.update();
   }
 
   #askOthers(): void {
     const { member, config } = this.#replica;
     if (member === null) return;
     const { members } = member.view.current.config;
-    for (const known of [this.#budget.rooms, this.#askedMs]) {
+    for (const known of [this.#budget.rooms, this.#asked]) {
       for (const id of known.keys()) if (!members.has(id)) known.delete(id);
     }
     if (member.role !== 'leading' && member.role !== 'following') return;
-    const pauseMs = member.role === 'leading' ? askIntervalMs : followerAskIntervalMs;
-    const dueMs = this.#clock.monotonicMs() - pauseMs;
     for (const id of members.keys()) {
-      const isDue = id !== config.serverId && (this.#askedMs.get(id) ?? dueMs) <= dueMs;
+      const isDue = id !== config.serverId && this.#isDue(id, member.role === 'leading');
       if (isDue && member.takesInquiries(id) === true) void this.#ask(id);
     }
   }
 
+  #isDue(id: number, isLeading: boolean): boolean {
+    const asked = this.#asked.get(id);
+    if (asked === undefined) return true;
+    const ageMs = this.#clock.monotonicMs() - asked.answeredMs;
+    if (!isLeading) return ageMs >= followerAskIntervalMs;
+    // Only the member can tell how much memory a change has really taken or freed.
+    const { dataBytes, rooms } = this.#budget;
+    const roomBytes = (rooms.get(id)?.dataBytes ?? Infinity) - dataBytes;
+    const isOutdated = Math.abs(dataBytes - asked.dataBytes) > Math.abs(roomBytes) / 8;
+    return ageMs >= (isOutdated ? busyIntervalMs : askIntervalMs);
+  }
+
   async #ask(id: number): Promise<void> {
-    this.#askedMs.set(id, Infinity);
+    const asked = { answeredMs: Infinity, dataBytes: this.#budget.dataBytes };
+    this.#asked.set(id, asked);
     const result = await this.#inquirer.ask(id, roomQuestion);
-    this.#askedMs.set(id, this.#clock.monotonicMs());
+    asked.answeredMs = this.#clock.monotonicMs();
     if (result === 'unreachable') return;
     const room = result === 'unsupported' ? null : roomIn(result.answer);
     if (room === null) this.#budget.rooms.delete(id);
     else this.#budget.rooms.set(id, room);
+    this.#budget.update();
   }
 }
 
-const { intervalMs, askIntervalMs, followerAskIntervalMs, shares } = serverLimits.memory;
+const { intervalMs, busyIntervalMs, askIntervalMs, followerAskIntervalMs, shares } =
+  serverLimits.memory;
 
 function roomIn(text: string): Room | null {
   try {
-    const room = JSON.parse(text) as Room;
-    return [room.dataBytes, room.aclBytes].every(Number.isFinite) ? room : null;
+    const room = JSON.parse(text) as Omit<Room, 'reserve'> & Partial<Room>;
+    const { dataBytes, aclBytes } = room;
+    // Version 0.5 names no reserve, but has a fifth of its memory left.
+    const { reserve = { dataBytes: dataBytes / 8, aclBytes: aclBytes / 8 } } = room;
+    const isValid = [dataBytes, aclBytes, reserve.dataBytes, reserve.aclBytes].every(
+      Number.isFinite,
+    );
+    return isValid ? { dataBytes, aclBytes, reserve } : null;
   } catch {
     return null;
   }

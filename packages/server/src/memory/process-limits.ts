@@ -11,9 +11,12 @@ export interface ProcessLimits {
 }
 
 /** @param configuredBytes the value of `memoryLimit`: null for the kernel's, Infinity for none */
-export function processLimits(configuredBytes: number | null = null): ProcessLimits {
+export function processLimits(
+  configuredBytes: number | null = null,
+  read: ReadText = readText,
+): ProcessLimits {
   if (configuredBytes === Infinity) return { memoryBytes: Infinity, heapBytes: Infinity };
-  const memoryBytes = configuredBytes ?? Math.min(groupLimitBytes(), totalmem());
+  const memoryBytes = configuredBytes ?? Math.min(groupLimitBytes(read), totalmem());
   const options = [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' ');
   return { memoryBytes, heapBytes: oldSpaceBytes(getHeapStatistics().heap_size_limit, options) };
 }
@@ -22,7 +25,7 @@ export function processLimits(configuredBytes: number | null = null): ProcessLim
  * Returns the lowest hard limit of the cgroup and its ancestors. `process.constrainedMemory`
  * misses the ancestors, and includes soft limits, at which the kernel ends nothing.
  */
-export function groupLimitBytes(read: ReadText = readText): number {
+export function groupLimitBytes(read: ReadText): number {
   const { version, folders } = controlGroup('memory', read);
   const limits = folders.flatMap((folder) =>
     version === 2

@@ -3,6 +3,7 @@
  * flag that it does not know on the standard error, and the server runs without it.
  */
 import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 /**
  * Raises V8's inlining budget. A request runs through about fifty short functions; the default
@@ -28,4 +29,17 @@ const inliningFlags: readonly string[] = [
  */
 export function raiseHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=300');
+}
+
+let collect: ((options?: { type: 'minor' }) => void) | undefined;
+
+/** Collects all garbage of this thread. The flag only gives new contexts a function `gc`. */
+export function collectGarbage(): void {
+  if (collect === undefined) {
+    setFlagsFromString('--expose-gc');
+    collect = runInNewContext('gc') as () => void;
+  }
+  collect();
+  // Buffers are freed in the background. The next collection waits for that.
+  collect({ type: 'minor' });
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { unlimitedMemory } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
@@ -11,7 +12,7 @@ test('without room, only the writes that add data are refused', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a', { data: 'four' }));
-  server.replica.state.memory = { queueBytesMax: Infinity, admit: () => 'no room' };
+  server.replica.state.memory = { ...unlimitedMemory, admit: () => 'no room' };
   const requests = [
     create('/b'),
     setData('/a', 'longer'),
@@ -29,7 +30,7 @@ test('without room, only the writes that add data are refused', () => {
 
 test('unread replies that exceed the memory cut the address with the most', () => {
   const server = new InProcessServer({ network: { systemBytesMax: 1000 } }).start();
-  server.replica.state.memory = { queueBytesMax: 1_000_000, admit: () => null };
+  server.replica.state.memory = { ...unlimitedMemory, queueBytesMax: 1_000_000 };
   ScriptedClient.open(server).call(...setData('/', new Uint8Array(50_000)));
   const stalled = (address: string, reads: number): ScriptedClient => {
     const client = ScriptedClient.open(server, {}, address);
@@ -48,19 +49,26 @@ test('unread replies that exceed the memory cut the address with the most', () =
   assert.deepEqual(single.takeSummary().slice(1), ['#1', '#2', '#3', '#4']);
 });
 
-test('when watches have used their memory, a client with few still gets one', () => {
+test('without room, a connection can set its watches again, but its successor cannot', () => {
   const server = new InProcessServer().start();
-  server.replica.state.watches.bytesMax = 500_000;
-  const [leaking, other] = [ScriptedClient.open(server), ScriptedClient.open(server)];
-  for (let i = 0; i < 5000 && !leaking.isClosed; i++) {
-    leaking.send(...exists(`/missing/${i}`, true));
-    server.settle();
-  }
-  const { watches } = server.replica.state;
-  assert.ok(watches.refusedCount > 0 && watches.bytes < 501_000);
-  other.call(...exists('/a', true));
-  other.call(...create('/a'));
-  assert.equal(other.takeEvents().length, 1);
+  const client = ScriptedClient.open(server);
+  const paths = Array.from({ length: 100 }, (_, n) => `/${n}`);
+  const refusals = (by: ScriptedClient, list: string[]): number =>
+    list.filter((path) => by.call(...exists(path, true)).err === ErrorCode.systemError).length;
+  assert.equal(refusals(client, paths), 0);
+  server.replica.state.memory = { ...unlimitedMemory, admitsWatches: () => false };
+  for (const path of paths) client.call(...create(path));
+  assert.equal(client.takeEvents().length, 100);
+  assert.equal(refusals(client, [...paths, ...paths]), 0);
+  assert.ok(
+    refusals(
+      client,
+      paths.map((path) => `/more${path}`),
+    ) > 50,
+  );
+  client.call(OpCode.closeSession);
+  server.advance(10);
+  assert.ok(refusals(ScriptedClient.open(server), paths) > 50);
 });
 
 test('a session has at most maxEphemeralsPerSession', () => {

@@ -69,7 +69,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
     return ErrorCode.quotaExceeded;
   }
   const nameBytes = name.end - name.start - (slash + 1 - path.start);
-  const error = checkRoom(context, request, nameBytes + dataBytes);
+  const error = checkRulesAndRoom(context, request, nameBytes + dataBytes);
   if (error !== ErrorCode.ok) return error;
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
   const counter = isRaised ? counterMin : createCounterAfter(parent.createCounter);
@@ -116,17 +116,27 @@ function checkMode(context: WriteContext, request: CreateRequest): ErrorCode {
   return ErrorCode.ok;
 }
 
-/** A rule needs no room, so that an operator can stop the client that has filled the memory. */
-function checkRoom(context: WriteContext, request: CreateRequest, bytes: number): ErrorCode {
+function checkRulesAndRoom(
+  context: WriteContext,
+  request: CreateRequest,
+  bytes: number,
+): ErrorCode {
   const { name, dataStart, dataLength, ownerHi, ownerLo } = request;
   const { rules, config } = context.state;
   if (rules.covers(name.bytes, name.start, name.end)) {
     const data = context.reader.bytes.subarray(dataStart, dataStart + Math.max(0, dataLength));
-    return rules.checkWrite(context.authIds, name.bytes.subarray(name.start, name.end), data);
+    const error = rules.checkWrite(
+      context.authIds,
+      name.bytes.subarray(name.start, name.end),
+      data,
+    );
+    if (error !== ErrorCode.ok) return error;
   }
+  const unownedKind = request.type === OpCode.createContainer ? 'container' : 'persistent';
+  const kind = isEphemeralOwner(ownerHi, ownerLo, config) ? 'ephemeral' : unownedKind;
   const isFull =
-    (isEphemeralOwner(ownerHi, ownerLo, config) && exceedsEphemerals(context)) ||
-    exceedsCapacity(context, true, bytes, request.acl);
+    (kind === 'ephemeral' && exceedsEphemerals(context)) ||
+    exceedsCapacity(context, kind, bytes, request.acl);
   return isFull ? noRoomCode : ErrorCode.ok;
 }
 

@@ -40,9 +40,10 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
     const data = bytes.subarray(dataEnd - Math.max(0, dataLength), dataEnd);
     const error = state.rules.checkWrite(context.authIds, bytes.subarray(start, end), data);
     if (error !== ErrorCode.ok) return error;
-  } else if (growth > 0) {
+  }
+  if (growth > 0) {
     const nameBytes = end - lastSlash(bytes, start, end) - 1;
-    if (exceedsCapacity(context, false, nameBytes + dataLength, null)) return noRoomCode;
+    if (exceedsCapacity(context, 'change', nameBytes + dataLength, null)) return noRoomCode;
   }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);
@@ -91,7 +92,7 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   }
   if (state.rules.forbids(context.authIds, bytes, start, end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
-  if (exceedsCapacity(context, false, 0, acl)) return noRoomCode;
+  if (exceedsCapacity(context, 'change', 0, acl)) return noRoomCode;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);

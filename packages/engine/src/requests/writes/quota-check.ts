@@ -1,4 +1,7 @@
 import { type Acl, decodeUtf8 } from '@meerkat/protocol';
+import { spareLimits } from '../../base/limits.ts';
+import type { GrowthKind } from '../../base/memory-guard.ts';
+import { isSuperuser } from '../../rules/rule-set.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import { QuotaPart, quotaPartOf, quotaSubject } from '../../tree/quotas/quota-roots.ts';
 import { StatsTrack } from '../../tree/quotas/stats-track.ts';
@@ -58,15 +61,21 @@ export function exceedsQuota(
  * `MemoryGuard.admit`. Call it as the last check.
  */
 export function exceedsCapacity(
-  { state, zxid }: WriteContext,
-  isNew: boolean,
+  context: WriteContext,
+  kind: GrowthKind,
   bytes: number,
   acl: readonly Acl[] | null,
 ): boolean {
-  const limit = state.tree.exceededLimit(isNew, bytes, acl);
+  const { state } = context;
+  const isNew = kind !== 'change';
+  let limit = state.tree.exceededLimit(isNew, bytes, acl);
+  if (limit !== null && isSuperuser(context.authIds)) {
+    // Its data gets separate arrays if the slab is full.
+    limit = state.tree.exceededLimit(isNew, 0, acl, spareLimits.superuserCount);
+  }
   const refusal =
     limit === null
-      ? state.memory.admit(zxid, bytes, acl)
+      ? state.memory.admit(context, kind, bytes, acl)
       : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
   if (refusal !== null) state.onWriteRefused(refusal);
   return refusal !== null;

@@ -51,6 +51,19 @@ export class RowPool {
     return row > 0 && row < this.#nextRow && (this.#pageOf(row)[this.#startOf(row)] as number) >= 0;
   }
 
+  /** All rows in use have a number below this one. */
+  get rowEnd(): number {
+    return this.#nextRow;
+  }
+
+  get(row: number, column: number): number {
+    return this.#pageOf(row)[this.#startOf(row) + column] as number;
+  }
+
+  set(row: number, column: number, value: number): void {
+    this.#pageOf(row)[this.#startOf(row) + column] = value;
+  }
+
   #pageOf(row: number): Int32Array {
     return this.pages[row >>> pageShift] as Int32Array;
   }

@@ -56,15 +56,9 @@ export class ConnectionAnswers {
     return [...names, { scheme: 'super', id: '' }];
   }
 
+  /** A superuser counts as one before its password is sent, to pass a block or a full memory. */
   #identitiesOf({ ids }: Visitor): Id[] {
-    const certificates = ids.filter(({ scheme }) => scheme === 'x509');
-    // Only a superuser has come so far against a block, and must not wait for its password.
-    const rules = this.#context.replica.state.rules.inForce.of([
-      ...ids.slice(0, 1),
-      ...certificates,
-    ]);
-    const supers = rules?.isBlocked === true ? ids.filter(({ scheme }) => scheme === 'super') : [];
-    return [...certificates, ...supers];
+    return ['x509', 'super'].flatMap((kind) => ids.filter(({ scheme }) => scheme === kind));
   }
 
   writeConnection(id: number, bytes: Uint8Array): void {
