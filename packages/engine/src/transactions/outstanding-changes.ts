@@ -22,6 +22,8 @@ export class OutstandingChanges {
   readonly #byNode = new RecordBuckets();
   readonly #byPath = new PathRecords();
   readonly #history = new ChangeHistory();
+  /** The zxids of the calls of `endOwner` by session, oldest first. */
+  readonly #endingOwners = new Map<string, number>();
   readonly #spare: ChangeRecord[] = [];
   readonly #spareMax: number;
   /** Records of existing znodes that the current operation has read and not changed. */
@@ -103,7 +105,29 @@ export class OutstandingChanges {
     if (changed !== null) return changed.exists ? changed : null;
     const record = (this.#spare.pop() ?? new ChangeRecord()).readFrom(this.#tree, node);
     this.#unchanged.push(record);
-    return record;
+    return this.isEnding(record.ownerHi, record.ownerLo) ? null : record;
+  }
+
+  /**
+   * Deletes an ephemeral znode at the end of its session; call `endOwner` after the last one. It
+   * gets no record of its own, because a record takes several times the memory of a small znode.
+   */
+  removeOwned(record: ChangeRecord, zxid: number): void {
+    if (record.zxid !== 0) {
+      this.beginChange(record, zxid);
+      record.exists = false;
+    } else if (this.digestEnabled) this.#digest.subtract(record.digest);
+  }
+
+  /** Hides the ephemeral znodes of a session from `find` until `zxid` is applied. */
+  endOwner(sessionHi: number, sessionLo: number, zxid: number): void {
+    this.#endingOwners.set(ownerKey(sessionHi, sessionLo), zxid);
+  }
+
+  /** Whether a pending transaction deletes all ephemeral znodes of a session. */
+  isEnding(sessionHi: number, sessionLo: number): boolean {
+    if (this.#endingOwners.size === 0 || (sessionHi | sessionLo) === 0) return false;
+    return this.#endingOwners.has(ownerKey(sessionHi, sessionLo));
   }
 
   /**
@@ -188,7 +212,15 @@ export class OutstandingChanges {
       this.#discard(record);
       this.#recycle(record);
     }
+    if (this.#endingOwners.size > 0) this.#forgetOwners(zxid);
     if (this.#history.isEmpty) this.#takeTreeDigest();
+  }
+
+  #forgetOwners(appliedZxid: number): void {
+    for (const [owner, zxid] of this.#endingOwners) {
+      if (zxid > appliedZxid) return;
+      this.#endingOwners.delete(owner);
+    }
   }
 
   /**
@@ -220,6 +252,7 @@ export class OutstandingChanges {
   clear(): void {
     this.#byNode.clear();
     this.#byPath.clear();
+    this.#endingOwners.clear();
     this.#unchanged.length = 0;
     this.#history.cut(0);
     this.#takeTreeDigest();
@@ -254,6 +287,10 @@ export class OutstandingChanges {
     this.#digest.hi = this.#tree.digest.hi;
     this.#digest.lo = this.#tree.digest.lo;
   }
+}
+
+function ownerKey(sessionHi: number, sessionLo: number): string {
+  return `${sessionHi | 0} ${sessionLo | 0}`;
 }
 
 /** A growing ring that tells which record changed at which zxid, oldest first. */

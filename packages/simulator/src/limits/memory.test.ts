@@ -88,3 +88,21 @@ test('a session has at most maxEphemeralsPerSession', () => {
   );
   assert.equal(other.call(...ephemeral('/e')).err, ok);
 });
+
+test('the pending end of a session hides its ephemerals without a record for each', () => {
+  const server = new InProcessServer({ disk: { latencyMs: 5 } }).start();
+  const [owner, other] = [ScriptedClient.open(server), ScriptedClient.open(server)];
+  server.advance(100);
+  for (let i = 0; i < 100; i++) owner.send(...ephemeral(`/${i}`));
+  server.advance(1000);
+  other.take();
+  owner.send(OpCode.closeSession);
+  server.advance(1);
+  assert.equal(server.replica.state.outstanding.count, 1);
+  for (const write of [setData('/1', 'x'), remove('/2'), ephemeral('/3'), setData('/3', 'x')]) {
+    other.send(...write);
+  }
+  server.advance(1000);
+  assert.deepEqual(other.takeSummary(), ['#1!-101', '#2!-101', '#3', '#4']);
+  assert.equal(server.replica.state.tree.ephemerals.count, 1);
+});

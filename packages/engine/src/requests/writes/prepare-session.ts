@@ -49,6 +49,7 @@ export function prepareCloseSession(context: WriteContext): ErrorCode {
       if (parent !== null) removeChild(context, parent, ephemeral);
     }
   }
+  if (ephemerals.length > 0) outstanding.endOwner(sessionHi, sessionLo, context.zxid);
   const session = state.sessions.get(sessionHi, sessionLo);
   if (session !== undefined) session.closing = true;
   return ErrorCode.ok;
@@ -60,6 +61,7 @@ type Ephemeral = NodeId | ChangeRecord;
 /** Returns the ephemeral znodes of the session after all pending transactions. */
 function ephemeralsOf({ state, sessionHi, sessionLo }: WriteContext): Ephemeral[] {
   const { tree, outstanding } = state;
+  if (outstanding.isEnding(sessionHi, sessionLo)) return [];
   const ephemerals: Ephemeral[] = tree.ephemerals.of(sessionHi, sessionLo);
   if (outstanding.count === 0) return ephemerals;
   const left = ephemerals.filter((node) => {
@@ -98,8 +100,7 @@ function nameOtherParents(context: WriteContext): ErrorCode {
 
 function removeChild(context: WriteContext, parent: ChangeRecord, record: ChangeRecord): void {
   touchParent(context, parent, 1);
-  context.state.outstanding.beginChange(record, context.zxid);
-  record.exists = false;
+  context.state.outstanding.removeOwned(record, context.zxid);
 }
 
 function touchParent(
