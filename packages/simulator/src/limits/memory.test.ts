@@ -1,10 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unlimitedMemory } from '@meerkat/engine';
-import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { defaultReplicaConfig, unlimitedMemory } from '@meerkat/engine';
+import { ErrorCode, OpCode, Secret } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
-import { create, ephemeral, exists, getData, remove, setData } from '../model/operations.ts';
+import { superCredentials, superDigest } from '../model/model-reconfig.ts';
+import {
+  auth,
+  create,
+  ephemeral,
+  exists,
+  getChildren,
+  getData,
+  remove,
+  setData,
+} from '../model/operations.ts';
 
 const { ok, apiError } = ErrorCode;
 
@@ -105,4 +115,27 @@ test('the pending end of a session hides its ephemerals without a record for eac
   server.advance(1000);
   assert.deepEqual(other.takeSummary(), ['#1!-101', '#2!-101', '#3', '#4']);
   assert.equal(server.replica.state.tree.ephemerals.count, 1);
+});
+
+test('a list of children that the memory has no room for fails, and the connection stays', () => {
+  const limits = { longListChildrenMin: 10, longListPartNames: 5 };
+  const server = new InProcessServer({ limits }).start();
+  const client = ScriptedClient.open(server);
+  for (let i = 100; i < 200; i++) client.call(...create(`/${'n'.repeat(93)}${i}`));
+  client.take();
+  for (const queueBytesMax of [9000, 11_000]) {
+    server.replica.state.memory = { ...unlimitedMemory, queueBytesMax };
+    client.send(...getChildren('/'));
+    server.advance(100);
+  }
+  assert.deepEqual(client.takeSummary(), ['#101!-5', '#102']);
+});
+
+test('a superuser can still write to a tree that has reached its capacity', () => {
+  const digestAuth = { ...defaultReplicaConfig.digestAuth, superDigest: new Secret(superDigest) };
+  const server = new InProcessServer({ limits: { znodesMax: 5 }, config: { digestAuth } }).start();
+  const client = ScriptedClient.open(server);
+  assert.equal(client.call(...create('/a')).err, ErrorCode.apiError);
+  client.call(...auth('digest', superCredentials), -4);
+  assert.equal(client.call(...create('/a')).err, ok);
 });

@@ -47,6 +47,12 @@ export class LongList {
     return this.#names.length;
   }
 
+  /** Size of the complete list, if the remaining names are like the collected ones, bytes. */
+  get expectedBytes(): number {
+    const nameBytes = (this.length - this.#deletedBytes) / Math.max(1, this.#count);
+    return nameBytes * this.#znodes.childCount(this.parent);
+  }
+
   /** Whether more than half of the list belongs to deleted children. */
   get isMostlyDeleted(): boolean {
     return this.#deletedBytes * 2 > this.#names.length;

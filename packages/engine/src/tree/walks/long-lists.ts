@@ -44,6 +44,12 @@ export class LongLists {
     return !kept.isAwaited;
   }
 
+  /** Whether a list that was begun will be larger than `bytesMax`. */
+  exceeds(node: NodeId, bytesMax: number): boolean {
+    const list = this.#lists.size === 0 ? undefined : this.#lists.get(node)?.list;
+    return list?.isClosed === false && this.#isLong(node) && list.expectedBytes > bytesMax;
+  }
+
   /** Returns a list that is complete. */
   find(node: NodeId): LongList | undefined {
     const list = this.#lists.get(node)?.list;
