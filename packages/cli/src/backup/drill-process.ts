@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { bytesText } from '@meerkat/api/text';
 import { errorText } from '@meerkat/protocol';
-import { type ArchiverJob, spawnOwnExecutable } from '@meerkat/server/members';
+import { type ArchiverJob, spawnOwnExecutable, usableGroupBytes } from '@meerkat/server/members';
 import { launcherArguments } from '../base/invocation.ts';
 import { archiverLimits } from '../base/limits.ts';
 
@@ -62,7 +62,7 @@ export function memoryProblem(
 
 interface Memory {
   readonly freeBytes: number;
-  /** The part of a container's limit that the archiver leaves. */
+  /** The part of a container's usable memory that the archiver leaves. */
   readonly limitBytes: number;
 }
 
@@ -70,6 +70,6 @@ function memoryOfMachine(): Memory {
   return {
     // Other systems do not count their caches as free.
     freeBytes: process.platform === 'linux' ? freemem() : Infinity,
-    limitBytes: (process.constrainedMemory() || Infinity) - process.memoryUsage.rss(),
+    limitBytes: usableGroupBytes() - process.memoryUsage.rss(),
   };
 }

@@ -138,6 +138,12 @@ export function offsetOf(address: number): number {
   return granuleOf(address) * granuleBytes;
 }
 
+/** Returns the size of the block for a path of `length` bytes. */
+export function blockBytesOf(length: number): number {
+  if (length > sharedBytesMax) return wholeGranules(length);
+  return granulesOfSize(sizeOf(length)) * granuleBytes;
+}
+
 /** A page as bytes, and as the links of free blocks. */
 interface Page {
   readonly bytes: Uint8Array;

@@ -8,7 +8,7 @@ import { assert, decodeUtf8 } from '@meerkat/protocol';
 import type { Thresholds } from '../base/thresholds.ts';
 import { RowPool } from '../tree/memory/row-pool.ts';
 import { NumberHash } from './number-hash.ts';
-import { offsetOf, PathSlab } from './path-slab.ts';
+import { blockBytesOf, offsetOf, PathSlab } from './path-slab.ts';
 
 /** Numbers paths from 1; 0 means "no such path". Numbers are reused after `remove`. */
 export class PathTable {
@@ -27,7 +27,7 @@ export class PathTable {
     return this.#rows.count;
   }
 
-  /** Total length of the paths, bytes. */
+  /** The part of `allocatedBytes` that paths occupy. */
   get textBytes(): number {
     return this.#textBytes;
   }
@@ -79,7 +79,7 @@ export class PathTable {
     this.#rows.set(path, addressColumn, this.#slab.store(bytes, start, end));
     this.#rows.set(path, lengthColumn, end - start);
     this.#numbers.add(path, hash);
-    this.#textBytes += end - start;
+    this.#textBytes += blockBytesOf(end - start);
     return path;
   }
 
@@ -88,7 +88,7 @@ export class PathTable {
     assert(this.isPath(path), 'a path has a number of the table', path);
     this.#numbers.remove(path, this.#rows.get(path, hashColumn));
     this.#slab.release(this.#addressOf(path), this.#rows.get(path, lengthColumn));
-    this.#textBytes -= this.lengthOf(path);
+    this.#textBytes -= blockBytesOf(this.lengthOf(path));
     this.#rows.release(path);
     if (this.count > 0) return;
     const { watchesKeptMax, watchPathsKeptBytesMax } = this.#limits;

@@ -390,6 +390,27 @@ test('the memory for paths is limited, and released paths make room', () => {
   }
 });
 
+test('a nearly empty table gives up its memory, and keeps its watches in their order', () => {
+  const [trimmed, untouched] = [new Harness(), new Harness()];
+  for (let i = 0; i < 2000; i++) trimmed.persistent(9, `/${'w'.repeat(3000)}${i}`);
+  for (const h of [trimmed, untouched]) {
+    for (const watcher of [3, 1, 2]) h.data(watcher, '/a/ü');
+    h.persistent(4, '/a');
+    h.child(5, '/a');
+    for (const watcher of [6, 7]) h.recursive(watcher, '/a');
+  }
+  assert.equal(trimmed.table.trimMemory(), false);
+  trimmed.table.removeWatcher(9);
+  const listing = trimmed.table.pathsWatched();
+  listing.next();
+  assert.equal(trimmed.table.trimMemory(), true);
+  assert.deepEqual([...listing], [...untouched.table.pathsWatched()].slice(1));
+  assert.equal(trimmed.table.pathBytes, untouched.table.pathBytes);
+  assert.deepEqual(trimmed.created('/a/ü'), untouched.created('/a/ü'));
+  for (const h of [trimmed, untouched]) h.table.removeWatcher(6);
+  assert.deepEqual(trimmed.deleted('/a/ü'), untouched.deleted('/a/ü'));
+});
+
 test('delivered events are counted by type', () => {
   const h = new Harness();
   h.data(1, '/a');

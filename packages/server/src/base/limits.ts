@@ -275,7 +275,11 @@ const memory = {
     /** From here on writes that add data need the reserve. */
     refusal: 0.8,
     /** The memory of deleted data lets writes go on at most up to here. */
-    reuse: 0.86,
+    reuse: 0.9,
+    /** A deletion of this much lets writes try again whether they fit into the gaps. */
+    deletion: 0.02,
+    /** From here on garbage is collected without pauses. */
+    urgent: 0.85,
     /** The reserve ends here. The rest is for queues and garbage. */
     reserve: 0.92,
     /** Less garbage is not worth a forced collection. */

@@ -36,7 +36,7 @@ export class GarbageCollector {
     if (garbageShare < shares.garbage) return;
     const share = this.#process.measure() / memoryBytes;
     if (share + garbageShare < shares.clients) return;
-    if (share < shares.reuse && this.#clock.monotonicMs() < this.#pausedUntilMs) return;
+    if (share < shares.urgent && this.#clock.monotonicMs() < this.#pausedUntilMs) return;
     this.collect();
     this.#leastBytes = allocatedBytes() - heldBytes;
   }

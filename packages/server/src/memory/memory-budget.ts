@@ -10,8 +10,8 @@ import {
 } from '@meerkat/engine';
 import type { Acl } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
+import type { ProcessLimits } from '../base/process-limits.ts';
 import { MemoryUsage } from './memory-usage.ts';
-import type { ProcessLimits } from './process-limits.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
 /** How large the data may become for one member, bytes. Members send it to their leader. */
@@ -154,9 +154,9 @@ export class MemoryBudget implements MemoryGuard {
     const { memoryBytes, heapBytes } = this.#process.limits;
     const [measuredBytes, heldBytes] = [this.#process.measure(), this.heldBytes];
     this.#usage.update(measuredBytes, heldBytes, memoryBytes);
-    const { roomBytes } = this.#usage;
+    const roomBytes = this.#usage.roomBelow(shares.refusal);
     const untilEndBytes = shares.reserve * memoryBytes - measuredBytes;
-    this.#clientsBytesMax = heldBytes + roomBytes - (shares.refusal - shares.clients) * memoryBytes;
+    this.#clientsBytesMax = heldBytes + this.#usage.roomBelow(shares.clients);
     this.#reserveBytesMax = heldBytes + untilEndBytes;
     const freeBytes = Math.max(memoryBytes - measuredBytes, shares.freeMin * memoryBytes);
     this.queueBytesMax = Math.floor(freeBytes / 3);

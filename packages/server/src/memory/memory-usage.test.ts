@@ -7,11 +7,11 @@ function after(...steps: [measured: number, held: number][]): number[] {
   const usage = new MemoryUsage();
   usage.update(800, 700, 1000);
   for (const [measured, held] of steps) usage.update(measured, held, 1000);
-  return [usage.usedBytes, Math.floor(usage.roomBytes + 0.5)];
+  return [usage.usedBytes, Math.floor(usage.roomBelow(0.8) + 0.5)];
 }
 
 test('the memory of deleted data is free until it is used again', () => {
-  assert.deepEqual(after([800, 400]), [500, 50]);
+  assert.deepEqual(after([800, 400]), [500, 43]);
   assert.deepEqual(after([800, 400], [800, 700]), [800, 0]);
 });
 
@@ -21,6 +21,10 @@ test('memory that has returned to the kernel is not subtracted twice', () => {
 });
 
 test('data that fits into no gap ends the room, and another deletion makes some', () => {
-  assert.deepEqual(after([800, 350], [850, 400]), [800, 0]);
-  assert.deepEqual(after([800, 350], [850, 400], [850, 0]), [733, 5]);
+  assert.deepEqual(after([800, 460], [840, 500]), [800, 0]);
+  assert.deepEqual(after([800, 460], [840, 500], [840, 0]), [140, 27]);
+});
+
+test('deletions give no room to a process that is close to its limit', () => {
+  assert.deepEqual(after([930, 700], [930, 0]), [930, -31]);
 });

@@ -4,19 +4,19 @@ import { serverLimits } from '../base/limits.ts';
  * Corrects the measured memory for deletions.
  *
  * The process often keeps the memory of deleted data, and only a trial shows whether new data fits
- * into the gaps. So that memory counts as free. If the process grows beyond the share `refusal`
- * nevertheless, less and less of it counts, and none at the share `reuse`.
+ * into the gaps. So that memory counts as free. If the process grows nevertheless, less and less of
+ * it counts, and none when it has come half of the way to the share `reuse`.
  */
 export class MemoryUsage {
-  /** The measured memory, without the part that counts as free. */
-  usedBytes = 0;
-  /** The growth of the process at which `usedBytes` reaches the share `refusal`. */
-  roomBytes = 0;
+  #measuredBytes = 0;
+  #limitBytes = 0;
   /** Memory of deleted data that was neither reused nor returned to the kernel. */
   #keptBytes = 0;
   #heldBytes = 0;
   /** The memory beside the data before the deletions. */
   #overheadBytes = 0;
+  /** The measurement at the least data since then, which starts the trial. */
+  #trial = { heldBytes: 0, measuredBytes: 0 };
 
   /** @param heldBytes the part of `measuredBytes` that data occupies */
   update(measuredBytes: number, heldBytes: number, limitBytes: number): void {
@@ -26,12 +26,38 @@ export class MemoryUsage {
     if (keptBytes === 0) this.#overheadBytes = measuredBytes - heldBytes;
     this.#keptBytes = keptBytes;
     this.#heldBytes = heldBytes;
+    this.#measuredBytes = measuredBytes;
+    this.#limitBytes = limitBytes;
+    // The small deletions of daily work must not prolong a trial that fails.
+    if (keptBytes === 0 || heldBytes < this.#trial.heldBytes - shares.deletion * limitBytes) {
+      this.#trial = { heldBytes, measuredBytes };
+    }
+  }
 
-    const { refusal, reuse } = serverLimits.memory.shares;
-    const trialBytes = (reuse - refusal) * limitBytes;
-    const excessBytes = measuredBytes - refusal * limitBytes;
-    const freePart = Math.max(0, Math.min(1, 1 - excessBytes / trialBytes));
-    this.usedBytes = Math.round(measuredBytes - freePart * keptBytes);
-    this.roomBytes = (trialBytes * keptBytes) / (trialBytes + keptBytes) - excessBytes;
+  /** The measured memory, without the part that counts as free. */
+  get usedBytes(): number {
+    const { startBytes, lengthBytes } = this.#range();
+    const failedPart = Math.max(0, Math.min(1, (this.#measuredBytes - startBytes) / lengthBytes));
+    return Math.round(this.#measuredBytes - (1 - failedPart) * this.#keptBytes);
+  }
+
+  /** Returns the growth of the process at which `usedBytes` reaches a share of the limit. */
+  roomBelow(share: number): number {
+    const { startBytes, lengthBytes } = this.#range();
+    const wholeBytes = share * this.#limitBytes + this.#keptBytes;
+    const partBytes = ((wholeBytes - startBytes) * lengthBytes) / (lengthBytes + this.#keptBytes);
+    return Math.min(wholeBytes, startBytes + partBytes) - this.#measuredBytes;
+  }
+
+  /** The sizes of the process over which the memory of deleted data ceases to count as free. */
+  #range(): { startBytes: number; lengthBytes: number } {
+    const [leastBytes, mostBytes] = [
+      shares.refusal * this.#limitBytes,
+      shares.reuse * this.#limitBytes,
+    ];
+    const startBytes = Math.min(Math.max(leastBytes, this.#trial.measuredBytes), mostBytes - 1);
+    return { startBytes, lengthBytes: (mostBytes - startBytes) / 2 };
   }
 }
+
+const { shares } = serverLimits.memory;

@@ -13,7 +13,7 @@ import type { ProcessMemory } from './process-memory.ts';
  */
 export class MemoryWatch implements TimerListener {
   readonly #budget: MemoryBudget;
-  readonly #replica: Pick<Replica, 'member' | 'config' | 'state'>;
+  readonly #replica: Pick<Replica, 'member' | 'config' | 'state' | 'intake'>;
   readonly #process: ProcessMemory;
   readonly #collector: GarbageCollector;
   readonly #inquirer: Pick<Inquirer, 'ask'>;
@@ -25,7 +25,7 @@ export class MemoryWatch implements TimerListener {
 
   constructor(
     budget: MemoryBudget,
-    replica: Pick<Replica, 'member' | 'config' | 'state'>,
+    replica: Pick<Replica, 'member' | 'config' | 'state' | 'intake'>,
     process: ProcessMemory,
     { inquirer, clock, log }: { inquirer: Pick<Inquirer, 'ask'>; clock: Clock; log: Log },
   ) {
@@ -42,8 +42,7 @@ export class MemoryWatch implements TimerListener {
   onTimer(): void {
     this.#clock.startTimer(intervalMs, this, 0);
     this.#process.readLimits();
-    const isShort = this.#process.measure() > shares.trimming * this.#process.limits.memoryBytes;
-    if (isShort && this.#replica.state.watches.trimMemory()) this.#collector.collect();
+    this.#trimWatches();
     this.#update();
     const { usedShare } = this.#budget;
     if (usedShare < shares.warning) return;
@@ -67,6 +66,15 @@ export class MemoryWatch implements TimerListener {
   /** Answers `roomQuestion`. */
   answer(): string {
     return JSON.stringify(this.#budget.rooms.get(this.#replica.config.serverId) ?? null);
+  }
+
+  #trimWatches(): void {
+    const { state, intake } = this.#replica;
+    const { memoryBytes } = this.#process.limits;
+    const share = this.#process.measure() / memoryBytes;
+    if (share < shares.trimming || intake.connections.hasWatchesOfClosed) return;
+    const hasRoomForCopy = share + state.watches.usedBytes / memoryBytes < shares.reserve;
+    if (hasRoomForCopy && state.watches.trimMemory()) this.#collector.collect();
   }
 
   #update(): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { groupLimitBytes, oldSpaceBytes, processLimits } from '../base/process-limits.ts';
 import { memoryLimit } from '../configuration/values/readers.ts';
-import { groupLimitBytes, oldSpaceBytes, processLimits } from './process-limits.ts';
 
 test('the limit of the heap leaves out the space for new objects', () => {
   const megabytes = (limit: number, options: string) =>

@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os';
 import { controlGroup, type ReadText, readText } from '../base/control-group.ts';
-import { type ProcessLimits, processLimits } from './process-limits.ts';
+import { type ProcessLimits, processLimits } from '../base/process-limits.ts';
 
 /** Asks the kernel about the memory of this process. */
 export class ProcessMemory {

@@ -1,6 +1,7 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { controlGroup, type ReadText, readText } from '../base/control-group.ts';
+import { controlGroup, type ReadText, readText } from './control-group.ts';
+import { serverLimits } from './limits.ts';
 
 /** The limits at which the process is ended, bytes. */
 export interface ProcessLimits {
@@ -49,4 +50,9 @@ export function oldSpaceBytes(heapLimitBytes: number, options: string): number {
   const megabytes = [...options.matchAll(/--max[-_]old[-_]space[-_]size[= ]"?(\d+)/g)].at(-1)?.[1];
   if (Number(megabytes) > 0) return Math.min(Number(megabytes) * 2 ** 20, heapLimitBytes);
   return Math.max(heapLimitBytes - 192 * 2 ** 20, 0.75 * heapLimitBytes);
+}
+
+/** The memory that all processes of this cgroup may use before a server in it refuses anything. */
+export function usableGroupBytes(): number {
+  return serverLimits.memory.shares.clients * groupLimitBytes(readText);
 }
