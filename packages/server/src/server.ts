@@ -172,6 +172,7 @@ export class Server implements RunningServer {
       words,
       desk,
       inquirer,
+      startTimeMs: this.#startTimeMs,
       replica: this.replica,
       view: this.#view,
       events: this.#events,

@@ -41,15 +41,27 @@ test('the ensemble lets one member stop at a time', async (t) => {
     assert.equal(code, 1);
   });
 
-  await t.test('it ends when its member has restarted', async () => {
-    await ensemble.member(holder).stop();
-    await ensemble.member(holder).restart();
-    await untilCluster(urlOf(4), ({ members }) => members.every(({ stop }) => !stop.hasPermit));
-    const next = (holder % 3) + 1;
-    await untilStopAnswer(urlOf(next), /^200/);
-    await runMeerkat(['status', '--can-stop', '--no-permit', '--url', urlOf(holder)]);
-    await until('the next one gets it', async () => (await ask(next)).hasPermit);
-  });
+  await t.test(
+    'it ends when its member has restarted, and does not return when that fails',
+    async () => {
+      await ensemble.member(holder).stop();
+      await ensemble.member(holder).restart();
+      await untilCluster(urlOf(4), ({ members }) => members.every(({ stop }) => !stop.hasPermit));
+      await until('the member has ended it', async () => {
+        const answer = await request(`${urlOf(4)}/api/v1/znodes/zookeeper/restart-permit`);
+        return answer.json<{ data: string }>().data.includes('"member":null');
+      });
+      await ensemble.member(holder).stop();
+      await untilCluster(urlOf(4), ({ members }) =>
+        members.some(({ state, stop }) => state === 'unreachable' && !stop.hasPermit),
+      );
+      await ensemble.member(holder).restart();
+      const next = (holder % 3) + 1;
+      await untilStopAnswer(urlOf(next), /^200/);
+      await runMeerkat(['status', '--can-stop', '--no-permit', '--url', urlOf(holder)]);
+      await until('the next one gets it', async () => (await ask(next)).hasPermit);
+    },
+  );
 
   await t.test('only force takes the permit, or stops the last observer', async () => {
     await until('it is taken', async () => (await ask(4, { force: true })).hasPermit);

@@ -1,6 +1,6 @@
 import { isLoopback } from '../base/loopback.ts';
 import { fullVersion } from '../four-letter-words/version.ts';
-import { hasFormerRecord } from '../members/ensemble-znodes.ts';
+import { hasFormerRecord, permitIn } from '../members/ensemble-znodes.ts';
 import type { SecurityEnvironment } from '../security/security-environment.ts';
 import { TlsEndpoint } from '../security/tls/tls-endpoint.ts';
 import type { AdminContext, ServerParts } from './access/admin-context.ts';
@@ -115,11 +115,15 @@ export class AdminServer {
     this.health.waitText = this.#context.view.waitText ?? '';
   }
 
-  /** An upgrade, a restore or a command of an earlier release can bring such a record. */
   #checkRecord(): void {
-    const { view, commits, replica, notify } = this.#context;
-    if (commits.isLive && view.serving && hasFormerRecord(replica.state.tree))
-      notify('formerRecord', null);
+    const { view, commits, replica, config, startTimeMs, notify } = this.#context;
+    if (!commits.isLive || !view.serving) return;
+    // An upgrade, a restore or a command of an earlier release can bring such a record.
+    if (hasFormerRecord(replica.state.tree)) notify('formerRecord', null);
+    const permit = permitIn(replica.state.tree);
+    // A permit without a start time may be for this run, and runs out instead.
+    if (permit?.member !== config.replica.serverId || permit.startTimeMs === null) return;
+    if (permit.startTimeMs !== Math.round(startTimeMs)) notify('usedPermit', permit.version);
   }
 
   #state(): HealthState {

@@ -42,15 +42,16 @@ main.on('memberQuestion', ({ ticket, question }) => {
     .then((answer) => main.tell('answerMember', ticket, answer));
 });
 
-let isMigrating = false;
-main.on('formerRecord', () => {
-  if (isMigrating) return;
-  isMigrating = true;
-  void import('./record/migrate-record.ts').then(async ({ migrateRecord }) => {
-    await migrateRecord(admin);
-    isMigrating = false;
-  });
-});
+main.on(
+  'formerRecord',
+  unlessBusy(async () => (await import('./record/migrate-record.ts')).migrateRecord(admin)),
+);
+main.on(
+  'usedPermit',
+  unlessBusy(async (version: number) =>
+    (await import('./record/end-permit.ts')).endPermit(admin, version),
+  ),
+);
 
 // In a thread, `exit` ends only the thread.
 main.on('close', () => void services.close().finally(() => process.exit()));
@@ -62,4 +63,16 @@ async function loadRoutes(): Promise<RequestListener> {
   const { createRoutes } = await import('./routes.ts');
   const app = await createRoutes(services);
   return (request, response) => app.routing(request, response);
+}
+
+/** Returns a listener that ignores the repetitions of a notice while it handles one. */
+function unlessBusy<Payload>(
+  handle: (payload: Payload) => Promise<void>,
+): (payload: Payload) => void {
+  let isBusy = false;
+  return (payload) => {
+    if (isBusy) return;
+    isBusy = true;
+    void handle(payload).then(() => (isBusy = false));
+  };
 }

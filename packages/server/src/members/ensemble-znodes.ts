@@ -3,7 +3,7 @@
  * them.
  */
 import { noNode, parseFields, recordPath, type Tree } from '@meerkat/engine';
-import { decodeUtf8, utf8 } from '@meerkat/protocol';
+import { decodeUtf8 } from '@meerkat/protocol';
 
 /** Has the settings of a member. */
 export function settingsPath(id: number): string {
@@ -63,29 +63,38 @@ export interface Operations {
 }
 
 /** Reads the operations from the tree of this member. */
-export function operationsIn({ znodes }: Tree): Operations {
-  const read = (path: string) => {
-    const bytes = utf8(path);
-    const node = znodes.find(bytes, 0, bytes.length);
-    const data = node === noNode ? null : znodes.copyData(node);
-    return { node, fields: (data && parseFields(decodeUtf8(data, 0, data.length))) ?? {} };
-  };
-  const numberOf = (value: unknown): number | null => (typeof value === 'number' ? value : null);
-  const { node, fields } = read(permitPath);
-  const { members } = read(recordPath).fields;
+export function operationsIn(tree: Tree): Operations {
+  const { members } = fieldsOf(tree, tree.znodes.findString(recordPath));
   return {
-    permit:
-      node === noNode
-        ? null
-        : {
-            member: numberOf(fields.member),
-            startTimeMs: numberOf(fields.startTimeMs),
-            grantedMs: znodes.mtime(node),
-            version: znodes.version(node),
-          },
+    permit: permitIn(tree),
     joining: (Array.isArray(members) ? members : []).flatMap(
       (member: { id?: unknown; stage?: unknown } | null) =>
         (member?.stage === 'joining' ? numberOf(member.id) : null) ?? [],
     ),
   };
+}
+
+/** Returns the last permit; null if none was ever granted. */
+export function permitIn(tree: Tree): Permit | null {
+  const node = tree.znodes.findString(permitPath);
+  if (node === noNode) return null;
+  const { member, startTimeMs } = fieldsOf(tree, node);
+  return {
+    member: numberOf(member),
+    startTimeMs: numberOf(startTimeMs),
+    grantedMs: tree.znodes.mtime(node),
+    version: tree.znodes.version(node),
+  };
+}
+
+function fieldsOf(
+  { znodes }: Tree,
+  node: ReturnType<Tree['znodes']['findString']>,
+): Record<string, unknown> {
+  const data = node === noNode ? null : znodes.copyData(node);
+  return (data && parseFields(decodeUtf8(data, 0, data.length))) ?? {};
+}
+
+function numberOf(value: unknown): number | null {
+  return typeof value === 'number' ? value : null;
 }

@@ -46,7 +46,7 @@ export const adminLimits = {
   heartbeatMs: 200,
   /** Time that a command gets to fill a znode of the record that it has created, ms. */
   recordWriteMs: 2000,
-  /** Pause after a failed migration of the record, ms. */
+  /** Pause after a failed migration of the record, or end of a permit, ms. */
   recordRetryMs: 10_000,
   /** Time without a heartbeat of the main thread after which it counts as stuck, ms. */
   stuckMs: 30_000,

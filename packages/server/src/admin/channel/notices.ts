@@ -11,6 +11,8 @@ export interface Notices {
   tlsReloaded: { readonly prefix: string; readonly files: 'certificates' | 'revocation lists' };
   /** The record needs `migrateRecord`. Repeated with each heartbeat. */
   formerRecord: null;
+  /** The permit with this version needs `endPermit`. Repeated with each heartbeat. */
+  usedPermit: number;
   /** The server stops. */
   close: null;
   /** Bytes for a client connection of the admin thread. Null is the end of the connection. */

@@ -1,7 +1,7 @@
 /**
  * Lets members stop one at a time. A *permit* is a znode that names the member. Only a write at the
  * version that a survey has seen grants one, so two members never get a yes from the same evidence.
- * No member has to end it: each one that reads it sees whether it still holds.
+ * Each member that reads it sees whether it still holds, also before `endPermit` has run.
  */
 import { isServing } from '@meerkat/api/text';
 import { readAcl, type ZooKeeper } from '@meerkat/client';

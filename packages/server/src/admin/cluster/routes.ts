@@ -97,7 +97,8 @@ export class ClusterRoutes {
     );
   }
 
-  async #permit({ member: wanted, force }: PermitBody): Promise<ClusterMember> {
+  async #permit(body: PermitBody, isRepeated = false): Promise<ClusterMember> {
+    const { member: wanted, force } = body;
     const survey = await this.#surveyor.fresh();
     const described = memberNamed(describeMembers(survey), wanted);
     const member = survey.members.find(({ id }) => `${id}` === described.id) as SurveyedMember;
@@ -108,6 +109,8 @@ export class ClusterRoutes {
       await this.#asServer((zk) => writePermit(zk, member, survey.operations?.permit ?? null));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
+      // The last holder may just have ended its permit.
+      if (error.code === 'BADVERSION' && !isRepeated) return this.#permit(body, true);
       const now = stopAdvice(await this.#surveyor.fresh(), member.id, force);
       const isAnswered = !now.safe || now.hasPermit === true || force === true;
       return { ...described, stop: isAnswered ? now : notStored };
