@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { connect, NoAuthError, readAcl, type ZooKeeper } from '@meerkat/client';
+import { connect, NoAuthError, readAcl, UnimplementedError, ZooKeeper } from '@meerkat/client';
 import { recordPath } from '@meerkat/engine';
 import { poll } from '../base/poll.ts';
 import { type RecordServer, startRecordServer } from '../testing/record-server.ts';
@@ -119,4 +119,15 @@ test('without the scheme digest, the record says nothing about secrets', async (
   const settings = settingsWith('second');
   assert.deepEqual(outdatedKeys(stored, settings, second), []);
   assert.deepEqual(withRecorded(settings, stored), settings);
+});
+
+test('a server without whoAmI still tells the superuser from other clients', async (t) => {
+  const server = await startRecordServer(t);
+  t.mock.method(ZooKeeper.prototype, 'whoAmI', () => Promise.reject(new UnimplementedError()));
+  await server.use((record) => record.writeSettings(1, first));
+  assert.deepEqual(await server.use((record) => record.settings(1)), first);
+  await assert.rejects(
+    EnsembleRecord.use(server.address, {}, (record) => record.settings(1)),
+    NoAuthError,
+  );
 });

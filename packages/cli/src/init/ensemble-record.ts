@@ -136,7 +136,12 @@ export class EnsembleRecord {
 
 /** Others would read the settings without their secrets. @throws NoAuthError */
 async function requireSuperuser(zk: ZooKeeper): Promise<void> {
-  if ((await zk.whoAmI()).some(({ scheme }) => scheme === 'super')) return;
+  const identities = await zk.whoAmI().catch(async () => {
+    // ZooKeeper before 3.7 lacks that request, and closes the connection. That can fail one more.
+    await zk.sync('/zookeeper').catch(() => {});
+    return [];
+  });
+  if (identities.some(({ scheme }) => scheme === 'super')) return;
   // With skipACL, every client has the rights of one. A write with a wrong version shows that.
   await zk.setData(recordPath, null, { version: 2 ** 31 - 1 }).catch((error: unknown) => {
     if (!(error instanceof BadVersionError || error instanceof NoNodeError)) throw error;
