@@ -9,17 +9,14 @@ import {
   readCurrentEpoch,
 } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import {
-  type LoadedConfiguration,
-  NodeDisk,
-  readConfigurationArguments,
-  readConfigurationFile,
-} from '@meerkat/server';
+import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
+import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printLine, printNote } from '../base/run-operation.ts';
 import { probeDataFiles } from '../doctor/probes/data-files.ts';
 import { findOwnServer } from '../restore/running-members.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 
 /** The options of `meerkat accept-loss`. */
 export interface AcceptLossOptions {
@@ -72,13 +69,13 @@ function readBesideFile(file: string): LoadedConfiguration {
   const current = process.cwd();
   try {
     process.chdir(dirname(file));
-    const loaded = readConfigurationFile(file, process.env);
+    const loaded = readConfigurationInForce(file);
     if (existsSync(`${loaded.config.replica.dataDir}/version-2`)) return loaded;
   } catch {
     // Reading the file again reports the error, if it remains.
   }
   process.chdir(current);
-  return readConfigurationFile(file, process.env);
+  return readConfigurationInForce(file);
 }
 
 function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {

@@ -28,7 +28,6 @@ import { commandLine } from '../base/command-line.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { asService } from '../service/as-service.ts';
-import { findServiceUser } from '../service/service-user.ts';
 import { openCodec, openRepository } from '../source/open-repository.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
@@ -67,9 +66,8 @@ export function asArchiver(
   const hasIdentity = clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION;
   if (!member?.configured || keyFile || hasIdentity) return action();
   const isSameStore = store === undefined || store === member.configured.store;
-  const isOfService =
-    statSync(member.dataDir, { throwIfNoEntry: false })?.uid === findServiceUser()?.uid;
-  return isSameStore && isOfService ? asService(place, action) : action();
+  const owner = statSync(member.dataDir, { throwIfNoEntry: false })?.uid;
+  return isSameStore ? asService(place, action, owner) : action();
 }
 
 /** Creates a repository, or a new line in one. The server need not be running. */

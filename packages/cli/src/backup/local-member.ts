@@ -12,10 +12,11 @@ import type { BackupIdentity } from '@meerkat/archive/member-files';
 import { historyDirectory, isWildcardHost, readHistoryId, versionDirectory } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
-import { NodeDisk, readConfigurationFile, type ServerConfig } from '@meerkat/server';
+import { NodeDisk, type ServerConfig } from '@meerkat/server';
 import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
 import { findClientFile } from '../connection/client-file.ts';
 import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { dataFolders } from '../source/open-source.ts';
 
 /** A server on this machine, known by its zoo.cfg or its data directory. */
@@ -36,9 +37,7 @@ export class LocalMember {
     this.#place = place;
     this.dataDir = dirname(folders.snapshots);
     this.#folders = folders;
-    this.#config = statSync(place).isFile()
-      ? readConfigurationFile(place, process.env).config
-      : null;
+    this.#config = statSync(place).isFile() ? readConfigurationInForce(place).config : null;
   }
 
   /** The ids of the ensemble; null for a standalone server or a data directory. */

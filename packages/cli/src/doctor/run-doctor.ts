@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { completeReplicaConfig } from '@meerkat/engine';
-import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server';
+import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { Connection } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
 import { asService } from '../service/as-service.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
@@ -17,6 +18,7 @@ import { checkEnsemble } from './checks/ensemble.ts';
 import { critical, type Finding, skipped, warning } from './checks/finding.ts';
 import { checkNumbers } from './checks/numbers.ts';
 import { checkSecurity } from './checks/security.ts';
+import { checkService } from './checks/service.ts';
 import { checkSessions } from './checks/sessions.ts';
 import { checkSetUp } from './checks/set-up.ts';
 import { checkSizes } from './checks/sizes.ts';
@@ -65,7 +67,7 @@ async function prepareChecks(
   let identity: Identity;
   try {
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
-    local = isFile ? readConfigurationFile(target, process.env) : null;
+    local = isFile ? readConfigurationInForce(target) : null;
     const memberFile = isFile ? target : undefined;
     const connection = new Connection({ clientConfiguration }, { memberFile });
     identity = { tls: connection.tls, file: connection.file };
@@ -104,7 +106,7 @@ function allChecks(
     configuration: () => [
       ...checkConfiguration(survey, local?.notices ?? null),
       ...checkAcceptsLoss(survey, config?.acceptsLoss === true),
-      ...(config ? checkSetUp(config) : []),
+      ...(config ? [...checkSetUp(config), ...checkService(config)] : []),
       ...checkNode(survey),
     ],
     agreement: () => checkAgreement(members),

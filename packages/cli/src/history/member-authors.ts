@@ -3,8 +3,8 @@ import { ChangesPage } from '@meerkat/api';
 import type { Author, Authors } from '@meerkat/archive';
 import { bracketed, isWildcardHost } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { readConfigurationFile } from '@meerkat/server/offline';
 import { Connection } from '../connection/connection.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { AdminClient } from '../status/admin-client.ts';
 
 /** Finds the client behind a transaction, or at least the leader that may know it. */
@@ -16,7 +16,7 @@ export type AuthorLookup = Pick<Authors, 'find' | 'leaderAt'>;
  */
 export function withMemberAuthors(own: Authors, place: string | undefined): AuthorLookup {
   if (!place || statSync(place, { throwIfNoEntry: false })?.isFile() !== true) return own;
-  const { admin, replica } = readConfigurationFile(place, process.env).config;
+  const { admin, replica } = readConfigurationInForce(place).config;
   if (replica.ensemble === null || admin.enabled === false) return own;
   const host = admin.host === null || isWildcardHost(admin.host) ? '127.0.0.1' : admin.host;
   let isAnswering = true;

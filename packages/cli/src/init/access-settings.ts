@@ -1,5 +1,5 @@
 /** The settings that decide who can use a member. */
-import type { ServiceOptions } from '../service/service-options.ts';
+import type { ServiceOptions } from '../service/unit-properties.ts';
 
 export interface AccessSettings {
   readonly skipsAcls: boolean;

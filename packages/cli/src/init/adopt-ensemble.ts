@@ -5,6 +5,7 @@ import { rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { NoAuthError } from '@meerkat/client';
 import { formatQuorumConfig } from '@meerkat/engine';
+import type { ServerConfig } from '@meerkat/server';
 import { escapeValue, readConfigurationFile } from '@meerkat/server/offline';
 import {
   adminUrlKey,
@@ -14,8 +15,10 @@ import {
   serverKey,
 } from '../connection/client-file.ts';
 import { Connection } from '../connection/connection.ts';
-import { serviceOptions } from '../service/service-options.ts';
+import { serviceOf } from '../service/service.ts';
+import { type Service, usualAccount } from '../service/unit-properties.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
+import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';
 import { addressesOf, addressLines, clientProperties } from './client-properties.ts';
 import { EnsembleRecord } from './ensemble-record.ts';
@@ -23,17 +26,17 @@ import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
 import { type MemberModel, modelIn, writeMemberDirectory } from './member-files.ts';
+import { parseSettings, readSettings, type Setting, settingOf, valuesOf } from './settings-file.ts';
 import {
-  parseSettings,
-  readMovedSettings,
-  readSettings,
-  type Setting,
-  settingOf,
-  valuesOf,
-} from './settings-file.ts';
+  fitsFile,
+  optionLines,
+  readSettingsInForce,
+  type ServerStart,
+} from './settings-in-force.ts';
 import { revised, writeRevision } from './settings-record.ts';
 import { updateFolder } from './update-folder.ts';
 import { writeInstructions } from './user-files.ts';
+import { hasWildcard, listenOnAllKey, wildcardRemedy, withKnownHost } from './wildcard-hosts.ts';
 
 /** The changes that the members get with their next `meerkat set-up`. */
 export interface Adoption {
@@ -41,13 +44,14 @@ export interface Adoption {
   readonly hasAuthorities: boolean;
   /** The keys that the folder has added or changed. */
   readonly addedKeys: readonly string[];
-  /** The consequences of the keys that it has left off. */
+  /** Sentences about the options of the service, and about the keys that it has left off. */
   readonly notes: readonly string[];
 }
 
 /**
  * @param file the zoo.cfg of a member on this machine
  * @param clientConfiguration the identity of a superuser; default: the file beside zoo.cfg
+ * @param service the one that starts with that file
  * @throws InitError
  */
 export async function adoptEnsemble(
@@ -55,6 +59,7 @@ export async function adoptEnsemble(
   file: string,
   clientConfiguration: string | undefined,
   print: (line: string) => void,
+  service: Service | null = serviceOf(file),
 ): Promise<Adoption> {
   if (folder.hasManifest) {
     throw new InitError(
@@ -64,17 +69,22 @@ export async function adoptEnsemble(
   const connection = new Connection({ clientConfiguration }, { memberFile: file });
   const beside = (name: string): string => join(dirname(file), name);
   const hasAuthorities = ['tools.pem', 'members-ca.pem'].map(beside).every(existsSync);
-  const members = membersIn(file, hasAuthorities, connection.tls !== undefined);
-  const found = modelIn(file, hasAuthorities ? readSettings(file) : readMovedSettings(file));
+  const start = { options: new Map<string, string>(), workingDirectory: '.', ...service, file };
+  const inForce = readSettingsInForce(start);
+  const [options, dataDir] = [Object.fromEntries(start.options), valuesOf(inForce).get('dataDir')];
+  const { config } = readConfigurationFile(resolve(file), {}, options, dataDir);
+  requireSignIn(config, connection);
+  const members = await membersOf(config, hasAuthorities, connection);
+  const found = modelIn(file, hasAuthorities ? readSettings(file) : inForce);
   const identity = hasAuthorities ? toolsIdentity(beside) : identityOf(connection);
-  const access = accessOf(valuesOf(found.settings), serviceOptions(file));
-  const added = hasAuthorities ? [] : missingSettings(found.settings, access, identity, connection);
+  const access = accessOf(valuesOf(inForce));
+  const added = hasAuthorities ? [] : missingSettings(inForce, config, identity, connection);
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
   if (!hasAuthorities) addProperties(identity, connection, members);
-  const model: MemberModel = {
-    settings: [...found.settings, ...groupsIn(file)],
-    files: new Map([...found.files, ...(hasAuthorities ? [] : identity)]),
-  };
+  const files = new Map([...found.files, ...(hasAuthorities ? [] : identity)]);
+  if (service !== null && service.account.user !== usualAccount.user)
+    files.set(accountName, formatAccount(service.account));
+  const model: MemberModel = { settings: [...found.settings, ...groupsOf(config)], files };
   for (const [name, bytes] of identity) await writePrivateFile(folder.user(superuser, name), bytes);
   const write = async (record: EnsembleRecord | null): Promise<void> => {
     const stored = (await record?.manifest())?.manifest;
@@ -92,7 +102,9 @@ export async function adoptEnsemble(
       throw error instanceof InitError ? error : notRecorded(error, file);
     });
   }
-  return { hasAuthorities, addedKeys: added.map(({ key }) => key), notes: [...notesOn(access)] };
+  const written = readSettings(folder.member(config.replica.serverId, 'zoo.cfg'));
+  const notes = [...notesOnOptions(start, written), ...notesOn(access)];
+  return { hasAuthorities, addedKeys: added.map(({ key }) => key), notes };
 }
 
 async function writeFiles(
@@ -117,12 +129,23 @@ async function writeFiles(
   await folder.writeManifest(manifest);
 }
 
+/** The password of a new superuser would not get the commands past a required SASL. */
+function requireSignIn({ file, replica }: ServerConfig, connection: Connection): void {
+  if (replica.access.requiredSchemes.join() !== 'sasl' || connection.clientOptions().sasl) return;
+  throw new InitError(
+    `Cannot adopt the ensemble of ${file}: its clients need SASL. Pass --client-configuration with a file in which java.security.auth.login.config names a JAAS file with a section Client`,
+  );
+}
+
 /** The files of a member have the configuration in force. */
-function membersIn(file: string, hasAuthorities: boolean, usesTls: boolean): Member[] {
+async function membersOf(
+  { file, replica, listener, admin }: ServerConfig,
+  hasAuthorities: boolean,
+  connection: Connection,
+): Promise<Member[]> {
   const refusal = (why: string) => new InitError(`Cannot adopt the ensemble of ${file}: ${why}`);
-  const { replica, listener, admin } = readConfigurationFile(resolve(file)).config;
   if (replica.ensemble === null) throw refusal('it is a standalone server, and needs no folder');
-  const isSecure = hasAuthorities || usesTls;
+  const isSecure = hasAuthorities || connection.tls !== undefined;
   const clientPort = (isSecure ? listener.secure?.port : null) ?? listener.port;
   if (clientPort === null) {
     throw refusal('its clients need TLS. Name the file of a superuser with --client-configuration');
@@ -132,18 +155,25 @@ function membersIn(file: string, hasAuthorities: boolean, usesTls: boolean): Mem
     adminPort: admin.port ?? 8080,
     ...(!hasAuthorities && { adopted: isSecure ? ('tls' as const) : ('plain' as const) }),
   };
-  return [...replica.ensemble.members.members.values()].map((line) => {
+  const lines = [...replica.ensemble.members.members.values()];
+  const named = lines.flatMap((line) => memberOfLine(line, like) ?? []);
+  const members = lines.map(async (own) => {
+    const line = hasWildcard(own)
+      ? await withKnownHost(own, named, connection.clientOptions())
+      : own;
     const member = memberOfLine(line, like);
     if (member !== null) return member;
     throw refusal(
-      `server.${line.id} needs an id up to 255, and one address under which the others know it`,
+      hasWildcard(line)
+        ? `server.${line.id} has the address ${line.addresses[0]?.host}, and no other member tells its host. ${wildcardRemedy('its file')}`
+        : `server.${line.id} needs an id up to 255, and one address under which the others know it`,
     );
   });
+  return Promise.all(members);
 }
 
 /** The lines of a hierarchical quorum. */
-function groupsIn(file: string): Setting[] {
-  const { ensemble } = readConfigurationFile(resolve(file)).config.replica;
+function groupsOf({ replica: { ensemble } }: ServerConfig): Setting[] {
   const lines = parseSettings(ensemble === null ? '' : formatQuorumConfig(ensemble.members));
   return lines.filter(({ key }) => /^(group|weight)\./.test(key));
 }
@@ -184,13 +214,15 @@ function addProperties(
  */
 function missingSettings(
   settings: readonly Setting[],
-  { skipsAcls }: AccessSettings,
+  { replica }: ServerConfig,
   identity: Map<string, Uint8Array>,
   { auth }: Connection,
 ): Setting[] {
   const values = new Map([...valuesOf(settings)].map(([key, value]) => [plainKey(key), value]));
   const wanted = new Map<string, string>();
-  if (!skipsAcls) wanted.set('reconfigEnabled', 'true');
+  if (!accessOf(values).skipsAcls) wanted.set('reconfigEnabled', 'true');
+  const own = replica.ensemble?.members.members.get(replica.serverId);
+  if (own !== undefined && hasWildcard(own)) wanted.set(listenOnAllKey, 'true');
   if (!values.has('db.autocreate')) wanted.set('db.autocreate', 'false');
   if (
     auth === undefined &&
@@ -212,6 +244,22 @@ function missingSettings(
   );
 }
 
+/** @param written the member's zoo.cfg in the folder, which may be that of the record */
+function* notesOnOptions(
+  { file, options }: ServerStart,
+  written: readonly Setting[],
+): Generator<string> {
+  const keysBeside = (settings: readonly Setting[]) =>
+    optionLines(options, settings).map(({ key }) => key);
+  const missing = [...keysBeside(written), ...[...options.keys()].filter((key) => !fitsFile(key))];
+  const taken = keysBeside(readSettings(file)).filter((key) => !missing.includes(key));
+  if (taken.length > 0)
+    yield `Its zoo.cfg files have these options of the service: ${taken.join(', ')}.`;
+  if (missing.length > 0) {
+    yield `It lacks these options of the service: ${missing.join(', ')}. Put them into MEERKAT_OPTS on each new machine.`;
+  }
+}
+
 function* notesOn({
   skipsAcls,
   allowsReconfig,
@@ -228,7 +276,7 @@ function* notesOn({
 function notRecorded(error: unknown, file: string): InitError {
   return new InitError(
     error instanceof NoAuthError
-      ? `Cannot adopt the ensemble: that needs its superuser. Set MEERKAT_AUTH='digest user:password', or pass --client-configuration. If the password is lost, remove the key superDigest from ${file}, and unset MEERKAT_AUTH: the folder then gets a new superuser`
+      ? `Cannot adopt the ensemble: that needs its superuser. Set MEERKAT_AUTH='digest user:password', or pass --client-configuration. If the password is lost, remove the key superDigest from ${file} and the options of the service, and unset MEERKAT_AUTH: the folder then gets a new superuser`
       : `Cannot adopt the ensemble: ${reasonOf(error)}. Start its members, and run the command again`,
   );
 }

@@ -4,6 +4,7 @@ import { isWildcardHost } from '@meerkat/engine';
 import { fileLimits, readBytesSync } from '@meerkat/protocol/node';
 import { escapeValue } from '@meerkat/server/offline';
 import { plainKey } from './access-settings.ts';
+import { accountName } from './account-file.ts';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties, updateAddresses } from './client-properties.ts';
@@ -69,7 +70,10 @@ export function modelOf(folder: InitFolder, manifest: Manifest): MemberModel {
   // The tools of an adopted member sign in as the superuser does.
   const names = readdirSync(folder.user(superuser));
   const identity = names.map((name) => [name, readFileSync(folder.user(superuser, name))] as const);
-  return { ...model, files: new Map([...model.files, ...identity]) };
+  const files = new Map([...model.files, ...identity]);
+  const account = folder.member(id, accountName);
+  if (existsSync(account)) files.set(accountName, readFileSync(account));
+  return { ...model, files };
 }
 
 /** Takes all of a zoo.cfg but the lines about members, and the files beside it that it names. */

@@ -134,6 +134,7 @@ async function adopt(folder: InitFolder, file: string, options: InitOptions): Pr
   const manifest = await folder.readManifest();
   const path = shellWord(folder.path);
   print(`Created ${folder.path}. Keep it in a safe place: it has the identity of the superuser.`);
+  for (const note of adoption.notes) print(note);
   if (adoption.hasAuthorities && existsSync(folder.authority())) {
     await renewCertificates(folder, manifest, days);
     return print('All members and users have new keys in it. Their present ones stay valid.');
@@ -150,7 +151,6 @@ async function adopt(folder: InitFolder, file: string, options: InitOptions): Pr
   print('The set-up keeps the data where it is, and restarts one member at a time:');
   for (const member of manifest.members)
     print(`  ${folder.member(member.id)}  ${setUpAdvice(member)}`);
-  for (const note of adoption.notes) print(note);
 }
 
 async function create(folder: InitFolder, options: InitOptions): Promise<void> {

@@ -1,6 +1,4 @@
 /** Edits a zoo.cfg. All other lines keep their place and their bytes. */
-import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, resolve } from 'node:path';
 import { PropertiesSyntaxError, readProperties } from '@meerkat/engine';
 import {
   decodeLine,
@@ -30,18 +28,6 @@ export function readSettings(path: string): Setting[] {
     if (!(error instanceof PropertiesSyntaxError || error instanceof FileContentError)) throw error;
     throw new InitError(`Cannot read ${path}: ${error.message}`);
   }
-}
-
-/** Reads a zoo.cfg for use in another place: the paths that it names become absolute. */
-export function readMovedSettings(path: string): Setting[] {
-  const settings = readSettings(path);
-  const base = valuesOf(settings).get('pathsRelativeTo') === 'file' ? dirname(path) : '.';
-  return settings.map((setting) => {
-    const { key, value } = setting;
-    const isPath = /(Dir|\.location|Path|[fF]ile|\.store)$/.test(key) && value !== '';
-    const isMoved = isPath && !isAbsolute(value) && existsSync(resolve(base, value));
-    return isMoved ? settingOf(key, resolve(base, value)) : setting;
-  });
 }
 
 /** Splits a text into its settings. */

@@ -1,15 +1,10 @@
-import { ArchiveError, RestoredLine, resolvePoint, subtreeAt } from '@meerkat/archive';
+import { ArchiveError, RestoredLine } from '@meerkat/archive';
 import { isVoter, readCurrentEpoch, versionDirectory } from '@meerkat/engine';
-import { NodeDisk, readConfigurationFile } from '@meerkat/server';
-import { settingsPaths, settingsTextOf } from '@meerkat/server/record';
+import { NodeDisk } from '@meerkat/server';
 import { poll } from '../base/poll.ts';
 import { printLine } from '../base/run-operation.ts';
-import {
-  noFullBackupError,
-  openLine,
-  openRepository,
-  storeSource,
-} from '../source/open-repository.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
+import { noFullBackupError, openRepository, storeSource } from '../source/open-repository.ts';
 import { localMember } from './local-member.ts';
 import { runRestore } from './run-restore.ts';
 import { findRunningMember, findRunningVoters } from './running-members.ts';
@@ -23,7 +18,7 @@ import { findRunningMember, findRunningVoters } from './running-members.ts';
  * @throws ArchiveError
  */
 export async function restoreLatest(file: string, waitMs: number): Promise<void> {
-  const { config } = readConfigurationFile(file, process.env);
+  const { config } = readConfigurationInForce(file);
   const { store, keyFile } = config.backup;
   const { ensemble, serverId, dataDir } = config.replica;
   if (store === null) throw new ArchiveError(`Cannot restore: ${file} has no backup.store.`);
@@ -78,25 +73,4 @@ export async function restoreLatest(file: string, waitMs: number): Promise<void>
   throw new ArchiveError(
     `Cannot restore: member ${first} has begun, and not finished. Run this command there again. If that machine is gone, first run here: \`meerkat restore ${file} --at latest --apply\``,
   );
-}
-
-/** Returns the latest members in the `backup.store`, and the settings of one; '' if absent. */
-export async function storedTexts(
-  file: string,
-  id: number,
-): Promise<[members: string, settings: string]> {
-  const { store, keyFile } = readConfigurationFile(file, process.env).config.backup;
-  const source = await storeSource((await openLine(store ?? '', keyFile)).line);
-  const { zxid } = await resolvePoint(source, { kind: 'latest' });
-  const znodes = await subtreeAt(source, '/zookeeper', zxid, { depth: 2 });
-  const settings = settingsPaths(id)
-    .flatMap((path) => znodes.get(path) ?? [])
-    .map(({ data, acl }) =>
-      settingsTextOf(
-        data,
-        acl.map((entry) => entry.id),
-      ),
-    )
-    .find((text) => text !== '');
-  return [Buffer.from(znodes.get('/zookeeper/config')?.data ?? []).toString(), settings ?? ''];
 }

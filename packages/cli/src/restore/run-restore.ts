@@ -12,8 +12,8 @@ import {
 import { temporaryFile } from '@meerkat/archive/node';
 import { readSideFile } from '@meerkat/engine';
 import { formatLine, utf8 } from '@meerkat/protocol';
-import { readConfigurationFile } from '@meerkat/server';
 import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { splitPlace } from '../source/open-repository.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { terminalProgress } from '../terminal/progress.ts';
@@ -32,7 +32,7 @@ export async function runRestore(file: string | undefined, given: RestoreOptions
   }
   checkOptions(given);
   observePhases(terminalProgress());
-  const { config } = readConfigurationFile(file, process.env);
+  const { config } = readConfigurationInForce(file);
   const { store, keyFile } = config.backup;
   const needsStore = !given.back && /^(r\d+)?$/.test(given.as ?? '');
   const options = needsStore && store !== null ? { source: store, ...given } : given;

@@ -4,18 +4,21 @@ import { cliLimits } from '../base/limits.ts';
 import { dialPort } from '../connection/dial-port.ts';
 
 /**
- * Looks for this member, since a Java server takes no lock, and for a leader. Only a leader listens
- * on its quorum port, so the search needs neither client addresses nor credentials.
+ * Looks for this member, since a Java server takes no lock, and for a leader.
  *
  * @returns a description of the first one that runs; null if there is none
  */
-export async function findRunningMember(config: ServerConfig): Promise<string | null> {
-  const { replica } = config;
+export function findRunningMember(config: ServerConfig): Promise<string | null> {
+  return firstOf([findOwnServer(config), findLeader(config)]);
+}
+
+/** Only a leader listens on its quorum port, so this needs no client address and no credentials. */
+export function findLeader({ replica }: ServerConfig): Promise<string | null> {
   const leaders = [...(replica.ensemble?.members.members.values() ?? [])].flatMap(
     ({ id, addresses }) =>
       addresses.map(({ host, quorumPort }) => probe(`server ${id} is leading`, host, quorumPort)),
   );
-  return firstOf([findOwnServer(config), ...leaders]);
+  return firstOf(leaders);
 }
 
 /**

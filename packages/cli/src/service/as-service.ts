@@ -1,23 +1,22 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { backupEnvironmentPath, configuredFile } from './service.ts';
-import { asUser, findServiceUser } from './service-user.ts';
+import { serviceOf } from './service.ts';
+import { asUser, findUser, type User } from './service-user.ts';
+import type { Service } from './unit-properties.ts';
 
 /**
  * Lets root act as the service does, if `file` is its zoo.cfg: with its variables for the store,
  * which only root may read, and as its user.
+ *
+ * @param owner if given, the user must have this id
  */
 export function asService<T>(
   file: string | null | undefined,
   action: () => Promise<T>,
+  owner?: User['uid'],
 ): Promise<T> {
-  const isOwn = process.geteuid?.() === 0 && !!file && resolve(file) === configuredFile();
-  const user = isOwn ? findServiceUser() : null;
-  if (user === null) return action();
-  const text = existsSync(backupEnvironmentPath) ? readFileSync(backupEnvironmentPath, 'utf8') : '';
-  for (const [, name = '', , value] of text.matchAll(/^\s*(\w+)\s*=\s*(["']?)(.*?)\2\s*$/gm)) {
-    process.env[name] ??= value;
-  }
+  const service = process.geteuid?.() === 0 && file ? serviceOf(file) : null;
+  const user = service && findUser(service);
+  if (service === null || user === null || user.uid !== (owner ?? user.uid)) return action();
+  useVariables(service);
   return asUser(user, action).catch((error: unknown) => {
     if (!(error instanceof Error) || !error.message.includes('EACCES')) throw error;
     throw new Error(
@@ -25,4 +24,9 @@ export function asService<T>(
       { cause: error },
     );
   });
+}
+
+/** Gives this process the variables of the service, unless it has its own. */
+export function useVariables({ variables }: Service): void {
+  for (const [name, value] of variables) process.env[name] ??= value;
 }

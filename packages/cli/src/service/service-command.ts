@@ -1,6 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { hiddenPlaces } from './service-user.ts';
 
 /** The way in which a process was started. */
 export interface Start {
@@ -39,4 +38,4 @@ export function serviceCommand(start: Start, unfit: readonly RegExp[] = unfitPla
 
 const snapRevision = /(\/snap\/[^/]+)\/x?\d+\//;
 /** The service cannot see the first ones, and the others do not outlast a reboot. */
-const unfitPlaces = [hiddenPlaces, /^\/(tmp|var\/tmp|run|dev\/shm)\//];
+const unfitPlaces = [/^\/(home|root)\//, /^\/(tmp|var\/tmp|run|dev\/shm)\//];

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { optionsIn } from '../service/service-options.ts';
-import { adoptedFolder } from '../testing/adopted-folder.ts';
+import { adoptedFolder, serviceWith } from '../testing/adopted-folder.ts';
 import { Installation } from './installation.ts';
 import { readMemberDirectory } from './member-directory.ts';
 import type { Consent } from './settings-change.ts';
@@ -15,12 +14,10 @@ function check(
   consent: Consent = {},
 ): void {
   const directory = readMemberDirectory(folder.member(1));
-  new Installation(
-    join(dirname(file), 'home'),
-    directory,
-    file,
-    optionsIn('', environment),
-  ).compare(null, consent);
+  new Installation(join(dirname(file), 'home'), directory, serviceWith(file, environment)).compare(
+    null,
+    consent,
+  );
 }
 
 const superDigest = 'DigestAuthenticationProvider.superDigest';
@@ -56,7 +53,10 @@ test('a set-up opens reconfig only on request, wherever skipACL comes from', asy
   ]) {
     assert.throws(() => check(adopted, `MEERKAT_OPTS=${value}\n`), refusal);
   }
-  assert.equal(optionsIn('MEERKAT_OPTS=-DskipACL=yes', '').get('skipACL'), 'yes');
+  assert.equal(
+    serviceWith('', '', 'Environment=MEERKAT_OPTS=-DskipACL=yes').options.get('skipACL'),
+    'yes',
+  );
   check(adopted, 'MEERKAT_OPTS=-DskipACL=yes\nMEERKAT_OPTS=\n#MEERKAT_OPTS=-DskipACL=yes\n');
   appendFileSync(adopted.folder.member(1, 'zoo.cfg'), 'skipACL=no\n');
   check(adopted, 'MEERKAT_OPTS=-DskipACL=yes');

@@ -16,7 +16,7 @@ import { InitFolder } from '../init/init-folder.ts';
 import { type Member, parseMembers } from '../init/manifest.ts';
 import { modelIn, writeMemberDirectory } from '../init/member-files.ts';
 import { readRevision, type SettingsRecord } from '../init/settings-record.ts';
-import { unitText } from '../service/service.ts';
+import { unitText } from '../service/unit-text.ts';
 import { Installation } from './installation.ts';
 import { readMemberDirectory } from './member-directory.ts';
 import type { Consent } from './settings-change.ts';
@@ -54,11 +54,13 @@ class Machine {
   }
 
   /** Prepares a restore of these members, without access to the directory. */
-  restore(...lines: string[]): Promise<void> {
+  async restore(...lines: string[]): Promise<void> {
     const directory = this.copy('of-root');
     const installation = new Installation(this.path(), readMemberDirectory(directory));
     fs.rmSync(directory, { recursive: true });
-    return installation.takeRestoredMembers(parseQuorumConfig(lines.join('\n')));
+    const stored = parseQuorumConfig(lines.join('\n'));
+    installation.compareRestoredMembers(stored);
+    await installation.takeRestoredMembers(stored);
   }
 
   /** Leaves the files of a server that has served, and whose members are now 1 and 7. */
@@ -239,8 +241,8 @@ test('a new ensemble may begin with skipACL, but a new disk or a restore does no
   const closed = directory.base ?? assert.fail();
   installation.compare(null, {});
   assert.throws(() => installation.compare(closed, {}), /every client can/);
-  await assert.rejects(installation.compareRestored(closed, {}), /every client can/);
-  await installation.compareRestored(installation.record, {});
+  assert.throws(() => installation.compareRestored(closed, {}), /every client can/);
+  installation.compareRestored(installation.record, {});
 });
 
 test('a restore needs the voters, groups and weights of the backup', async (t) => {

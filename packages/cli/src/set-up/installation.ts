@@ -5,21 +5,34 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
-import { parseMember, type QuorumConfig, readCurrentEpoch } from '@meerkat/engine';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import {
+  formatMember,
+  parseMember,
+  type QuorumConfig,
+  type QuorumMember,
+  readCurrentEpoch,
+} from '@meerkat/engine';
 import { syncDirectory } from '@meerkat/protocol/node';
 import { NodeDisk } from '@meerkat/server/offline';
-import { type AccessSettings, accessOf, openReconfigText } from '../init/access-settings.ts';
+import {
+  type AccessSettings,
+  accessOf,
+  openReconfigText,
+  plainKey,
+} from '../init/access-settings.ts';
 import { certificatesIn } from '../init/certificates.ts';
 import { writePrivateFile } from '../init/init-folder.ts';
 import {
-  readMovedSettings,
   readSettings,
   replaceSettings,
   type Setting,
+  settingOf,
   valuesOf,
+  withSetting,
   writeSettings,
 } from '../init/settings-file.ts';
+import { optionLines, readSettingsInForce, type ServerStart } from '../init/settings-in-force.ts';
 import {
   differingKeys,
   isMembersKey,
@@ -30,7 +43,8 @@ import {
   type SettingsRecord,
   writeRevision,
 } from '../init/settings-record.ts';
-import type { ServiceOptions } from '../service/service-options.ts';
+import { hasWildcard, listenOnAllKey, wildcardRemedy, withHostOf } from '../init/wildcard-hosts.ts';
+import type { ServiceOptions } from '../service/unit-properties.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import { membersOf, refusalOfMembers, withStoredMembers } from './restored-members.ts';
 import { type Consent, changeLines, refusalOfSettings } from './settings-change.ts';
@@ -38,13 +52,16 @@ import { type Consent, changeLines, refusalOfSettings } from './settings-change.
 /** The zoo.cfg of the last set-up. It tells changes on the machine from those in the directory. */
 const lastName = 'zoo.cfg.set-up';
 
+/** The keys of the files without which a server does not start. */
+const fileKeys = /(Store\.(location|passwordPath)|\.login\.config|backup\.keyFile)$/;
+
 export class Installation {
   readonly #home: string;
   readonly #source: MemberDirectory;
   /** The member or ensemble that the files here belong to, if that is another one. */
   readonly #formerOwner: string | null;
-  /** The zoo.cfg elsewhere with which an adopted member runs until its first set-up. */
-  readonly #formerFile: string | null;
+  /** The start with a zoo.cfg elsewhere, which an adopted member has until its first set-up. */
+  readonly #former: ServerStart | null;
   readonly #options: ServiceOptions;
   /** The access to the member after the set-up. */
   readonly access: AccessSettings;
@@ -55,16 +72,19 @@ export class Installation {
   readonly logDirectory: string;
 
   /**
-   * @param serviceFile the zoo.cfg with which the service starts
-   * @param options those of the service
+   * @param service the present start of the server
    * @throws Error when the directory must not replace the files in `home`
    */
   constructor(
     home: string,
     source: MemberDirectory,
-    serviceFile: string = join(home, 'zoo.cfg'),
-    options: ServiceOptions = new Map(),
+    service: ServerStart = {
+      file: join(home, 'zoo.cfg'),
+      options: new Map(),
+      workingDirectory: '/',
+    },
   ) {
+    const { file: serviceFile, options } = service;
     this.#options = options;
     this.access = accessOf(valuesOf(source.settings), options);
     this.#home = home;
@@ -73,7 +93,7 @@ export class Installation {
     [this.dataDirectory, this.logDirectory] = directoriesOf(home, source.settings);
     const isElsewhere = serviceFile !== this.#path('zoo.cfg') && existsSync(serviceFile);
     const [data] = isElsewhere
-      ? directoriesOf(dirname(serviceFile), readMovedSettings(serviceFile))
+      ? directoriesOf(dirname(serviceFile), readSettingsInForce(service))
       : [];
     if (data !== undefined && data !== this.dataDirectory && hasDatabase(data)) {
       this.#refuse(
@@ -81,10 +101,14 @@ export class Installation {
       );
     }
     const isAdopted = data === this.dataDirectory && !source.files.has('members-ca.pem');
-    this.#formerFile = isAdopted ? serviceFile : null;
+    // The other options stay in force, whatever zoo.cfg the service reads.
+    const adopted = [...options].filter(
+      ([key]) => source.base?.values[plainKey(key)] !== undefined,
+    );
+    this.#former = isAdopted ? { ...service, options: new Map(adopted) } : null;
     this.#formerOwner = this.#findFormerOwner();
     this.#refuse(this.#formerOwner === null ? this.#refusalOfUpdate() : this.#refusalOfTakeover());
-    this.#refuse(this.#refusalWithoutKeys());
+    this.#refuse(this.#refusalWithoutKeys() ?? this.#refusalOfWildcard());
   }
 
   /**
@@ -101,6 +125,7 @@ export class Installation {
     const [latest = null] = known.sort((a, b) => b.revision - a.revision);
     this.#refuse(refusalOfSettings(this.#source, this.#installed(), latest, consent));
     this.#refuse(this.#refusalOfForeignKeys() ?? this.#refusalOfPlainPort(consent));
+    this.#refuse(this.#refusalOfRemainingOptions());
     const elsewhere = recorded ? Object.entries(recorded.values) : valuesOf(this.#source.settings);
     // No record has the options. A member that returns on a new disk is taken to have had them.
     const before = accessOf(elsewhere, recorded || consent.restore ? this.#options : undefined);
@@ -108,32 +133,74 @@ export class Installation {
     this.record = revised(latest, this.#source.settings);
   }
 
-  /**
-   * Does the same after a restore, when only the backup has the revision. The machine keeps that,
-   * so that the next set-up is compared with it too.
-   */
-  async compareRestored(recorded: SettingsRecord, consent: Consent): Promise<void> {
-    await writeRevision(this.#home, recorded);
+  /** Does the same before a restore, when only the backup has the revision. */
+  compareRestored(recorded: SettingsRecord, consent: Consent): void {
     this.#refuse(refusalOfSettings(this.#source, null, recorded, consent));
     this.#keepReconfigClosed(accessOf(Object.entries(recorded.values), this.#options), consent);
     this.record = revised(recorded, this.#source.settings);
-    await this.writeRecord();
+  }
+
+  /** @throws Error when the backup has other voters than this member */
+  compareRestoredMembers(stored: QuorumConfig): void {
+    const settings = this.#mergedSettings();
+    const dynamicFile = valuesOf(settings).get('dynamicConfigFile');
+    const origin = dynamicFile ? this.#path(dynamicFile) : join(this.#source.path, 'zoo.cfg');
+    this.#refuse(refusalOfMembers(origin, membersOf(this.#memberLines(settings)), stored));
   }
 
   /**
    * Gives the installed zoo.cfg the members of the backup. It reads only installed files, since the
    * user of the service has no access to the directory.
-   *
-   * @throws Error when the backup has other voters than this member
    */
   async takeRestoredMembers(stored: QuorumConfig): Promise<void> {
     const settings = this.#settings('zoo.cfg');
-    const dynamicFile = valuesOf(settings).get('dynamicConfigFile');
-    const own = membersOf(dynamicFile ? this.#settings(dynamicFile) : settings);
-    const origin = dynamicFile ? this.#path(dynamicFile) : join(this.#source.path, 'zoo.cfg');
-    this.#refuse(refusalOfMembers(origin, own, stored));
+    const own = membersOf(this.#memberLines(settings));
     const next = withStoredMembers(this.#source.id, settings, own, stored);
     if (next !== null) await writeSettings(this.#path('zoo.cfg'), next);
+  }
+
+  /** The `backup.store`: a bucket, or an absolute path. */
+  get store(): string | null {
+    const store =
+      valuesOf(this.#source.settings).get('backup.store') || this.#source.config.backup.store;
+    return store === null || store.startsWith('s3:') ? store : this.#path(store);
+  }
+
+  /** The directories in which the server writes, by their keys. */
+  get directories(): Map<string, string> {
+    const paths = new Map([
+      ['dataDir', this.dataDirectory],
+      ['dataLogDir', this.logDirectory],
+    ]);
+    return this.store !== null && isAbsolute(this.store)
+      ? paths.set('backup.store', this.store)
+      : paths;
+  }
+
+  /** The files that the directory names but does not bring, unless the server has them already. */
+  get newOutsideFiles(): Map<string, string> {
+    const present = valuesOf(this.#installed());
+    const files = [...valuesOf(this.#source.settings)].filter(
+      ([key, path]) =>
+        fileKeys.test(key) &&
+        isAbsolute(path) &&
+        dirname(path) !== this.#home &&
+        path !== present.get(key),
+    );
+    return new Map(files);
+  }
+
+  /** The keys that the service has as options, and the directory has not. */
+  get keysOnlyInOptions(): string[] {
+    return optionLines(this.#options, this.#source.settings).map(({ key }) => key);
+  }
+
+  /** Whether the member has no data after the set-up. */
+  get staysEmpty(): boolean {
+    const hasSnapshot = databaseFiles(this.dataDirectory).some((name) =>
+      name.startsWith('snapshot.'),
+    );
+    return !hasSnapshot && (this.isUpdate || this.#source.firstData.size === 0);
   }
 
   /** The access with the settings that the member has now. */
@@ -256,19 +323,35 @@ export class Installation {
     const isOfServer = this.#keysOfServer();
     if (isOfServer === null) return this.#source.settings;
     const members = this.#installed().filter(({ key }) => isOfServer(key));
-    return replaceSettings(this.#source.settings, isOfServer, members);
+    const merged = replaceSettings(this.#source.settings, isOfServer, members);
+    const [own, named] = [this.#wildcardLine(), this.#ownLine(this.#source.settings)];
+    if (own === null || named === null) return merged;
+    return withSetting(merged, settingOf(`server.${own.id}`, formatMember(withHostOf(named, own))));
+  }
+
+  /** The own line of a member before its first set-up, if that has 0.0.0.0. */
+  #wildcardLine(): QuorumMember | null {
+    const own = this.#former && this.#ownLine(this.#memberLines(this.#installed()));
+    return own !== null && hasWildcard(own) ? own : null;
+  }
+
+  #ownLine(lines: readonly Setting[]): QuorumMember | null {
+    const line = valuesOf(lines).get(`server.${this.#source.id}`);
+    return line === undefined ? null : parseMember(this.#source.id, line);
+  }
+
+  /** The settings themselves, or those of their dynamic file. */
+  #memberLines(settings: readonly Setting[]): readonly Setting[] {
+    const dynamicFile = valuesOf(settings).get('dynamicConfigFile');
+    return dynamicFile === undefined ? settings : this.#settings(dynamicFile);
   }
 
   /** Matches the members, and the client ports in the own line; null while the server has none. */
   #keysOfServer(): ((key: string) => boolean) | null {
-    const { id } = this.#source;
     const installed = this.#installed();
-    const dynamicFile = valuesOf(installed).get('dynamicConfigFile');
-    const lines =
-      dynamicFile === undefined ? (this.hasJoined ? installed : []) : this.#settings(dynamicFile);
-    if (lines.length === 0) return null;
-    const line = valuesOf(lines).get(`server.${id}`);
-    const own = line === undefined ? null : parseMember(id, line);
+    const lines = this.#memberLines(installed);
+    if (lines.length === 0 || (lines === installed && !this.hasJoined)) return null;
+    const own = this.#ownLine(lines);
     const kinds = (['client', 'secureClient'] as const).filter((kind) => own?.[kind] !== null);
     return (key) => isMembersKey(key) || kinds.some((kind) => key.startsWith(`${kind}Port`));
   }
@@ -305,7 +388,7 @@ export class Installation {
       (key) => own.has(key) && own.get(key) !== last.get(key),
     );
     if (edited.length > 0) {
-      return `${this.#formerFile ?? this.#path('zoo.cfg')} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the folder of meerkat init, or delete these lines`;
+      return `${this.#installedName} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the folder of meerkat init, or delete these lines`;
     }
     const [data, logs] = directoriesOf(this.#home, installed);
     if (data !== this.dataDirectory && hasDatabase(data)) {
@@ -317,14 +400,31 @@ export class Installation {
 
   /** An adoption gives all directories the keys of one member, which may be the most open one. */
   #refusalOfForeignKeys(): string | null {
-    if (this.#formerFile === null || !this.hasJoined) return null;
+    if (this.#former === null || !this.hasJoined) return null;
     const { base, path } = this.#source;
     const [own, wanted] = [valuesOf(this.#installed()), recordedValues(this.#mergedSettings())];
     const keys = [...wanted.keys()].filter(
       (key) => !own.has(key) && wanted.get(key) === base?.values[key],
     );
     if (keys.length === 0) return null;
-    return `it has ${keys.join(', ')} from the member on which the ensemble was adopted, and ${this.#formerFile} has not. Delete these lines from ${join(path, 'zoo.cfg')} and the folder of meerkat init, or add them to that file`;
+    return `it has ${keys.join(', ')} from the member on which the ensemble was adopted, and ${this.#installedName} has not. Delete these lines from ${join(path, 'zoo.cfg')} and the folder of meerkat init, or add them to that file`;
+  }
+
+  #refusalOfWildcard(): string | null {
+    const own = this.#wildcardLine();
+    if (own === null) return null;
+    const problem = `server.${own.id} has the address ${own.addresses[0]?.host} on this machine`;
+    const dynamicFile = valuesOf(this.#installed()).get('dynamicConfigFile');
+    if (dynamicFile !== undefined) return `${problem}. ${wildcardRemedy(dynamicFile)}`;
+    if (this.#source.host === null) return null;
+    return `${problem}. To keep listening on all addresses, add ${listenOnAllKey}=true to its zoo.cfg`;
+  }
+
+  #refusalOfRemainingOptions(): string | null {
+    const present = this.#installed().map(({ key }) => plainKey(key));
+    const keys = this.keysOnlyInOptions.filter((key) => present.includes(key));
+    if (keys.length === 0) return null;
+    return `it removes ${keys.join(', ')}, which the service would still get as an option. Delete that from MEERKAT_OPTS in /etc/default/meerkat, or from the unit`;
   }
 
   /** The directory keeps the key of a port that `reconfig` has closed. */
@@ -361,9 +461,13 @@ export class Installation {
   /** The settings that this member has now. */
   #installed(): Setting[] {
     if (this.#formerOwner !== null) return [];
-    return this.#formerFile === null
-      ? this.#settings('zoo.cfg')
-      : readMovedSettings(this.#formerFile);
+    return this.#former === null ? this.#settings('zoo.cfg') : readSettingsInForce(this.#former);
+  }
+
+  get #installedName(): string {
+    if (this.#former === null) return this.#path('zoo.cfg');
+    const { file, options } = this.#former;
+    return options.size === 0 ? file : `${file}, with the options of the service,`;
   }
 
   get #myid(): string {

@@ -31,37 +31,46 @@ test('a failed write of the record is repeated', async (t) => {
   const server = await startRecordServer(t);
   const lose = () => Promise.reject(new Error('connection lost'));
   t.mock.method(EnsembleRecord.prototype, 'writeSettings', lose, { times: 2 });
-  await localServer(server, 's3', 60_000).recordSettings(settings, true);
+  await localServer(server, 's3', 60_000).recordSettings(settings);
   assert.deepEqual(await server.use((record) => record.settings(1)), settings);
 });
 
-test('a write of the record that keeps failing is an error, unless the member waits for others', async (t) => {
+test('a write of the record that keeps failing is an error', async (t) => {
   const server = await startRecordServer(t);
   await assert.rejects(
-    localServer(server, 'wrong').recordSettings(settings, false),
+    localServer(server, 'wrong').recordSettings(settings),
     /has not recorded them: the identity in .* is no superuser/,
   );
   await server.close();
   const local = localServer(server, 's3');
-  await assert.rejects(local.recordSettings(settings, false), /no member answers/);
+  await assert.rejects(local.recordSettings(settings), /no member answers/);
+});
+
+test('a member that waits is a failure only if it must serve', async (t) => {
+  const local = localServer(await startRecordServer(t), 's3');
   t.mock.method(AdminClient.prototype, 'get', async () => ({
     members: [{ self: true, state: 'looking' }],
-    health: {},
+    health: { wait: { text: 'It waits for zk2.' } },
   }));
-  await assert.rejects(local.recordSettings(settings, true), /no member answers/);
-  await assert.doesNotReject(local.recordSettings(settings, false));
+  assert.equal(await local.untilStarted(false), 'It waits for zk2.');
+  await assert.rejects(local.untilStarted(true), /does not serve after 0 s.*It waits for zk2/s);
+});
+
+test('the only member is refused its restart without a wait, also in a dry run', async (t) => {
+  const local = localServer(await startRecordServer(t), 's3', 86_400_000);
+  await assert.rejects(local.untilPermitted(false), /no other member.*systemctl stop/);
+  await assert.rejects(local.untilPermittable(true), /no other member.*systemctl stop/);
 });
 
 test('without an admin server, the client port shows that the member waits for others', async (t) => {
   const server = await startRecordServer(t);
-  await server.close();
-  t.mock.method(EnsembleRecord, 'use', () => Promise.reject(new Error('no session')));
   const local = localServer(server, 's3', 0, false);
-  await assert.rejects(local.recordSettings(settings, false), /no session/);
+  assert.equal(await local.untilStarted(true), null);
+  await server.close();
   const waiting = createServer((socket) => {
     socket.resume().end('This ZooKeeper instance is not currently serving requests\n');
   }).listen(Number(server.address.split(':')[1]), '127.0.0.1');
   t.after(() => waiting.close());
   await once(waiting, 'listening');
-  await assert.doesNotReject(local.recordSettings(settings, false));
+  assert.match((await local.untilStarted(false)) ?? '', /does not serve yet/);
 });

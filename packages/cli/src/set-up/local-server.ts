@@ -1,11 +1,10 @@
 /** Asks the server on this machine, and its ensemble. */
-import { existsSync } from 'node:fs';
-import { Cluster, type MemberState } from '@meerkat/api';
+import { Cluster, type MemberState, type StopAdvice } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
-import { printLine, printNote } from '../base/run-operation.ts';
+import { printLine } from '../base/run-operation.ts';
 import { Connection } from '../connection/connection.ts';
 import { EnsembleRecord } from '../init/ensemble-record.ts';
 import { InitError, reasonOf } from '../init/init-error.ts';
@@ -30,40 +29,67 @@ export class LocalServer {
   }
 
   /** Waits for the permit to stop. @throws Error */
-  async untilPermitted(force: boolean): Promise<void> {
-    let [reported, remedy] = ['', ''];
-    await poll(this.#waitMs, async () => {
-      const own = await answerOf(askToStop(this.#admin(), force ? { force } : {}));
+  untilPermitted(force: boolean): Promise<void> {
+    return this.#untilSafe(this.#waitMs, force ? { force } : {}, []);
+  }
+
+  /** Fails like `untilPermitted`, but takes no permit, and does not wait for its turn. */
+  untilPermittable(force: boolean): Promise<void> {
+    const waitMs = Math.min(this.#waitMs, memberChangeLimits.restartMs);
+    return this.#untilSafe(
+      waitMs,
+      { permit: false },
+      force ? ['permit', 'lastObserver'] : ['permit'],
+    );
+  }
+
+  async #untilSafe(
+    waitMs: number,
+    question: Parameters<typeof askToStop>[1],
+    ignored: readonly StopAdvice['obstacle'][],
+  ): Promise<void> {
+    let [reason, remedy, reportMs] = ['', '', 0];
+    await poll(waitMs, async () => {
+      const own = await answerOf(askToStop(this.#admin(), question));
       const stop = own instanceof AdminError ? null : own.stop;
-      const reason = own instanceof AdminError ? own.message : stopText(own, 'en').sentence;
-      remedy = stop?.safe ? '' : stop?.obstacle ? 'pass --force' : stopRemedy;
-      if (remedy !== '' && reason !== reported) {
-        printLine(`Waiting to restart member ${this.#id}. ${reason}`);
+      const text = own instanceof AdminError ? own.message : stopText(own, 'en').sentence;
+      const isSafe = stop?.safe || ignored.includes(stop?.obstacle);
+      remedy = isSafe ? '' : stop?.obstacle ? 'pass --force' : stopRemedy;
+      if (text !== reason) reportMs = performance.now() + memberChangeLimits.restartMs;
+      else if (performance.now() >= reportMs) {
+        printLine(`Waiting to restart member ${this.#id}. ${text}`);
+        reportMs = Infinity;
       }
-      reported = reason;
-      const isHopeless = stop?.obstacle === 'lastObserver' && stop.missing.length === 0;
-      return remedy === '' || isHopeless;
+      reason = text;
+      // There is no member whose return would change the answer.
+      const isHopeless =
+        stop?.missing.length === 0 && lasting.includes(stop.obstacle ?? stop.reason);
+      return isSafe || isHopeless;
     });
     if (remedy === '') return;
     throw new Error(
-      `Cannot restart member ${this.#id} safely, so it keeps its settings. To restart it anyway, ${remedy}`,
+      `Cannot restart member ${this.#id} safely, so it keeps its settings. ${reason} To restart it anyway, ${remedy}`,
     );
   }
 
   /**
-   * Waits for a server that has just been started.
+   * Waits for a server that may just have been started.
    *
    * @param mustServe otherwise, it gets a moment for that
    * @returns null if it serves; else the reason
    */
   async untilStarted(mustServe: boolean): Promise<string | null> {
-    const failure = (what: string): Error =>
-      new Error(`Member ${this.#id} is set up, but ${what}. ${logAdvice}`);
     let reason: string | null = null;
+    const failure = (what: string): Error =>
+      new Error(
+        `Member ${this.#id} is set up, but ${what}. ${logAdvice}${reason ? `\n${reason}` : ''}`,
+      );
     const hasState = (isWanted: typeof isServing) => async (): Promise<boolean> => {
-      if (!isActive()) throw failure('its server has exited');
       const { state, wait } = await this.#status();
-      if (state === 'unreachable') return false;
+      if (state === 'unreachable') {
+        if (isActive()) return false;
+        throw failure('its server has exited');
+      }
       reason = isServing(state) ? null : wait;
       return isWanted(state);
     };
@@ -71,7 +97,8 @@ export class LocalServer {
     if (!(await poll(this.#waitMs, isStarted))) {
       throw failure(`does not ${mustServe ? 'serve' : 'answer'} after ${this.#waitMs / 1000} s`);
     }
-    await poll(memberChangeLimits.joinMs, hasState(isServing));
+    if (reason !== null)
+      await poll(Math.min(this.#waitMs, memberChangeLimits.joinMs), hasState(isServing));
     return reason;
   }
 
@@ -86,17 +113,11 @@ export class LocalServer {
   /**
    * Writes the settings of this member into the record, and tries again after a failure.
    *
-   * @param hasServed otherwise it may wait for a quorum that only further set-ups can bring
    * @throws Error
    */
-  async recordSettings(settings: SettingsRecord, hasServed: boolean): Promise<void> {
+  async recordSettings(settings: SettingsRecord): Promise<void> {
     const unrecorded = (why: string, remedy: string): string =>
       `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${why}. So other folders and the backup may keep older ones. ${remedy}, and run this command again`;
-    if (!existsSync(this.#file)) {
-      return printNote(
-        `Note: ${unrecorded(`${this.#file} is missing`, 'Renew the certificates')}.`,
-      );
-    }
     let failure: unknown;
     const write = (): Promise<boolean> =>
       // The other members may not know the superuser yet.
@@ -107,27 +128,12 @@ export class LocalServer {
           return false;
         },
       );
-    const { joinMs, settleMsMax } = memberChangeLimits;
-    const isExcused = async (): Promise<boolean> => {
-      if (hasServed || !(await this.#isWaiting())) return false;
-      printNote(`Note: ${unrecorded('it does not serve', 'Wait until it does')}.`);
-      return true;
-    };
-    // The first attempts outlast an election.
-    if (await poll(Math.min(this.#waitMs, joinMs), write)) return;
-    if (await poll(Math.min(this.#waitMs, settleMsMax), async () => (await isExcused()) || write()))
-      return;
+    if (await poll(Math.min(this.#waitMs, memberChangeLimits.settleMsMax), write)) return;
     throw new Error(
       failure instanceof NoAuthError
         ? unrecorded(`the identity in ${this.#file} is no superuser`, 'Correct it in the directory')
         : unrecorded(reasonOf(failure).replace(/\.$/, ''), 'Check meerkat status'),
     );
-  }
-
-  /** Whether the server says that it does not serve. */
-  async #isWaiting(): Promise<boolean> {
-    const { state } = await this.#status();
-    return state !== 'unreachable' && !isServing(state);
   }
 
   /** Its state, and the explanation for the case that it does not serve. */
@@ -166,6 +172,7 @@ export class LocalServer {
   }
 }
 
+const lasting = ['onlyMember', 'quorumNeedsIt', 'lastObserver'];
 const logAdvice = 'Read its log: journalctl -u meerkat -n 20';
 const stopRemedy = 'run systemctl stop meerkat, and then this command again';
 

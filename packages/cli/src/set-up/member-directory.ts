@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { fileLimits, readBytesSync, readText } from '@meerkat/protocol/node';
-import { readConfigurationFile } from '@meerkat/server/offline';
+import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server/offline';
+import { accountName, readAccount } from '../init/account-file.ts';
 import { readSettings, type Setting, valuesOf } from '../init/settings-file.ts';
 import { readRevision, type SettingsRecord } from '../init/settings-record.ts';
+import type { Account, ServiceOptions } from '../service/unit-properties.ts';
 
 /** The content of a member's directory from `meerkat init`. */
 export interface MemberDirectory {
@@ -12,6 +14,10 @@ export interface MemberDirectory {
   /** The address on which it listens for members; null for all. */
   readonly host: string | null;
   readonly settings: readonly Setting[];
+  /** The settings as a server in this directory would read them. */
+  readonly config: LoadedConfiguration['config'];
+  /** The user of an adopted ensemble; null for the usual one. */
+  readonly account: Account | null;
   /** The revision that its settings are based on; null in a folder of an earlier release. */
   readonly base: SettingsRecord | null;
   /** The files beside zoo.cfg, by name. */
@@ -25,7 +31,10 @@ export interface MemberDirectory {
 const requiredFiles = ['zoo.cfg', 'data/myid', 'client.properties'];
 
 /** @throws Error when it is none, when a server has run in it, or when none would start with it */
-export function readMemberDirectory(path: string): MemberDirectory {
+export function readMemberDirectory(
+  path: string,
+  options: ServiceOptions = new Map(),
+): MemberDirectory {
   const refusal = (why: string): Error => new Error(`Cannot set up ${path}: ${why}`);
   const missing = requiredFiles.find((name) => !existsSync(join(path, name)));
   if (missing !== undefined) {
@@ -56,7 +65,12 @@ export function readMemberDirectory(path: string): MemberDirectory {
     throw refusal(`its zoo.cfg lacks server.${id}, so the member was removed. Add a new one`);
   }
   // The machine may not have the `dataDir` yet, with its `myid`.
-  const { config, notices } = readConfigurationFile(resolve(file), {}, {}, resolve(path, 'data'));
+  const { config, notices } = readConfigurationFile(
+    resolve(file),
+    {},
+    Object.fromEntries(options),
+    resolve(path, 'data'),
+  );
   const { serverId, ensemble } = config.replica;
   const own = ensemble?.members.members.get(serverId)?.addresses[0];
   return {
@@ -64,6 +78,8 @@ export function readMemberDirectory(path: string): MemberDirectory {
     id: serverId,
     host: ensemble?.listenOnAllIps ? null : (own?.host ?? null),
     settings,
+    config,
+    account: existsSync(join(path, accountName)) ? readAccount(join(path, accountName)) : null,
     base: readRevision(path),
     files: filesIn(path, (name) => !name.startsWith('zoo.cfg')),
     firstData: filesIn(data, () => true),

@@ -1,11 +1,12 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
-import type { SetUpOptions } from './run-set-up.ts';
+import type { SetUpOptions } from './planner.ts';
 
 const help = `
 Run it as root on the member's machine, with a copy of its directory from meerkat init or meerkat
-member. It copies the files to /var/lib/meerkat for the user zookeeper, installs the unit of systemd
-unless a package has, and enables and starts the service.
+member. It checks the machine, prints its plan, and applies it: it copies the files to
+/var/lib/meerkat for the user of the service, installs the unit of systemd unless there is one, and
+enables and starts the service. Exit code 0 means that the member serves, or waits only for others.
 
 Repeat it to apply new certificates or a changed zoo.cfg. It keeps the member's data and its list
 of members. It refuses the directory of another member or ensemble, and a zoo.cfg that lacks a key or
@@ -23,7 +24,7 @@ export function setUpCommand(): Command {
   return new Command('set-up')
     .description("Install a member's directory as the service of this machine, or update it")
     .argument('<directory>', 'such as zk1')
-    .option('--dry-run', 'show the changes, and write nothing')
+    .option('--dry-run', 'make the checks and print the plan, but do not apply it')
     .option('--remove <key,...>', 'let the zoo.cfg remove these keys', appendKeys)
     .option('--revert <key,...>', 'let it take later changes of these keys back', appendKeys)
     .option('--open-reconfig', 'let it allow reconfig to every client, as with skipACL=yes')

@@ -34,12 +34,21 @@ export async function openLine(
   place: string,
   keyFile?: string | null,
 ): Promise<{ repository: Repository; line: Line }> {
-  const { address, number } = splitPlace(place);
-  const repository = await openRepository(address, keyFile);
+  const repository = await openRepository(splitPlace(place).address, keyFile);
+  return { repository, line: await lineIn(repository, place, keyFile) };
+}
+
+/** Like `openLine`, for a repository that is open. */
+export async function lineIn(
+  repository: Repository,
+  place: string,
+  keyFile?: string | null,
+): Promise<Line> {
+  const { number } = splitPlace(place);
   for (const line of (await repository.lines()).reverse()) {
     if (number === null) await requireEnd(line);
     const isWanted = number === null ? (await line.ranges()).length > 0 : line.number === number;
-    if (isWanted) return { repository, line };
+    if (isWanted) return line;
   }
   throw noFullBackupError(place, keyFile);
 }

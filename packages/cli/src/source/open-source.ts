@@ -2,7 +2,8 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
-import { NodeDisk, readConfigurationFile } from '@meerkat/server/offline';
+import { NodeDisk } from '@meerkat/server/offline';
+import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { isStore, namedSource, openLine } from './open-repository.ts';
 
 /**
@@ -34,7 +35,7 @@ export function dataFolders(place: string): { snapshots: string; logs: string } 
     const folder = resolve(existsSync(inner) ? inner : place);
     return { snapshots: folder, logs: folder };
   }
-  const { dataDir, dataLogDir } = readConfigurationFile(place, process.env).config.replica;
+  const { dataDir, dataLogDir } = readConfigurationInForce(place).config.replica;
   return {
     snapshots: resolve(dataDir, versionDirectory),
     logs: resolve(dataLogDir, versionDirectory),

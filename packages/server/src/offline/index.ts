@@ -1,6 +1,10 @@
 // For commands that read a server's files. Loads much less code than the whole package.
 export { hiddenFromCurator } from '../base/curator-addresses.ts';
-export { readConfigurationFile } from '../configuration/read-configuration.ts';
+export { findKey } from '../configuration/key-table.ts';
+export {
+  type LoadedConfiguration,
+  readConfigurationFile,
+} from '../configuration/read-configuration.ts';
 export { isPublicSetting, isSecretKey } from '../configuration/secret-keys.ts';
 export { ConfigurationError } from '../configuration/settings/configuration-error.ts';
 export { escapeValue } from '../configuration/static-configuration.ts';

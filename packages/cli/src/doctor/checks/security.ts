@@ -2,7 +2,7 @@ import { type Acl, Perms } from '@meerkat/protocol';
 import type { ServerConfig } from '@meerkat/server';
 import { accessOf, openReconfigText } from '../../init/access-settings.ts';
 import { readSettings, valuesOf } from '../../init/settings-file.ts';
-import { serviceOptions } from '../../service/service-options.ts';
+import { serviceOf } from '../../service/service.ts';
 import { type Finding, orOk, skipped, warning } from './finding.ts';
 
 /** Checks the ACL of the root, the four-letter words, `reconfig`, and ports without TLS. */
@@ -39,7 +39,7 @@ function letsAnyoneCreate({ id, perms }: Acl): boolean {
 
 function* openReconfig({ file, replica }: ServerConfig): Generator<Finding> {
   if (file === null || replica.ensemble === null) return;
-  if (!accessOf(valuesOf(readSettings(file)), serviceOptions(file)).isReconfigOpen) return;
+  if (!accessOf(valuesOf(readSettings(file)), serviceOf(file)?.options).isReconfigOpen) return;
   yield warning(openReconfigText, 'Remove skipACL, or set reconfigEnabled=false, on all members.');
 }
 

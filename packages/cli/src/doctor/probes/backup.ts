@@ -5,8 +5,8 @@ import {
   requireIdentity,
   requireJoined,
 } from '@meerkat/archive/member-files';
-import type { LoadedConfiguration } from '@meerkat/server';
 import { hostOf, isOneMachine } from '@meerkat/server/members';
+import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { openLine } from '../../source/open-repository.ts';
 
 /** The backup of a member. */

@@ -1,0 +1,55 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { ServerConfig } from '@meerkat/server';
+import { confinementOf, findService, isActive, serviceOf } from '../../service/service.ts';
+import { findUser, nameOf } from '../../service/service-user.ts';
+import type { Service } from '../../service/unit-properties.ts';
+import { unitWord } from '../../service/unit-text.ts';
+import { type Finding, warning } from './finding.ts';
+
+/** Checks that the service can use the files of a server that it runs, or is about to replace. */
+export function* checkService({ file, replica, backup }: ServerConfig): Generator<Finding> {
+  const service = findService();
+  if (file === null || service === null || !(serviceOf(file) || isMigrating(service))) return;
+  const written = [replica.dataDir, replica.dataLogDir];
+  if (backup?.store?.startsWith('/')) written.push(backup.store);
+  if (replica.reconfigEnabled) written.push(dirname(file));
+  const having = (kind: ReturnType<typeof confinementOf>, paths: readonly string[]): string[] =>
+    [...new Set(paths.map((path) => resolve(path)))].filter(
+      (path) => confinementOf(service, path) === kind,
+    );
+  const [hidden, readOnly] = [having('hidden', [file, ...written]), having('readOnly', written)];
+  if (hidden.length > 0) yield lacks(`cannot see ${hidden.join(', ')}`, 'ProtectHome=no');
+  if (readOnly.length > 0) {
+    yield lacks(
+      `cannot write to ${readOnly.join(', ')}`,
+      `ReadWritePaths=${readOnly.map(unitWord).join(' ')}`,
+    );
+  }
+  yield* checkOwner(service, resolve(replica.dataDir, 'version-2'));
+}
+
+function isMigrating({ unitFile }: Service): boolean {
+  return !isActive() && (unitFile !== '' || isActive('zookeeper'));
+}
+
+function* checkOwner(service: Service, path: string): Generator<Finding> {
+  if (!existsSync(path)) return;
+  const { uid, gid, mode } = statSync(path);
+  const user = findUser(service);
+  const isShared =
+    user !== null && [user.gid, ...user.groups].includes(gid) && (mode & 0o020) !== 0;
+  if (user?.uid === uid || user?.uid === 0 || isShared) return;
+  const [owner, group] = [nameOf('passwd', uid) ?? uid, nameOf('group', gid) ?? gid];
+  yield lacks(
+    `runs as ${service.account.user}, but ${path} belongs to ${owner}`,
+    `User=${owner} and Group=${group}`,
+  );
+}
+
+function lacks(problem: string, lines: string): Finding {
+  return warning(
+    `the service meerkat ${problem}`,
+    `Run \`systemctl edit meerkat\`, and add ${lines} below [Service].`,
+  );
+}

@@ -1,0 +1,8 @@
+import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server/offline';
+import { serviceOf } from './service.ts';
+
+/** Reads a zoo.cfg, with the options `-D` of the service if that starts with it. */
+export function readConfigurationInForce(file: string): LoadedConfiguration {
+  const options = Object.fromEntries(serviceOf(file)?.options ?? []);
+  return readConfigurationFile(file, process.env, options);
+}

@@ -1,0 +1,177 @@
+/** Plans the user, the directories and the unit that a member needs on this machine. */
+import * as fs from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorText, shellWord } from '@meerkat/protocol';
+import { runTool } from '../service/run-tool.ts';
+import { confinementOf, isActive, isInside, realPathOf } from '../service/service.ts';
+import { asUser, createUser, findUser, nameOf, type User } from '../service/service-user.ts';
+import { type Account, home, type Service, usualAccount } from '../service/unit-properties.ts';
+import { unitWord } from '../service/unit-text.ts';
+import type { Step } from './step.ts';
+import { dropInSteps, unitSteps } from './unit-steps.ts';
+
+/** Absolute paths, by the keys of zoo.cfg that name them. */
+export type Paths = ReadonlyMap<string, string>;
+
+/** An id that owns no files, like a user that is yet to be created. */
+const unprivilegedId = 65_534;
+
+export class Machine {
+  /** With the user that it will have. */
+  readonly #service: Service;
+  readonly #changesAccount: boolean;
+  readonly #directories: Paths;
+  /** The owner of the directories, if no user here has that id, as on a shared file system. */
+  readonly #unusedUid: number | undefined;
+
+  /**
+   * @param directories those in which the server writes
+   * @param account that of the other members, for a new machine. A unit's own choice prevails.
+   */
+  constructor(service: Service, directories: Paths, account: Account | null) {
+    const wanted = service.account.user === usualAccount.user ? account : null;
+    this.#service = { ...service, account: wanted ?? service.account };
+    this.#changesAccount = wanted !== null;
+    this.#directories = directories;
+    this.#unusedUid = [...directories.values()]
+      .flatMap((path) => (fs.existsSync(path) ? fs.statSync(path).uid : []))
+      .find((uid) => nameOf('passwd', uid) === undefined);
+  }
+
+  /** The user of the service, or one with its permissions until it is created. */
+  get user(): User {
+    return (
+      findUser(this.#service) ?? {
+        uid: this.#unusedUid ?? unprivilegedId,
+        gid: unprivilegedId,
+        groups: [],
+      }
+    );
+  }
+
+  /** @throws Error when the service could not run, or not write to a directory */
+  async plan(): Promise<Step[]> {
+    const { account } = this.#service;
+    const steps: Step[] = [];
+    if (findUser(this.#service) === null) {
+      const run = () => createUser(account, this.#unusedUid);
+      steps.push({ text: `Create the user ${account.user}.`, run });
+    }
+    const getsHome = this.#getsHome();
+    if (getsHome) {
+      steps.push({
+        text: `Give ${home} to the user ${account.user}.`,
+        run: () => this.#handOver(),
+      });
+    }
+    const lines = this.#changesAccount ? [`User=${account.user}`, `Group=${account.group}`] : [];
+    const planned = new Set([home]);
+    for (const [key, path] of this.#directories) {
+      if (planned.has(path)) continue;
+      this.#requireVisible(key, path);
+      const isOwn = fs.existsSync(path)
+        ? getsHome && isInside(realPathOf(path), realPathOf(home))
+        : planned.has(dirname(path));
+      if (!isOwn) await this.#requireWritable(key, path);
+      if (!fs.existsSync(path))
+        steps.push({ text: `Create ${path}.`, run: () => this.#create(path) });
+      if (confinementOf(this.#service, path) === 'readOnly')
+        lines.push(`ReadWritePaths=${unitWord(path)}`);
+      planned.add(path);
+    }
+    return [...steps, ...unitSteps(this.#service, this.user), ...dropInSteps(lines)];
+  }
+
+  /** @throws Error when the server could not read one of these files */
+  async requireReadable(files: Paths): Promise<void> {
+    for (const [key, path] of files) {
+      this.#requireVisible(key, path);
+      await asUser(this.user, () => fs.closeSync(fs.openSync(path, 'r'))).catch(
+        (error: unknown) => {
+          const why = `the user ${this.#service.account.user} cannot read it (${errorText(error)})`;
+          throw refusal(key, path, `${why}. Put the file there for that user, or correct the key`);
+        },
+      );
+    }
+  }
+
+  /** A new disk belongs to root. But a running server must keep its files. */
+  #getsHome(): boolean {
+    if (!isActive() || !fs.existsSync(home)) return true;
+    const used = [this.#service.file, ...this.#directories.values()];
+    const isUsed = used.some((path) => isInside(path, home) && fs.existsSync(path));
+    return !isUsed && fs.statSync(home).uid !== this.user.uid;
+  }
+
+  #requireVisible(key: string, path: string): void {
+    if (confinementOf(this.#service, path) !== 'hidden') return;
+    const remedy = 'Choose another place, or set ProtectHome=no with systemctl edit meerkat';
+    throw refusal(key, path, `the unit hides it from the server. ${remedy}`);
+  }
+
+  async #requireWritable(key: string, path: string): Promise<void> {
+    const parent = dirname(path);
+    if (!fs.existsSync(parent))
+      throw refusal(key, path, `${parent} does not exist. Mount or create it`);
+    const exists = fs.existsSync(path);
+    const scratch = join(exists ? path : parent, `.set-up-${crypto.randomUUID()}`);
+    const remove = () => fs.rmdirSync(scratch);
+    try {
+      await (exists ? asUser(this.user, () => fs.mkdirSync(scratch)) : this.#create(scratch));
+      try {
+        await asUser(this.user, () => probe(scratch, key === 'backup.store'));
+      } finally {
+        await asUser(this.user, remove).catch(remove);
+      }
+    } catch (error) {
+      const { code, syscall } = error as NodeJS.ErrnoException;
+      const remedy = syscall === 'link' ? 'Use a file system with hard links' : this.#remedy(path);
+      const { user } = this.#service.account;
+      throw refusal(key, path, `the user ${user} cannot write there (${code}). ${remedy}`);
+    }
+  }
+
+  /** Never advises to take a directory from another user: its servers would stop. */
+  #remedy(path: string): string {
+    const { user } = this.#service.account;
+    const owner = fs.existsSync(path) ? fs.statSync(path).uid : this.user.uid;
+    if (owner === this.user.uid)
+      return 'Check the disk, and the permissions of each directory in that path';
+    if (owner === 0) {
+      const first = findUser(this.#service) ? '' : `useradd --system --user-group ${user}; `;
+      return `It belongs to root. Run: ${first}chown -R ${user}: ${shellWord(path)}`;
+    }
+    return `It belongs to the user ${nameOf('passwd', owner) ?? owner}. If a member runs as that user, name it in User and Group with systemctl edit meerkat. On a shared file system, the user needs the id ${owner} on all members`;
+  }
+
+  /** NFS may refuse root, and a local directory the user. Other machines may create it too. */
+  async #create(path: string): Promise<void> {
+    const { user } = this;
+    const create = () => fs.mkdirSync(path, { recursive: true, mode: 0o700 });
+    await asUser(user, create).catch(() => {
+      if (create() !== undefined) fs.lchownSync(path, user.uid, user.gid);
+    });
+  }
+
+  /** Links in the directory are not followed. */
+  #handOver(): void {
+    const { uid, gid } = this.user;
+    fs.mkdirSync(home, { recursive: true, mode: 0o750 });
+    runTool('chown', '-R', `${uid}:${gid}`, fs.realpathSync(home));
+  }
+}
+
+/** Writes in an empty directory, and leaves it empty. */
+function probe(directory: string, needsLinks: boolean): void {
+  const [file, link] = [join(directory, 'file'), join(directory, 'link')];
+  fs.writeFileSync(file, '');
+  try {
+    if (needsLinks) fs.linkSync(file, link);
+  } finally {
+    for (const path of [file, link]) fs.rmSync(path, { force: true });
+  }
+}
+
+function refusal(key: string, path: string, why: string): Error {
+  return new Error(`Cannot use ${path} as ${key}: ${why}`);
+}
