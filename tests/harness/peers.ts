@@ -59,6 +59,7 @@ export type PeerName =
   | 'vitest'
   | 'jest'
   | 'mariadb'
+  | 'ansible'
   | `application ${Application}`;
 
 const javaLibraries = '/usr/share/java';
@@ -153,6 +154,7 @@ const detectors: Record<PeerName, () => boolean> = {
   fish: () => runs('fish', ['--version']),
   'util-linux': () => ['script', 'setpriv'].every((program) => runs(program, ['--version'])),
   vitest: () => existsSync(`${runnersPath}/node_modules/vitest`),
+  ansible: () => existsSync('/usr/bin/ansible-playbook'),
   jest: () => existsSync(`${runnersPath}/node_modules/jest`),
   'application kafka': () => existsSync(applicationPath('kafka')),
   'application solr': () => existsSync(applicationPath('solr')),
