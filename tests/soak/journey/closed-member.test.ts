@@ -42,10 +42,10 @@ peerTest(
     await edit('reconfigEnabled=true');
     assert.match(await run(`! ${setUp}`), /with skipACL=yes and reconfigEnabled=true/);
     await edit('skipACL=no');
-    assert.match(await run(`! ${setUp}`), /the ACL of .zookeeper.config then lets every client/);
-    await run(
-      `sed -i /skipACL/d cluster/zk1/zoo.cfg; systemctl stop meerkat; ${setUp} --open-reconfig; ${setUp}`,
-    );
+    const isOpen = /the ACL of .zookeeper.config then lets every client/;
+    assert.match(await run(`! ${setUp}`), isOpen);
+    assert.match(await run(`systemctl stop meerkat; ! ${setUp}`), isOpen);
+    await run(`sed -i /skipACL=no/d cluster/zk1/zoo.cfg; ${setUp} --open-reconfig; ${setUp}`);
     const file = '/var/lib/meerkat/zoo.cfg';
     assert.match(await run(`! meerkat doctor ${file}`), /^warning +security +with skipACL/m);
 

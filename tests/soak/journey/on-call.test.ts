@@ -76,7 +76,7 @@ async function loseMajority(journey: Journey): Promise<void> {
   await journey.untilBackedUp();
   for (const id of [2, 3])
     await journey.run(id, 'systemctl stop meerkat; rm -r /var/lib/meerkat/data');
-  await Promise.all([2, 3].map((id) => journey.setUpMachine(id)));
+  await Promise.all([2, 3].map((id) => journey.setUpWithoutData(id)));
   await assert.rejects(journey.follow(1, heading), /servers 2, 3 have lost the data/);
   await journey.follow(1, heading, 1);
   await journey.untilHealthy(ids);

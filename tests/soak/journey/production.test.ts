@@ -38,8 +38,12 @@ peerTest(
     await step('rebuild the folder', 1, () => journey.rebuildFolder([2, 3, 5, 6, 7]));
     await step('recover', 2, () => journey.recover([2, 3, 5], [6, 7]));
     await step('restart after the recovery', 2, () => journey.restart([7, 6, 5, 3, 2]));
-    const ofAdoption = ['Adopt the ensemble', 'Curator knows only some members'];
-    assert.deepEqual(journey.unusedHeadings.sort(), [...onCallHeadings, ...ofAdoption].sort());
+    const ofMigration = [
+      'Keep your own zoo.cfg',
+      'Adopt the ensemble',
+      'Curator knows only some members',
+    ];
+    assert.deepEqual(journey.unusedHeadings.sort(), [...onCallHeadings, ...ofMigration].sort());
   },
   { timeoutMs: 1_800_000 },
 );

@@ -125,7 +125,7 @@ export class Journey {
     await until(
       'status shows the backup and its drill',
       async () => {
-        status = await this.#try(asked, 'sleep 1; meerkat status');
+        status = await this.try(asked, 'sleep 1; meerkat status');
         return expected.test(status.replace(/\s+/g, ' '));
       },
       { deadlineMs: 180_000, detail: () => status },
@@ -140,20 +140,18 @@ export class Journey {
       assert.match(await this.setUpMachine(id), expected);
       assert.equal(this.machines.pidOf(id, 'meerkat') !== before, isRestarted);
     };
-    await repeat(1, /^Member 1 .* needs no restart/, false);
+    await repeat(1, /^Member 1 .* needs no restart/m, false);
     await this.follow(operator, 'Renew certificates');
     for (const id of [1, 2, 3]) {
       await repeat(id, /Updated member.pem.*needs no restart/s, false);
       appendFileSync(this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`), 'syncLimit=6\n');
     }
-    this.#copy(2, 1);
-    assert.match(await this.#try(1, 'meerkat set-up zk2'), /has the data of member 1/);
+    this.copy(2, 1);
+    await this.assertRefused(1, 'meerkat set-up zk2', /has the data of member 1/);
     await this.machines.run(3, 'systemctl stop meerkat');
-    this.#copy(1, 1);
-    const refused = await this.#try(1, 'meerkat set-up zk1 --wait 1');
-    assert.match(refused, /Cannot restart member 1 safely/);
-    assert.doesNotMatch(refused, /Changed/);
-    assert.match(await this.#try(operator, 'meerkat member remove 2'), /First start.*member 3/);
+    this.copy(1, 1);
+    await this.assertRefused(1, 'meerkat set-up zk1 --wait 1', /Cannot restart member 1 safely/);
+    assert.match(await this.try(operator, 'meerkat member remove 2'), /First start.*member 3/);
     await this.setUpMachine(3);
     for (const id of [1, 2])
       await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
@@ -169,21 +167,21 @@ export class Journey {
         this.machines.path(operator, `home/cluster/zk${id}/zoo.cfg`),
         'backup.keep=forever\n',
       );
-      this.#copy(id, id);
+      this.copy(id, id);
     }
     const changes = await Promise.all(ids.map((id) => this.follow(id, 'Change a setting', 1)));
     for (const output of changes) {
-      assert.match(output, /backup.keep: not set -> "forever"\nMember \d would restart/);
+      assert.match(output, /backup.keep: not set -> "forever"\n.*Member \d would restart/s);
       assert.match(output, /has restarted, and serves/);
     }
-    this.#copy(1, 1, 'laptop');
-    assert.match(await this.#try(1, 'meerkat set-up zk1'), /would take later changes back/);
+    this.copy(1, 1, 'laptop');
+    assert.match(await this.try(1, 'meerkat set-up zk1'), /would take later changes back/);
     const update = this.script('Change a setting').replace('cluster', 'laptop');
     assert.match(await this.machines.run(operator, update), /backup.keep.*Users: orders, billing/s);
     await this.machines.run(operator, 'meerkat init --renew laptop');
     assert.ok(existsSync(this.machines.path(operator, 'home/laptop/clients/billing/client.pem')));
     for (const folder of ['laptop', 'cluster']) {
-      this.#copy(1, 1, folder);
+      this.copy(1, 1, folder);
       assert.match(await this.machines.run(1, 'meerkat set-up zk1'), /needs no restart/);
     }
   }
@@ -214,16 +212,6 @@ export class Journey {
       assert.match(await run.output, /is done on all members.*exit 0$/s);
     }
     assert.ok(existsSync(join(own, 'clients/billing/client.pem')));
-  }
-
-  /** Adopts an ensemble whose members run as the service, and gives it a backup. */
-  async adopt(ids: readonly number[]): Promise<void> {
-    assert.match(await this.follow(1, 'Adopt the ensemble'), /reconfigEnabled.*superDigest/);
-    renameSync(this.machines.path(1, 'home/cluster'), this.machines.path(operator, 'home/cluster'));
-    for (const id of ids) this.#copy(id, id);
-    const setUps = ids.map((id) => this.follow(id, 'Adopt the ensemble', 1));
-    for (const output of await Promise.all(setUps)) assert.match(output, /has restarted/);
-    await this.follow(operator, 'Adopt the ensemble', 2);
   }
 
   /** Deletes a subtree of the application, and gets it back. */
@@ -266,7 +254,7 @@ export class Journey {
     const paths = lost === 'disk' ? '/var/lib/meerkat/data' : '/var/lib/meerkat /etc/default';
     await this.machines.run(1, `rm -r ${paths}`);
     const { output } = await this.#untilWaiting(this.script('Replace a disk', 1));
-    this.#copy(1, 1);
+    this.copy(1, 1);
     await this.follow(1, 'Replace a disk', 2);
     assert.match(await output, /Member 1 has caught up/);
     await this.untilHealthy([1, 2, 3]);
@@ -276,11 +264,11 @@ export class Journey {
   async addMember(): Promise<void> {
     const script = this.script('Add a member');
     const first = await this.#untilWaiting(script);
-    assert.match(await this.#try(operator, script), /another meerkat member uses/);
-    assert.match(await this.#try(operator, 'meerkat status'), /zk4 is being added/);
+    assert.match(await this.try(operator, script), /another meerkat member uses/);
+    assert.match(await this.try(operator, 'meerkat status'), /zk4 is being added/);
     first.interrupt();
     await first.output;
-    assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
+    assert.match(await this.join(script, 4), /Member 4 \(zk4.example\) is a voter/);
     await this.machines.run(operator, script);
     await this.untilHealthy([1, 2, 3, 4]);
   }
@@ -294,65 +282,20 @@ export class Journey {
   /** Replaces member 1 by member 5 while it leads. */
   async replaceMachine(): Promise<void> {
     await until('member 1 leads', async () =>
-      /leads/.test(await this.#try(1, 'meerkat step-down --to 1')),
+      /leads/.test(await this.try(1, 'meerkat step-down --to 1')),
     );
     assert.match(
-      await this.#join(this.script('Replace a machine'), 5),
+      await this.join(this.script('Replace a machine'), 5),
       /Member 1 \(zk1.example\) is removed/,
     );
     await this.follow(1, 'Remove a member', 1);
     await this.untilHealthy([2, 3, 5]);
   }
 
-  /** Replaces member 1 of an adopted ensemble by member 4. */
-  async replaceAdopted(): Promise<void> {
-    const script = this.script('Replace a machine').replace('zk5', 'zk4');
-    assert.match(await this.#join(script, 4), /Member 4 \(zk4.example\) is a voter/);
-    await this.follow(1, 'Remove a member', 1);
-  }
-
-  /** Gives only member 4 of an adopted ensemble a client address, and follows the warning. */
-  async completeLines(): Promise<void> {
-    const warning = /Curator does not find (zk|server.)2, (zk|server.)3:/g;
-    const check = () =>
-      this.#try(2, 'meerkat doctor /var/lib/meerkat/zoo.cfg || :; meerkat status');
-    const ports = async () =>
-      (await this.run(2, 'meerkat shell config')).match(/^server.*:2181$/gm)?.length;
-    assert.equal(await ports(), undefined);
-    await this.run(2, "meerkat shell reconfig -add '4=zk4.example:2888:3888;2181'");
-    assert.equal((await check()).match(warning)?.length, 2);
-    await this.follow(operator, 'Curator knows only some members');
-    assert.doesNotMatch(await check(), /Curator/);
-    assert.equal(await ports(), 3);
-  }
-
-  /** Loses the machines of an adopted ensemble while member 5 is being added, and restores them. */
-  async recoverAdopted(ids: readonly number[]): Promise<void> {
-    assert.match(
-      await this.#try(operator, 'meerkat member add zk5.example --wait 0'),
-      /not caught up/,
-    );
-    const lines = async () => (await this.run(2, 'meerkat shell config')).match(/^server.*/gm);
-    const before = await lines();
-    await this.checkWrites(1);
-    await this.untilBackedUp();
-    for (const id of ids) {
-      await this.run(
-        id,
-        'systemctl stop meerkat; rm -rf /var/lib/{meerkat,zookeeper} /etc/{default,zookeeper}',
-      );
-      this.#copy(id, id);
-    }
-    await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
-    await this.checkWrites(2);
-    assert.deepEqual(await lines(), before);
-    assert.match(await this.#join('meerkat member add zk5.example', 5), /Member 5 .* is a voter/);
-  }
-
   /** Moves the application to the observers 6 and 7. It notices no restart of the voters. */
   async restartBehindObservers(): Promise<void> {
     const script = this.script('Serve clients from observers');
-    for (const id of [6, 7]) await this.#join(script.replace('zk6', `zk${id}`), id);
+    for (const id of [6, 7]) await this.join(script.replace('zk6', `zk${id}`), id);
     await this.untilHealthy([2, 3, 5, 6, 7]);
     await this.#askWriter('move');
     await this.checkWrites(1);
@@ -387,7 +330,7 @@ export class Journey {
     for (const id of [...observers, ...others]) await lose(id);
     // The last member with data may have writes that the backup lacks.
     const [restored = 0] = others;
-    this.#copy(restored, restored);
+    this.copy(restored, restored);
     const refused = `! meerkat set-up zk${restored} --restore --wait 3 2>&1`;
     assert.match(
       await this.machines.run(restored, refused),
@@ -396,11 +339,9 @@ export class Journey {
     await this.machines.run(restored, 'rm -r /var/lib/meerkat');
     await lose(first);
     // An operator who forgets the restore gets no empty ensemble.
-    for (const output of await Promise.all(voters.map((id) => this.setUpMachine(id)))) {
-      assert.match(output, /does not bootstrap.*set-up <directory> --restore/s);
-    }
+    await Promise.all(voters.map((id) => this.setUpWithoutData(id)));
     await this.#askWriter('resume');
-    for (const id of observers) this.#copy(id, id);
+    for (const id of observers) this.copy(id, id);
     const outputs = await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
     assert.equal(outputs.filter((output) => /^restored to /m.test(output)).length, 1);
     await this.untilHealthy(ids);
@@ -436,22 +377,64 @@ export class Journey {
   }
 
   async setUpMachine(id: number): Promise<string> {
-    this.#copy(id, id);
+    this.copy(id, id);
     const output = await this.follow(id, 'Set up each machine');
     assert.ok(existsSync(this.machines.path(id, 'run/meerkat.enabled')));
-    assert.equal(existsSync(this.machines.path(id, 'etc/systemd')), !hasPackage(id));
+    assert.equal(
+      existsSync(this.machines.path(id, 'etc/systemd/system/meerkat.service')),
+      !hasPackage(id),
+    );
+    return output;
+  }
+
+  /** Starts a member that has lost its data while no leader runs. The set-up must not succeed. */
+  async setUpWithoutData(id: number): Promise<void> {
+    const [script, advice] = [
+      `! meerkat set-up zk${id}`,
+      /does not bootstrap.*set-up <directory> --restore/s,
+    ];
+    this.copy(id, id);
+    assert.match(await this.dryRun(id, script), advice);
+    assert.match(await this.run(id, script), advice);
+    assert.match(await this.try(id, 'meerkat status | tr -s "\\n " " "'), /does not bootstrap/);
+  }
+
+  /** Runs a set-up with `--dry-run`. */
+  dryRun(id: number, command: string): Promise<string> {
+    return this.#withoutChange(id, `${command} --dry-run`);
+  }
+
+  /**
+   * A set-up and its dry run both fail with this message, and neither makes or reports a change.
+   */
+  async assertRefused(id: number, command: string, message: RegExp): Promise<void> {
+    for (const option of ['--dry-run', '']) {
+      const output = await this.#withoutChange(id, `! ${command} ${option}`);
+      assert.match(output, message);
+      assert.doesNotMatch(output, /Changed|Updated/);
+    }
+  }
+
+  /** Runs a script that must leave the users, settings, directories and services as they are. */
+  async #withoutChange(id: number, script: string): Promise<string> {
+    const list = `find /etc /var/lib /usr/local/zookeeper "$RUN" \\
+      -type d -printf '%p %u\\n' \\( -name data -o -name logs -o -path '/var/lib/*zookeeper' \\) -prune \\
+      -o -type f ! -name '*.log' -printf '%p %u %T@\\n' | sort`;
+    const before = await this.try(id, list);
+    const output = await this.run(id, script);
+    assert.equal(await this.try(id, list), before);
     return output;
   }
 
   /** Copies the directory of a member to a machine. */
-  #copy(id: number, machine: number, folder = 'cluster'): void {
+  copy(id: number, machine: number, folder = 'cluster'): void {
     const target = this.machines.path(machine, `home/zk${id}`);
     rmSync(target, { recursive: true, force: true });
     cpSync(this.machines.path(operator, `home/${folder}/zk${id}`), target, { recursive: true });
   }
 
   /** Runs a command of `meerkat member`, and sets the new machine up while that waits. */
-  async #join(script: string, id: number): Promise<string> {
+  async join(script: string, id: number): Promise<string> {
     const { output } = await this.#untilWaiting(script);
     await this.setUpMachine(id);
     assert.match(await output, /\nexit 0$/);
@@ -472,7 +455,7 @@ export class Journey {
   }
 
   /** Returns the output of a script that may fail. */
-  async #try(machine: number, script: string): Promise<string> {
+  async try(machine: number, script: string): Promise<string> {
     const { stdout, stderr } = await this.machines.try(machine, script, this.#variables(machine));
     return stdout + stderr;
   }

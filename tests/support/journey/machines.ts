@@ -35,9 +35,9 @@ export function hasPackage(id: number): boolean {
 }
 
 /**
- * Machines with a network, `/etc` and `/var/lib` of their own, and a common `/mnt` on another file
- * system. They know each other as `zk<id>.example`. Scripts run as root, with a private home and
- * umask. Services run as the user `zookeeper`, which has no privileges.
+ * Machines with a network, `/etc`, `/usr/local` and `/var/lib` of their own, and a common `/mnt` on
+ * another file system. They know each other as `zk<id>.example`. Scripts run as root, with a
+ * private home and umask. Services run as the user of their unit, which has no privileges.
  */
 export class Machines {
   readonly #root = temporaryDirectory('journey');
@@ -62,7 +62,7 @@ export class Machines {
     mkdirSync(join(this.#shared, 'backup'), { recursive: true });
     for (const path of [this.#root, this.#shared]) chmodSync(path, 0o755);
     for (const id of this.#ids) {
-      for (const name of ['home', 'run', 'var/lib']) {
+      for (const name of ['home', 'run', 'usr/local', 'var/lib']) {
         mkdirSync(this.path(id, name), { recursive: true });
       }
       chmodSync(this.path(id, 'home'), 0o700);
@@ -125,7 +125,9 @@ export class Machines {
       UNITS: hasPackage(id) ? join(repositoryRoot, 'deploy/systemd') : '/nonexistent',
       ...env,
     };
-    const enter = `${exposing([repositoryRoot, process.execPath, this.#root])}
+    const kept = [repositoryRoot, process.execPath, this.#root];
+    const enter = `${covering('/usr/local', '--bind "$1/usr/local"', kept)}
+      ${exposing(kept)}
       mount --bind "$3" /mnt && mount --bind "$1/var/lib" /var/lib &&
       mount --bind "$1/etc" /etc && cd "$HOME" && umask 077 && exec bash -ec "$2"`;
     const { launcher = [] } = this.#network.addressOf(id);
@@ -160,17 +162,19 @@ export class Machines {
  */
 function exposing(paths: readonly string[]): string {
   const closed = new Set(paths.flatMap((path) => privateAncestorOf(path) ?? []));
-  const scripts = [...closed].map((directory) => {
-    const inside = paths.filter((path) => path.startsWith(`${directory}/`));
-    const mounts = inside.map((path) => {
-      const kept = statSync(path).isDirectory() ? path : dirname(path);
-      const [from, to] = [`./${relative(directory, kept)}`, kept].map(shellWord);
-      return `mkdir -p ${to}; mount --no-canonicalize --bind ${from} ${to}`;
-    });
-    const word = shellWord(directory);
-    return [`cd ${word}; mount -t tmpfs -o mode=755 none ${word}`, ...mounts].join('\n');
+  return [...closed].map((each) => covering(each, '-t tmpfs -o mode=755 none', paths)).join('\n');
+}
+
+/** Returns a script that mounts over a directory, and keeps those of the paths that are in it. */
+function covering(directory: string, mountArguments: string, paths: readonly string[]): string {
+  const inside = paths.filter((path) => path.startsWith(`${directory}/`));
+  const mounts = inside.map((path) => {
+    const kept = statSync(path).isDirectory() ? path : dirname(path);
+    const [from, to] = [`./${relative(directory, kept)}`, kept].map(shellWord);
+    return `mkdir -p ${to}; mount --no-canonicalize --bind ${from} ${to}`;
   });
-  return scripts.join('\n');
+  const word = shellWord(directory);
+  return [`cd ${word}; mount ${mountArguments} ${word}`, ...mounts].join('\n');
 }
 
 /** The outermost one. */

@@ -14,7 +14,12 @@ const pathOf = (name: string): string => join(process.argv[2] ?? '', name);
 const read = (name: string): string => readFileSync(pathOf(name), 'utf8');
 // The client reads these files for each connection, so it follows a renewal.
 const tls = { ca: pathOf('ca.pem'), cert: pathOf('client.pem'), key: pathOf('client.pem') };
-const security = existsSync(tls.ca) ? { tls } : {};
+const security = {
+  ...(existsSync(tls.ca) && { tls }),
+  ...(existsSync(pathOf('sasl.json')) && {
+    sasl: JSON.parse(read('sasl.json')) as { username: string; password: string },
+  }),
+};
 const servers = (): string => /^meerkat.server=(.*)/m.exec(read('client.properties'))?.[1] ?? '';
 const acknowledged: string[] = [];
 let sessions = 0;
