@@ -38,9 +38,9 @@ export function ruleRoutes(
   const meet = async (client: string): Promise<Pick<RuleList, 'connections'>> => {
     await admin.main.ask('checkRuleClient', client);
     checkSpelling(client);
-    // A member that hangs must not delay the rule for long.
+    // A list that hangs or fails must not keep an operator from stopping a client.
     const late = delay(adminLimits.rulesWaitMs, null, { ref: false });
-    const all = await Promise.race([open.listIfFew(), late]);
+    const all = await Promise.race([open.listIfFew().catch(() => null), late]);
     return all === null ? {} : { connections: countConnections(client, all) };
   };
   const change = async (

@@ -8,7 +8,7 @@ export function checkSpelling(client: string): void {
   if (client.startsWith('x509:') && !subject.test(client.slice('x509:'.length))) {
     throw new ApiError(
       'BADARGUMENTS',
-      `Cannot set the rule: the client is ${JSON.stringify(client)}, expected a subject as in x509:CN=orders,O=Acme, with keywords in capitals and no spaces around = and commas.`,
+      `Cannot set the rule: the client is ${JSON.stringify(client)}, expected a subject as in x509:CN=orders,O=Acme: in the reverse of OpenSSL's order, with keywords in capitals, and no spaces around = and commas.`,
       copyHint,
     );
   }
