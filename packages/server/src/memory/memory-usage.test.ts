@@ -11,7 +11,7 @@ function after(...steps: [measured: number, held: number][]): number[] {
 }
 
 test('the memory of deleted data is free until it is used again', () => {
-  assert.deepEqual(after([800, 400]), [500, 43]);
+  assert.deepEqual(after([800, 400]), [500, 86]);
   assert.deepEqual(after([800, 400], [800, 700]), [800, 0]);
 });
 
@@ -22,9 +22,9 @@ test('memory that has returned to the kernel is not subtracted twice', () => {
 
 test('data that fits into no gap ends the room, and another deletion makes some', () => {
   assert.deepEqual(after([800, 460], [840, 500]), [800, 0]);
-  assert.deepEqual(after([800, 460], [840, 500], [840, 0]), [140, 27]);
+  assert.deepEqual(after([800, 460], [840, 500], [840, 0]), [140, 54]);
 });
 
 test('deletions give no room to a process that is close to its limit', () => {
-  assert.deepEqual(after([930, 700], [930, 0]), [930, -31]);
+  assert.deepEqual(after([930, 700], [930, 0]), [930, -130]);
 });

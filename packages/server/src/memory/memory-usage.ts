@@ -41,12 +41,15 @@ export class MemoryUsage {
     return Math.round(this.#measuredBytes - (1 - failedPart) * this.#keptBytes);
   }
 
-  /** Returns the growth of the process at which `usedBytes` reaches a share of the limit. */
+  /** Returns how much data may be added before the next measurement; 0 at a share of the limit. */
   roomBelow(share: number): number {
     const { startBytes, lengthBytes } = this.#range();
     const wholeBytes = share * this.#limitBytes + this.#keptBytes;
     const partBytes = ((wholeBytes - startBytes) * lengthBytes) / (lengthBytes + this.#keptBytes);
-    return Math.min(wholeBytes, startBytes + partBytes) - this.#measuredBytes;
+    const growthBytes = Math.min(wholeBytes, startBytes + partBytes) - this.#measuredBytes;
+    // A burst of writes may rely on the gaps for up to half of its data.
+    const gapBytes = Math.max(0, Math.min(growthBytes, lengthBytes));
+    return Math.min(growthBytes + gapBytes, share * this.#limitBytes - this.usedBytes);
   }
 
   /** The sizes of the process over which the memory of deleted data ceases to count as free. */
