@@ -214,8 +214,8 @@ export class Journey {
     assert.ok(existsSync(join(own, 'clients/billing/client.pem')));
   }
 
-  /** Deletes a subtree of the application, and gets it back. */
-  async undo(machine: number = operator): Promise<void> {
+  /** Deletes a subtree of the application, and gets it back. @param options for each command */
+  async undo(machine: number = operator, options = ''): Promise<void> {
     const shell = (...lines: string[]) =>
       this.machines.run(
         machine,
@@ -228,9 +228,12 @@ export class Journey {
       'deleteall /orders/archive',
     );
     const deletion = /deleted .* 1 below.*(CN=admin|super)/;
-    assert.match(await this.follow(machine, 'Undo a deletion', 1), deletion);
-    const undo = this.script('Undo a deletion').replaceAll('/billing', '/orders/archive');
-    assert.match(await this.run(machine, undo), deletion);
+    const script = (index: number) =>
+      this.script('Undo a deletion', index).replaceAll('\n', ` ${options}\n`);
+    assert.match(await this.run(machine, script(1)), deletion);
+    const undo = script(0).replaceAll('/billing', '/orders/archive');
+    // With a source, only `history` names the author.
+    assert.match(await this.run(machine, undo), options ? /created 2 znodes/ : deletion);
     assert.match(await shell('get /orders/archive/a'), /^kept$/m);
   }
 

@@ -103,7 +103,9 @@ export class Migration extends Journey {
       assert.match(await this.join(script, 4), /Member 4 \(zk4.example\) is a voter/);
       await this.follow(1, 'Remove a member', 1);
     });
-    await this.step('undo a deletion', () => this.undo(2));
+    // HTTP has no SASL.
+    const source = this.#layout.sasl ? '--source /var/lib/meerkat/zoo.cfg' : '';
+    await this.step('undo a deletion', () => this.undo(2, source));
     const status = await this.run(4, 'meerkat status --json || true');
     const { members } = JSON.parse(status) as { members: { id: string; voter: boolean }[] };
     assert.deepEqual(

@@ -69,6 +69,8 @@ export function printFailure(error: unknown, options: AdminOptions): void {
 export function commandHint({ code, message }: AdminError): string {
   if (code === 'CONNECTIONLOSS') return ' Use --url to ask another member.';
   if (code !== 'NOTSIGNEDIN') return '';
+  if (message.endsWith(' with sasl.'))
+    return ' On a member, history and undo also work with --source <zoo.cfg>.';
   return /certificate|x509/.test(message)
     ? " For this command, pass --client-configuration with a user's client.properties."
     : " For this command, set MEERKAT_AUTH='digest user:password'.";
