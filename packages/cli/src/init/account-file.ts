@@ -1,16 +1,21 @@
 /**
  * The file that tells a new machine the user of an adopted ensemble, who owns its backup folder.
  */
+
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
+import { nameOf } from '../service/service-user.ts';
 import type { Account } from '../service/unit-properties.ts';
 import { InitError } from './init-error.ts';
 
 /** Its name in a member's directory. Without it, the user is `zookeeper`. */
 export const accountName = 'service.json';
 
-export function formatAccount({ user, group }: Account): string {
+/** A unit may have ids, but a new machine needs names to create the user. */
+export function formatAccount(account: Account): string {
+  const user = nameOf('passwd', account.user) ?? account.user;
+  const group = nameOf('group', account.group) ?? account.group;
   return `${JSON.stringify({ format: sideFormat, user, group })}\n`;
 }
 

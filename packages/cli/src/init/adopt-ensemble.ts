@@ -1,8 +1,10 @@
 /** Writes the folder of a running ensemble from the files of one member. */
+
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { NoAuthError } from '@meerkat/client';
 import { formatQuorumConfig } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
@@ -16,7 +18,7 @@ import {
 } from '../connection/client-file.ts';
 import { Connection } from '../connection/connection.ts';
 import { serviceOf } from '../service/service.ts';
-import { type Service, usualAccount } from '../service/unit-properties.ts';
+import { environmentPath, type Service, usualAccount } from '../service/unit-properties.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
 import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';
@@ -66,6 +68,7 @@ export async function adoptEnsemble(
       `Cannot adopt the ensemble: ${folder.path} has one already. Use --update, or another --folder`,
     );
   }
+  await requireOptions();
   const connection = new Connection({ clientConfiguration }, { memberFile: file });
   const beside = (name: string): string => join(dirname(file), name);
   const hasAuthorities = ['tools.pem', 'members-ca.pem'].map(beside).every(existsSync);
@@ -82,7 +85,7 @@ export async function adoptEnsemble(
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
   if (!hasAuthorities) addProperties(identity, connection, members);
   const files = new Map([...found.files, ...(hasAuthorities ? [] : identity)]);
-  if (service !== null && service.account.user !== usualAccount.user)
+  if (service !== null && !isDeepStrictEqual(service.account, usualAccount))
     files.set(accountName, formatAccount(service.account));
   const model: MemberModel = { settings: [...found.settings, ...groupsOf(config)], files };
   for (const [name, bytes] of identity) await writePrivateFile(folder.user(superuser, name), bytes);
@@ -127,6 +130,16 @@ async function writeFiles(
     await writeInstructions(folder, superuser, manifest);
   }
   await folder.writeManifest(manifest);
+}
+
+/** Without that file, the folder would silently lack the options and the user of the service. */
+async function requireOptions(): Promise<void> {
+  await readFile(environmentPath).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') return;
+    throw new InitError(
+      `Cannot adopt the ensemble: this user may not read ${environmentPath}. Run it with sudo`,
+    );
+  });
 }
 
 /** The password of a new superuser would not get the commands past a required SASL. */

@@ -26,7 +26,15 @@ export function asService<T>(
   });
 }
 
-/** Gives this process the variables of the service, unless it has its own. */
-export function useVariables({ variables }: Service): void {
-  for (const [name, value] of variables) process.env[name] ??= value;
+/**
+ * Gives this process the service's variables for the store, unless it has its own. The user of the
+ * service may own their file, so one such as `LD_PRELOAD` must not reach the programs of root.
+ */
+export function useVariables(
+  { variables }: Service,
+  environment: NodeJS.ProcessEnv = process.env,
+): void {
+  for (const [name, value] of variables) {
+    if (/^(AWS|MEERKAT)_|_PROXY$|^TMPDIR$/i.test(name)) environment[name] ??= value;
+  }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { useVariables } from './as-service.ts';
 import { confinementOf } from './service.ts';
 import { parseService } from './unit-properties.ts';
 
@@ -60,4 +61,11 @@ test('a path is confined only as far as the unit says', options, () => {
     confined('ProtectSystem=strict\nProtectHome=tmpfs\nBindPaths=/home/zk:/home/zk:rbind'),
     'readOnly,readOnly,,readOnly,',
   );
+});
+
+test('root takes only the variables for the store from the service', () => {
+  const text = 'AWS_REGION=a\nAWS_ACCESS_KEY_ID=b\nhttps_proxy=c\nLD_PRELOAD=d\nNODE_OPTIONS=e';
+  const environment = { AWS_REGION: 'own' };
+  useVariables(parse('', { '/etc/meerkat/backup.env': text }), environment);
+  assert.deepEqual(environment, { AWS_REGION: 'own', AWS_ACCESS_KEY_ID: 'b', https_proxy: 'c' });
 });

@@ -22,7 +22,7 @@ Group=zookeeper
 Environment=ZOOCFG=/etc/meerkat/zoo.cfg
 EnvironmentFile=-${environmentPath}
 EnvironmentFile=-${backupEnvironmentPath}
-ExecStart=${command.map(unitWord).join(' ')} server $MEERKAT_OPTS \${ZOOCFG}
+ExecStart=${command.map(unitWord).join(' ').replace(/\$/g, '$&$&')} server $MEERKAT_OPTS \${ZOOCFG}
 KillSignal=SIGTERM
 TimeoutStopSec=15
 Restart=always
@@ -41,7 +41,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** Quotes a path as systemd.syntax(7) asks. `%` and `$` are escaped by doubling them. */
+/** Quotes a path as systemd.syntax(7) asks. `%` is doubled; in a command, `$` needs that too. */
 export function unitWord(path: string): string {
-  return /^[\w/@.+-]+$/.test(path) ? path : JSON.stringify(path).replace(/[%$]/g, '$&$&');
+  return /^[\w/@.+-]+$/.test(path) ? path : JSON.stringify(path).replaceAll('%', '%%');
 }

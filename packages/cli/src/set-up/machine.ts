@@ -49,6 +49,18 @@ export class Machine {
     );
   }
 
+  /** The lines that the unit lacks. They take effect at the next start. */
+  get missingLines(): string[] {
+    const { user, group } = this.#service.account;
+    const readOnly = [...new Set(this.#directories.values())].filter(
+      (path) => confinementOf(this.#service, path) === 'readOnly',
+    );
+    return [
+      ...(this.#changesAccount ? [`User=${user}`, `Group=${group}`] : []),
+      ...readOnly.map((path) => `ReadWritePaths=${unitWord(path)}`),
+    ];
+  }
+
   /** @throws Error when the service could not run, or not write to a directory */
   async plan(): Promise<Step[]> {
     const { account } = this.#service;
@@ -64,7 +76,6 @@ export class Machine {
         run: () => this.#handOver(),
       });
     }
-    const lines = this.#changesAccount ? [`User=${account.user}`, `Group=${account.group}`] : [];
     const planned = new Set([home]);
     for (const [key, path] of this.#directories) {
       if (planned.has(path)) continue;
@@ -75,11 +86,9 @@ export class Machine {
       if (!isOwn) await this.#requireWritable(key, path);
       if (!fs.existsSync(path))
         steps.push({ text: `Create ${path}.`, run: () => this.#create(path) });
-      if (confinementOf(this.#service, path) === 'readOnly')
-        lines.push(`ReadWritePaths=${unitWord(path)}`);
       planned.add(path);
     }
-    return [...steps, ...unitSteps(this.#service, this.user), ...dropInSteps(lines)];
+    return [...steps, ...unitSteps(this.#service, this.user), ...dropInSteps(this.missingLines)];
   }
 
   /** @throws Error when the server could not read one of these files */
@@ -89,7 +98,11 @@ export class Machine {
       await asUser(this.user, () => fs.closeSync(fs.openSync(path, 'r'))).catch(
         (error: unknown) => {
           const why = `the user ${this.#service.account.user} cannot read it (${errorText(error)})`;
-          throw refusal(key, path, `${why}. Put the file there for that user, or correct the key`);
+          throw refusal(
+            key,
+            path,
+            `${why}. Correct the key, or put the file there and run: ${this.#chownCommand(path)}`,
+          );
         },
       );
     }
@@ -133,15 +146,18 @@ export class Machine {
 
   /** Never advises to take a directory from another user: its servers would stop. */
   #remedy(path: string): string {
-    const { user } = this.#service.account;
     const owner = fs.existsSync(path) ? fs.statSync(path).uid : this.user.uid;
     if (owner === this.user.uid)
       return 'Check the disk, and the permissions of each directory in that path';
-    if (owner === 0) {
-      const first = findUser(this.#service) ? '' : `useradd --system --user-group ${user}; `;
-      return `It belongs to root. Run: ${first}chown -R ${user}: ${shellWord(path)}`;
-    }
+    if (owner === 0) return `It belongs to root. Run: ${this.#chownCommand(path)}`;
     return `It belongs to the user ${nameOf('passwd', owner) ?? owner}. If a member runs as that user, name it in User and Group with systemctl edit meerkat. On a shared file system, the user needs the id ${owner} on all members`;
+  }
+
+  #chownCommand(path: string): string {
+    const user = shellWord(this.#service.account.user);
+    const uid = this.#unusedUid === undefined ? '' : ` --uid ${this.#unusedUid}`;
+    const first = findUser(this.#service) ? '' : `useradd --system --user-group${uid} ${user}; `;
+    return `${first}chown -R ${user}: ${shellWord(path)}`;
   }
 
   /** NFS may refuse root, and a local directory the user. Other machines may create it too. */

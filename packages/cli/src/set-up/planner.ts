@@ -89,7 +89,11 @@ export class Planner {
       );
     this.#server = serverWith(home);
     this.#presentServer = serverWith(hasOwnTools ? home : directory.path);
-    const isCurrent = isUpdate && changedKeys.length === 0 && service.file === zooCfg;
+    const isCurrent =
+      isUpdate &&
+      changedKeys.length === 0 &&
+      service.file === zooCfg &&
+      this.#machine.missingLines.length === 0;
     if (!this.#isRunning) this.#action = options.start ? 'start' : 'stay stopped';
     else
       this.#action = isCurrent && (hasJoined || !options.restore) ? 'need no restart' : 'restart';
