@@ -44,6 +44,8 @@ export const onCallHeadings: readonly string[] = [
   'Go back to an earlier time',
 ];
 
+const restoreAdvice = /does not bootstrap.*set-up <directory> --restore/s;
+
 /** Follows the guides. Each method runs the commands of a section as they are printed. */
 export class Journey {
   readonly machines: Machines;
@@ -342,7 +344,10 @@ export class Journey {
     await this.machines.run(restored, 'rm -r /var/lib/meerkat');
     await lose(first);
     // An operator who forgets the restore gets no empty ensemble.
+    assert.match(await this.dryRun(restored, `! meerkat set-up zk${restored}`), restoreAdvice);
     await Promise.all(voters.map((id) => this.setUpWithoutData(id)));
+    for (const id of voters)
+      assert.match((await this.try(id, 'meerkat status')).replace(/\s+/g, ' '), restoreAdvice);
     await this.#askWriter('resume');
     for (const id of observers) this.copy(id, id);
     const outputs = await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
@@ -392,14 +397,8 @@ export class Journey {
 
   /** Starts a member that has lost its data while no leader runs. The set-up must not succeed. */
   async setUpWithoutData(id: number): Promise<void> {
-    const [script, advice] = [
-      `! meerkat set-up zk${id}`,
-      /does not bootstrap.*set-up <directory> --restore/s,
-    ];
     this.copy(id, id);
-    assert.match(await this.dryRun(id, script), advice);
-    assert.match(await this.run(id, script), advice);
-    assert.match(await this.try(id, 'meerkat status | tr -s "\\n " " "'), /does not bootstrap/);
+    assert.match(await this.run(id, `! meerkat set-up zk${id}`), restoreAdvice);
   }
 
   /** Runs a set-up with `--dry-run`. */
