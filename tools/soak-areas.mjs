@@ -13,6 +13,7 @@ import { filesIn, processFolders, seriesFiles } from './tests/levels.mjs';
  * @property {{ project: string, name: string }} [node] another Node.js: an npm project, and its
  * package
  * @property {string[]} [projects] further npm projects that its tests need
+ * @property {string} [peers] the level of `.ci/install-peers` that it needs. Default: soak
  * @property {boolean} [isForRelease] whether it runs only by its name, or with `--release`
  */
 
@@ -106,6 +107,7 @@ function releaseAreas(seed) {
   const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
     suites: folder('suites', 1),
+    machine: { ...folder('machine', 1), peers: 'machine', minutesMax: 60 },
     'oldest-node': {
       ...processes,
       node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },

@@ -66,7 +66,8 @@ async function main() {
     : SoakRun.begin(runsFolder, planOf(positionals, values));
   const { seed, isRelease, names } = run.plan;
   const areas = Object.entries(soakAreas(seed, isRelease)).filter(([name]) => names.includes(name));
-  if (!values['no-install']) installPeers();
+  const levels = new Set(areas.map(([, { peers = 'soak' }]) => peers));
+  if (!values['no-install']) for (const level of levels) installPeers(level);
   installWhenNeeded();
   for (const [, { node, projects = [] }] of areas) {
     if (node !== undefined) installWhenNeeded(node.project);
@@ -97,9 +98,12 @@ function planOf(given, { seed: text, except, release }) {
   return { seed, isRelease: release, names };
 }
 
-/** Installs the peers. Afterwards, a missing one is a failure. */
-function installPeers() {
-  const { status } = spawnSync('bash', ['.ci/install-peers', 'soak'], {
+/**
+ * Installs the peers. Afterwards, a missing one is a failure.
+ * @param {string} level
+ */
+function installPeers(level) {
+  const { status } = spawnSync('bash', ['.ci/install-peers', level], {
     cwd: root,
     stdio: 'inherit',
   });

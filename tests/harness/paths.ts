@@ -34,6 +34,9 @@ export function applicationPath(name: string): string {
 /** The program of tests/programs/porcupine, as `.ci/install-peers` builds it. */
 export const porcupinePath: string = join(repositoryRoot, '.build/porcupine');
 
+/** The files of the emulated machine, as `.ci/install-machine` builds them. */
+export const machinePath: string = join(repositoryRoot, '.build/machine');
+
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');
 

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import {
   applicationPath,
   consumersPath,
+  machinePath,
   porcupinePath,
   runnersPath,
   zooKeeperJarsPath,
@@ -42,6 +43,7 @@ export type PeerName =
   | 'zip'
   | 'dpkg-deb'
   | 'qemu-user'
+  | 'machine'
   | 'overlay-root'
   | 'systemd-analyze'
   | 'openssl'
@@ -135,6 +137,7 @@ const detectors: Record<PeerName, () => boolean> = {
       libraries.every((name) => existsSync(`/usr/${machine}-linux-gnu/lib/${name}`))
     );
   },
+  machine: () => existsSync(`${machinePath}/built-by`) && runs('qemu-system-x86_64', ['--version']),
   // Only root may create these namespaces.
   'overlay-root': () => runs('unshare', ['--mount', '--net', '--pid', '--fork', 'ip', 'link']),
   'systemd-analyze': () => runs('systemd-analyze', ['--version']),

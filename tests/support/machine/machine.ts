@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { TestContext } from 'node:test';
+import { runProgramOk, track } from '../../harness/child-processes.ts';
+import { machinePath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { artifactsOf } from '../../release/support/artifacts.ts';
+
+export type CgroupVersion = 1 | 2;
+
+/** The end of a script. */
+export interface Outcome {
+  /** The exit code, or the reason why there is none. */
+  readonly code: number | string;
+  /** Standard output and standard error. */
+  readonly output: string;
+}
+
+/** A message of tests/programs/machine/agent.py. */
+type Answer = { readonly line: string } | Pick<Outcome, 'code'>;
+
+/** Ends the wait for a boot or a script that hangs. Emulation is too slow for a closer limit. */
+const patienceMinutes = 10;
+const bootId = 0;
+
+/** Registers a test that gets a new, running machine. */
+export function machineTest(
+  name: string,
+  body: (machine: Machine, t: TestContext) => Promise<void>,
+  cgroups: CgroupVersion = 2,
+): void {
+  const run = async (t: TestContext): Promise<void> => {
+    const machine = new Machine(await createDisks(), cgroups);
+    t.after(() => machine.cutPower());
+    await machine.boot();
+    await body(machine, t);
+  };
+  peerTest(name, ['machine', 'zip', 'dpkg-deb'], run, { timeoutMs: Infinity });
+}
+
+/**
+ * Debian in QEMU, as `.ci/install-machine` builds it: one emulated processor, and no network. Its
+ * `/run/tests` has the files of tests/programs/machine, and the Debian package of this clone.
+ */
+export class Machine {
+  readonly #folder: string;
+  readonly #cgroups: CgroupVersion;
+  /** The receivers of the answers, for the scripts that are running. */
+  readonly #receivers = new Map<number, (answer: Answer) => void>();
+  #lastId = bootId;
+  #qemu: ChildProcessWithoutNullStreams | null = null;
+
+  /** @param folder has the disks, and gets the logs */
+  constructor(folder: string, cgroups: CgroupVersion) {
+    this.#folder = folder;
+    this.#cgroups = cgroups;
+  }
+
+  /** Turns the machine on, and waits until systemd has started the enabled services. */
+  async boot(): Promise<void> {
+    const options = qemuOptions(this.#cgroups);
+    const qemu = track(spawn('qemu-system-x86_64', options, { cwd: this.#folder }));
+    this.#qemu = qemu;
+    qemu.stderr.pipe(process.stderr);
+    createInterface(qemu.stdout).on('line', (text) => {
+      // A loss of power can cut the last message short.
+      if (qemu.killed && !text.endsWith('}')) return;
+      const answer = JSON.parse(text) as Answer & { id: number };
+      this.#receivers.get(answer.id)?.(answer);
+    });
+    qemu.once('close', () => {
+      this.#qemu = null;
+      for (const receive of this.#receivers.values()) receive({ code: 'the machine is off' });
+    });
+    await this.#untilBooted();
+  }
+
+  async reboot(): Promise<void> {
+    await this.run('systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot');
+    await this.#untilBooted();
+  }
+
+  /** Kills QEMU. The disk keeps what the kernel has sent to it, and the page cache is gone. */
+  async cutPower(): Promise<void> {
+    if (this.#qemu?.kill('SIGKILL')) await once(this.#qemu, 'close');
+  }
+
+  /** Runs a script of bash as root, until a command of it fails. */
+  try(script: string, onLine?: (line: string) => void): Promise<Outcome> {
+    assert.ok(this.#qemu, 'the machine is off');
+    const id = ++this.#lastId;
+    this.#log(id, `$ ${script}`);
+    this.#qemu.stdin.write(`${JSON.stringify({ id, script })}\n`);
+    return this.#outcomeOf(id, onLine);
+  }
+
+  /** Runs a script that must succeed, and returns its output. */
+  async run(script: string): Promise<string> {
+    const { code, output } = await this.try(script);
+    if (code === 0) return output;
+    const journal = await this.try('journalctl --boot --lines 60 --no-hostname');
+    return assert.fail(`${script}\n${output}\n--- ended with: ${code}\n${journal.output}`);
+  }
+
+  /**
+   * Repeats a command until it succeeds, for a minute of the machine's time. Returns all output.
+   */
+  until(command: string): Promise<string> {
+    return this.run(`until ${command}; do ((SECONDS < 60)); sleep 1; done`);
+  }
+
+  async #untilBooted(): Promise<void> {
+    this.#log(bootId, 'boot');
+    const { code } = await this.#outcomeOf(bootId);
+    if (code === 0) return;
+    assert.fail(`Cannot boot: ${code}\n${readFileSync(join(this.#folder, 'console.log'), 'utf8')}`);
+  }
+
+  #outcomeOf(id: number, onLine?: (line: string) => void): Promise<Outcome> {
+    return new Promise((resolve) => {
+      const lines: string[] = [];
+      const end = (code: Outcome['code']): void => {
+        clearTimeout(timer);
+        this.#receivers.delete(id);
+        this.#log(id, `ended with: ${code}`);
+        resolve({ code, output: lines.join('\n') });
+      };
+      const timer = setTimeout(end, patienceMinutes * 60_000, 'a timeout');
+      this.#receivers.set(id, (answer) => {
+        if ('code' in answer) return end(answer.code);
+        this.#log(id, answer.line);
+        lines.push(answer.line);
+        onLine?.(answer.line);
+      });
+    });
+  }
+
+  #log(id: number, text: string): void {
+    const time = new Date().toISOString().slice(11, 19);
+    appendFileSync(join(this.#folder, 'scripts.log'), `${time} [${id}] ${text}\n`);
+  }
+}
+
+/** Returns a folder with a copy of the system's disk, and the archive for `/run/tests`. */
+async function createDisks(): Promise<string> {
+  const cwd = temporaryDirectory('machine');
+  const packages = await artifactsOf('deb');
+  const names = readdirSync(packages).filter((name) => name.endsWith('_amd64.deb'));
+  const files = ['-C', join(programsDirectory, 'machine'), '.', '-C', packages, ...names];
+  await runProgramOk('tar', ['-cf', 'files.tar', ...files], { cwd });
+  await runProgramOk('cp', ['--sparse=always', join(machinePath, 'disk'), 'disk'], { cwd });
+  return cwd;
+}
+
+function qemuOptions(cgroups: CgroupVersion): string[] {
+  const kernelOptions = [
+    'root=/dev/vda rw quiet console=ttyS0',
+    // With random addresses, QEMU would translate the code of each process again.
+    'norandmaps',
+    // These only take time here.
+    'mitigations=off init_on_alloc=0 cryptomgr.notests',
+    ...['e2scrub_reap.service', 'getty.target', 'timers.target'].map(
+      (unit) => `systemd.mask=${unit}`,
+    ),
+    `systemd.unified_cgroup_hierarchy=${cgroups === 2}`,
+  ];
+  return [
+    ['-nodefaults', '-display', 'none', '-nic', 'none'],
+    ['-accel', 'tcg', '-cpu', 'Nehalem', '-smp', '1', '-m', '2G'],
+    // An instruction takes a nanosecond of the machine's time, so a slow host causes no timeouts.
+    ['-icount', 'shift=0'],
+    ['-kernel', join(machinePath, 'kernel'), '-initrd', join(machinePath, 'initrd')],
+    ['-append', kernelOptions.join(' ')],
+    // The host keeps its power, so it need not sync.
+    ['-drive', 'file=disk,format=raw,if=virtio,cache=unsafe'],
+    ['-drive', 'file=files.tar,format=raw,if=virtio,readonly=on'],
+    ['-chardev', 'file,id=console,path=console.log,append=on', '-serial', 'chardev:console'],
+    ['-chardev', 'stdio,id=agent', '-device', 'virtio-serial'],
+    ['-device', 'virtserialport,chardev=agent,name=agent'],
+  ].flat();
+}
