@@ -10,7 +10,7 @@ export interface MemoryGuard {
   /**
    * Counts a write that adds data. It will be applied unless this refuses it.
    *
-   * @param bytes size of the name and data that need new memory; 0 for none
+   * @param bytes growth of the name and data; 0 for none
    * @param acl the ACL that a znode gets; null for none
    * @returns why a member has no room for it; null when all have
    */

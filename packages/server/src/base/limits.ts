@@ -255,15 +255,17 @@ const memory = {
   followerAskIntervalMs: 60_000,
   /** Number of sessions that are admitted in any case, so that an operator can sign in. */
   sessionsMin: 100,
-  /** A session of a superuser may add this much in any case, bytes. */
-  superuserBytesMin: 262_144,
+  /** Superusers may add this much in any case, and one session an eighth of the rest, bytes. */
+  superuserBytesMin: 2_097_152,
+  /** A member whose answer is late by this much counts as down, ms. */
+  silenceMs: 5000,
   /** A client may have this fraction of the reserve that is still free. */
   clientFraction: 0.0078125,
   /**
    * The parts of the reserve for data that outlives its session, and for superusers. A leak through
    * ever new sessions fills its whole part, and has to leave room for locks.
    */
-  reserveParts: { lasting: 0.5, superuser: 0.75 },
+  reserveParts: { lasting: 0.5, container: 0.625, superuser: 0.75 },
   /** Fractions of the limit. */
   shares: {
     /** From here on the server gives up the memory of removed watches. */
@@ -276,8 +278,6 @@ const memory = {
     refusal: 0.8,
     /** The memory of deleted data lets writes go on at most up to here. */
     reuse: 0.9,
-    /** A deletion of this much lets writes try again whether they fit into the gaps. */
-    deletion: 0.02,
     /** From here on garbage is collected without pauses. */
     urgent: 0.85,
     /** The reserve ends here. The rest is for queues and garbage. */
@@ -291,8 +291,10 @@ const memory = {
     /** The requests of a connection that wait for its writes have at most this much. */
     deferred: 0.002,
   },
-  /** Estimates for the heap, and for the growth between two measurements, bytes. */
+  /** Estimates for the heap, for a restart, and for the growth between two measurements, bytes. */
   sizes: {
+    /** A server that has just loaded its data, without that data. */
+    process: 167_772_160,
     /** The part of an idle server in the heap of the main thread. */
     processHeap: 16_777_216,
     /** A session and a connection in the heap. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { GrowthKind } from '@meerkat/engine';
 import type { Acl } from '@meerkat/protocol';
 import { InProcessServer } from '@meerkat/world/node';
-import { MemoryBudget } from './memory-budget.ts';
+import { MemoryBudget, roomAfterRestart } from './memory-budget.ts';
 
 const megabyte = 2 ** 20;
 
@@ -77,6 +77,7 @@ test('a session that keeps adding data leaves the reserve to the others', () => 
   assert.ok(admitted(() => leak(1000)) < 500);
   budget.update();
   assert.notEqual(leak(1000), null);
+  assert.notEqual(leak(20, 'container'), null);
   for (let i = 0; i < 10_000; i++)
     assert.equal(other(20, 'container') ?? other(60, 'ephemeral'), null);
   assert.equal(other(1000) ?? other(2000, 'change'), null);
@@ -86,6 +87,7 @@ test('a session that keeps adding data leaves the reserve to the others', () => 
 test('leaks through new sessions and by a superuser leave room for locks and operators', () => {
   const { open } = serverWith(800);
   for (const bytes of [100_000, 1000, 1]) admitted(() => open()(bytes));
+  assert.equal(open()(30, 'container'), null);
   const leak = open('super');
   admitted(() => leak(10_000));
   assert.equal(open()(1000, 'ephemeral'), null);
@@ -100,6 +102,8 @@ test('beyond the reserve, only a superuser can add a little', () => {
     admitted(() => write(100_000)),
     2,
   );
+  assert.ok(admitted(() => open('super')(100_000)) < 20);
+  assert.equal(open('super')(1000), null);
 });
 
 test('sessions and watches are refused first for the clients that have many', () => {
@@ -120,4 +124,10 @@ test('sessions and watches are refused first for the clients that have many', ()
   assert.deepEqual(answers(860), [false, false, true, true, true]);
   assert.deepEqual(answers(920), [false, false, false, false, false]);
   assert.deepEqual(answers(1e6, Infinity), [true, true, true, true, true]);
+});
+
+test('a member that is down counts with the room that it has after a restart', () => {
+  const [room] = serverWith(940).budget.rooms.values();
+  assert.ok(room !== undefined && room.dataBytes < 0);
+  assert.equal(roomAfterRestart(room).dataBytes, 640 * megabyte);
 });

@@ -22,6 +22,21 @@ export interface Room {
   readonly aclBytes: number;
   /** The reserves above these two. */
   readonly reserve: { readonly dataBytes: number; readonly aclBytes: number };
+  /** The limit of its memory. Version 0.5 does not send it. */
+  readonly memoryBytes?: number;
+}
+
+/**
+ * Returns the room of a member that is down. A restart frees its queues, watches and gaps, so these
+ * must not stop the others meanwhile.
+ */
+export function roomAfterRestart(room: Room): Room {
+  const { memoryBytes } = room;
+  if (memoryBytes === undefined) return room;
+  const dataBytes = shares.refusal * memoryBytes - Math.min(sizes.process, memoryBytes / 2);
+  if (dataBytes <= room.dataBytes) return room;
+  const reserve = { ...room.reserve, dataBytes: (shares.reserve - shares.refusal) * memoryBytes };
+  return { ...room, dataBytes, reserve };
 }
 
 /**
@@ -45,6 +60,8 @@ export class MemoryBudget implements MemoryGuard {
   readonly #least = { dataBytes: Infinity, aclBytes: Infinity };
   /** The data that each session has added to the reserve, bytes. */
   #taken = new WeakMap<object, number>();
+  /** The rest of `superuserBytesMin`. */
+  #superuserBytes: number = superuserBytesMin;
   /** The values of `heldBytes` at which sessions and watches need the reserve, and exhaust it. */
   #clientsBytesMax = Infinity;
   #reserveBytesMax = Infinity;
@@ -87,7 +104,9 @@ export class MemoryBudget implements MemoryGuard {
     for (const kind of kinds) this.#least[kind] = Math.min(...rooms.map((room) => room[kind]));
     const isFarFromFull = (room: Room): boolean =>
       kinds.every((kind) => room[kind] - this.#sizeOf(kind) > room.reserve[kind] / 2);
-    if (rooms.every(isFarFromFull)) this.#taken = new WeakMap();
+    if (!rooms.every(isFarFromFull)) return;
+    this.#taken = new WeakMap();
+    this.#superuserBytes = superuserBytesMin;
   }
 
   /** See `MemoryGuard`. */
@@ -163,6 +182,7 @@ export class MemoryBudget implements MemoryGuard {
     this.rooms.set(config.serverId, {
       dataBytes: this.dataBytes + roomBytes,
       aclBytes: state.tree.acls.heapBytes + shares.refusal * heapBytes - this.#heapBytes,
+      memoryBytes,
       reserve: {
         dataBytes: untilEndBytes - roomBytes,
         aclBytes: (shares.reserve - shares.refusal) * heapBytes,
@@ -198,25 +218,29 @@ export class MemoryBudget implements MemoryGuard {
     const { sessionHi, sessionLo, authIds } = write;
     // The local sessions of other members are unknown here, and count as one.
     const session = sessions.get(sessionHi, sessionLo) ?? sessions;
-    const isEphemeral = growth === 'ephemeral';
+    const takenBytes = this.#taken.get(session) ?? 0;
     const isOperator = isSuperuser(authIds);
-    // Locks come and go, and their containers with them. So only the present ones count.
-    const isLasting = growth === 'container' ? isOperator : !isEphemeral;
-    const ownBytes = isLasting
-      ? added.dataBytes + (this.#taken.get(session) ?? 0)
-      : added.dataBytes * (1 + tree.ephemerals.countOf(sessionHi, sessionLo));
-    let refusal: string | null = null;
-    if (!isOperator) {
-      refusal = this.#refusal(
+    if (!isOperator && (growth === 'ephemeral' || growth === 'container')) {
+      // Locks come and go, and their containers with them. So only the present ones count.
+      const ownBytes = added.dataBytes * (1 + tree.ephemerals.countOf(sessionHi, sessionLo));
+      if (growth === 'ephemeral') return this.#refusal(added, ownBytes / clientFraction, 1);
+      // A container stays forever if its first child is refused, so it has to be refused earlier.
+      return this.#refusal(
         added,
-        ownBytes / clientFraction,
-        isEphemeral ? 1 : reserveParts.lasting,
+        (ownBytes + 2 * takenBytes) / clientFraction,
+        reserveParts.container,
       );
-    } else if (ownBytes > superuserBytesMin) {
-      refusal = this.#refusal(added, ownBytes, reserveParts.superuser);
     }
-    if (refusal === null && isLasting) this.#taken.set(session, ownBytes);
-    return refusal;
+    const ownBytes = takenBytes + added.dataBytes;
+    const refusal = isOperator
+      ? this.#refusal(added, ownBytes, reserveParts.superuser)
+      : this.#refusal(added, ownBytes / clientFraction, reserveParts.lasting);
+    if (refusal !== null) {
+      if (!isOperator || ownBytes > this.#superuserBytes / 8) return refusal;
+      this.#superuserBytes -= added.dataBytes;
+    }
+    this.#taken.set(session, ownBytes);
+    return null;
   }
 
   /** Names a full member that lacks `neededBytes` in the first `part` of its reserve. */

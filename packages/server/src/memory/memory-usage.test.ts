@@ -28,3 +28,7 @@ test('data that fits into no gap ends the room, and another deletion makes some'
 test('deletions give no room to a process that is close to its limit', () => {
   assert.deepEqual(after([930, 700], [930, 0]), [930, -130]);
 });
+
+test('growth without new data does not end the room after a deletion', () => {
+  assert.deepEqual(after([800, 0], [860, 0]), [160, 36]);
+});

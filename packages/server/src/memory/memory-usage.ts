@@ -15,8 +15,10 @@ export class MemoryUsage {
   #heldBytes = 0;
   /** The memory beside the data before the deletions. */
   #overheadBytes = 0;
-  /** The measurement at the least data since then, which starts the trial. */
-  #trial = { heldBytes: 0, measuredBytes: 0 };
+  /** The least data since then. */
+  #leastHeldBytes = 0;
+  /** The measured memory, without the growth that data added since then may have caused. */
+  #trialStartBytes = 0;
 
   /** @param heldBytes the part of `measuredBytes` that data occupies */
   update(measuredBytes: number, heldBytes: number, limitBytes: number): void {
@@ -28,10 +30,11 @@ export class MemoryUsage {
     this.#heldBytes = heldBytes;
     this.#measuredBytes = measuredBytes;
     this.#limitBytes = limitBytes;
-    // The small deletions of daily work must not prolong a trial that fails.
-    if (keptBytes === 0 || heldBytes < this.#trial.heldBytes - shares.deletion * limitBytes) {
-      this.#trial = { heldBytes, measuredBytes };
-    }
+    if (keptBytes === 0 || heldBytes < this.#leastHeldBytes) this.#leastHeldBytes = heldBytes;
+    // New data takes memory in the tree, and again in the buffers that it passes.
+    const causedBytes = 2 * (heldBytes - this.#leastHeldBytes);
+    const startBytes = Math.max(this.#trialStartBytes, measuredBytes - causedBytes);
+    this.#trialStartBytes = Math.min(startBytes, measuredBytes);
   }
 
   /** The measured memory, without the part that counts as free. */
@@ -58,7 +61,7 @@ export class MemoryUsage {
       shares.refusal * this.#limitBytes,
       shares.reuse * this.#limitBytes,
     ];
-    const startBytes = Math.min(Math.max(leastBytes, this.#trial.measuredBytes), mostBytes - 1);
+    const startBytes = Math.min(Math.max(leastBytes, this.#trialStartBytes), mostBytes - 1);
     return { startBytes, lengthBytes: (mostBytes - startBytes) / 2 };
   }
 }

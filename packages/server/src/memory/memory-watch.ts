@@ -4,7 +4,7 @@ import type { Log } from '../logging/log.ts';
 import type { Inquirer } from '../members/inquirer.ts';
 import { roomQuestion } from '../members/inquiry.ts';
 import { GarbageCollector } from './garbage-collector.ts';
-import type { MemoryBudget, Room } from './memory-budget.ts';
+import { type MemoryBudget, type Room, roomAfterRestart } from './memory-budget.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
 /**
@@ -21,6 +21,8 @@ export class MemoryWatch implements TimerListener {
   readonly #log: Log;
   /** The size of the data at the last question to each member. Infinity means no answer yet. */
   readonly #asked = new Map<number, { answeredMs: number; dataBytes: number }>();
+  /** When each member has last sent its room. */
+  readonly #heardMs = new Map<number, number>();
   #dueMs = 0;
 
   constructor(
@@ -88,13 +90,23 @@ export class MemoryWatch implements TimerListener {
     const { member, config } = this.#replica;
     if (member === null) return;
     const { members } = member.view.current.config;
-    for (const known of [this.#budget.rooms, this.#asked]) {
+    for (const known of [this.#budget.rooms, this.#asked, this.#heardMs]) {
       for (const id of known.keys()) if (!members.has(id)) known.delete(id);
     }
     if (member.role !== 'leading' && member.role !== 'following') return;
     for (const id of members.keys()) {
       const isDue = id !== config.serverId && this.#isDue(id, member.role === 'leading');
       if (isDue && member.takesInquiries(id) === true) void this.#ask(id);
+    }
+    if (member.role === 'leading') this.#expectRestarts();
+  }
+
+  #expectRestarts(): void {
+    const { rooms } = this.#budget;
+    for (const [id, heardMs] of this.#heardMs) {
+      const room = rooms.get(id);
+      const isDown = this.#clock.monotonicMs() - heardMs > askIntervalMs + silenceMs;
+      if (isDown && room !== undefined) rooms.set(id, roomAfterRestart(room));
     }
   }
 
@@ -116,6 +128,7 @@ export class MemoryWatch implements TimerListener {
     const result = await this.#inquirer.ask(id, roomQuestion);
     asked.answeredMs = this.#clock.monotonicMs();
     if (result === 'unreachable') return;
+    this.#heardMs.set(id, asked.answeredMs);
     const room = result === 'unsupported' ? null : roomIn(result.answer);
     if (room === null) this.#budget.rooms.delete(id);
     else this.#budget.rooms.set(id, room);
@@ -123,7 +136,7 @@ export class MemoryWatch implements TimerListener {
   }
 }
 
-const { intervalMs, busyIntervalMs, askIntervalMs, followerAskIntervalMs, shares } =
+const { intervalMs, busyIntervalMs, askIntervalMs, followerAskIntervalMs, silenceMs, shares } =
   serverLimits.memory;
 
 function roomIn(text: string): Room | null {
@@ -131,11 +144,20 @@ function roomIn(text: string): Room | null {
     const room = JSON.parse(text) as Omit<Room, 'reserve'> & Partial<Room>;
     const { dataBytes, aclBytes } = room;
     // Version 0.5 names no reserve, but has a fifth of its memory left.
-    const { reserve = { dataBytes: dataBytes / 8, aclBytes: aclBytes / 8 } } = room;
-    const isValid = [dataBytes, aclBytes, reserve.dataBytes, reserve.aclBytes].every(
-      Number.isFinite,
-    );
-    return isValid ? { dataBytes, aclBytes, reserve } : null;
+    const {
+      reserve = {
+        dataBytes: Math.max(dataBytes, serverLimits.memory.sizes.process) / 8,
+        aclBytes: aclBytes / 8,
+      },
+    } = room;
+    const isValid = [
+      dataBytes,
+      aclBytes,
+      reserve.dataBytes,
+      reserve.aclBytes,
+      room.memoryBytes ?? 0,
+    ].every(Number.isFinite);
+    return isValid ? { ...room, reserve } : null;
   } catch {
     return null;
   }

@@ -29,7 +29,8 @@ export class ProcessMemory {
 
   /**
    * Returns the memory that the kernel cannot reclaim, bytes. The figure of the cgroup includes
-   * other processes, such as the archiver, but the kernel updates it later than that of the process.
+   * other processes, such as the archiver, but the kernel updates it later than that of the
+   * process.
    */
   measure(): number {
     const ownBytes = 1024 * sumOf(this.#read('/proc/self/status'), processLines);

@@ -43,7 +43,7 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   }
   if (growth > 0) {
     const nameBytes = end - lastSlash(bytes, start, end) - 1;
-    if (exceedsCapacity(context, 'change', nameBytes + dataLength, null)) return noRoomCode;
+    if (exceedsCapacity(context, 'change', nameBytes + dataLength, null, growth)) return noRoomCode;
   }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);

@@ -59,12 +59,15 @@ export function exceedsQuota(
 /**
  * Whether the tree or the memory of a member has no room for a write; see `Tree.exceededLimit` and
  * `MemoryGuard.admit`. Call it as the last check.
+ *
+ * @param growthBytes the part of `bytes` that replaces no old data
  */
 export function exceedsCapacity(
   context: WriteContext,
   kind: GrowthKind,
   bytes: number,
   acl: readonly Acl[] | null,
+  growthBytes: number = bytes,
 ): boolean {
   const { state } = context;
   const isNew = kind !== 'change';
@@ -75,7 +78,7 @@ export function exceedsCapacity(
   }
   const refusal =
     limit === null
-      ? state.memory.admit(context, kind, bytes, acl)
+      ? state.memory.admit(context, kind, growthBytes, acl)
       : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
   if (refusal !== null) state.onWriteRefused(refusal);
   return refusal !== null;
