@@ -276,8 +276,6 @@ const memory = {
     clients: 0.75,
     /** From here on writes that add data need the reserve. */
     refusal: 0.8,
-    /** The memory of deleted data lets writes go on at most up to here. */
-    reuse: 0.9,
     /** From here on garbage is collected without pauses. */
     urgent: 0.85,
     /** The reserve ends here. The rest is for queues and garbage. */

@@ -11,7 +11,7 @@ function after(...steps: [measured: number, held: number][]): number[] {
 }
 
 test('the memory of deleted data is free until it is used again', () => {
-  assert.deepEqual(after([800, 400]), [500, 86]);
+  assert.deepEqual(after([800, 400]), [500, 71]);
   assert.deepEqual(after([800, 400], [800, 700]), [800, 0]);
 });
 
@@ -21,8 +21,8 @@ test('memory that has returned to the kernel is not subtracted twice', () => {
 });
 
 test('data that fits into no gap ends the room, and another deletion makes some', () => {
-  assert.deepEqual(after([800, 460], [840, 500]), [800, 0]);
-  assert.deepEqual(after([800, 460], [840, 500], [840, 0]), [140, 54]);
+  assert.deepEqual(after([800, 550], [830, 580]), [800, 0]);
+  assert.deepEqual(after([800, 550], [830, 580], [830, 0]), [130, 55]);
 });
 
 test('deletions give no room to a process that is close to its limit', () => {

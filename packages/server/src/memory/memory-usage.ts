@@ -5,7 +5,7 @@ import { serverLimits } from '../base/limits.ts';
  *
  * The process often keeps the memory of deleted data, and only a trial shows whether new data fits
  * into the gaps. So that memory counts as free. If the process grows nevertheless, less and less of
- * it counts, and none when it has come half of the way to the share `reuse`.
+ * it counts, and none when it has come a third of the way to the end of the reserve.
  */
 export class MemoryUsage {
   #measuredBytes = 0;
@@ -59,10 +59,10 @@ export class MemoryUsage {
   #range(): { startBytes: number; lengthBytes: number } {
     const [leastBytes, mostBytes] = [
       shares.refusal * this.#limitBytes,
-      shares.reuse * this.#limitBytes,
+      shares.reserve * this.#limitBytes,
     ];
     const startBytes = Math.min(Math.max(leastBytes, this.#trialStartBytes), mostBytes - 1);
-    return { startBytes, lengthBytes: (mostBytes - startBytes) / 2 };
+    return { startBytes, lengthBytes: (mostBytes - startBytes) / 3 };
   }
 }
 
