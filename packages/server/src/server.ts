@@ -158,11 +158,8 @@ export class Server implements RunningServer {
     );
     const inquirer = new Inquirer(this.#peers, this.replica);
     this.#backup = this.#createBackup(words, inquirer);
-    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, this.#process, {
-      inquirer,
-      clock,
-      log,
-    });
+    const services = { inquirer, clock, log };
+    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, this.#process, services);
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
     this.#connectPeers(desk);

@@ -550,6 +550,9 @@ export const longStepLimits = { multiBytesMin: 262_144, ephemeralsMin: 10_000 } 
 /** Number of names in the path of a new znode. Not in ZooKeeper. */
 export const pathDepthMax = 10_000;
 
+/** Size that the send buffer of a socket can reach with the defaults of Linux, bytes. */
+export const sendBufferBytesMax: number = 4 * 1024 * 1024;
+
 /** The room that is left when the memory or the tree is full. */
 export const spareLimits = {
   /** For the watches of each connection, bytes. A watch that it has already counts as a new one. */

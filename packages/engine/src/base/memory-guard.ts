@@ -7,6 +7,8 @@ export interface MemoryGuard {
    * twice as much. Unfinished requests, and Keeper's reads, get half of it.
    */
   readonly queueBytesMax: number;
+  /** Size of the kernel's buffers for all sockets, if they count against the limit, bytes. */
+  readonly socketBytes: number;
   /**
    * Counts a write that adds data. It will be applied unless this refuses it.
    *
@@ -44,6 +46,7 @@ export type GrowthKind = 'persistent' | 'ephemeral' | 'container' | 'change';
 /** For a replica that does not know its memory. */
 export const unlimitedMemory: MemoryGuard = {
   queueBytesMax: Infinity,
+  socketBytes: 0,
   admit: () => null,
   admitsSession: () => true,
   admitsWatches: () => true,

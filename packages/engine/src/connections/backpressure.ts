@@ -1,4 +1,4 @@
-import type { Limits } from '../base/limits.ts';
+import { type Limits, sendBufferBytesMax } from '../base/limits.ts';
 import type { MemoryGuard } from '../base/memory-guard.ts';
 import type { Network } from '../base/ports.ts';
 import { Tally } from '../base/tally.ts';
@@ -115,23 +115,28 @@ export class Backpressure {
    * all connections are counted only now and then.
    */
   findExcess(all: { all(): Iterable<ClientConnection> }, memory: MemoryGuard): ClientConnection[] {
-    if (this.#unsentBytes <= memory.queueBytesMax) return none;
+    if (this.#unsentBytes + memory.socketBytes <= memory.queueBytesMax) return none;
     const totals = new Tally();
     const connections = Array.from(all.all());
     for (const connection of connections) {
       this.#note(connection, this.unsentBytes(connection));
       totals.add(connection.address, connection.unsentBytes);
     }
-    let excessBytes = this.#unsentBytes - memory.queueBytesMax * (7 / 8);
+    // Replies wait here only when the kernel's buffer is full, and that takes memory too.
+    const blocked = connections.filter(({ unsentBytes }) => unsentBytes > 0);
+    if (blocked.length === 0) return none;
+    const bufferBytes = Math.min(sendBufferBytesMax, memory.socketBytes / blocked.length);
+    let excessBytes =
+      this.#unsentBytes + blocked.length * bufferBytes - memory.queueBytesMax * (7 / 8);
     // Such connections cannot be the cause, even all together.
     const smallBytes = memory.queueBytesMax / 2 / connections.length;
     const totalOf = ({ address }: ClientConnection): number => totals.get(address);
-    return connections
-      .filter(({ unsentBytes }) => unsentBytes > smallBytes)
+    return blocked
+      .filter(({ unsentBytes }) => unsentBytes + bufferBytes > smallBytes)
       .sort((a, b) => totalOf(b) - totalOf(a) || b.unsentBytes - a.unsentBytes)
       .filter(({ unsentBytes }) => {
-        excessBytes -= unsentBytes;
-        return excessBytes + unsentBytes > 0;
+        excessBytes -= unsentBytes + bufferBytes;
+        return excessBytes + unsentBytes + bufferBytes > 0;
       });
   }
 

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import { resetSocket } from '../runtime/reset-socket.ts';
 import { SendQueue } from '../runtime/send-queue.ts';
 import { startReading, usesStaticBuffer } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
@@ -65,7 +66,9 @@ export class SocketStream implements ClientStream {
   }
 
   destroy(): void {
-    this.#socket.destroy();
+    const socket = this.#socket;
+    if (socket.writable && socket.writableLength > 0) resetSocket(socket);
+    else socket.destroy();
   }
 }
 

@@ -12,7 +12,11 @@ function serverWith(usedMegabytes: number, { memory = 1000, heap = 1000 } = {}) 
   const { replica } = new InProcessServer().start();
   const { state } = replica;
   const limits = { memoryBytes: memory * megabyte, heapBytes: heap * megabyte };
-  const budget = new MemoryBudget(replica, { limits, measure: () => usedMegabytes * megabyte });
+  const budget = new MemoryBudget(replica, {
+    limits,
+    socketBytes: 0,
+    measure: () => usedMegabytes * megabyte,
+  });
   budget.update();
   let zxid = 0;
   /** Opens a session, and returns its function for writes. */

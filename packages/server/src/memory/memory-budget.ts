@@ -54,7 +54,7 @@ export class MemoryBudget implements MemoryGuard {
   /** The room of this member and of the others. A member without a limit has no entry. */
   readonly rooms: Map<number, Room> = new Map();
   readonly #replica: Pick<Replica, 'state' | 'intake' | 'config'>;
-  readonly #process: Pick<ProcessMemory, 'limits' | 'measure'>;
+  readonly #process: Pick<ProcessMemory, 'limits' | 'measure' | 'socketBytes'>;
   readonly #usage = new MemoryUsage();
   readonly #pending = new PendingGrowth();
   readonly #least = { dataBytes: Infinity, aclBytes: Infinity };
@@ -70,11 +70,16 @@ export class MemoryBudget implements MemoryGuard {
   /** Becomes the guard of the replica's memory. */
   constructor(
     replica: Pick<Replica, 'state' | 'intake' | 'config'>,
-    process: Pick<ProcessMemory, 'limits' | 'measure'>,
+    process: Pick<ProcessMemory, 'limits' | 'measure' | 'socketBytes'>,
   ) {
     this.#replica = replica;
     this.#process = process;
     replica.state.memory = this;
+  }
+
+  /** See `MemoryGuard`. */
+  get socketBytes(): number {
+    return this.#process.socketBytes;
   }
 
   /** The larger one of the shares of the memory and of the heap that are in use. */

@@ -5,6 +5,8 @@ import { type ProcessLimits, processLimits } from '../base/process-limits.ts';
 /** Asks the kernel about the memory of this process. */
 export class ProcessMemory {
   limits: ProcessLimits = { memoryBytes: Infinity, heapBytes: Infinity };
+  /** The part of the last measurement that is in the buffers of sockets. */
+  socketBytes = 0;
   readonly #configuredBytes: number | null;
   readonly #read: ReadText;
   /** The statistics of its cgroup, if the limit is that of a cgroup. */
@@ -35,6 +37,7 @@ export class ProcessMemory {
   measure(): number {
     const ownBytes = 1024 * sumOf(this.#read('/proc/self/status'), processLines);
     const group = this.#groupFile === undefined ? '' : this.#read(this.#groupFile);
+    this.socketBytes = sumOf(group, /^sock (\d+)/gm);
     return Math.max(ownBytes || process.memoryUsage.rss(), sumOf(group, groupLines));
   }
 }

@@ -139,3 +139,18 @@ test('a superuser can still write to a tree that has reached its capacity', () =
   client.call(...auth('digest', superCredentials), -4);
   assert.equal(client.call(...create('/a')).err, ok);
 });
+
+test("the kernel's buffers count as unread replies, but only for clients that do not read", () => {
+  const server = new InProcessServer({ network: { systemBytesMax: 1000 } }).start();
+  const reading = ScriptedClient.open(server);
+  reading.call(...setData('/', new Uint8Array(50_000)));
+  server.replica.state.memory = { ...unlimitedMemory, queueBytesMax: 1e7, socketBytes: 1e8 };
+  for (let i = 0; i < 10; i++) {
+    const client = ScriptedClient.open(server);
+    client.connection.setReading(false);
+    client.send(...getData('/'));
+    server.advance(10);
+  }
+  assert.equal(server.replica.intake.counters.slowClientsCut, 8);
+  assert.equal(reading.call(...exists('/')).err, ok);
+});
