@@ -66,7 +66,7 @@ export class RawConnection {
   #writer = new JuteWriter();
   #reader = new JuteReader();
 
-  private constructor(socket: Socket) {
+  constructor(socket: Socket) {
     this.#socket = socket;
     socket.setNoDelay(true);
     socket.on('data', (chunk: Buffer) => this.#take(chunk));

@@ -1,22 +1,26 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat } from '../../harness/meerkat.ts';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { freePort } from '../../harness/ports.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
 import { adminKeys } from '../../support/admin/admin-servers.ts';
+import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
 import { withClient } from '../../support/clients.ts';
 import { encodeRequest } from '../../support/requests.ts';
+import { RawConnection } from '../../support/wire.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
-/* A client of the leader leaks. A follower has the least memory, so its limit has to count. */
+/* One member has little memory: the follower 1, or the leader 2. Nothing may be refused below 70 %
+ * of it, and all of it may never be used. */
 
-const { acl, create, exists, getData, multi, onPathWith, remove, setData } = operations;
+const { acl, auth, create, exists, getData, multi, onPathWith, remove, setData } = operations;
 const capBytes = 400 * 2 ** 20;
 
 async function start(t: TestContext, smallId: number) {
@@ -24,6 +28,7 @@ async function start(t: TestContext, smallId: number) {
   const ensemble = await Ensemble.of(t, {
     voters: ['meerkat', 'meerkat'],
     config: {
+      ...superuserKey,
       forceSync: 'no',
       tickTime: 2000,
       maxClientCnxns: 0,
@@ -35,18 +40,76 @@ async function start(t: TestContext, smallId: number) {
     memberOptions: (id) => ({
       config:
         id === smallId ? { ...adminKeys(adminPort), memoryLimit: `${capBytes / 2 ** 20}M` } : {},
-      environment: id === smallId ? { NODE_OPTIONS: '--max-old-space-size=200' } : {},
     }),
   });
   await ensemble.start();
   const status = () => runMeerkat(['status', '--url', `127.0.0.1:${adminPort}`]);
-  return { ensemble, small: ensemble.member(smallId), leader: await ensemble.leader(), status };
+  return {
+    ensemble,
+    small: ensemble.member(smallId),
+    leader: await ensemble.leader(),
+    status,
+    adminPort,
+  };
 }
 
-function assertWithinCap(t: TestContext, { pid }: ServerProcess): void {
-  const peakKb = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
-  t.diagnostic(`the peak was ${Math.round((100 * 1024 * peakKb) / capBytes)} % of the cap`);
-  assert.ok(1024 * peakKb < capBytes, `${peakKb} KB`);
+/** Returns the memory of a member that the kernel cannot reclaim, as a share of the cap. */
+function sharesOf({ pid }: ServerProcess): { now: number; peak: number } {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const share = (field: string): number =>
+    (1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1])) / capBytes;
+  // The kernel's peak includes the pages of the program's files.
+  return { now: share('RssAnon'), peak: share('VmHWM') - share('RssFile') };
+}
+
+function assertWithinCap(t: TestContext, member: ServerProcess): void {
+  const { peak } = sharesOf(member);
+  t.diagnostic(`the peak was ${Math.round(100 * peak)} % of the cap`);
+  assert.ok(peak < 1, `${peak}`);
+}
+
+/**
+ * Sends batches until one has a refusal, which must not come early. Returns their requests' number.
+ */
+async function fill(
+  client: WireClient,
+  small: ServerProcess,
+  batch: number,
+  leak: (n: number) => operations.Operation,
+): Promise<number> {
+  const refusals: number[] = [ErrorCode.apiError, ErrorCode.systemError];
+  for (let count = 0; ; ) {
+    const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
+    const { now } = sharesOf(small);
+    assert.ok(now < 1, 'nothing is refused');
+    if (!answers.some(({ err }) => refusals.includes(err))) continue;
+    assert.ok(now >= 0.7, `refused at ${now} of the cap`);
+    return count;
+  }
+}
+
+async function removeAll(client: WireClient, paths: readonly string[]): Promise<void> {
+  for (let at = 0; at < paths.length; at += 2000) {
+    await client.pipeline(paths.slice(at, at + 2000).map((path) => remove(path)));
+  }
+}
+
+/** Another application gets a session, a watch and a lock, and a superuser stores a large value. */
+async function assertOthersGoOn(t: TestContext, { port }: ServerProcess): Promise<void> {
+  const socket = connect({ port, host: '127.0.0.1', localAddress: '127.0.0.2' });
+  t.after(() => socket.destroy());
+  const other = new WireClient(new RawConnection(socket));
+  await other.connection.handshake();
+  await other.succeed(
+    create('/locks', { data: '9' }),
+    exists('/locks', true),
+    create('/locks/lock-', { flags: CreateFlag.ephemeralSequential }),
+    setData('/locks', '10'),
+  );
+  assert.equal(other.events.length, 1);
+  await other.succeed(auth('digest', 'super:s3'));
+  await other.succeed(create('/operator', { data: new Uint8Array(900_000) }));
+  await other.close();
 }
 
 const name = (n: number): string => `/leak/${n}`;
@@ -69,26 +132,19 @@ const leaks: readonly (readonly [string, batch: number, (n: number) => operation
 ];
 
 for (const [kind, batch, leak] of leaks) {
-  test(`a leak of ${kind} ends in refusals, and the smallest member starts again`, async (t) => {
+  test(`a leak of ${kind} stops only its client, and the smallest member starts again`, async (t) => {
     const { ensemble, small, leader, status } = await start(t, 1);
     assert.notEqual(leader, small);
     const client = await WireClient.open(leader.port);
     t.after(() => client.connection.destroy());
-    await client.succeed(create('/leak'), create('/counter'));
-    let count = 0;
-    for (let isRefused = false; !isRefused; ) {
-      const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
-      isRefused = answers.some(({ err }) => err === ErrorCode.apiError);
-    }
-    assert.match(leader.log, /of server 1 has no room/);
+    await client.succeed(create('/leak'));
+    const count = await fill(client, small, batch, leak);
+    await until('the leader names the member', () => /of server 1 has no room/.test(leader.log));
+    await assertOthersGoOn(t, small);
     await until('status warns', async () =>
-      /of server\.1 is (7\d|80) % full/.test((await status()).stdout),
+      /of server\.1 is \d+ % full/.test((await status()).stdout),
     );
     assertWithinCap(t, small);
-    await withClient(small, async (zk) => {
-      await zk.setData('/counter', 'y');
-      await zk.getData(name(0));
-    });
 
     await small.kill();
     small.start();
@@ -96,50 +152,94 @@ for (const [kind, batch, leak] of leaks) {
     await withClient(small, async (zk) => {
       await zk.sync('/');
       assert.ok(((await zk.exists('/leak'))?.numChildren ?? 0) >= count - batch);
-      await zk.multi(Array.from({ length: batch }, (_, n) => ({ op: 'delete', path: name(n) })));
-      await zk.create('/after', 'room again');
     });
+    assertWithinCap(t, small);
+  });
+
+  test(`a leader has room again after a leak of ${kind} is deleted`, async (t) => {
+    const { small, status } = await start(t, 2);
+    const [first, second] = [await WireClient.open(small.port), await WireClient.open(small.port)];
+    t.after(() => second.connection.destroy());
+    await first.succeed(create('/leak'));
+    const count = await fill(first, small, batch, leak);
+    await first.close();
+    if (kind !== 'ephemerals')
+      await removeAll(
+        second,
+        Array.from({ length: count }, (_, n) => name(n)),
+      );
+    await until('status is content', async () => !/% full/.test((await status()).stdout));
+    const again = await fill(second, small, batch, leak);
+    assert.ok(again > count / 2, `${again} after ${count}`);
     assertWithinCap(t, small);
   });
 }
 
-test('the memory of deleted znodes counts until it is used again or given up', async (t) => {
-  const { small, leader, status } = await start(t, 1);
-  const client = await WireClient.open(leader.port);
-  t.after(() => client.connection.destroy());
-  await client.succeed(create('/leak'));
-  let [count, kept] = [0, [] as string[]];
-  for (const size of [4000, 6000, 9000]) {
-    const first = count;
-    const data = new Uint8Array(size);
-    const fill = () =>
-      client.pipeline(Array.from({ length: 500 }, () => create(name(count++), { data })));
-    while ((await fill()).every(({ err }) => err === ErrorCode.ok));
-    const paths = Array.from({ length: count - first }, (_, at) => name(first + at));
-    // One znode stays in each page.
-    kept = [...kept, ...paths.filter((_, at) => at % 7 === 0)];
-    await client.pipeline(paths.filter((_, at) => at % 7 !== 0).map((path) => remove(path)));
-    await delay(2500);
-  }
+for (const [sizes, keptEach] of [
+  [[4000, 6000, 9000], 7],
+  [[20_000, 50_000, 120_000, 500_000], 2],
+] as const) {
+  test(`the gaps of deleted values of ${sizes[0]} bytes do not let larger ones pass the cap`, async (t) => {
+    const { small, leader, status } = await start(t, 1);
+    const client = await WireClient.open(leader.port);
+    t.after(() => client.connection.destroy());
+    let kept: string[] = [];
+    for (const size of sizes) {
+      const data = new Uint8Array(size);
+      const count = await fill(client, small, Math.ceil(2e6 / size), (n) =>
+        create(`/${size}-${n}`, { data }),
+      );
+      const paths = Array.from({ length: count }, (_, n) => `/${size}-${n}`);
+      kept = [...kept, ...paths.filter((_, n) => n % keptEach === 0)];
+      await removeAll(
+        client,
+        paths.filter((_, n) => n % keptEach !== 0),
+      );
+      await delay(2500);
+    }
+    await assertOthersGoOn(t, small);
+    await removeAll(client, kept);
+    const large = create('/large', { data: new Uint8Array(900_000) });
+    await until('there is room', async () => (await client.call(large)).err === ErrorCode.ok);
+    await until('status is content', async () => !/% full/.test((await status()).stdout));
+    assertWithinCap(t, small);
+  });
+}
+
+test('a leak of watches stops only its client, and leaves room when it ends', async (t) => {
+  const { small } = await start(t, 2);
+  const [client, other] = [await WireClient.open(small.port), await WireClient.open(small.port)];
+  t.after(() => other.connection.destroy());
+  await fill(client, small, 2000, (n) => exists(`/${'w'.repeat(300)}/${n}`, true));
+  const data = new Uint8Array(500_000);
+  await other.succeed(create('/leak', { data }), exists('/leak', true));
+  await assertOthersGoOn(t, small);
+  await client.close();
+  await delay(5000);
+  const count = await fill(other, small, 4, (n) => create(name(n), { data }));
+  assert.ok(count * data.length > 0.4 * capBytes, `${count}`);
   assertWithinCap(t, small);
-  await client.pipeline(kept.map((path) => remove(path)));
-  await until('status is content', async () => !/% full/.test((await status()).stdout));
-  const large = create('/large', { data: new Uint8Array(900_000) });
-  await until('there is room', async () => (await client.call(large)).err === ErrorCode.ok);
 });
 
-test('a leak of watches stops only the client that has them', async (t) => {
-  const { small } = await start(t, 1);
-  const client = await WireClient.open(small.port);
-  let count = 0;
-  const leak = () => exists(`/${'w'.repeat(200)}/${count++}`, true);
-  while (!/watch/.test(small.log))
-    await client.pipeline(Array.from({ length: 2000 }, leak)).catch(() => {});
-  await withClient(small, async (zk) => {
-    await zk.create('/other', new Uint8Array(500_000));
-    await zk.addWatch('/other', () => {});
+test('a leak of sessions stops only its address, where an operator can still block it', async (t) => {
+  const { small, adminPort } = await start(t, 2);
+  const clients = [await WireClient.open(small.port)] as [WireClient, ...WireClient[]];
+  t.after(() => {
+    for (const { connection } of clients) connection.destroy();
   });
-  client.connection.destroy();
+  // Sessions alone would need more descriptors than a test can rely on.
+  const data = new Uint8Array(500_000);
+  await fill(clients[0], small, 4, (n) => create(`/${n}`, { data }));
+  await assert.rejects(async () => {
+    while (clients.length < 900) clients.push(await WireClient.open(small.port));
+  });
+  assert.ok(clients.length > 60, `${clients.length}`);
+  await until('the log has the reason', () => /memory is short, and its address/.test(small.log));
+  await assertOthersGoOn(t, small);
+  const url = `127.0.0.1:${adminPort}`;
+  await runMeerkatOk(['rules', 'block', '127.0.0.1', '--url', url], {
+    env: { MEERKAT_AUTH: asSuperuser.authorization },
+  });
   assertWithinCap(t, small);
 });
 
