@@ -89,8 +89,9 @@ export const ErrorCode = {
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
 /**
- * The answer to a write for which the memory or a limit has no room. Every client library knows this
- * code, and ZooKeeper never sends it. QUOTAEXCEEDED would end the session of kazoo before 2.10.
+ * The answer to a write for which the memory or a limit has no room. Every client library knows
+ * this code, and ZooKeeper never sends it. QUOTAEXCEEDED would end the session of kazoo before
+ * 2.10.
  */
 export const noRoomCode: ErrorCode = ErrorCode.apiError;
 

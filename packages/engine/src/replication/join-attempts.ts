@@ -3,7 +3,7 @@ import { Learner } from './learner/learner.ts';
 import { ObserverMasterChoice } from './learner/observer-master-choice.ts';
 import type { MemberContext } from './state/member-context.ts';
 
-/** Decides how long a member pauses before the next election, and whom its learner dials. */
+/** Decides how long a member pauses before the next election, and where its learner joins. */
 export class JoinAttempts {
   readonly #context: MemberContext;
   readonly #masters: ObserverMasterChoice;
