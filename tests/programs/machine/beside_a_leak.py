@@ -14,6 +14,8 @@ from kazoo.exceptions import ZookeeperError
 from leaks import leaks
 
 kind, cgroup = sys.argv[1:]
+if kind not in leaks:
+    sys.exit(f"Cannot leak: the kind is {kind}, expected one of {list(leaks)}")
 PATIENCE = 40
 # A leaking program does not stop at its first error.
 REFUSALS = 8

@@ -7,6 +7,7 @@ encode their own requests, because kazoo would take most of the emulated process
 import contextlib
 import itertools
 import os
+import resource
 import socket
 import struct
 
@@ -31,12 +32,12 @@ def znode(path, size=0, entries=acl(), flags=0):
 
 
 class Session:
-    """Stays open until the program ends."""
+    """Has another address than the application, and stays open until the program ends."""
 
     opened = []
 
     def __init__(self):
-        self.socket = socket.create_connection(("127.0.0.1", 2181))
+        self.socket = socket.create_connection(("127.0.0.1", 2181), source_address=("127.0.0.2", 0))
         self.replies = self.socket.makefile("rb")
         self.socket.sendall(text(struct.pack(">iqiq", 0, 0, 600_000, 0) + text(bytes(16))))
         self.receive()
@@ -76,6 +77,10 @@ def znodes(count, record_of):
         yield not session.commits(CREATE, [record_of(path) for path in next_paths(count)])
 
 
+def large_values():
+    return znodes(1, lambda path: znode(path, 900_000))
+
+
 def own_acl(path):
     return acl(*(b"%s-%d:%s" % (path, n, b"h" * 200) for n in range(10)))
 
@@ -93,7 +98,7 @@ def growing_values():
             yield False
         yield True
         assert not created or session.commits(DELETE, [text(path) + number(-1) for path in created[::2]])
-    yield from znodes(1, lambda path: znode(path, 900_000))
+    yield from large_values()
 
 
 def watches():
@@ -101,6 +106,21 @@ def watches():
     while True:
         records = [text(path + b"w" * 2000) + b"\1" for path in next_paths(400)]
         yield session.errors(EXISTS, records) != {NO_NODE}
+
+
+def sessions():
+    """Values take most of the room first, because sessions alone would need too long."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (65536, 65536))
+    for is_refused in itertools.islice(large_values(), 140):
+        if is_refused:
+            break
+    while True:
+        try:
+            for _ in range(50):
+                Session()
+            yield False
+        except ConnectionError:
+            yield True
 
 
 def unread_replies():
@@ -115,11 +135,12 @@ def unread_replies():
 
 
 leaks = {
-    "large values": lambda: znodes(1, lambda path: znode(path, 900_000)),
+    "large values": large_values,
     "small znodes": lambda: znodes(500, lambda path: znode(path, 1500)),
     "ephemerals": lambda: znodes(250, lambda path: znode(path, 3000, flags=EPHEMERAL)),
     "ACLs": lambda: znodes(200, lambda path: znode(path, entries=own_acl(path))),
     "growing values": growing_values,
     "watches": watches,
+    "sessions": sessions,
     "unread replies": unread_replies,
 }

@@ -1,3 +1,3 @@
 import { testLeaks } from '../../support/machine/leaks.ts';
 
-testLeaks(1, ['large values', 'ephemerals', 'watches']);
+testLeaks(1, ['sessions', 'large values', 'ephemerals', 'watches']);

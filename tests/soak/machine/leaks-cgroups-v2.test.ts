@@ -1,3 +1,3 @@
 import { testLeaks } from '../../support/machine/leaks.ts';
 
-testLeaks(2, ['growing values', 'unread replies', 'ACLs', 'small znodes']);
+testLeaks(2, ['unread replies', 'small znodes', 'growing values', 'ACLs']);

@@ -14,6 +14,7 @@ export type Leak =
   | 'ACLs'
   | 'growing values'
   | 'watches'
+  | 'sessions'
   | 'unread replies';
 
 /** Half of the least that the manual recommends, because an emulator fills memory slowly. */
@@ -33,7 +34,7 @@ export function testLeaks(cgroups: CgroupVersion, leaks: readonly Leak[]): void 
       mkdir /etc/systemd/system/meerkat.service.d
       printf '[Service]\\nSlice=apps.slice\\n' >/etc/systemd/system/meerkat.service.d/slice.conf
       systemctl daemon-reload`);
-    for (const leak of leaks) {
+    for (const leak of (process.env.LEAKS?.split(',') as Leak[] | undefined) ?? leaks) {
       await t.test(`a leak of ${leak} stops only its client`, async (t) => {
         await machine.run('systemctl stop meerkat; rm -rf /var/lib/meerkat/*; dmesg --clear');
         await restartWithLimitOn(machine, 'apps.slice');
