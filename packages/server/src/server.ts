@@ -106,7 +106,9 @@ export class Server implements RunningServer {
   #stopped: Promise<void> | null = null;
   #closed: Promise<void> | null = null;
   readonly replica: Replica;
-  readonly failed: Promise<ExitCode>;
+  readonly failed: Promise<ExitCode> = new Promise((resolve) => {
+    this.#resolveFailed = resolve;
+  });
   readonly restored: Promise<'restored'> = new Promise((resolve) => {
     this.#resolveRestored = () => resolve('restored');
   });
@@ -125,9 +127,6 @@ export class Server implements RunningServer {
     this.#audit = audit;
     this.#locks = locks;
     this.#process = new ProcessMemory(config.memoryLimitBytes ?? null);
-    this.failed = new Promise((resolve) => {
-      this.#resolveFailed = resolve;
-    });
     const { connectionThrottle, dataLogDir } = config.replica;
     this.#authors = config.recordsAuthors
       ? new AuthorLog(dataLogDir, this.#clock, log, (id) => publicName(this.replica.state, id))
