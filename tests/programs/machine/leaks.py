@@ -111,7 +111,7 @@ def watches():
 def sessions():
     """Values take most of the room first, because sessions alone would need too long."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (65536, 65536))
-    for is_refused in itertools.islice(large_values(), 140):
+    for is_refused in itertools.islice(large_values(), 110):
         if is_refused:
             break
     while True:
@@ -120,6 +120,7 @@ def sessions():
                 Session()
             yield False
         except ConnectionError:
+            print("refused after", len(Session.opened), "sessions", flush=True)
             yield True
 
 
