@@ -95,7 +95,7 @@ async function removeAll(client: WireClient, paths: readonly string[]): Promise<
 }
 
 /** Another application gets a session, a watch and a lock, and a superuser stores a large value. */
-async function assertOthersGoOn(t: TestContext, { port }: ServerProcess): Promise<void> {
+async function assertOthersContinue(t: TestContext, { port }: ServerProcess): Promise<void> {
   const socket = connect({ port, host: '127.0.0.1', localAddress: '127.0.0.2' });
   t.after(() => socket.destroy());
   const other = new WireClient(new RawConnection(socket));
@@ -140,7 +140,7 @@ for (const [kind, batch, leak] of leaks) {
     await client.succeed(create('/leak'));
     const count = await fill(client, small, batch, leak);
     await until('the leader names the member', () => /of server 1 has no room/.test(leader.log));
-    await assertOthersGoOn(t, small);
+    await assertOthersContinue(t, small);
     await until('status warns', async () =>
       /of server\.1 is \d+ % full/.test((await status()).stdout),
     );
@@ -197,7 +197,7 @@ for (const [sizes, keptEach] of [
       );
       await delay(2500);
     }
-    await assertOthersGoOn(t, small);
+    await assertOthersContinue(t, small);
     await removeAll(client, kept);
     const large = create('/large', { data: new Uint8Array(900_000) });
     await until('there is room', async () => (await client.call(large)).err === ErrorCode.ok);
@@ -213,7 +213,7 @@ test('a leak of watches stops only its client, and leaves room when it ends', as
   await fill(client, small, 2000, (n) => exists(`/${'w'.repeat(300)}/${n}`, true));
   const data = new Uint8Array(500_000);
   await other.succeed(create('/leak', { data }), exists('/leak', true));
-  await assertOthersGoOn(t, small);
+  await assertOthersContinue(t, small);
   await client.close();
   await delay(5000);
   const count = await fill(other, small, 4, (n) => create(name(n), { data }));
@@ -235,7 +235,7 @@ test('a leak of sessions stops only its address, where an operator can still blo
   });
   assert.ok(clients.length > 60, `${clients.length}`);
   await until('the log has the reason', () => /memory is short, and its address/.test(small.log));
-  await assertOthersGoOn(t, small);
+  await assertOthersContinue(t, small);
   const url = `127.0.0.1:${adminPort}`;
   await runMeerkatOk(['rules', 'block', '127.0.0.1', '--url', url], {
     env: { MEERKAT_AUTH: asSuperuser.authorization },
