@@ -123,6 +123,7 @@ export class AdminServer {
     const permit = permitIn(replica.state.tree);
     // A permit without a start time may be for this run, and runs out instead.
     if (permit?.member !== config.replica.serverId || permit.startTimeMs === null) return;
+    if (Date.now() - permit.grantedMs >= adminLimits.permitMs) return;
     if (permit.startTimeMs !== Math.round(startTimeMs)) notify('usedPermit', permit.version);
   }
 
