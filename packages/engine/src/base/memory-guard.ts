@@ -35,6 +35,7 @@ export interface MemoryGuard {
 /** The transaction of a write, and its author. */
 export interface GuardedWrite {
   readonly zxid: number;
+  readonly timeMs: number;
   readonly sessionHi: number;
   readonly sessionLo: number;
   readonly authIds: readonly Id[];

@@ -247,6 +247,12 @@ const memory = {
   intervalMs: 500,
   /** Interval in which a busy server measures it, ms. */
   busyIntervalMs: 20,
+  /** Interval in which it is measured while a thread builds a second tree, ms. */
+  taskIntervalMs: 5,
+  /** A larger heap is collected by force only when that is urgent, bytes. */
+  quickHeapBytesMax: 268_435_456,
+  /** Free memory that glibc may keep at the end of each heap, once memory was short, bytes. */
+  freeHeapEndBytesMax: 4_194_304,
   /** The pause after a forced collection of garbage, as a multiple of its duration. */
   collectionPauseFactor: 4,
   /** Interval in which a leader asks each member for its room, ms. */
@@ -261,6 +267,8 @@ const memory = {
   silenceMs: 5000,
   /** A client may have this fraction of the reserve that is still free. */
   clientFraction: 0.0078125,
+  /** The same for the containers that a client creates between two removals of the empty ones. */
+  containerFraction: 0.125,
   /**
    * The parts of the reserve for data that outlives its session, and for superusers. A leak through
    * ever new sessions fills its whole part, and has to leave room for locks.
@@ -268,6 +276,9 @@ const memory = {
   reserveParts: { lasting: 0.5, container: 0.625, superuser: 0.75 },
   /** Fractions of the limit. */
   shares: {
+    /** Other services that share a limit reduce it in such steps, and by at most this much. */
+    othersStep: 0.03125,
+    othersMax: 0.5,
     /** From here on the server gives up the memory of removed watches. */
     trimming: 0.5,
     /** From here on the server warns. */

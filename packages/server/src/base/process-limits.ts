@@ -23,21 +23,39 @@ export function processLimits(
 }
 
 /**
- * Returns the lowest hard limit of the cgroup and its ancestors. `process.constrainedMemory`
- * misses the ancestors, and includes soft limits, at which the kernel ends nothing.
+ * Returns the lowest hard limit of the cgroup and its ancestors, without the part that other
+ * services use. `process.constrainedMemory` misses the ancestors, and includes soft limits, at
+ * which the kernel ends nothing.
  */
 export function groupLimitBytes(read: ReadText): number {
   const { version, folders } = controlGroup('memory', read);
-  const limits = folders.flatMap((folder) =>
-    version === 2
-      ? read(`${folder}/memory.max`)
-      : [
-          read(`${folder}/memory.limit_in_bytes`),
-          // This one covers the ancestors that a container cannot see.
-          /^hierarchical_memory_limit (\d+)/m.exec(read(`${folder}/memory.stat`))?.[1],
-        ],
-  );
-  return Math.min(...limits.map(Number).filter((bytes) => bytes > 0));
+  const statOf = (folder: string): string => read(`${folder}/memory.stat`);
+  // The statistics of a large cgroup are slow to read, so only the needed ones are.
+  const ownStat = folders.reduceRight((found, folder) => found || statOf(folder).trim(), '');
+  const limits = folders.map((folder) => {
+    const bytes = Number(read(`${folder}/memory.${version === 2 ? 'max' : 'limit_in_bytes'}`));
+    const isShared = bytes > 0 && bytes < totalmem() && folder !== folders.at(-1);
+    if (!isShared) return bytes;
+    return withoutOthers(bytes, anonymousBytes(statOf(folder)) - anonymousBytes(ownStat));
+  });
+  // In version 1, this covers the ancestors that a container cannot see.
+  limits.push(Number(/^hierarchical_memory_limit (\d+)/m.exec(ownStat)?.[1]));
+  return Math.min(...limits.filter((bytes) => bytes > 0));
+}
+
+/**
+ * The others count for at most half of a limit. The kernel kills the largest process, so a leak of
+ * another service on one machine need not stop the writes of the ensemble.
+ */
+function withoutOthers(limitBytes: number, othersBytes: number): number {
+  const { othersStep, othersMax } = serverLimits.memory.shares;
+  const share = othersStep * Math.round(Math.max(0, othersBytes) / limitBytes / othersStep);
+  return Math.floor(limitBytes * (1 - Math.min(share, othersMax)));
+}
+
+/** Of a cgroup and its descendants, in both versions. */
+function anonymousBytes(stat: string): number {
+  return Number(/^(?:anon|total_rss) (\d+)/m.exec(stat)?.[1] ?? 0);
 }
 
 /**

@@ -19,14 +19,15 @@ function serverWith(usedMegabytes: number, { memory = 1000, heap = 1000 } = {}) 
   });
   budget.update();
   let zxid = 0;
+  const clock = { timeMs: 0 };
   /** Opens a session, and returns its function for writes. */
   const open = (scheme = 'ip') => {
     const { idHi, idLo } = state.sessions.create(1000, 0);
     const author = { sessionHi: idHi, sessionLo: idLo, authIds: [{ scheme, id: '' }] };
     return (bytes: number, kind: GrowthKind = 'persistent', acl: Acl[] | null = null) =>
-      budget.admit({ zxid: ++zxid, ...author }, kind, bytes, acl);
+      budget.admit({ zxid: ++zxid, ...clock, ...author }, kind, bytes, acl);
   };
-  return { budget, state, open };
+  return { budget, state, open, clock };
 }
 
 /** Returns the number of writes before the first refusal. */
@@ -96,6 +97,15 @@ test('leaks through new sessions and by a superuser leave room for locks and ope
   admitted(() => leak(10_000));
   assert.equal(open()(1000, 'ephemeral'), null);
   assert.equal(open('super')(megabyte), null);
+});
+
+test('a leak of containers leaves room for the parents of other locks', () => {
+  const { open, clock } = serverWith(800);
+  const [leak, other] = [open(), open()];
+  for (; clock.timeMs < 600_000; clock.timeMs += 60_000) {
+    assert.ok(admitted(() => leak(20, 'container')) > 10_000);
+    for (let i = 0; i < 1000; i++) assert.equal(other(20, 'container'), null);
+  }
 });
 
 test('beyond the reserve, only a superuser can add a little', () => {

@@ -58,8 +58,8 @@ export class MemoryBudget implements MemoryGuard {
   readonly #usage = new MemoryUsage();
   readonly #pending = new PendingGrowth();
   readonly #least = { dataBytes: Infinity, aclBytes: Infinity };
-  /** The data that each session has added to the reserve, bytes. */
-  #taken = new WeakMap<object, number>();
+  /** By session. */
+  #taken = new WeakMap<object, Taken>();
   /** The rest of `superuserBytesMin`. */
   #superuserBytes: number = superuserBytesMin;
   /** The values of `heldBytes` at which sessions and watches need the reserve, and exhaust it. */
@@ -219,33 +219,44 @@ export class MemoryBudget implements MemoryGuard {
     growth: GrowthKind,
     added: Record<Kind, number>,
   ): string | null {
-    const { sessions, tree } = this.#replica.state;
-    const { sessionHi, sessionLo, authIds } = write;
-    // The local sessions of other members are unknown here, and count as one.
-    const session = sessions.get(sessionHi, sessionLo) ?? sessions;
-    const takenBytes = this.#taken.get(session) ?? 0;
-    const isOperator = isSuperuser(authIds);
+    const taken = this.#takenBy(write);
+    const { dataBytes } = added;
+    const isOperator = isSuperuser(write.authIds);
     if (!isOperator && (growth === 'ephemeral' || growth === 'container')) {
       // Locks come and go, and their containers with them. So only the present ones count.
-      const ownBytes = added.dataBytes * (1 + tree.ephemerals.countOf(sessionHi, sessionLo));
-      if (growth === 'ephemeral') return this.#refusal(added, ownBytes / clientFraction, 1);
-      // A container stays forever if its first child is refused, so it has to be refused earlier.
-      return this.#refusal(
-        added,
-        (ownBytes + 2 * takenBytes) / clientFraction,
-        reserveParts.container,
-      );
+      const count = this.#replica.state.tree.ephemerals.countOf(write.sessionHi, write.sessionLo);
+      const lockBytes = (dataBytes * (1 + count)) / clientFraction;
+      if (growth === 'ephemeral') return this.#refusal(added, lockBytes, 1);
+      // A container stays for long if its first child is refused, so it has to be refused earlier.
+      const neededBytes =
+        lockBytes + (2 * taken.bytes) / clientFraction + taken.containerBytes / containerFraction;
+      const refusal = this.#refusal(added, neededBytes, reserveParts.container);
+      if (refusal === null) taken.containerBytes += dataBytes;
+      return refusal;
     }
-    const ownBytes = takenBytes + added.dataBytes;
+    const ownBytes = taken.bytes + dataBytes;
     const refusal = isOperator
       ? this.#refusal(added, ownBytes, reserveParts.superuser)
       : this.#refusal(added, ownBytes / clientFraction, reserveParts.lasting);
     if (refusal !== null) {
       if (!isOperator || ownBytes > this.#superuserBytes / 8) return refusal;
-      this.#superuserBytes -= added.dataBytes;
+      this.#superuserBytes -= dataBytes;
     }
-    this.#taken.set(session, ownBytes);
+    taken.bytes = ownBytes;
     return null;
+  }
+
+  #takenBy({ sessionHi, sessionLo, timeMs }: GuardedWrite): Taken {
+    const { state, config } = this.#replica;
+    // The local sessions of other members are unknown here, and count as one.
+    const session = state.sessions.get(sessionHi, sessionLo) ?? state.sessions;
+    const taken = this.#taken.get(session) ?? { bytes: 0, containerBytes: 0, sinceMs: timeMs };
+    this.#taken.set(session, taken);
+    if (Math.abs(timeMs - taken.sinceMs) >= config.container.checkIntervalMs) {
+      taken.containerBytes = 0;
+      taken.sinceMs = timeMs;
+    }
+    return taken;
   }
 
   /** Names a full member that lacks `neededBytes` in the first `part` of its reserve. */
@@ -265,11 +276,27 @@ export class MemoryBudget implements MemoryGuard {
   }
 }
 
+/** The part of the reserve that a session has used. */
+interface Taken {
+  /** The data that outlives it. */
+  bytes: number;
+  /** Its containers since `sinceMs`. The leader has had time to delete older ones. */
+  containerBytes: number;
+  sinceMs: number;
+}
+
 const kinds = ['aclBytes', 'dataBytes'] as const;
 type Kind = (typeof kinds)[number];
 
-const { shares, sizes, sessionsMin, superuserBytesMin, clientFraction, reserveParts } =
-  serverLimits.memory;
+const {
+  shares,
+  sizes,
+  sessionsMin,
+  superuserBytesMin,
+  clientFraction,
+  containerFraction,
+  reserveParts,
+} = serverLimits.memory;
 
 /** Returns a configuration whose caches and queues suit a small memory. */
 export function withinMemory(config: ReplicaConfig, { memoryBytes }: ProcessLimits): ReplicaConfig {

@@ -3,7 +3,7 @@ import { serverLimits } from '../base/limits.ts';
 /**
  * Corrects the measured memory for deletions.
  *
- * The process often keeps the memory of deleted data, and only a trial shows whether new data fits
+ * The process often keeps the memory of deleted data, and nothing tells whether new data will fit
  * into the gaps. So that memory counts as free. If the process grows nevertheless, less and less of
  * it counts, and none when it has come a third of the way to the end of the reserve.
  */
@@ -18,7 +18,7 @@ export class MemoryUsage {
   /** The least data since then. */
   #leastHeldBytes = 0;
   /** The measured memory, without the growth that data added since then may have caused. */
-  #trialStartBytes = 0;
+  #baseBytes = 0;
 
   /** @param heldBytes the part of `measuredBytes` that data occupies */
   update(measuredBytes: number, heldBytes: number, limitBytes: number): void {
@@ -33,8 +33,8 @@ export class MemoryUsage {
     if (keptBytes === 0 || heldBytes < this.#leastHeldBytes) this.#leastHeldBytes = heldBytes;
     // New data takes memory in the tree, and again in the buffers that it passes.
     const causedBytes = 2 * (heldBytes - this.#leastHeldBytes);
-    const startBytes = Math.max(this.#trialStartBytes, measuredBytes - causedBytes);
-    this.#trialStartBytes = Math.min(startBytes, measuredBytes);
+    const startBytes = Math.max(this.#baseBytes, measuredBytes - causedBytes);
+    this.#baseBytes = Math.min(startBytes, measuredBytes);
   }
 
   /** The measured memory, without the part that counts as free. */
@@ -61,7 +61,7 @@ export class MemoryUsage {
       shares.refusal * this.#limitBytes,
       shares.reserve * this.#limitBytes,
     ];
-    const startBytes = Math.min(Math.max(leastBytes, this.#trialStartBytes), mostBytes - 1);
+    const startBytes = Math.min(Math.max(leastBytes, this.#baseBytes), mostBytes - 1);
     return { startBytes, lengthBytes: (mostBytes - startBytes) / 3 };
   }
 }

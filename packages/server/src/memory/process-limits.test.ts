@@ -48,3 +48,18 @@ test('memoryLimit sets another limit, or none', () => {
     assert.throws(() => limitsOf(text), /at least 128M/, text);
   }
 });
+
+test('other services reduce the limit of a slice, but their leak does not take all of it', () => {
+  for (const [groups, slice, limit, line] of [
+    ['0::/a/b\n', 'a', 'max', 'anon'],
+    ['4:memory:/a/b\n', 'memory/a', 'limit_in_bytes', 'total_rss'],
+  ] as const) {
+    const beside = (othersBytes: number) =>
+      limitOf(groups, {
+        [`${slice}/memory.${limit}`]: 3200,
+        [`${slice}/memory.stat`]: `${line} ${200 + othersBytes}`,
+        [`${slice}/b/memory.stat`]: `${line} 200`,
+      });
+    assert.deepEqual([-90, 0, 20, 800, 3000].map(beside), [3200, 3200, 3200, 2400, 1600]);
+  }
+});
