@@ -160,6 +160,23 @@ describe('znodes over HTTP', () => {
     assert.equal(await zk.getAllChildrenNumber('/huge'), 100_000);
   });
 
+  test('a delete in parts takes any shape, and checks the version and the permissions', async () => {
+    const inParts = (path: string, version?: string) =>
+      api.delete(`${path}?recursive&inParts`, version);
+    await createChildren('/parts', 1200);
+    await createChildren('/parts/n7/inner', 1200);
+    await refused(inParts('/parts', '"5"'), 412, 'BADVERSION');
+    assert.deepEqual(await accepted(inParts('/parts', '"0"')), { deleted: 2402 });
+    await refused(inParts('/parts'), 404, 'NONODE');
+    await refused(inParts('/'), 400, 'BADARGUMENTS');
+
+    await createChildren('/parts', 2);
+    await zk.create('/parts/n1/secret');
+    await zk.setAcl('/parts/n1', [{ scheme: 'ip', id: '192.0.2.1', perms: 31 }]);
+    assert.equal((await refused(inParts('/parts'), 403, 'NOAUTH')).path, '/parts/n1');
+    assert.equal(await zk.getAllChildrenNumber('/parts'), 3);
+  });
+
   test('a quota is shown, and holds for writes', async () => {
     await zk.create('/limited');
     await zk.create('/zookeeper/quota/limited');

@@ -51,6 +51,7 @@ export type AclBody = Static<typeof AclBody>;
 export const DeleteQuery = Type.Object(
   {
     recursive: flag('Also deletes the descendants'),
+    inParts: flag('With recursive: deletes any number of znodes, without checking them all first'),
     dryRun: flag('Deletes nothing, and returns a preview'),
   },
   noOtherFields,

@@ -109,6 +109,8 @@ export const adminLimits = {
   walksMax: 4,
   /** Length of all paths of a recursive delete. */
   deletedPathCharactersMax: 16_777_216,
+  /** The paths that a delete in parts lists at a time, and its attempts while others change them. */
+  deletedPart: { pathsMax: 1000, charactersMax: 131_072, attemptsMax: 100 },
   /** Length of the body of an import. */
   importBytesMax: 16_777_216,
   /** Number of znodes in an import. */
@@ -145,6 +147,8 @@ export const adminLimits = {
   pastQueryMsMax: 120_000,
   /** Time without queries after which the thread for past states ends, ms. */
   pastThreadIdleMs: 30_000,
+  /** The same while clients need its memory, ms. */
+  pastThreadIdleMsMin: 200,
   /** Size of the data and paths after which a page of revisions ends. */
   revisionsBytesMax: 4_194_304,
   /** Old data that a search for revisions holds at a time. Further data is reported as unknown. */

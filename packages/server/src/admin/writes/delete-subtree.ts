@@ -1,6 +1,6 @@
 import { apiLimits, type DeletePreview } from '@meerkat/api';
 import { walkLevels, writeBatches } from '@meerkat/api/transfer';
-import type { ZooKeeper } from '@meerkat/client';
+import { NoNodeError, NotEmptyError, type ZooKeeper } from '@meerkat/client';
 import { isInSubtree } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -34,6 +34,43 @@ export async function deleteSubtree(
 }
 
 /**
+ * Deletes a subtree of any size, and lists only its next part at a time. So it finds an unreadable
+ * znode only when it gets there. Returns the number of deleted znodes.
+ *
+ * @throws ApiError of the first failure
+ */
+export async function deleteInParts(
+  zk: Pick<ZooKeeper, 'multi'>,
+  tree: Pick<VisitorTree, 'firstDeletions'>,
+  { path: root, version }: { readonly path: string; readonly version: number },
+  requestBytesMax: number,
+): Promise<number> {
+  requireDeletable(root);
+  let deleted = 0;
+  for (let attempts = 1; ; attempts++) {
+    try {
+      const part = await tree.firstDeletions(root);
+      if (!Array.isArray(part)) {
+        // The leader deletes a container that has become empty.
+        if (part.reason === 'missing' && deleted > 0) return deleted;
+        return found<never>(part.path, part.reason);
+      }
+      const deletes = part.map((path) => ({ op: 'delete' as const, path }));
+      for (const batch of writeBatches(deletes, requestBytesMax)) {
+        await zk.multi([{ op: 'check', path: root, version }, ...batch]);
+        deleted += batch.length;
+        attempts = 0;
+      }
+      if (deletes.at(-1)?.path === root) return deleted;
+    } catch (error) {
+      const isOutdated = error instanceof NoNodeError || error instanceof NotEmptyError;
+      if (!isOutdated || attempts === adminLimits.deletedPart.attemptsMax)
+        throw writeError(error, { deleted });
+    }
+  }
+}
+
+/**
  * Returns all paths that a delete would remove, parents first.
  *
  * @throws ApiError if one is unreadable, if there are too many, or if the root cannot be deleted
@@ -43,10 +80,7 @@ export async function listSubtree(
   root: string,
   isRecursive: boolean,
 ): Promise<DeletePreview> {
-  if (systemPaths.some((path) => isInSubtree(path, root))) {
-    const message = `Cannot delete ${root}: the server needs it.`;
-    throw new ApiError('BADARGUMENTS', message, 'Delete the znodes of applications one by one.');
-  }
+  requireDeletable(root);
   const subtree: DeletePreview = { znodes: 0, ephemerals: 0, dataBytes: 0, paths: [] };
   let count = 1;
   let characters = 0;
@@ -81,12 +115,18 @@ export async function listSubtree(
 
 const systemPaths = ['/zookeeper/config', '/zookeeper/quota'];
 
+function requireDeletable(root: string): void {
+  if (!systemPaths.some((path) => isInSubtree(path, root))) return;
+  const message = `Cannot delete ${root}: the server needs it.`;
+  throw new ApiError('BADARGUMENTS', message, 'Delete the znodes of applications one by one.');
+}
+
 function checkSize(root: string, count: number, characters: number): void {
   const { deletedZnodesMax } = apiLimits;
   if (count <= deletedZnodesMax && characters <= adminLimits.deletedPathCharactersMax) return;
   throw new ApiError(
     'TOOLARGE',
     `Cannot delete ${root}: it has over ${deletedZnodesMax} znodes, or very long paths.`,
-    'Delete its parts first, or use deleteall in meerkat shell.',
+    'Use deleteall in meerkat shell, or add inParts in the API.',
   );
 }

@@ -22,6 +22,7 @@ import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import { patiently } from '../http/idle-timeout.ts';
 import { requireWriter } from '../identity/require-writer.ts';
 import { badContentType } from '../listener/request-rules.ts';
 import { firstNames } from '../znodes/first-names.ts';
@@ -29,7 +30,7 @@ import { bytesType, linesType } from '../znodes/routes.ts';
 import { statOf } from '../znodes/stats.ts';
 import type { TreeReader } from '../znodes/tree-reader.ts';
 import { validPath } from '../znodes/znode-errors.ts';
-import { deleteSubtree, listSubtree } from './delete-subtree.ts';
+import { deleteInParts, deleteSubtree, listSubtree } from './delete-subtree.ts';
 import { importedZnodes, writeImported } from './import-subtree.ts';
 import { replaceAcl } from './replace-acl.ts';
 import {
@@ -58,7 +59,7 @@ export function writeRoutes(
   };
   putRoute(api, parts);
   aclRoute(api, admin, parts);
-  deleteRoute(api, parts);
+  deleteRoute(api, admin, parts);
   multiRoute(api, parts);
   void api.register(async (scope: Api) => importRoute(scope, parts));
 }
@@ -146,7 +147,8 @@ function aclRoute(api: Api, { main }: Admin, { sessions, onRequest }: WriteParts
   });
 }
 
-function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }: WriteParts): void {
+function deleteRoute(api: Api, admin: Admin, parts: WriteParts): void {
+  const { reader, sessions, onRequest, requestBytesMax } = parts;
   const schema = {
     summary: 'Deletes a znode or a subtree',
     params: ZnodeParams,
@@ -171,6 +173,12 @@ function deleteRoute(api: Api, { reader, sessions, onRequest, requestBytesMax }:
       return { deleted: 1 };
     }
     return reader.walk(visitor, reply.raw, async (tree) => {
+      if (isSet(query.inParts)) {
+        const deletion = sessions.run(request, (zk) =>
+          deleteInParts(zk, tree, { path, version }, requestBytesMax),
+        );
+        return { deleted: await patiently({ admin, request }, deletion) };
+      }
       const { paths } = await listSubtree(tree, path, true);
       await sessions.run(request, (zk) => deleteSubtree(zk, paths, version, requestBytesMax));
       return { deleted: paths.length };

@@ -17,6 +17,7 @@ import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import { type ChildNames, childNames } from './child-names.ts';
 import { findReadable } from './find-readable.ts';
+import { type Deletions, firstDeletions } from './first-deletions.ts';
 
 /**
  * Reads the tree for visitors, without a session. The answers throw if the server admits no client
@@ -97,6 +98,10 @@ export class ZnodeAnswers {
       bytes += acl.reduce((sum, { id }) => sum + id.id.length, data?.length ?? 0);
     }
     return contents;
+  }
+
+  firstDeletions(visitor: Visitor, path: string): Deletions {
+    return firstDeletions(this.#context, visitor, path);
   }
 
   /** @param knownTag the tag of a list that the caller has already */

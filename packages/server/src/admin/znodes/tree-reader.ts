@@ -6,6 +6,7 @@ import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import { ChildLists } from './child-lists.ts';
+import type { Deletions } from './first-deletions.ts';
 import { firstNames } from './first-names.ts';
 import { statOf } from './stats.ts';
 
@@ -44,6 +45,7 @@ export class TreeReader {
       work({
         read: (paths) => this.#contents(present(), paths),
         stats: (paths) => this.stats(present(), paths),
+        firstDeletions: (path) => this.#main.ask('firstDeletions', present(), path),
         children: async (path) => {
           const list = await this.lists.get(present(), path);
           return typeof list === 'string' ? list : list.names;
@@ -66,6 +68,8 @@ export class TreeReader {
 /** The tree as one visitor may read it. */
 export interface VisitorTree extends TreeSource {
   stats(paths: readonly string[]): Promise<readonly (ZnodeStat | Unread)[]>;
+  /** The first paths of a subtree, children before their parent. */
+  firstDeletions(path: string): Promise<Deletions>;
 }
 
 /** Keeps messages short, since each is copied in one step. An answer can cover fewer paths. */
