@@ -78,6 +78,7 @@ export function soakAreas(seed, isRelease) {
     'zookeeper-3.8': beside('3.8'),
     upgrade: sampled(folder('upgrade', 2), { environment: { RELEASES: 'newest' } }),
     failures: folder('failures', 1),
+    memory: folder('memory', 1),
     server: folder('server', 3),
     security: folder('security', 3),
     admin: folder('admin', 3),
@@ -107,7 +108,7 @@ function releaseAreas(seed) {
   const shippedNode = { project: join(downloads, 'runtimes'), name: `node-linux-${process.arch}` };
   return {
     suites: folder('suites', 1),
-    machine: { ...folder('machine', 1), peers: 'machine', minutesMax: 60 },
+    machine: { ...folder('machine', 2), peers: 'machine', minutesMax: 60 },
     'oldest-node': {
       ...processes,
       node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },

@@ -42,7 +42,6 @@ export const longFiles = [
   ...filesIn('tests/soak', [
     'journey/production',
     'ensembles/ensemble-recovery',
-    'ensembles/memory-cap',
     'ensembles/rolling-replacement',
     'archive/backup',
     'archive/wrong-trees',

@@ -201,7 +201,7 @@ export class AdminServer {
   }
 
   #settings(): AdminSettings {
-    const { admin, replica } = this.#context.config;
+    const { admin, replica, memoryLimitBytes = null } = this.#context.config;
     return {
       ...admin.options,
       ports: this.#ports,
@@ -212,6 +212,7 @@ export class AdminServer {
       dataLogDir: replica.dataLogDir,
       frameBytesMax: replica.limits.frameBytesMax,
       recordBytesMax: replica.limits.frameBytesMax + replica.limits.extraBytesMax,
+      memoryLimitBytes,
       health: this.health.memory,
       sample: this.monitor.shared.memory,
     };

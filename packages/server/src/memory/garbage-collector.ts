@@ -34,9 +34,9 @@ export class GarbageCollector {
     this.#leastBytes = Math.min(this.#leastBytes, otherBytes);
     const garbageShare = (otherBytes - this.#leastBytes) / memoryBytes;
     if (garbageShare < shares.garbage) return;
-    const share = this.#process.measure() / memoryBytes;
+    const share = this.#process.share();
     if (share + garbageShare < shares.clients) return;
-    if (share < shares.urgent && this.#clock.monotonicMs() < this.#pausedUntilMs) return;
+    if (share < shares.urgent && !this.#isHarmless()) return;
     this.collect();
     this.#leastBytes = allocatedBytes() - heldBytes;
   }
@@ -48,11 +48,17 @@ export class GarbageCollector {
     const endMs = this.#clock.monotonicMs();
     this.#pausedUntilMs = endMs + collectionPauseFactor * (endMs - startMs);
   }
+
+  /** A collection blocks the server, for a time that grows with the heap. */
+  #isHarmless(): boolean {
+    const isQuick = getHeapStatistics().used_heap_size <= quickHeapBytesMax;
+    return isQuick && this.#clock.monotonicMs() >= this.#pausedUntilMs;
+  }
 }
 
-const { shares, collectionPauseFactor } = serverLimits.memory;
+const { shares, collectionPauseFactor, quickHeapBytesMax } = serverLimits.memory;
 
-/** The heap and the buffers of the main thread. */
+/** The heap and the buffers of this thread. */
 function allocatedBytes(): number {
   const { total_physical_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics();
   return heapBytes + bufferBytes;

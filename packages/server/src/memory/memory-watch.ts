@@ -4,6 +4,7 @@ import type { Log } from '../logging/log.ts';
 import type { Inquirer } from '../members/inquirer.ts';
 import { roomQuestion } from '../members/inquiry.ts';
 import { GarbageCollector } from './garbage-collector.ts';
+import { MallocTrimmer } from './malloc-trimmer.ts';
 import { type MemoryBudget, type Room, roomAfterRestart } from './memory-budget.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
@@ -16,6 +17,7 @@ export class MemoryWatch implements TimerListener {
   readonly #replica: Pick<Replica, 'member' | 'config' | 'state' | 'intake'>;
   readonly #process: ProcessMemory;
   readonly #collector: GarbageCollector;
+  readonly #trimmer: MallocTrimmer;
   readonly #inquirer: Pick<Inquirer, 'ask'>;
   readonly #clock: Clock;
   readonly #log: Log;
@@ -35,6 +37,7 @@ export class MemoryWatch implements TimerListener {
     this.#replica = replica;
     this.#process = process;
     this.#collector = new GarbageCollector(process, clock, () => replica.state.tree.trimMemory());
+    this.#trimmer = new MallocTrimmer(clock);
     this.#inquirer = inquirer;
     this.#clock = clock;
     this.#log = log;
@@ -48,6 +51,7 @@ export class MemoryWatch implements TimerListener {
     this.#update();
     const { usedShare } = this.#budget;
     if (usedShare < shares.warning) return;
+    void this.#trimmer.trimIfDue();
     this.#log.warnRateLimited(
       'memory',
       'memory is getting short, and writes that add data will be refused: see meerkat status',
@@ -72,10 +76,8 @@ export class MemoryWatch implements TimerListener {
 
   #trimWatches(): void {
     const { state, intake } = this.#replica;
-    const { memoryBytes } = this.#process.limits;
-    const share = this.#process.measure() / memoryBytes;
-    if (share < shares.trimming || intake.connections.hasWatchesOfClosed) return;
-    const hasRoomForCopy = share + state.watches.usedBytes / memoryBytes < shares.reserve;
+    if (this.#process.share() < shares.trimming || intake.connections.hasWatchesOfClosed) return;
+    const hasRoomForCopy = this.#process.share(state.watches.usedBytes) < shares.reserve;
     if (hasRoomForCopy && state.watches.trimMemory()) this.#collector.collect();
   }
 

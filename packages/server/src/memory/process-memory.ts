@@ -40,6 +40,11 @@ export class ProcessMemory {
     this.socketBytes = sumOf(group, /^sock (\d+)/gm);
     return Math.max(ownBytes || process.memoryUsage.rss(), sumOf(group, groupLines));
   }
+
+  /** Returns the share of the limit that is in use, or would be with `addedBytes` more. */
+  share(addedBytes = 0): number {
+    return (this.measure() + addedBytes) / this.limits.memoryBytes;
+  }
 }
 
 const processLines = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;

@@ -4,12 +4,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { compressionOf, type DataFile, listSnapshots, versionDirectory } from '@meerkat/engine';
 import { assert, formatZxid } from '@meerkat/protocol';
+import { serverLimits } from '../../base/limits.ts';
 import { systemErrorText } from '../../base/system-error-text.ts';
+import { ProcessMemory } from '../../memory/process-memory.ts';
 import { NodeDisk } from '../../ports/node-disk.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireOperator, requireServing } from '../access/operator-actions.ts';
 import { ApiError } from '../base/api-error.ts';
-import { TaskThread } from '../base/task-thread.ts';
+import { TaskMemoryError, TaskThread } from '../base/task-thread.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { CopyJob, CopySource } from './copy-worker.ts';
 import { installSnapshot, lastRestoreMs } from './install-snapshot.ts';
@@ -186,7 +188,11 @@ export class BackupAnswers {
   async #copy({ directory, ended: { signal } }: Run, source: CopySource): Promise<DataFile> {
     const config = { ...this.#context.config.replica, ensemble: null };
     const workerData: CopyJob = { config, source, directory };
-    const thread = new TaskThread('#copy-worker', { workerData });
+    const memory = new ProcessMemory(this.#context.config.memoryLimitBytes ?? null);
+    // A copy that is bound to fail must not take the reserve of the clients first.
+    const treeBytes = source.kind === 'own' ? this.#context.replica.state.tree.usedBytes : 0;
+    if (memory.share(treeBytes) >= serverLimits.memory.shares.reserve) throw new TaskMemoryError();
+    const thread = new TaskThread('#copy-worker', memory, { workerData });
     return await thread.receive<DataFile>(signal).finally(() => thread.stop());
   }
 }
@@ -198,5 +204,10 @@ const seeLog = 'Check the log of the server and the free space in dataDir.';
 
 function failure(code: string, action: string, error: unknown, hint: string): ApiError {
   if (error instanceof ApiError) return error;
+  if (error instanceof TaskMemoryError) {
+    const message = `${action}: the memory has no room for a second tree.`;
+    const remedy = 'Use "meerkat backup" and "meerkat restore", or give the member more memory.';
+    return new ApiError('TOOLARGE', message, remedy);
+  }
   return new ApiError(code, `${action}: ${systemErrorText(error)}.`, hint);
 }

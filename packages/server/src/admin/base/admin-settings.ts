@@ -15,6 +15,8 @@ export interface AdminSettings extends AdminOptions {
   readonly frameBytesMax: number;
   /** Size of the longest transaction. */
   readonly recordBytesMax: number;
+  /** `memoryLimit`; null for the limit of the kernel. */
+  readonly memoryLimitBytes: number | null;
   /** The memory of `SharedHealth`. */
   readonly health: SharedArrayBuffer;
   /** The memory of `SharedSample`. */

@@ -1,12 +1,23 @@
 import { once } from 'node:events';
 import { type MessagePort, Worker, type WorkerOptions } from 'node:worker_threads';
+import { serverLimits } from '../../base/limits.ts';
+import type { ProcessMemory } from '../../memory/process-memory.ts';
+
+/** A task needs more memory than its heap or the server has left. */
+export class TaskMemoryError extends Error {}
 
 /** A thread for long work on files, which would block clients or probes. */
 export class TaskThread {
   readonly #worker: Worker;
+  readonly #memory: ProcessMemory;
 
   /** @param program one of the `imports` of package.json */
-  constructor(program: '#copy-worker' | '#past-worker', options: WorkerOptions) {
+  constructor(
+    program: '#copy-worker' | '#past-worker',
+    memory: ProcessMemory,
+    options: WorkerOptions,
+  ) {
+    this.#memory = memory;
     this.#worker = new Worker(new URL(import.meta.resolve(program)), { ...options, execArgv: [] });
     // Without a listener, an error outside of `receive` would end the owner's thread.
     this.#worker.on('error', () => {});
@@ -17,10 +28,29 @@ export class TaskThread {
     this.#worker.postMessage(message, ports);
   }
 
-  /** Returns the next message. Rejects with the error of the thread, or when `signal` aborts. */
+  /**
+   * Returns the next message. Rejects with the error of the thread, or when `signal` aborts. Call
+   * `stop` after a rejection.
+   *
+   * @throws TaskMemoryError before the kernel would kill the server
+   */
   async receive<Message>(signal: AbortSignal): Promise<Message> {
-    const [message] = (await once(this.#worker, 'message', { signal })) as [Message];
-    return message;
+    const { shares, taskIntervalMs } = serverLimits.memory;
+    let timer: NodeJS.Timeout | undefined;
+    const full = new Promise<never>((_, reject) => {
+      timer = setInterval(() => {
+        if (this.#memory.share() >= shares.reserve) reject(new TaskMemoryError());
+      }, taskIntervalMs);
+    });
+    try {
+      const [message] = await Promise.race([once(this.#worker, 'message', { signal }), full]);
+      return message as Message;
+    } catch (error) {
+      const isHeapFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
+      throw isHeapFull ? new TaskMemoryError() : error;
+    } finally {
+      clearInterval(timer);
+    }
   }
 
   /** Ends the thread, without waiting for that. */

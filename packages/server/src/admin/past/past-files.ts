@@ -13,8 +13,9 @@ export class PastFiles {
   unverifiedZxid: number | null = null;
   readonly indexes: IndexFolder;
 
-  constructor({ dataDir, dataLogDir }: PastFolders) {
-    const disk = new NodeDisk();
+  /** @param onAccess called at each access to a file */
+  constructor({ dataDir, dataLogDir }: PastFolders, onAccess?: () => void) {
+    const disk = new NodeDisk(onAccess, onAccess);
     const snapshots = resolve(dataDir, versionDirectory);
     this.source = {
       ...folderSource(disk, { snapshots, logs: resolve(dataLogDir, versionDirectory) }),

@@ -1,18 +1,20 @@
 import { MessagePort } from 'node:worker_threads';
+import { serverLimits } from '../../base/limits.ts';
+import { ProcessMemory } from '../../memory/process-memory.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
-import { TaskThread } from '../base/task-thread.ts';
+import { TaskMemoryError, TaskThread } from '../base/task-thread.ts';
 import type { Admin } from '../channel/admin.ts';
-import type { PastFolders } from './past-files.ts';
-import type { PastQueries, PastReply, PastRequest } from './past-worker.ts';
+import type { PastQueries, PastReply, PastRequest, PastSettings } from './past-worker.ts';
 
 /**
  * Reads past states in a thread of their own: a snapshot would block probes. The thread starts for
- * a query, and ends when it is idle, fails, or takes too long.
+ * a query, and ends when it is idle, fails, or takes too much time or memory.
  */
 export class PastThread {
-  readonly #folders: PastFolders;
+  readonly #settings: PastSettings;
+  readonly #memory: ProcessMemory;
   readonly #queryMsMax: number;
   readonly #requests = new Sequence();
   #thread: TaskThread | undefined;
@@ -22,11 +24,12 @@ export class PastThread {
   #isClosed = false;
 
   constructor(
-    { main, settings: { dataDir, dataLogDir } }: Admin,
+    { main, settings: { dataDir, dataLogDir, memoryLimitBytes } }: Admin,
     queryMsMax: number = adminLimits.pastQueryMsMax,
   ) {
     this.#queryMsMax = queryMsMax;
-    this.#folders = { dataDir, dataLogDir };
+    this.#settings = { dataDir, dataLogDir, memoryLimitBytes };
+    this.#memory = new ProcessMemory(memoryLimitBytes);
     main.on('close', () => {
       this.#isClosed = true;
       this.stop();
@@ -51,6 +54,7 @@ export class PastThread {
 
   async #send(request: PastRequest): Promise<PastReply> {
     if (this.#isClosed) throw errorOf('stopped');
+    this.#memory.readLimits();
     this.#thread ??= this.#start();
     this.#thread.send(
       request,
@@ -60,20 +64,20 @@ export class PastThread {
     const { signal } = this.#stopped;
     try {
       const reply = await this.#thread.receive<PastReply>(signal);
-      this.#stopAfter(adminLimits.pastThreadIdleMs);
+      const isShort = this.#memory.share() >= serverLimits.memory.shares.clients;
+      this.#stopAfter(isShort ? adminLimits.pastThreadIdleMsMin : adminLimits.pastThreadIdleMs);
       return reply;
     } catch (error) {
       if (signal.aborted) throw errorOf('stopped');
       this.stop();
-      const isFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
-      throw isFull ? errorOf('memory') : error;
+      throw error instanceof TaskMemoryError ? new PastMemoryError() : error;
     }
   }
 
   #start(): TaskThread {
     this.#stopped = new AbortController();
-    return new TaskThread('#past-worker', {
-      workerData: this.#folders,
+    return new TaskThread('#past-worker', this.#memory, {
+      workerData: this.#settings,
       resourceLimits: {
         maxOldGenerationSizeMb: adminLimits.heapMegabytesMax,
         maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
@@ -95,6 +99,14 @@ export class PastThread {
   }
 }
 
+/** The thread was ended in the middle of a query, for lack of memory. */
+export class PastMemoryError extends ApiError {
+  constructor() {
+    const hint = 'Run the command with --source or --store.';
+    super('TOOLARGE', 'Cannot read that state: it needs too much memory.', hint);
+  }
+}
+
 function errorOf(failure: keyof typeof failures): ApiError {
   const [code, reason, hint] = failures[failure];
   return new ApiError(code, `Cannot read that state: ${reason}.`, hint);
@@ -107,7 +119,6 @@ const failures = {
     'Choose a later time, or run "meerkat show" on a backup.',
   ],
   tooLarge: ['TOOLARGE', 'the children of the znode need too much memory', 'Run "meerkat show".'],
-  memory: ['TOOLARGE', 'it needs too much memory', 'Run the command with --source or --store.'],
   disk: ['NOTSERVING', 'a file was purged meanwhile, or is unreadable', 'Try again.'],
   stopped: [
     'OPERATIONTIMEOUT',

@@ -13,12 +13,19 @@ import {
 } from '@meerkat/archive';
 import { DiskError } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
+import { GarbageCollector } from '../../memory/garbage-collector.ts';
+import { ProcessMemory } from '../../memory/process-memory.ts';
+import { NodeClock } from '../../ports/node-clock.ts';
+import type { AdminSettings } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { listRevisions, type RevisionList, type RevisionsRequest } from './list-revisions.ts';
 import { PastFiles, type PastFolders, type Reach } from './past-files.ts';
 import { portTree } from './port-tree.ts';
 import { runUndo, type UndoJob, type UndoResult } from './run-undo.ts';
+
+/** The data that the thread starts with. */
+export type PastSettings = PastFolders & Pick<AdminSettings, 'memoryLimitBytes'>;
 
 /** The queries that it answers. */
 export type PastQueries = typeof answers;
@@ -52,7 +59,13 @@ export interface PastLevel extends Verification {
   readonly parents: Uint8Array;
 }
 
-const files = new PastFiles(workerData as PastFolders);
+const settings = workerData as PastSettings;
+const collector = new GarbageCollector(
+  new ProcessMemory(settings.memoryLimitBytes),
+  new NodeClock(),
+  () => {},
+);
+const files = new PastFiles(settings, () => collector.collectIfDue(0));
 const { source } = files;
 
 const answers = {

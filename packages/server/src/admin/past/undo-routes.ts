@@ -28,7 +28,7 @@ import { validPath } from '../znodes/znode-errors.ts';
 import { committedPoint, pointOf, unverifiedField } from './committed-point.ts';
 import { hiddenHint, storeHint } from './hints.ts';
 import type { Reach } from './past-files.ts';
-import { PastThread } from './past-thread.ts';
+import { PastMemoryError, PastThread } from './past-thread.ts';
 import { serveTree } from './port-tree.ts';
 import type { UndoJob, UndoResult } from './run-undo.ts';
 
@@ -176,6 +176,10 @@ function subjectOf({ path, from, to = from, session }: UndoBody): UndoJob['subje
 /** Explains a failure of the session or of the thread. */
 function interruption(error: unknown, { apply }: UndoJob): unknown {
   if (error instanceof ArchiveError) return new ApiError('NOAUTH', error.message, 'Sign in.');
+  if (apply && error instanceof PastMemoryError) {
+    const hint = 'Some of it may be written. Undo the same zxids with --source or --store.';
+    return new ApiError('TOOLARGE', 'The undo was interrupted: it needs too much memory.', hint);
+  }
   const isStopped = error instanceof ApiError && error.code === 'OPERATIONTIMEOUT';
   if (!apply || !(isStopped || error instanceof ZooKeeperError)) return error;
   const reason = isStopped ? 'it takes too long, or the server stops' : error.message;

@@ -1,116 +1,24 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { connect } from 'node:net';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
-import { Ensemble } from '../../harness/ensemble.ts';
-import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
-import { freePort } from '../../harness/ports.ts';
-import type { ServerProcess } from '../../harness/server-process.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { until } from '../../harness/until.ts';
-import { adminKeys } from '../../support/admin/admin-servers.ts';
-import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+import { asSuperuser } from '../../support/admin/superuser.ts';
 import { withClient } from '../../support/clients.ts';
 import { encodeRequest } from '../../support/requests.ts';
-import { RawConnection } from '../../support/wire.ts';
+import {
+  assertOthersContinue,
+  assertWithinCap,
+  capBytes,
+  fill,
+  removeAll,
+  start,
+} from '../../support/small-member.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
-/* One member has little memory: the follower 1, or the leader 2. Nothing may be refused below 70 %
- * of it, and all of it may never be used. */
-
-const { acl, auth, create, exists, getData, multi, onPathWith, remove, setData } = operations;
-const capBytes = 400 * 2 ** 20;
-
-async function start(t: TestContext, smallId: number) {
-  const adminPort = await freePort();
-  const ensemble = await Ensemble.of(t, {
-    voters: ['meerkat', 'meerkat'],
-    config: {
-      ...superuserKey,
-      forceSync: 'no',
-      tickTime: 2000,
-      maxClientCnxns: 0,
-      // The leaking clients send no pings.
-      minSessionTimeout: 600_000,
-      maxSessionTimeout: 600_000,
-      maxEphemeralsPerSession: 0,
-    },
-    memberOptions: (id) => ({
-      config:
-        id === smallId ? { ...adminKeys(adminPort), memoryLimit: `${capBytes / 2 ** 20}M` } : {},
-    }),
-  });
-  await ensemble.start();
-  const status = () => runMeerkat(['status', '--url', `127.0.0.1:${adminPort}`]);
-  return {
-    ensemble,
-    small: ensemble.member(smallId),
-    leader: await ensemble.leader(),
-    status,
-    adminPort,
-  };
-}
-
-/** Returns the memory of a member that the kernel cannot reclaim, as a share of the cap. */
-function sharesOf({ pid }: ServerProcess): { now: number; peak: number } {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  const share = (field: string): number =>
-    (1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1])) / capBytes;
-  // The kernel's peak includes the pages of the program's files.
-  return { now: share('RssAnon'), peak: share('VmHWM') - share('RssFile') };
-}
-
-function assertWithinCap(t: TestContext, member: ServerProcess): void {
-  const { peak } = sharesOf(member);
-  t.diagnostic(`the peak was ${Math.round(100 * peak)} % of the cap`);
-  assert.ok(peak < 1, `${peak}`);
-}
-
-/**
- * Sends batches until one has a refusal, which must not come early. Returns their requests' number.
- */
-async function fill(
-  client: WireClient,
-  small: ServerProcess,
-  batch: number,
-  leak: (n: number) => operations.Operation,
-): Promise<number> {
-  const refusals: number[] = [ErrorCode.apiError, ErrorCode.systemError];
-  for (let count = 0; ; ) {
-    const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
-    const { now } = sharesOf(small);
-    assert.ok(now < 1, 'nothing is refused');
-    if (!answers.some(({ err }) => refusals.includes(err))) continue;
-    assert.ok(now >= 0.7, `refused at ${now} of the cap`);
-    return count;
-  }
-}
-
-async function removeAll(client: WireClient, paths: readonly string[]): Promise<void> {
-  for (let at = 0; at < paths.length; at += 2000) {
-    await client.pipeline(paths.slice(at, at + 2000).map((path) => remove(path)));
-  }
-}
-
-/** Another application gets a session, a watch and a lock, and a superuser stores a large value. */
-async function assertOthersContinue(t: TestContext, { port }: ServerProcess): Promise<void> {
-  const socket = connect({ port, host: '127.0.0.1', localAddress: '127.0.0.2' });
-  t.after(() => socket.destroy());
-  const other = new WireClient(new RawConnection(socket));
-  await other.connection.handshake();
-  await other.succeed(
-    create('/locks', { data: '9' }),
-    exists('/locks', true),
-    create('/locks/lock-', { flags: CreateFlag.ephemeralSequential }),
-    setData('/locks', '10'),
-  );
-  assert.equal(other.events.length, 1);
-  await other.succeed(auth('digest', 'super:s3'));
-  await other.succeed(create('/operator', { data: new Uint8Array(900_000) }));
-  await other.close();
-}
+const { acl, create, exists, getData, multi, onPathWith, remove, setData } = operations;
 
 const name = (n: number): string => `/leak/${n}`;
 const leaks: readonly (readonly [string, batch: number, (n: number) => operations.Operation])[] = [
