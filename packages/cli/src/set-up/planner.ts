@@ -77,8 +77,8 @@ export class Planner {
     this.#options = options;
     for (const warning of directory.warnings) printNote(`Warning: ${warning}`);
     this.#installation = new Installation(home, directory, service);
-    const { access, changedKeys, directories, hasJoined, hasOwnTools, isUpdate } =
-      this.#installation;
+    const { access, changedKeys, directories, hasOwnTools, isUpdate } = this.#installation;
+    const { hasJoined } = this.#installation.present;
     this.#machine = new Machine(service, directories, isUpdate ? null : directory.account);
     const serverWith = (place: string) =>
       new LocalServer(
@@ -108,7 +108,8 @@ export class Planner {
     const outlook = await this.#compareWithEnsemble();
     await this.#checkAccess();
     for (const note of this.#notes()) printNote(note);
-    const { isUpdate, changedFiles, changedKeys, hasJoined } = this.#installation;
+    const { isUpdate, changedFiles, changedKeys } = this.#installation;
+    const { hasJoined } = this.#installation.present;
     const changes = [
       isUpdate && changedFiles.length > 0 && `Updated ${changedFiles.join(', ')} in ${home}.`,
       isUpdate && changedKeys.length > 0 && `Changed settings: ${changedKeys.join(', ')}.`,
@@ -218,12 +219,13 @@ export class Planner {
     const hasLeader = running !== null || (await findLeader(config)) !== null;
     const mustServe = this.#needsPermit || (running?.isListed ?? hasLeader);
     const backup = this.#options.restore ? await this.#backupToRestore() : null;
-    const getsData = installation.hasJoined || hasLeader || backup !== null;
+    const getsData = installation.present.hasJoined || hasLeader || backup !== null;
     return { mustServe, backup, obstacle: getsData ? null : await this.#obstacleOfBootstrap() };
   }
 
   async #backupToRestore(): Promise<StoredBackup | null> {
-    const { store, hasJoined } = this.#installation;
+    const { store } = this.#installation;
+    const { hasJoined } = this.#installation.present;
     const { path, config } = this.#directory;
     if (store === null)
       throw new Error(`Cannot restore ${path}: its zoo.cfg has no backup.store. Add that key`);
@@ -285,7 +287,8 @@ export class Planner {
 
   /** Refuses to enable `reconfig` for all clients, and a restart that can get no permit. */
   async #checkAccess(): Promise<void> {
-    const { access, presentAccess, isUpdate, hasJoined } = this.#installation;
+    const { access, presentAccess, isUpdate } = this.#installation;
+    const { hasJoined } = this.#installation.present;
     if (!isUpdate || !hasJoined) return;
     if (
       access.allowsReconfig &&
@@ -305,7 +308,8 @@ export class Planner {
   }
 
   *#notes(): Generator<string> {
-    const { ignoredKeys, keysOnlyInOptions, hasNewerFiles, isUpdate } = this.#installation;
+    const { ignoredKeys, keysOnlyInOptions, isUpdate } = this.#installation;
+    const { hasNewerFiles } = this.#installation.present;
     const { id, config } = this.#directory;
     for (const key of ignoredKeys) {
       yield `Warning: the change of ${key} has no effect, because the ensemble has this port in server.${id}. Change that line with reconfig in meerkat shell.`;
