@@ -2,6 +2,7 @@ import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import { fileLimits, passwordIn, readBytesSync } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { warnOnce } from './warn-once.ts';
 
 /**
  * Translates the properties of Java's client (`ZKClientConfig`) to options of `connect`.
@@ -19,7 +20,21 @@ export function clientOptionsOf(properties: ReadonlyMap<string, string>): Connec
   return {
     ...(timeoutMs > 0 ? { requestTimeoutMs: timeoutMs } : {}),
     ...(watchReset === undefined ? {} : { rearmWatches: watchReset !== 'true' }),
+    ...sizeLimitsOf(properties.get('jute.maxbuffer')),
     ...(isSecure ? { tls: tlsOf(properties) } : {}),
+  };
+}
+
+/** The key only raises limits, because Java's client does not apply it to requests. */
+function sizeLimitsOf(maxBuffer = ''): ConnectOptions {
+  const bytes = Number(maxBuffer);
+  if (!Number.isInteger(bytes) || bytes < 0 || bytes >= 2 ** 31) {
+    warnOnce('jute.maxbuffer has no effect; write a number of bytes below 2 GiB, such as 4194304');
+    return {};
+  }
+  return {
+    ...(bytes > clientDefaults.requestBytesMax && { requestBytesMax: bytes }),
+    ...(bytes > clientDefaults.replyBytesMax && { replyBytesMax: bytes }),
   };
 }
 
@@ -98,6 +113,8 @@ function openSslName(name: string): string {
 function unusableProperty(key: string, value: string, reason: string): CliError {
   return new CliError(`Cannot configure TLS: ${key} is "${value}", ${reason}`, invalidInvocation);
 }
+
+const clientDefaults = { requestBytesMax: 1_048_575, replyBytesMax: 67_108_864 };
 
 const prefix = 'zookeeper.ssl.';
 

@@ -270,3 +270,18 @@ test('a pasted character in the JAAS file of a command gets one warning', (t) =>
   const texts = write.mock.calls.map((call) => String(call.arguments[0]));
   assert.equal(texts.filter((text) => /misread: line 1 has .*U\+201C/.test(text)).length, 1);
 });
+
+test('jute.maxbuffer raises the limits of the client, from a file or a flag', (t) => {
+  const clientConfiguration = join(homeWith(t, { named: 'jute.maxbuffer=0x400000' }), 'named');
+  const optionsOf = (value: string, options = {}) =>
+    new Connection(options, {
+      environment: { MEERKAT_CLIENT_CONFIGURATION: '' },
+      javaFlags: [`-Djute.maxbuffer=${value}`],
+    }).clientOptions();
+  assert.deepEqual(optionsOf('1', { clientConfiguration }), { requestBytesMax: 4_194_304 });
+  assert.deepEqual(optionsOf('100000000'), { requestBytesMax: 1e8, replyBytesMax: 1e8 });
+  assert.deepEqual(optionsOf('1000'), {});
+  const write = t.mock.method(process.stderr, 'write', () => true);
+  assert.deepEqual(optionsOf('4M'), {});
+  assert.match(String(write.mock.calls[0]?.arguments[0]), /jute.maxbuffer has no effect/);
+});
