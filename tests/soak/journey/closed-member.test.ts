@@ -12,7 +12,7 @@ admin.enableServer=false
 server.1=zk1.example:2888:3888`;
 
 peerTest(
-  'an adopted member opens no port, word or reconfig, and root leaves no files of its own',
+  'an adopted member opens no port, word or reconfig, and root lends its user no rights',
   ['network-namespaces', 'util-linux', 'bash'],
   async (t) => {
     const machines = new Machines([1]);
@@ -58,6 +58,18 @@ peerTest(
       await run(`! meerkat restore ${file} --as snapshot.500000000`),
       /acts as the user of the service/,
     );
+
+    await run('mkdir -m 755 /etc/of-root; ln -s /etc/of-root /var/lib/meerkat/link');
+    await edit('backup.store=/var/lib/meerkat/link/zk');
+    assert.match(await run(`! ${setUp} --no-start`), /If .etc.of-root.zk is the right place/);
+    assert.equal(await run('ls -A /etc/of-root'), '');
+    await run('ln -s /etc/of-root /var/lib/link');
+    await edit('backup.store=/var/lib/link/zk');
+    await run(`${setUp} --no-start; test $(stat -c %U /etc/of-root/zk) = zookeeper`);
+
+    await run(`echo digest root:secret >/etc/of-root/auth
+      echo meerkat.authFile=link/auth >>/var/lib/meerkat/client.properties`);
+    assert.match(await run('! meerkat shell ls /'), /root does not send it/);
   },
   { timeoutMs: 300_000 },
 );

@@ -1,6 +1,5 @@
 import type { ConnectOptions, TlsOptions } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
-import { fileLimits, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import {
   type AddressSource,
@@ -11,6 +10,7 @@ import {
   sourceInVariables,
 } from './address-sources.ts';
 import { adminOrigin, isLoopbackUrl } from './admin-origin.ts';
+import { readAuthFile } from './auth-file.ts';
 import { authFileKey, type Environment, findClientFile, readClientFile } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
@@ -107,7 +107,7 @@ export class Connection {
     const source = firstSourceWith(['server', 'url'], this.#sources);
     if (source !== this.#inFile && !this.#isFileNamed) return undefined;
     try {
-      return readText(path, fileLimits.valueBytesMax).trim();
+      return readAuthFile(path, this.file ?? '');
     } catch (error) {
       const message = `Cannot read ${authFileKey} of ${this.file}: ${errorText(error)}`;
       throw new CliError(message, invalidInvocation);

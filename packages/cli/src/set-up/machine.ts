@@ -7,6 +7,7 @@ import { confinementOf, isActive, isInside, realPathOf } from '../service/servic
 import { asUser, createUser, findUser, nameOf, type User } from '../service/service-user.ts';
 import { type Account, home, type Service, usualAccount } from '../service/unit-properties.ts';
 import { unitWord } from '../service/unit-text.ts';
+import { createDirectory } from './create-directory.ts';
 import type { Step } from './step.ts';
 import { dropInSteps, unitSteps } from './unit-steps.ts';
 
@@ -85,7 +86,7 @@ export class Machine {
         : planned.has(dirname(path));
       if (!isOwn) await this.#requireWritable(key, path);
       if (!fs.existsSync(path))
-        steps.push({ text: `Create ${path}.`, run: () => this.#create(path) });
+        steps.push({ text: `Create ${path}.`, run: () => createDirectory(path, this.user) });
       planned.add(path);
     }
     return [...steps, ...unitSteps(this.#service, this.user), ...dropInSteps(this.missingLines)];
@@ -130,7 +131,9 @@ export class Machine {
     const scratch = join(exists ? path : parent, `.set-up-${crypto.randomUUID()}`);
     const remove = () => fs.rmdirSync(scratch);
     try {
-      await (exists ? asUser(this.user, () => fs.mkdirSync(scratch)) : this.#create(scratch));
+      await (exists
+        ? asUser(this.user, () => fs.mkdirSync(scratch))
+        : createDirectory(scratch, this.user));
       try {
         await asUser(this.user, () => probe(scratch, key === 'backup.store'));
       } finally {
@@ -146,7 +149,9 @@ export class Machine {
 
   /** Never advises to take a directory from another user: its servers would stop. */
   #remedy(path: string): string {
-    const owner = fs.existsSync(path) ? fs.statSync(path).uid : this.user.uid;
+    if (!fs.existsSync(path))
+      return `Check the disk, and the links and permissions on the way. If ${realPathOf(path)} is the right place, create it for that user`;
+    const owner = fs.statSync(path).uid;
     if (owner === this.user.uid)
       return 'Check the disk, and the permissions of each directory in that path';
     if (owner === 0) return `It belongs to root. Run: ${this.#chownCommand(path)}`;
@@ -158,15 +163,6 @@ export class Machine {
     const uid = this.#unusedUid === undefined ? '' : ` --uid ${this.#unusedUid}`;
     const first = findUser(this.#service) ? '' : `useradd --system --user-group${uid} ${user}; `;
     return `${first}chown -R ${user}: ${shellWord(path)}`;
-  }
-
-  /** NFS may refuse root, and a local directory the user. Other machines may create it too. */
-  async #create(path: string): Promise<void> {
-    const { user } = this;
-    const create = () => fs.mkdirSync(path, { recursive: true, mode: 0o700 });
-    await asUser(user, create).catch(() => {
-      if (create() !== undefined) fs.lchownSync(path, user.uid, user.gid);
-    });
   }
 
   /** Links in the directory are not followed. */
