@@ -76,7 +76,7 @@ export class Journey {
     await this.follow(operator, 'Create the files');
     await prepare();
     const waiting = await this.setUpMachine(1);
-    assert.match(waiting, /new ensemble/i);
+    assert.match(waiting, /does not serve until more voters run.*new ensemble/is);
     assert.doesNotMatch(waiting, /accept-loss/);
     await Promise.all([2, 3].map((id) => this.setUpMachine(id)));
     const [exports = ''] = this.script('Connect').split('\n');
@@ -280,7 +280,10 @@ export class Journey {
 
   async removeMember(): Promise<void> {
     await this.follow(operator, 'Remove a member');
+    await this.assertRefused(4, 'meerkat set-up zk4', /does not list member 4/);
     await this.follow(4, 'Remove a member', 1);
+    await this.run(4, 'rm -r /var/lib/meerkat');
+    await this.assertRefused(4, 'meerkat set-up zk4', /does not list member 4/);
     await this.untilHealthy([1, 2, 3]);
   }
 

@@ -38,6 +38,8 @@ export const memberChangeLimits = {
   recordTimeoutMs: 5000,
   /** Time for a member that has started to join, before `set-up` prints why it waits. */
   joinMs: 3000,
+  /** Time in which `set-up` expects a leader, once all voters run. */
+  electionMs: 120_000,
   /** Time for which `set-up` takes a refused permit for the effect of another member's restart. */
   restartMs: 30_000,
   /** Number of replaced values that the record of a member's settings keeps. */

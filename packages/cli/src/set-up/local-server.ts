@@ -76,9 +76,12 @@ export class LocalServer {
    * Waits for a server that may just have been started.
    *
    * @param mustServe otherwise, it gets a moment for that
+   * @param limitMs shortens the wait
    * @returns null if it serves; else the reason
    */
-  async untilStarted(mustServe: boolean): Promise<string | null> {
+  async untilStarted(mustServe: boolean, limitMs: number = Infinity): Promise<string | null> {
+    const waitMs = Math.min(this.#waitMs, limitMs);
+    let reportMs = performance.now() + memberChangeLimits.restartMs;
     let reason: string | null = null;
     const failure = (what: string): Error =>
       new Error(
@@ -91,11 +94,15 @@ export class LocalServer {
         throw failure('its server has exited');
       }
       reason = isServing(state) ? null : wait;
+      if (mustServe && reason !== null && performance.now() >= reportMs) {
+        printLine(`Waiting for member ${this.#id} to serve. ${reason}`);
+        reportMs = Infinity;
+      }
       return isWanted(state);
     };
     const isStarted = hasState(mustServe ? isServing : (state) => state !== 'recovering');
-    if (!(await poll(this.#waitMs, isStarted))) {
-      throw failure(`does not ${mustServe ? 'serve' : 'answer'} after ${this.#waitMs / 1000} s`);
+    if (!(await poll(waitMs, isStarted))) {
+      throw failure(`does not ${mustServe ? 'serve' : 'answer'} after ${waitMs / 1000} s`);
     }
     if (reason !== null)
       await poll(Math.min(this.#waitMs, memberChangeLimits.joinMs), hasState(isServing));

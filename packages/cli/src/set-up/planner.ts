@@ -2,12 +2,14 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { isVoter } from '@meerkat/engine';
+import { isVoter, votersOf } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hasSlowOpenSsl } from '@meerkat/server';
+import { memberChangeLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
+import type { EnsembleRecord } from '../init/ensemble-record.ts';
 import { restoreLatest } from '../restore/restore-latest.ts';
-import { findLeader, findOwnServer } from '../restore/running-members.ts';
+import { findLeader, findOwnServer, findRunningVoters } from '../restore/running-members.ts';
 import { asService, useVariables } from '../service/as-service.ts';
 import { slowTlsText } from '../service/node-advice.ts';
 import { isActive, systemctl } from '../service/service.ts';
@@ -45,6 +47,8 @@ export interface Plan {
 interface Outlook {
   /** Otherwise it may wait for other machines: for their set-up, or to be added. */
   readonly mustServe: boolean;
+  /** Whether it is new, and the running ensemble does not list it yet. */
+  readonly awaitsAddition: boolean;
   /** The reason why it cannot serve without a decision of the operator, with the remedy. */
   readonly obstacle: string | null;
   /** The backup to restore. */
@@ -118,7 +122,7 @@ export class Planner {
     return {
       steps: [...preparation, ...this.#installSteps(), ...this.#startSteps(outlook)],
       forecast: `Member ${this.#directory.id} would ${this.#action}. Nothing was written.`,
-      report: () => [...changes, ...this.#result()],
+      report: () => [...changes, ...this.#result(outlook)],
     };
   }
 
@@ -151,7 +155,8 @@ export class Planner {
     yield* fileSteps(this.#service, zooCfg);
   }
 
-  *#startSteps({ mustServe, obstacle, backup }: Outlook): Generator<Step> {
+  *#startSteps(outlook: Outlook): Generator<Step> {
+    const { mustServe, awaitsAddition, obstacle, backup } = outlook;
     const installation = this.#installation;
     const { id } = this.#directory;
     const { start, wait } = this.#options;
@@ -169,12 +174,11 @@ export class Planner {
     if (this.#action === 'stay stopped') return;
     if (this.#action !== 'need no restart')
       yield { text: 'Start the service.', run: () => systemctl('start') };
+    const alternative = awaitsAddition ? 'to be added' : 'for voters that do not run';
     yield {
-      text: `Wait until the member ${mustServe ? 'serves' : 'answers'}.`,
+      text: `Wait until the member serves${mustServe ? '' : `, or waits ${alternative}`}.`,
       run: async () => {
-        this.#waitText = await this.#server.untilStarted(mustServe);
-        if (obstacle === null || this.#waitText === null) return;
-        throw new Error(`Member ${id} runs, but cannot serve: ${obstacle}`);
+        this.#waitText = await this.#untilDone(outlook);
       },
       rehearse: async () => {
         if (obstacle !== null)
@@ -190,20 +194,45 @@ export class Planner {
     };
   }
 
+  /**
+   * @returns null if the member serves; else its own words on what it waits for
+   * @throws Error unless that is the start of a voter, or its addition
+   */
+  async #untilDone({ mustServe, awaitsAddition, obstacle }: Outlook): Promise<string | null> {
+    const { id, config } = this.#directory;
+    const reason = await this.#server.untilStarted(mustServe);
+    if (reason === null || awaitsAddition) return reason;
+    if (obstacle !== null) throw new Error(`Member ${id} runs, but cannot serve: ${obstacle}`);
+    const running = [id, ...(await findRunningVoters(config))];
+    const voters = config.replica.ensemble ? votersOf(config.replica.ensemble.members) : [];
+    if (!voters.every((voter) => running.includes(voter))) return reason;
+    try {
+      return await this.#server.untilStarted(true, memberChangeLimits.electionMs);
+    } catch (error) {
+      // Copying the leader's tree can take longer than an election.
+      const restMs = this.#options.wait * 1000 - memberChangeLimits.electionMs;
+      if (restMs <= 0 || (await findLeader(config)) === null) throw error;
+      return this.#server.untilStarted(true, restMs);
+    }
+  }
+
   #userStep(text: string, action: () => Promise<void>): Step {
     return { text, run: () => asUser(this.#machine.user, action) };
   }
 
-  #result(): string[] {
+  #result({ awaitsAddition }: Outlook): string[] {
     const member = `Member ${this.#directory.id}`;
     if (this.#needsPermit) return [`${member} has restarted, and serves.`];
     if (this.#action === 'stay stopped')
       return [`${member} is set up in ${home}. To start it: systemctl enable --now meerkat`];
+    let state = this.#waitText === null ? 'It serves.' : 'It does not serve until more voters run.';
+    if (awaitsAddition) state = 'It is no member of the ensemble until reconfig adds it.';
     return [
       this.#action === 'need no restart'
         ? `${member} runs with these settings. It needs no restart.`
         : `${member} is set up in ${home}, and runs as the service meerkat.`,
-      this.#waitText ?? 'It serves.',
+      state,
+      ...(this.#waitText === null ? [] : [this.#waitText]),
     ];
   }
 
@@ -213,14 +242,35 @@ export class Planner {
     const { id, config } = this.#directory;
     const running = await this.#presentServer.withRecord(async (record) => ({
       settings: await record.settings(id),
-      isListed: (await record.config()).members.has(id),
+      membership: await this.#membershipIn(record),
     }));
+    if (running ? running.membership === 'removed' : installation.present.knowsItsRemoval) {
+      this.#refuse(
+        `the ensemble does not list member ${id}. If it was removed or replaced, run systemctl disable --now meerkat; meerkat member add makes a new member. To keep this one, add its line with reconfig, and run this command again`,
+      );
+    }
     installation.compare(running?.settings ?? null, this.#options);
     const hasLeader = running !== null || (await findLeader(config)) !== null;
-    const mustServe = this.#needsPermit || (running?.isListed ?? hasLeader);
+    const awaitsAddition = running?.membership === 'new';
+    const mustServe = this.#needsPermit || (hasLeader && !awaitsAddition);
     const backup = this.#options.restore ? await this.#backupToRestore() : null;
     const getsData = installation.present.hasJoined || hasLeader || backup !== null;
-    return { mustServe, backup, obstacle: getsData ? null : await this.#obstacleOfBootstrap() };
+    const obstacle = getsData ? null : await this.#obstacleOfBootstrap();
+    return { mustServe, awaitsAddition, backup, obstacle };
+  }
+
+  /** Only `meerkat member` and `init` record a removal. One by `reconfig` leaves other signs. */
+  async #membershipIn(record: EnsembleRecord): Promise<'listed' | 'new' | 'removed'> {
+    const { id, firstData } = this.#directory;
+    const { members } = await record.config();
+    // A standalone server has no list.
+    if (members.size === 0 || members.has(id)) return 'listed';
+    const wasMember =
+      this.#installation.present.hasJoined ||
+      firstData.size > 0 ||
+      (await record.settings(id)) !== null ||
+      (await record.manifest())?.manifest.former?.some((each) => each.id === id);
+    return wasMember ? 'removed' : 'new';
   }
 
   async #backupToRestore(): Promise<StoredBackup | null> {

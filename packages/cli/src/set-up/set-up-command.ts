@@ -6,7 +6,11 @@ const help = `
 Run it as root on the member's machine, with a copy of its directory from meerkat init or meerkat
 member. It checks the machine, prints its plan, and applies it: it copies the files to
 /var/lib/meerkat for the user of the service, installs the unit of systemd unless there is one, and
-enables and starts the service. Exit code 0 means that the member serves, or waits only for others.
+enables and starts the service.
+
+Exit code 0 means that the whole plan is applied, and that the member serves. The last lines name an
+exception: it waits for voters that do not run yet, it is new and waits for reconfig to add it, or
+--no-start has left it stopped. A member that was removed is refused.
 
 Repeat it to apply new certificates or a changed zoo.cfg. It keeps the member's data and its list
 of members. It refuses the directory of another member or ensemble, and a zoo.cfg that lacks a key or
