@@ -253,6 +253,10 @@ const memory = {
   quickHeapBytesMax: 268_435_456,
   /** Free memory that glibc may keep at the end of each heap, once memory was short, bytes. */
   freeHeapEndBytesMax: 4_194_304,
+  /** From then on, it gets blocks of this size from the kernel one by one, bytes. */
+  mappedBytesMin: 2_097_152,
+  /** The pause after glibc has returned memory, as a multiple of the duration. */
+  trimPauseFactor: 20,
   /** The pause after a forced collection of garbage, as a multiple of its duration. */
   collectionPauseFactor: 4,
   /** Interval in which a leader asks each member for its room, ms. */
@@ -267,7 +271,7 @@ const memory = {
   silenceMs: 5000,
   /** A client may have this fraction of the reserve that is still free. */
   clientFraction: 0.0078125,
-  /** The same for the containers that a client creates between two removals of the empty ones. */
+  /** The same for the containers that a client creates faster than the leader deletes them. */
   containerFraction: 0.125,
   /**
    * The parts of the reserve for data that outlives its session, and for superusers. A leak through

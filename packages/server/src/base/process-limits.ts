@@ -7,6 +7,8 @@ import { serverLimits } from './limits.ts';
 export interface ProcessLimits {
   /** That of its container or service, or the memory of the machine. */
   readonly memoryBytes: number;
+  /** The part of a shared limit that other services use, and that `memoryBytes` lacks. */
+  readonly othersBytes?: number;
   /** That of the objects in the JavaScript heap which live for long. */
   readonly heapBytes: number;
 }
@@ -17,30 +19,36 @@ export function processLimits(
   read: ReadText = readText,
 ): ProcessLimits {
   if (configuredBytes === Infinity) return { memoryBytes: Infinity, heapBytes: Infinity };
-  const memoryBytes = configuredBytes ?? Math.min(groupLimitBytes(read), totalmem());
   const options = [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' ');
-  return { memoryBytes, heapBytes: oldSpaceBytes(getHeapStatistics().heap_size_limit, options) };
+  const heapBytes = oldSpaceBytes(getHeapStatistics().heap_size_limit, options);
+  if (configuredBytes !== null) return { memoryBytes: configuredBytes, heapBytes };
+  const { wholeBytes, leftBytes } = groupLimit(read);
+  if (wholeBytes >= totalmem()) return { memoryBytes: totalmem(), heapBytes };
+  return { memoryBytes: leftBytes, othersBytes: wholeBytes - leftBytes, heapBytes };
 }
 
 /**
- * Returns the lowest hard limit of the cgroup and its ancestors, without the part that other
- * services use. `process.constrainedMemory` misses the ancestors, and includes soft limits, at
+ * Returns the lowest hard limit of the cgroup and its ancestors, and the part that other
+ * services leave. `process.constrainedMemory` misses the ancestors, and includes soft limits, at
  * which the kernel ends nothing.
  */
-export function groupLimitBytes(read: ReadText): number {
+export function groupLimit(read: ReadText): { wholeBytes: number; leftBytes: number } {
   const { version, folders } = controlGroup('memory', read);
   const statOf = (folder: string): string => read(`${folder}/memory.stat`);
   // The statistics of a large cgroup are slow to read, so only the needed ones are.
   const ownStat = folders.reduceRight((found, folder) => found || statOf(folder).trim(), '');
-  const limits = folders.map((folder) => {
-    const bytes = Number(read(`${folder}/memory.${version === 2 ? 'max' : 'limit_in_bytes'}`));
-    const isShared = bytes > 0 && bytes < totalmem() && folder !== folders.at(-1);
-    if (!isShared) return bytes;
-    return withoutOthers(bytes, anonymousBytes(statOf(folder)) - anonymousBytes(ownStat));
-  });
   // In version 1, this covers the ancestors that a container cannot see.
-  limits.push(Number(/^hierarchical_memory_limit (\d+)/m.exec(ownStat)?.[1]));
-  return Math.min(...limits.filter((bytes) => bytes > 0));
+  let wholeBytes = Number(/^hierarchical_memory_limit (\d+)/m.exec(ownStat)?.[1] ?? Infinity);
+  let leftBytes = wholeBytes;
+  for (const folder of folders) {
+    const bytes = Number(read(`${folder}/memory.${version === 2 ? 'max' : 'limit_in_bytes'}`));
+    if (!(bytes > 0 && bytes < totalmem())) continue;
+    const stat = folder === folders.at(-1) ? ownStat : statOf(folder);
+    const othersBytes = anonymousBytes(stat) - anonymousBytes(ownStat);
+    wholeBytes = Math.min(wholeBytes, bytes);
+    leftBytes = Math.min(leftBytes, withoutOthers(bytes, othersBytes));
+  }
+  return { wholeBytes, leftBytes };
 }
 
 /**
@@ -72,5 +80,5 @@ export function oldSpaceBytes(heapLimitBytes: number, options: string): number {
 
 /** The memory that all processes of this cgroup may use before a server in it refuses anything. */
 export function usableGroupBytes(): number {
-  return serverLimits.memory.shares.clients * groupLimitBytes(readText);
+  return serverLimits.memory.shares.clients * groupLimit(readText).leftBytes;
 }

@@ -31,19 +31,22 @@ export class MallocTrimmer {
       return;
     }
     const endMs = this.#clock.monotonicMs();
-    this.#pausedUntilMs = endMs + serverLimits.memory.collectionPauseFactor * (endMs - startMs);
+    this.#pausedUntilMs = endMs + serverLimits.memory.trimPauseFactor * (endMs - startMs);
   }
 }
 
 type Trim = (keptBytes: number) => Promise<unknown>;
 
-/** `M_TRIM_THRESHOLD` of malloc.h. */
-const trimThreshold = -1;
+/** `M_TRIM_THRESHOLD` and `M_MMAP_THRESHOLD` of malloc.h. */
+const Threshold = { trim: -1, mmap: -3 } as const;
 
 function loadTrim(): Trim {
   const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
   const libc = koffi.load('libc.so.6');
+  const mallopt = libc.func('int mallopt(int, int)');
   // `malloc_trim` leaves the free end of a thread's heap alone, which may have 64 MiB by default.
-  libc.func('int mallopt(int, int)')(trimThreshold, serverLimits.memory.freeHeapEndBytesMax);
+  mallopt(Threshold.trim, serverLimits.memory.freeHeapEndBytesMax);
+  // Now glibc no longer raises this one by itself, and large requests would become slow.
+  mallopt(Threshold.mmap, serverLimits.memory.mappedBytesMin);
   return promisify(libc.func('int malloc_trim(size_t)').async) as Trim;
 }

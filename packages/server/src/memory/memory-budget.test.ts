@@ -8,10 +8,14 @@ import { MemoryBudget, roomAfterRestart } from './memory-budget.ts';
 const megabyte = 2 ** 20;
 
 /** A server that has measured `usedMegabytes`, and applies no write. */
-function serverWith(usedMegabytes: number, { memory = 1000, heap = 1000 } = {}) {
+function serverWith(usedMegabytes: number, { memory = 1000, heap = 1000, others = 0 } = {}) {
   const { replica } = new InProcessServer().start();
   const { state } = replica;
-  const limits = { memoryBytes: memory * megabyte, heapBytes: heap * megabyte };
+  const limits = {
+    memoryBytes: memory * megabyte,
+    heapBytes: heap * megabyte,
+    othersBytes: others * megabyte,
+  };
   const budget = new MemoryBudget(replica, {
     limits,
     socketBytes: 0,
@@ -102,8 +106,10 @@ test('leaks through new sessions and by a superuser leave room for locks and ope
 test('a leak of containers leaves room for the parents of other locks', () => {
   const { open, clock } = serverWith(800);
   const [leak, other] = [open(), open()];
-  for (; clock.timeMs < 600_000; clock.timeMs += 60_000) {
-    assert.ok(admitted(() => leak(20, 'container')) > 10_000);
+  assert.ok(admitted(() => leak(20, 'container')) > 50_000);
+  for (clock.timeMs = 60_000; clock.timeMs < 600_000; clock.timeMs += 60_000) {
+    const count = admitted(() => leak(20, 'container'));
+    assert.ok(count > 5000 && count <= 10_000, `${count} in a minute, of which 10,000 are deleted`);
     for (let i = 0; i < 1000; i++) assert.equal(other(20, 'container'), null);
   }
 });
@@ -142,6 +148,12 @@ test('sessions and watches are refused first for the clients that have many', ()
 
 test('a member that is down counts with the room that it has after a restart', () => {
   const [room] = serverWith(940).budget.rooms.values();
+  assert.ok(room !== undefined && room.dataBytes < 0);
+  assert.equal(roomAfterRestart(room).dataBytes, 640 * megabyte);
+});
+
+test('stopping a member frees the ensemble from the leak of its neighbour', () => {
+  const [room] = serverWith(480, { memory: 500, others: 500 }).budget.rooms.values();
   assert.ok(room !== undefined && room.dataBytes < 0);
   assert.equal(roomAfterRestart(room).dataBytes, 640 * megabyte);
 });

@@ -22,7 +22,7 @@ export interface Room {
   readonly aclBytes: number;
   /** The reserves above these two. */
   readonly reserve: { readonly dataBytes: number; readonly aclBytes: number };
-  /** The limit of its memory. Version 0.5 does not send it. */
+  /** The limit of its memory, with the part that other services use. Version 0.5 does not send it. */
   readonly memoryBytes?: number;
 }
 
@@ -175,7 +175,7 @@ export class MemoryBudget implements MemoryGuard {
 
   #measure(): void {
     const { state, config } = this.#replica;
-    const { memoryBytes, heapBytes } = this.#process.limits;
+    const { memoryBytes, heapBytes, othersBytes = 0 } = this.#process.limits;
     const [measuredBytes, heldBytes] = [this.#process.measure(), this.heldBytes];
     this.#usage.update(measuredBytes, heldBytes, memoryBytes);
     const roomBytes = this.#usage.roomBelow(shares.refusal);
@@ -187,7 +187,7 @@ export class MemoryBudget implements MemoryGuard {
     this.rooms.set(config.serverId, {
       dataBytes: this.dataBytes + roomBytes,
       aclBytes: state.tree.acls.heapBytes + shares.refusal * heapBytes - this.#heapBytes,
-      memoryBytes,
+      memoryBytes: memoryBytes + othersBytes,
       reserve: {
         dataBytes: untilEndBytes - roomBytes,
         aclBytes: (shares.reserve - shares.refusal) * heapBytes,
@@ -250,12 +250,12 @@ export class MemoryBudget implements MemoryGuard {
     const { state, config } = this.#replica;
     // The local sessions of other members are unknown here, and count as one.
     const session = state.sessions.get(sessionHi, sessionLo) ?? state.sessions;
-    const taken = this.#taken.get(session) ?? { bytes: 0, containerBytes: 0, sinceMs: timeMs };
+    const taken = this.#taken.get(session) ?? { bytes: 0, containerBytes: 0, timeMs };
     this.#taken.set(session, taken);
-    if (Math.abs(timeMs - taken.sinceMs) >= config.container.checkIntervalMs) {
-      taken.containerBytes = 0;
-      taken.sinceMs = timeMs;
-    }
+    const minutes = Math.max(0, timeMs - taken.timeMs) / 60_000;
+    const deletedBytes = minutes * config.container.maxPerMinute * sizes.znode;
+    taken.containerBytes = Math.max(0, taken.containerBytes - deletedBytes);
+    taken.timeMs = timeMs;
     return taken;
   }
 
@@ -280,9 +280,9 @@ export class MemoryBudget implements MemoryGuard {
 interface Taken {
   /** The data that outlives it. */
   bytes: number;
-  /** Its containers since `sinceMs`. The leader has had time to delete older ones. */
+  /** Its containers, without as many as the leader can have deleted until `timeMs`. */
   containerBytes: number;
-  sinceMs: number;
+  timeMs: number;
 }
 
 const kinds = ['aclBytes', 'dataBytes'] as const;

@@ -51,11 +51,15 @@ export class MemoryWatch implements TimerListener {
     this.#update();
     const { usedShare } = this.#budget;
     if (usedShare < shares.warning) return;
-    void this.#trimmer.trimIfDue();
+    if (this.#process.share() >= shares.warning) void this.#trimmer.trimIfDue();
+    const { othersBytes = 0 } = this.#process.limits;
     this.#log.warnRateLimited(
       'memory',
       'memory is getting short, and writes that add data will be refused: see meerkat status',
-      { percent: Math.floor(100 * usedShare) },
+      {
+        percent: Math.floor(100 * usedShare),
+        ...(othersBytes > 0 && { otherServicesBytes: othersBytes }),
+      },
     );
   }
 

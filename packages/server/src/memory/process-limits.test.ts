@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { groupLimitBytes, oldSpaceBytes, processLimits } from '../base/process-limits.ts';
+import { groupLimit, oldSpaceBytes, processLimits } from '../base/process-limits.ts';
 import { memoryLimit } from '../configuration/values/readers.ts';
 
 test('the limit of the heap leaves out the space for new objects', () => {
@@ -13,9 +13,9 @@ test('the limit of the heap leaves out the space for new objects', () => {
 });
 
 function limitOf(groups: string, files: Record<string, number | string>): number {
-  return groupLimitBytes((path) =>
+  return groupLimit((path) =>
     path === '/proc/self/cgroup' ? groups : `${files[path.replace('/sys/fs/cgroup/', '')] ?? ''}\n`,
-  );
+  ).leftBytes;
 }
 
 test('the lowest hard limit up to the root counts, in both versions of cgroups', () => {

@@ -189,9 +189,10 @@ export class BackupAnswers {
     const config = { ...this.#context.config.replica, ensemble: null };
     const workerData: CopyJob = { config, source, directory };
     const memory = new ProcessMemory(this.#context.config.memoryLimitBytes ?? null);
-    // A copy that is bound to fail must not take the reserve of the clients first.
-    const treeBytes = source.kind === 'own' ? this.#context.replica.state.tree.usedBytes : 0;
-    if (memory.share(treeBytes) >= serverLimits.memory.shares.reserve) throw new TaskMemoryError();
+    // A regular download must not take the reserve of the clients each time.
+    const share = memory.share(this.#context.replica.state.tree.usedBytes);
+    if (source.kind === 'own' && share >= serverLimits.memory.shares.urgent)
+      throw new TaskMemoryError();
     const thread = new TaskThread('#copy-worker', memory, { workerData });
     return await thread.receive<DataFile>(signal).finally(() => thread.stop());
   }

@@ -109,7 +109,7 @@ export const adminLimits = {
   walksMax: 4,
   /** Length of all paths of a recursive delete. */
   deletedPathCharactersMax: 16_777_216,
-  /** The paths that a delete in parts lists at a time, and its attempts while others change them. */
+  /** The paths that a delete in parts lists at a time, and its attempts if others change them. */
   deletedPart: { pathsMax: 1000, charactersMax: 131_072, attemptsMax: 100 },
   /** Length of the body of an import. */
   importBytesMax: 16_777_216,

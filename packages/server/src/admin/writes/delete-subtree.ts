@@ -63,6 +63,10 @@ export async function deleteInParts(
       }
       if (deletes.at(-1)?.path === root) return deleted;
     } catch (error) {
+      if (error instanceof ApiError && deleted > 0) {
+        const { code, message, hint, details } = error;
+        throw new ApiError(code, message, hint, { details: { ...details, deleted } });
+      }
       const isOutdated = error instanceof NoNodeError || error instanceof NotEmptyError;
       if (!isOutdated || attempts === adminLimits.deletedPart.attemptsMax)
         throw writeError(error, { deleted });
