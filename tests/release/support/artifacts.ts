@@ -16,6 +16,7 @@ export function artifactsOf(kind: string): Promise<string> {
 
 async function build(kind: string): Promise<string> {
   const program = join(repositoryRoot, 'tools/release/artifacts.mjs');
-  await runProgramOk(process.execPath, [program, kind], { timeoutMs: 600_000 });
+  // Test files that run side by side must not build at the same time.
+  await runProgramOk('flock', [program, process.execPath, program, kind], { timeoutMs: 600_000 });
   return join(repositoryRoot, '.build/release', kind);
 }
