@@ -16,6 +16,10 @@ peerTest(
       await journey.follow(operator, 'Turn the backup on');
       await journey.follow(operator, 'Encrypt the backup');
       journey.exported.MEERKAT_KEY_FILE = 'backup.key';
+      // A client ends its session after 4/3 of the timeout without a server. On a busy machine,
+      // the commands for a lost majority would outlast a session of the usual 40 s.
+      const timeouts = 'printf "%sSessionTimeout=120000\\n" min max';
+      await journey.run(operator, `${timeouts} | tee -a cluster/zk?/zoo.cfg`);
     });
     await journey.backUp([1]);
     assert.match(await journey.follow(operator, 'Check the backup'), /0x\w+/);
@@ -78,7 +82,13 @@ async function loseMajority(journey: Journey): Promise<void> {
   await journey.untilBackedUp();
   for (const id of [2, 3])
     await journey.run(id, 'systemctl stop meerkat; rm -r /var/lib/meerkat/data');
-  await Promise.all([2, 3].map((id) => journey.setUpWithoutData(id)));
+  await Promise.all(
+    [2, 3].map(async (id) => {
+      assert.match(await journey.dryRun(id, `! meerkat set-up zk${id}`), /does not bootstrap/);
+      await journey.setUpWithoutData(id);
+      assert.match(await journey.try(id, 'meerkat status'), /does\s+not\s+bootstrap/);
+    }),
+  );
   await assert.rejects(journey.follow(1, heading), /servers 2, 3 have lost the data/);
   await journey.follow(1, heading, 1);
   await journey.untilHealthy(ids);
