@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { shellWord } from '@meerkat/protocol';
 import { peerTest } from '../../harness/peers.ts';
 import { kafka } from '../../support/journey/layouts.ts';
 import { operator } from '../../support/journey/machines.ts';
@@ -50,13 +49,6 @@ async function refuseOtherUser(journey: Migration): Promise<void> {
 
 /** A member without the option `jute.maxbuffer` could not load it. */
 async function createLargeZnode(journey: Migration): Promise<void> {
-  const options = JSON.stringify({ sasl: kafka.sasl, requestBytesMax: 4_000_000 });
-  const program = `import { connect } from '${import.meta.resolve('@meerkat/client')}';
-    const zk = await connect('zk1.example:2181', ${options});
-    await zk.create('/large', new Uint8Array(3_000_000));
-    await zk.close();`;
-  await journey.run(
-    1,
-    [process.execPath, '--input-type=module', '-e', program].map(shellWord).join(' '),
-  );
+  const line = 'printf "create /large %03000000d\\n" 0';
+  await journey.run(1, `${line} | meerkat shell --bare -Djute.maxbuffer=4000000`);
 }

@@ -232,7 +232,14 @@ export class Journey {
     const deletion = /deleted .* 1 below.*(CN=admin|super)/;
     const script = (index: number) =>
       this.script('Undo a deletion', index).replaceAll('\n', ` ${options}\n`);
-    assert.match(await this.run(machine, script(1)), deletion);
+    assert.match(await this.run(machine, script(1)), options ? /deleted .* 1 below/ : deletion);
+    if (options) {
+      // The files of this member have the author only if it leads.
+      const history = 'sleep 1; meerkat history /orders/archive --source /mnt/backup/zk';
+      await until('the store names the author', async () =>
+        deletion.test(await this.try(machine, history)),
+      );
+    }
     const undo = script(0).replaceAll('/billing', '/orders/archive');
     // With a source, only `history` names the author.
     assert.match(await this.run(machine, undo), options ? /created 2 znodes/ : deletion);
