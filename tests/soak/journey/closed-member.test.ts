@@ -59,9 +59,13 @@ peerTest(
       /acts as the user of the service/,
     );
 
-    await run('mkdir -m 755 /etc/of-root; ln -s /etc/of-root /var/lib/meerkat/link');
-    await edit('backup.store=/var/lib/meerkat/link/zk');
-    assert.match(await run(`! ${setUp} --no-start`), /If .etc.of-root.zk is the right place/);
+    await run(`cd /var/lib; mkdir -m 755 /etc/of-root; install -d -m 775 -g zookeeper shared
+      for link in {meerkat,shared}/link; do ln -s /etc/of-root $link; chown -h zookeeper $link; done
+      ln -s meerkat/link through`);
+    for (const link of ['meerkat/link', 'shared/link', 'through']) {
+      await edit(`backup.store=/var/lib/${link}/zk`);
+      assert.match(await run(`! ${setUp} --no-start`), /If .etc.of-root.zk is the right place/);
+    }
     assert.equal(await run('ls -A /etc/of-root'), '');
     await run('ln -s /etc/of-root /var/lib/link');
     await edit('backup.store=/var/lib/link/zk');

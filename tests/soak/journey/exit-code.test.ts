@@ -24,6 +24,7 @@ peerTest(
 
     const advice = await journey.run(operator, 'meerkat init --add-member zk4.example cluster');
     assert.match(await journey.setUpMachine(4), /until reconfig adds it/);
+    assert.match(await journey.setUpMachine(4), /needs no restart.*until reconfig adds it/s);
     const [add = ''] = /meerkat shell .*reconfig -add.*/.exec(advice) ?? assert.fail(advice);
     await journey.run(operator, add);
     assert.match(await journey.setUpMachine(4), /^It serves/m);
@@ -33,7 +34,7 @@ peerTest(
     await journey.run(4, 'systemctl stop meerkat');
     await journey.assertRefused(4, 'meerkat set-up zk4', /does not list member 4/);
     for (const id of [1, 2, 3]) await journey.run(id, 'systemctl stop meerkat');
-    await journey.assertRefused(4, 'meerkat set-up zk4', /does not list member 4/);
+    await journey.run(4, '! meerkat set-up zk4 --wait 20');
     assert.match(await journey.setUpMachine(1), waits);
   },
   { timeoutMs: 600_000 },

@@ -1,13 +1,12 @@
 import * as fs from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { isInside } from '../service/service.ts';
+import { basename, dirname, join, resolve } from 'node:path';
 import { asUser, type User } from '../service/service-user.ts';
 
 /**
  * Creates a directory for a user, in one that exists. NFS may refuse root, and a local directory
  * the user, so both try. Other machines may create it too.
  *
- * @throws the user's error, if root would have to follow a link that the user can change
+ * @throws the user's error, if root would have to follow a link of another user
  */
 export async function createDirectory(path: string, user: User): Promise<void> {
   const create = (at: string) => fs.mkdirSync(at, { recursive: true, mode: 0o700 });
@@ -16,8 +15,7 @@ export async function createDirectory(path: string, user: User): Promise<void> {
     try {
       // This name keeps its target if a link changes after the check.
       const parent = `/proc/self/fd/${descriptor}`;
-      const own = firstOwnedAbove(path, user);
-      if (own !== null && !isInside(fs.readlinkSync(parent), fs.realpathSync(own))) throw error;
+      if (fs.readlinkSync(parent) !== withLinksOfRoot(dirname(path))) throw error;
       const target = join(parent, basename(path));
       if (create(target) !== undefined) fs.lchownSync(target, user.uid, user.gid);
     } finally {
@@ -26,9 +24,12 @@ export async function createDirectory(path: string, user: User): Promise<void> {
   });
 }
 
-/** Returns the first directory on the way from / to a path that belongs to the user. */
-function firstOwnedAbove(path: string, user: User): string | null {
-  const parent = dirname(path);
-  if (parent === path) return null;
-  return firstOwnedAbove(parent, user) ?? (fs.statSync(parent).uid === user.uid ? parent : null);
+/** Resolves only those links in a path that belong to root. */
+function withLinksOfRoot(path: string): string {
+  if (dirname(path) === path) return path;
+  const parent = withLinksOfRoot(dirname(path));
+  const entry = join(parent, basename(path));
+  const stats = fs.lstatSync(entry);
+  if (!stats.isSymbolicLink() || stats.uid !== 0) return entry;
+  return withLinksOfRoot(resolve(parent, fs.readlinkSync(entry)));
 }

@@ -186,10 +186,11 @@ export class Planner {
       },
     };
     yield {
-      text: `Record its settings in the ensemble${mustServe ? '' : ', if it serves'}.`,
+      text: `Record its settings in the ensemble${mustServe ? '' : ', if it serves as a member'}.`,
       run: async () => {
         await asUser(this.#machine.user, () => installation.writeRecord());
-        if (this.#waitText === null) await this.#server.recordSettings(installation.record);
+        if (this.#waitText === null && !awaitsAddition)
+          await this.#server.recordSettings(installation.record);
       },
     };
   }
@@ -244,7 +245,7 @@ export class Planner {
       settings: await record.settings(id),
       membership: await this.#membershipIn(record),
     }));
-    if (running ? running.membership === 'removed' : installation.present.knowsItsRemoval) {
+    if (running?.membership === 'removed') {
       this.#refuse(
         `the ensemble does not list member ${id}. If it was removed or replaced, run systemctl disable --now meerkat; meerkat member add makes a new member. To keep this one, add its line with reconfig, and run this command again`,
       );
@@ -259,14 +260,16 @@ export class Planner {
     return { mustServe, awaitsAddition, backup, obstacle };
   }
 
-  /** Only `meerkat member` and `init` record a removal. One by `reconfig` leaves other signs. */
+  /**
+   * The manifest lacks a removal by `reconfig`, but only a listed member has recorded its settings.
+   * Data is no sign, since a new member may follow before it is added.
+   */
   async #membershipIn(record: EnsembleRecord): Promise<'listed' | 'new' | 'removed'> {
     const { id, firstData } = this.#directory;
     const { members } = await record.config();
     // A standalone server has no list.
     if (members.size === 0 || members.has(id)) return 'listed';
     const wasMember =
-      this.#installation.present.hasJoined ||
       firstData.size > 0 ||
       (await record.settings(id)) !== null ||
       (await record.manifest())?.manifest.former?.some((each) => each.id === id);

@@ -71,13 +71,6 @@ export class PresentMember {
     return readCurrentEpoch(new NodeDisk(), join(this.dataDirectory, 'version-2')) > 0;
   }
 
-  /** Whether the server has stored a list of members that lacks itself. */
-  get knowsItsRemoval(): boolean {
-    const lines = this.memberLines(this.settings());
-    const hasMembers = lines.some(({ key }) => key.startsWith('server.'));
-    return this.hasJoined && hasMembers && this.ownLine(lines) === null;
-  }
-
   hasData(): boolean {
     const present = directoriesOf(this.home, this.settingsIn('zoo.cfg'));
     return [...present, this.dataDirectory, this.logDirectory].some(hasDatabase);
