@@ -22,7 +22,7 @@ export interface Room {
   readonly aclBytes: number;
   /** The reserves above these two. */
   readonly reserve: { readonly dataBytes: number; readonly aclBytes: number };
-  /** The limit of its memory, with the part that other services use. Version 0.5 does not send it. */
+  /** The limit of its memory, with the part of other services. Version 0.5 does not send it. */
   readonly memoryBytes?: number;
 }
 
