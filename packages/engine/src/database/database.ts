@@ -228,6 +228,10 @@ export class Database implements RecoveryState, SnapshotSource {
     this.#state.tree.acls.serialize(writer);
   }
 
+  openAcls(partBytes: number): (writer: JuteWriter) => boolean {
+    return this.#state.tree.acls.openTable(partBytes);
+  }
+
   openCursor(): SnapshotCursor {
     return this.#state.tree.walks.openCursor();
   }

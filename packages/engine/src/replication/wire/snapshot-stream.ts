@@ -13,10 +13,12 @@ import { assert, JuteError, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { defaultEnsembleLimits, type EnsembleLimits } from '../../base/limits.ts';
 import { defaultThresholds } from '../../base/thresholds.ts';
 import { SnapshotBody } from '../../storage/snapshot/snapshot-body.ts';
-import type {
-  SnapshotCursor,
-  SnapshotSource,
-  SnapshotTarget,
+import {
+  beginTables,
+  type SnapshotCursor,
+  type SnapshotSource,
+  type SnapshotTarget,
+  type WritePart,
 } from '../../storage/snapshot/snapshot-format.ts';
 
 /** ustring "BenWasHere". */
@@ -48,6 +50,8 @@ export class SnapshotSender {
   /** Bytes at the start of the writer that were returned already. */
   #handedOut = 0;
   #stage: 'head' | 'nodes' | 'end' = 'head';
+  /** Writes the ACLs that the head has left. */
+  #writeAcls: WritePart | null = null;
 
   constructor(source: SnapshotSource) {
     this.#source = source;
@@ -87,9 +91,10 @@ export class SnapshotSender {
   #write(): void {
     const writer = this.#writer;
     if (this.#stage === 'head') {
-      this.#source.writeSessions(writer);
-      this.#source.writeAcls(writer);
+      this.#writeAcls = beginTables(this.#source, writer);
       this.#stage = 'nodes';
+    } else if (this.#writeAcls !== null) {
+      if (!this.#writeAcls(writer)) this.#writeAcls = null;
     } else if (!this.#cursor.writeNext(writer)) {
       writer.writeString('/');
       writer.writeBytes(signature, 0, signature.length);

@@ -57,6 +57,8 @@ export interface SnapshotSource {
   writeSessions(writer: JuteWriter): void;
   /** Writes the ACL table: int count, then long id and ACL vector of each. */
   writeAcls(writer: JuteWriter): void;
+  /** The same in parts, for a table whose copy may not fit into the memory. */
+  openAcls?(partBytes: number): WritePart;
   /** Starts a walk over the znodes. */
   openCursor(): SnapshotCursor;
   /**
@@ -99,3 +101,16 @@ export function writeSnapshotHeader(writer: JuteWriter): void {
   writer.writeInt(2);
   writer.writeLong(-1, -1);
 }
+
+/** Writes the next part of a table, and returns whether more follows. */
+export type WritePart = (writer: JuteWriter) => boolean;
+
+/** Writes the sessions and the first ACLs. Returns the writer of the others; null for none. */
+export function beginTables(source: SnapshotSource, writer: JuteWriter): WritePart | null {
+  source.writeSessions(writer);
+  const writePart = source.openAcls?.(aclPartBytes);
+  if (writePart === undefined) source.writeAcls(writer);
+  return writePart?.(writer) === true ? writePart : null;
+}
+
+const aclPartBytes = 65_536;

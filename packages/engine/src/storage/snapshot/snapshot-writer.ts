@@ -12,9 +12,11 @@ import { DiskError } from '../../base/ports.ts';
 import { defaultThresholds } from '../../base/thresholds.ts';
 import { snapshotFileName, unfinishedSnapshotFileName } from '../files/file-names.ts';
 import {
+  beginTables,
   type SnapshotCursor,
   type SnapshotDigest,
   type SnapshotSource,
+  type WritePart,
   writeSnapshotHeader,
 } from './snapshot-format.ts';
 
@@ -294,6 +296,8 @@ class SnapshotRun {
   #checksum: number = adler32Seed;
   /** Offset in the slice up to which the checksum was computed. */
   #summed = 0;
+  /** Null once all ACLs are written. */
+  #writeAcls: WritePart | null = null;
 
   constructor(
     zxid: Zxid,
@@ -312,8 +316,7 @@ class SnapshotRun {
 
   writeHead(writer: JuteWriter): void {
     writeSnapshotHeader(writer);
-    this.#source.writeSessions(writer);
-    this.#source.writeAcls(writer);
+    this.#writeAcls = beginTables(this.#source, writer);
   }
 
   fillSlice(
@@ -322,6 +325,7 @@ class SnapshotRun {
     startMs: number,
     options: Pick<SnapshotWriterOptions, 'sliceBytes' | 'sliceMs' | 'withLastZxid'>,
   ): void {
+    this.#fillWithAcls(writer, options.sliceBytes);
     let more = true;
     for (let looked = 0; more && writer.length < options.sliceBytes; looked++) {
       if (looked % nodesPerClockCheck === nodesPerClockCheck - 1) {
@@ -338,8 +342,15 @@ class SnapshotRun {
   }
 
   writeNodesAndTail(writer: JuteWriter, withLastZxid: boolean): void {
+    this.#fillWithAcls(writer, Infinity);
     while (this.cursor.writeNext(writer)) this.nodeCount++;
     this.#writeTail(writer, withLastZxid);
+  }
+
+  #fillWithAcls(writer: JuteWriter, sliceBytes: number): void {
+    while (this.#writeAcls !== null && writer.length < sliceBytes) {
+      if (!this.#writeAcls(writer)) this.#writeAcls = null;
+    }
   }
 
   #writeTail(writer: JuteWriter, withLastZxid: boolean): void {

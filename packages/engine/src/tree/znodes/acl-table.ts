@@ -128,11 +128,26 @@ export class AclTable {
 
   /** Writes the table of a snapshot: a count, then numbers and ACLs. */
   serialize(writer: JuteWriter): void {
-    writer.writeInt(this.#byId.size);
-    for (const entry of this.#byId.values()) {
-      writer.writeLongFromDouble(entry.id);
-      writer.writeBytes(entry.bytes, 0, entry.bytes.length);
-    }
+    this.openTable(Infinity)(writer);
+  }
+
+  /**
+   * As `serialize`, but each call of the result writes about `partBytes`, and returns whether more
+   * follows. The parts are those of the present table, however it changes meanwhile.
+   */
+  openTable(partBytes: number): (writer: JuteWriter) => boolean {
+    const entries = Array.from(this.#byId.values());
+    let next = 0;
+    return (writer) => {
+      if (next === 0) writer.writeInt(entries.length);
+      const end = writer.length + partBytes;
+      while (next < entries.length && writer.length < end) {
+        const { id, bytes } = entries[next++] as AclEntry;
+        writer.writeLongFromDouble(id);
+        writer.writeBytes(bytes, 0, bytes.length);
+      }
+      return next < entries.length;
+    };
   }
 
   /**
