@@ -125,10 +125,10 @@ export class Calls {
    */
   setLimits(request: PendingRequest, options: RequestOptions | undefined): void {
     options?.signal?.throwIfAborted();
-    validateTimeout(options?.timeoutMs);
-    const signal = options?.signal;
-    const timeoutMs = options?.timeoutMs ?? this.#settings.requestTimeoutMs;
-    request.setLimits(signal, timeoutMs, this.#settings.clock);
+    const limitMs = options?.timeoutMs ?? this.#settings.requestTimeoutMs;
+    const timeoutMs = limitMs === Infinity ? undefined : limitMs;
+    validateTimeout(timeoutMs);
+    request.setLimits(options?.signal, timeoutMs, this.#settings.clock);
   }
 
   /** Runs `call` after checking the options. It may make any number of requests. */
@@ -137,7 +137,7 @@ export class Calls {
     call: () => Promise<Result>,
   ): Promise<Result> {
     options?.signal?.throwIfAborted();
-    validateTimeout(options?.timeoutMs);
+    if (options?.timeoutMs !== Infinity) validateTimeout(options?.timeoutMs);
     if (!this.#settings.callerStacks) return call();
     const stack = captureStack();
     const result = call();

@@ -2,7 +2,8 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
 import { createBody, createOperation } from '../operations/create.ts';
 import { exists } from '../operations/data.ts';
-import { type Connection, untilAnswered } from '../requests/retry.ts';
+import { untilAnswered } from '../requests/retry.ts';
+import type { Connection } from '../requests/waits.ts';
 import { createParents, type ParentAccess } from '../znodes/create-parents.ts';
 import type { Calls } from './calls.ts';
 
@@ -20,7 +21,7 @@ export async function createChroot(
   const zk: ParentAccess = {
     chroot: '/',
     ...connection,
-    exists: (path) => calls.read(exists, path, undefined),
+    exists: (path, options) => calls.read(exists, path, options),
     create(path, value, options) {
       const body = createBody(value, options, acl);
       return calls.call(createOperation(body.mode, false), path, body, options) as Promise<string>;
@@ -28,6 +29,6 @@ export async function createChroot(
   };
   // Check first: a failed create is still a transaction, and the client may lack the permission to
   // create.
-  if ((await untilAnswered(zk, () => zk.exists(chroot))) !== null) return;
+  if ((await untilAnswered(zk, (request) => zk.exists(chroot, request))) !== null) return;
   await createParents(zk, childPath(chroot, 'child'), { mode: 'persistent' });
 }

@@ -27,7 +27,7 @@ import type {
 } from '../requests/call-options.ts';
 import type { Credential } from '../requests/credentials.ts';
 import { noTarget, type RequestOptions } from '../requests/request.ts';
-import type { Connection } from '../requests/retry.ts';
+import type { Connection } from '../requests/waits.ts';
 import { parseConnectString } from '../servers/connect-string.ts';
 import type { SessionTicket } from '../session/handshake.ts';
 import { Session } from '../session/session.ts';
@@ -40,7 +40,7 @@ import {
 } from '../watches/watch-stream.ts';
 import type { Codec } from '../znodes/codecs.ts';
 import { deleteTree } from '../znodes/delete-tree.ts';
-import { createWithParents, protectedCreate, withTimeLimit } from '../znodes/protected-create.ts';
+import { createWithParents, inSteps, protectedCreate } from '../znodes/protected-create.ts';
 import { TypedZnodes } from '../znodes/typed-znodes.ts';
 import { Calls } from './calls.ts';
 import { createChroot } from './chroot.ts';
@@ -130,6 +130,14 @@ export class ZooKeeper implements AsyncDisposable {
    */
   get sessionTimeoutMs(): number {
     return this.#session.sessionTimeoutMs;
+  }
+
+  /**
+   * The time since a server is known to have heard from the session, ms; Infinity before that.
+   * Unlike `state`, it also changes while the event loop is blocked.
+   */
+  get sinceContactMs(): number {
+    return this.#session.sinceContactMs;
   }
 
   /** The prefix of all paths; '/' when there is none. */
@@ -240,7 +248,7 @@ export class ZooKeeper implements AsyncDisposable {
         throw badArgument(`delete ${path}`, 'atOnceMax', atOnceMax, 'a whole number from 1');
       if (path === '/' && this.#chroot === '')
         throw badArgument('delete a tree', 'path', path, 'a path below the root');
-      return withTimeLimit(this, `delete ${path}`, options, ({ signal }) =>
+      return inSteps(this, `delete ${path}`, options, ({ signal }) =>
         deleteTree(this, path, { atOnceMax, signal }),
       );
     });
@@ -543,7 +551,7 @@ export class ZooKeeper implements AsyncDisposable {
   ): Promise<Created | string> {
     if (options?.parents !== undefined) {
       return this.#createInSteps(path, value, options, () =>
-        withTimeLimit(this, `create ${path}`, options, (limited) =>
+        inSteps(this, `create ${path}`, options, (limited) =>
           createWithParents(this, path, limited, (one) => this.#create(path, value, one, withStat)),
         ),
       );

@@ -8,6 +8,10 @@ import type { RequestQueue } from './request-queue.ts';
 export class Pings {
   readonly #unanswered = new Ring<{ sentMs: number; request: Request<null, number> | null }>();
 
+  get inFlight(): number {
+    return this.#unanswered.length;
+  }
+
   /** Creates a call that measures the duration of a ping, for `send`. */
   request(): Request<null, number> {
     return new Request(pingOperation, noTarget, null, null);

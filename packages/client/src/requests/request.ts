@@ -22,7 +22,7 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /**
    * Time limit, ms. Then the call fails with `RequestTimeoutError`. A request that was sent may
-   * still take effect.
+   * still take effect. Default: the client's `requestTimeoutMs`; Infinity for no limit.
    */
   readonly timeoutMs?: number;
 }

@@ -1,64 +1,194 @@
-import { ErrorCode } from '@meerkat/protocol';
-import { NotReadOnlyError, ZooKeeperError } from '../base/errors.ts';
-import { type ConnectionState, isFinal } from '../base/states.ts';
-import type { RequestOptions } from './request.ts';
+/*
+ * The policy for errors of all recipes, and of the client's calls that take several requests.
+ * docs/reference/recipes.md#errors has it as a table.
+ */
 
-/** The connection state of a client, as retries need it. */
-export interface Connection {
-  connected(options?: RequestOptions): Promise<void>;
-  states(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConnectionState>;
-}
+import { ErrorCode } from '@meerkat/protocol';
+import { NoAuthError, RequestQueueFullError, ZooKeeperError } from '../base/errors.ts';
+import type { RequestOptions } from './request.ts';
+import {
+  type Connection,
+  type HasPorts,
+  type ProblemListener,
+  problemListeners,
+  sleep,
+  waitForState,
+} from './waits.ts';
 
 /**
- * Repeats a call until a server answers it: after a lost connection or a timeout as soon as a
- * server serves the session, and after the rejection by a read-only server once a read-write server
- * is found. Only for calls that may be applied twice.
+ * The meaning of an error for the work that has met it.
  *
- * @throws ZooKeeperError with the server's answer; SessionExpiredError or AuthFailedError when the
- * session has ended; the signal's reason
+ * - `unanswered`: the connection was lost. The request may have been applied.
+ * - `readOnly`: the server has no quorum. The request was not applied.
+ * - `refused`: there is no room or no time for the request at present. It was not applied.
+ * - `ended`: the session is over.
+ * - `lasting`: any other error. Unless the work expects it, it needs a person.
  */
-export async function untilAnswered<T>(
-  zk: Connection,
-  call: () => Promise<T>,
-  signal?: AbortSignal,
-): Promise<T> {
-  for (;;) {
-    signal?.throwIfAborted();
-    try {
-      return await call();
-    } catch (error) {
-      if (error instanceof NotReadOnlyError) await untilWritable(zk, signal);
-      else if (!isUnanswered(error)) throw error;
-    }
-    await zk.connected(signal === undefined ? {} : { signal });
-  }
-}
+export type ErrorKind = 'unanswered' | 'readOnly' | 'refused' | 'ended' | 'lasting';
 
-/** Waits until a read-write server serves the session, or the session has ended. */
-export async function untilWritable(zk: Connection, signal?: AbortSignal): Promise<void> {
-  for await (const state of zk.states(signal === undefined ? {} : { signal })) {
-    if (state.status === 'connected' || isFinal(state)) return;
-  }
-  signal?.throwIfAborted();
+const kindsByCode: ReadonlyMap<number, ErrorKind> = new Map<number, ErrorKind>([
+  [ErrorCode.connectionLoss, 'unanswered'],
+  [ErrorCode.requestTimeout, 'unanswered'],
+  [ErrorCode.operationTimeout, 'unanswered'],
+  [ErrorCode.notReadOnly, 'readOnly'],
+  [ErrorCode.quotaExceeded, 'refused'],
+  // Meerkat's answer when it has no room for a watch.
+  [ErrorCode.systemError, 'refused'],
+  [ErrorCode.throttledOp, 'refused'],
+  [ErrorCode.sessionMoved, 'refused'],
+  [ErrorCode.sessionExpired, 'ended'],
+  [ErrorCode.authFailed, 'ended'],
+]);
+
+export function errorKind(error: unknown): ErrorKind {
+  if (error instanceof ZooKeeperError) return kindsByCode.get(error.code) ?? 'lasting';
+  return error instanceof RequestQueueFullError ? 'refused' : 'lasting';
 }
 
 /** True when a call failed without an answer from a server. */
 export function isUnanswered(error: unknown): error is ZooKeeperError {
-  return error instanceof ZooKeeperError && unansweredCodes.has(error.code);
+  return errorKind(error) === 'unanswered';
 }
 
 /** True when a call failed because the session has ended. */
 export function isSessionEnded(error: unknown): boolean {
-  return error instanceof ZooKeeperError && endedCodes.has(error.code);
+  return errorKind(error) === 'ended';
 }
 
-const unansweredCodes: ReadonlySet<number> = new Set<number>([
-  ErrorCode.connectionLoss,
-  ErrorCode.requestTimeout,
-  ErrorCode.operationTimeout,
-]);
+/** True when the cause of an error may pass without a person. */
+export function mayPass(error: unknown): boolean {
+  const kind = errorKind(error);
+  return kind !== 'lasting' && kind !== 'ended';
+}
 
-const endedCodes: ReadonlySet<number> = new Set<number>([
-  ErrorCode.sessionExpired,
-  ErrorCode.authFailed,
-]);
+/**
+ * Options of a request that may be repeated. It ignores the client's `requestTimeoutMs`, because it
+ * would still be in flight after that time, and a repetition would only wait behind it.
+ */
+export const untimed: RequestOptions = { timeoutMs: Infinity };
+
+/** One attempt. `request` has the options for its requests: `untimed`, and the signal. */
+export type Attempt<T> = (request: RequestOptions) => Promise<T>;
+
+/**
+ * Repeats an attempt of a recipe after each error that may pass. An attempt that must not be
+ * applied twice has to handle `isUnanswered` itself.
+ *
+ * @throws a lasting error; SessionExpiredError | AuthFailedError; the signal's reason
+ */
+export function retry<T>(zk: Connection, attempt: Attempt<T>, signal?: AbortSignal): Promise<T> {
+  return hasPorts(zk) ? repeat(zk, attempt, signal, mayPass) : untilAnswered(zk, attempt, signal);
+}
+
+/** As `retry`, but throws a refusal, too. For calls of the client, which report every answer. */
+export function untilAnswered<T>(
+  zk: Connection,
+  attempt: Attempt<T>,
+  signal?: AbortSignal,
+): Promise<T> {
+  return repeat(zk, attempt, signal, (error) => needsConnection(errorKind(error)));
+}
+
+/**
+ * As `retry`, but also repeats after a lasting error. For work in the background, which has no
+ * caller to start it again when a person has removed the cause.
+ *
+ * @param signal the recipe's own, which has no other `onProblem`
+ * @param onProblem also gets the refusals of each `retry` with this signal
+ * @throws SessionExpiredError | AuthFailedError; the signal's reason
+ */
+export function keepTrying<T>(
+  zk: Connection & HasPorts,
+  attempt: Attempt<T>,
+  signal: AbortSignal,
+  onProblem: ProblemListener,
+): Promise<T> {
+  problemListeners.set(signal, onProblem);
+  return repeat(zk, attempt, signal, (error) => !isSessionEnded(error));
+}
+
+/**
+ * Removes something of this session that would block others. As `retry`, but the end of the session
+ * counts as success.
+ *
+ * @throws a lasting error. After NoAuthError the attempts go on in the background, since a rule or
+ *   an ACL may change again
+ */
+export async function cleanUp(zk: Connection & HasPorts, attempt: Attempt<unknown>): Promise<void> {
+  try {
+    await retry(zk, attempt);
+  } catch (error) {
+    if (isSessionEnded(error)) return;
+    const isRepeated = (next: unknown): boolean => next instanceof NoAuthError || mayPass(next);
+    if (isRepeated(error)) repeat(zk, attempt, undefined, isRepeated).catch(() => {});
+    throw error;
+  }
+}
+
+/**
+ * Waits until an attempt may be repeated: for a pause that doubles with each failure, and for a
+ * server that can serve it. The pause is partly random, so that clients do not return together.
+ *
+ * @param failures the number of failures in a row, from 1
+ * @throws SessionExpiredError | AuthFailedError; the signal's reason
+ */
+export async function pauseAfter(
+  zk: Connection,
+  error: unknown,
+  failures: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  const kind = errorKind(error);
+  // The client has its own pause before it connects again.
+  if (hasPorts(zk) && (failures > 1 || !needsConnection(kind))) {
+    const halfMs = Math.min(firstPauseMs * 2 ** (failures - 1), pauseMsMax) / 2;
+    await sleep(zk, halfMs + zk.ports.random.below(halfMs + 1), signal);
+  }
+  if (kind === 'readOnly') await untilWritable(zk, signal);
+  await zk.connected(signal === undefined ? {} : { signal });
+}
+
+/** Waits until a read-write server serves the session. @throws like `pauseAfter` */
+export function untilWritable(zk: Connection, signal?: AbortSignal): Promise<void> {
+  return waitForState(zk, ({ status }) => status === 'connected', signal);
+}
+
+async function repeat<T>(
+  zk: Connection,
+  attempt: Attempt<T>,
+  signal: AbortSignal | undefined,
+  isRepeated: (error: unknown) => boolean,
+): Promise<T> {
+  const request = signal === undefined ? untimed : { ...untimed, signal };
+  let onProblem: ProblemListener | undefined;
+  try {
+    for (let failures = 1; ; failures++) {
+      signal?.throwIfAborted();
+      try {
+        return await attempt(request);
+      } catch (error) {
+        if (!isRepeated(error)) throw error;
+        signal?.throwIfAborted();
+        if (signal !== undefined && !needsConnection(errorKind(error))) {
+          onProblem = problemListeners.get(signal);
+          onProblem?.(error as Error);
+        }
+        await pauseAfter(zk, error, failures, signal);
+      }
+    }
+  } finally {
+    onProblem?.(null);
+  }
+}
+
+/** `createParents` and `deleteGuaranteed` also accept a part of a client, which cannot pause. */
+function hasPorts(zk: Connection): zk is Connection & HasPorts {
+  return 'ports' in zk;
+}
+
+function needsConnection(kind: ErrorKind): boolean {
+  return kind === 'unanswered' || kind === 'readOnly';
+}
+
+const firstPauseMs = 100;
+const pauseMsMax = 5000;

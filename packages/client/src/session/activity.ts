@@ -1,3 +1,4 @@
+import { lateMs } from './deadline-timer.ts';
 import { type Timing, timingOf } from './timing.ts';
 
 /**
@@ -52,6 +53,11 @@ export class Activity {
   /** When to send the next ping. */
   get pingDeadlineMs(): number {
     return this.#lastSentMs + this.#timing.pingIdleMs;
+  }
+
+  /** The longest time without a request or a ping, unless this process is paused. */
+  get idleMsMax(): number {
+    return this.#timing.pingIdleMs + lateMs;
   }
 
   /** When a connection attempt that started at `startMs` has failed. */

@@ -62,4 +62,4 @@ export class DeadlineTimer {
 }
 
 /** A longer delay of the timer, ms, counts as a pause of this process. */
-const lateMs = 250;
+export const lateMs = 250;

@@ -7,6 +7,7 @@ import type { PendingRequest, Request } from '../requests/request.ts';
 import { RequestQueue } from '../requests/request-queue.ts';
 import type { WatchManager } from '../watches/watch-manager.ts';
 import type { Activity } from './activity.ts';
+import { Contact } from './contact.ts';
 import type { SessionSettings } from './session-settings.ts';
 
 /** The parts of a session that its requests depend on. */
@@ -21,6 +22,7 @@ export interface RequestContext {
 /** The requests of one session: calls, pings and credentials. Matches them with the replies. */
 export class SessionRequests {
   readonly queue: RequestQueue;
+  readonly contact: Contact = new Contact();
   readonly #context: RequestContext;
   readonly #credentials = new Credentials();
   readonly #pings = new Pings();
@@ -29,7 +31,10 @@ export class SessionRequests {
   constructor(context: RequestContext) {
     const { settings, clock, activity } = context;
     this.#context = context;
-    const onSent = (nowMs: number): void => activity.onSent(nowMs);
+    const onSent = (nowMs: number): void => {
+      activity.onSent(nowMs);
+      this.contact.onSent(nowMs, this.queue.inFlight + this.#pings.inFlight, activity.idleMsMax);
+    };
     this.queue = new RequestQueue({ limits: settings.limits, clock, onSent });
     for (const credential of settings.credentials) {
       // The state `authFailed` reports a rejection.
@@ -108,12 +113,14 @@ export class SessionRequests {
       this.#context.watches.onEvent(reader, zxid);
     } else if (xid === SpecialXid.ping) {
       this.#context.watches.onProgress(zxid);
+      this.contact.onReply();
       this.#pings.onReply(this.#context.clock.nowMs());
     } else if (xid === SpecialXid.auth) {
       this.#credentials.onReply(code);
       return code !== ErrorCode.authFailed;
     } else {
       const request = this.queue.matchReply(xid);
+      if (code !== ErrorCode.sessionExpired) this.contact.onReply();
       if (zxid > 0) this.#lastZxid = zxid;
       this.#context.watches.onReply(request, zxid, code);
       this.#settle(request, reader, code);

@@ -108,6 +108,11 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     return this.#sessionTimeoutMs;
   }
 
+  /** See `ZooKeeper.sinceContactMs`. */
+  get sinceContactMs(): number {
+    return this.#ports.clock.nowMs() - this.#requests.contact.confirmedMs;
+  }
+
   /** Zxid of the newest reply. */
   get lastZxid(): number {
     return this.#requests.lastZxid;
@@ -219,6 +224,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     const { sessionTimeoutMs, canBeReadOnly } = this.#settings;
     // A server that is behind the newest event would show older data, and send the event again.
     const lastZxid = Math.max(this.#requests.lastZxid, this.watches.newestZxid);
+    this.#requests.contact.onHandshakeSent(this.#ports.clock.nowMs());
     return { ticket: this.#ticketToResume, sessionTimeoutMs, lastZxid, canBeReadOnly };
   }
 
@@ -239,6 +245,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
     this.#activity.wasConnected = true;
     this.#hasSeenReadWrite ||= !reply.readOnly;
     this.#isReadOnly = reply.readOnly;
+    this.#requests.contact.onHandshakeReply(reply.readOnly);
     return true;
   }
 

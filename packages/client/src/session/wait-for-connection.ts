@@ -19,13 +19,13 @@ export function waitForConnection(
   options: RequestOptions,
   next: Promise<void> | null = null,
 ): Promise<void> {
-  const { signal, timeoutMs } = options;
+  const { signal, timeoutMs = Infinity } = options;
   return new Promise((resolve, reject) => {
     const onAbort = (): void => finish(() => reject(signal?.reason));
     const stopListening = session.feed.listen(onState);
     addAbortListener(signal, onAbort);
     const timer =
-      timeoutMs === undefined
+      timeoutMs === Infinity
         ? null
         : clock.startTimer(timeoutMs, () => finish(() => reject(timedOut())));
     if (signal?.aborted === true) onAbort();

@@ -43,7 +43,9 @@ export async function removeWatches(watches: WatchManager, removal: WatchRemoval
   const affected = isPersistent ? kinds : [...kinds, ...persistentKinds];
   const hasOthers = watcher !== null && watches.registry.hasOther(affected, serverPath, watcher);
   const removeLocally = (): void => watches.remove(kinds, serverPath, watcher);
-  if (removal.isLocal || (hasOthers && isPersistent)) return removeLocally();
+  // At once, or two watchers that leave together would each keep the server's watch for the other.
+  if (removal.isLocal || hasOthers) removeLocally();
+  if (removal.isLocal || (hasOthers && (isPersistent || removal.toleratesLoss))) return;
   const operation = hasOthers ? watching.checkWatches : watching.removeWatches;
   const selection = isPersistent ? typeForServer(watches, removal) : type;
   try {

@@ -4,7 +4,9 @@ import { NoAuthError, NodeExistsError, NoNodeError, UnimplementedError } from '.
 import { explainNoNode } from '../base/paths.ts';
 import type { Data } from '../operations/values.ts';
 import type { CreateOptions } from '../requests/call-options.ts';
-import { type Connection, untilAnswered } from '../requests/retry.ts';
+import type { RequestOptions } from '../requests/request.ts';
+import { untilAnswered } from '../requests/retry.ts';
+import type { Connection } from '../requests/waits.ts';
 
 /** Options of `createParents`. */
 export interface CreateParentsOptions {
@@ -18,7 +20,7 @@ export interface CreateParentsOptions {
 /** The part of a client that `createParents` needs. */
 export interface ParentAccess extends Connection {
   create(path: string, value?: Data, options?: CreateOptions): Promise<string>;
-  exists(path: string): Promise<object | null>;
+  exists(path: string, options?: RequestOptions): Promise<object | null>;
   /** '/' when there is none. */
   readonly chroot: string;
 }
@@ -38,7 +40,7 @@ export async function createParents(
 ): Promise<void> {
   const { mode = 'container', acl, signal } = options;
   const parent = parentOf(path);
-  const create = { mode, ...(acl && { acl }), ...(signal && { signal }) };
+  const create = { mode, ...(acl && { acl }) };
   if (parent === '/') {
     if (zk.chroot === '/') return;
     if (await doesExist(zk, '/', signal)) return;
@@ -47,7 +49,11 @@ export async function createParents(
   }
   for (;;) {
     try {
-      await untilAnswered(zk, () => zk.create(parent, undefined, create), signal);
+      await untilAnswered(
+        zk,
+        (request) => zk.create(parent, undefined, { ...request, ...create }),
+        signal,
+      );
       return;
     } catch (error) {
       if (error instanceof NodeExistsError) return;
@@ -64,5 +70,5 @@ export async function createParents(
 }
 
 async function doesExist(zk: ParentAccess, path: string, signal?: AbortSignal): Promise<boolean> {
-  return (await untilAnswered(zk, () => zk.exists(path), signal)) !== null;
+  return (await untilAnswered(zk, (request) => zk.exists(path, request), signal)) !== null;
 }

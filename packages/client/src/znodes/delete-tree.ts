@@ -1,11 +1,13 @@
 import { childPath } from '@meerkat/protocol';
 import { NoNodeError, NotEmptyError } from '../base/errors.ts';
-import { type Connection, untilAnswered } from '../requests/retry.ts';
+import type { RequestOptions } from '../requests/request.ts';
+import { untilAnswered } from '../requests/retry.ts';
+import type { Connection } from '../requests/waits.ts';
 
 /** The part of a client that `deleteTree` needs. */
 export interface DeleteAccess extends Connection {
-  delete(path: string): Promise<void>;
-  getChildren(path: string): Promise<string[]>;
+  delete(path: string, options?: RequestOptions): Promise<void>;
+  getChildren(path: string, options?: RequestOptions): Promise<string[]>;
 }
 
 /** Options of `deleteTree`. */
@@ -87,7 +89,7 @@ function nextBatch(emptied: Znode[], branches: Branch[], countMax: number): Znod
 /** Returns false when the znode has children. */
 async function tryDelete(zk: DeleteAccess, { path, attempts: rounds }: Znode): Promise<boolean> {
   try {
-    await untilAnswered(zk, () => zk.delete(path));
+    await untilAnswered(zk, (request) => zk.delete(path, request));
   } catch (error) {
     if (error instanceof NotEmptyError && rounds < attemptsMax) return false;
     if (!(error instanceof NoNodeError)) throw error;
@@ -97,7 +99,7 @@ async function tryDelete(zk: DeleteAccess, { path, attempts: rounds }: Znode): P
 
 async function list(zk: DeleteAccess, path: string): Promise<string[]> {
   try {
-    return await untilAnswered(zk, () => zk.getChildren(path));
+    return await untilAnswered(zk, (request) => zk.getChildren(path, request));
   } catch (error) {
     if (error instanceof NoNodeError) return [];
     throw error;

@@ -1,27 +1,27 @@
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
-import { addAbortListener, removeAbortListener } from '../base/abort-listeners.ts';
-import { NoAuthError, NoNodeError, NotReadOnlyError, RequestTimeoutError } from '../base/errors.ts';
-import type { ClientPorts } from '../base/ports.ts';
+import { NoAuthError, NoNodeError, RequestTimeoutError } from '../base/errors.ts';
 import type { Data } from '../operations/values.ts';
 import type { CreateOptions } from '../requests/call-options.ts';
 import type { RequestOptions } from '../requests/request.ts';
 import {
-  type Connection,
+  cleanUp,
   isSessionEnded,
   isUnanswered,
+  retry,
   untilAnswered,
-  untilWritable,
+  untimed,
 } from '../requests/retry.ts';
+import {
+  type Connection,
+  type HasPorts,
+  type LateResult,
+  withTimeLimit,
+} from '../requests/waits.ts';
 import { createParents, type ParentAccess } from './create-parents.ts';
-
-/** The part of a client that supplies time and random numbers. */
-interface HasPorts {
-  readonly ports: ClientPorts;
-}
 
 /** The part of a client that `protectedCreate` needs. */
 export interface CreateAccess extends ParentAccess, HasPorts {
-  delete(path: string): Promise<void>;
+  delete(path: string, options?: RequestOptions): Promise<void>;
   sync(path?: string, options?: RequestOptions): Promise<void>;
   getChildren(path: string, options?: RequestOptions): Promise<string[]>;
 }
@@ -37,6 +37,7 @@ export interface ProtectedOptions extends CreateOptions {
  * prefix of its name identifies it. When the caller aborts, the znode is deleted in the background
  * if it was created, or still will be.
  *
+ * @param repeat decides after which errors the create is repeated
  * @returns the path
  */
 export function protectedCreate(
@@ -44,40 +45,44 @@ export function protectedCreate(
   path: string,
   value: Data | undefined,
   options: ProtectedOptions,
+  repeat: typeof retry = untilAnswered,
 ): Promise<string> {
   const { prefix = protectionPrefix(zk), protection: _, ...create } = options;
   const parent = parentOf(path);
   const ownPath = childPath(parent, prefix + znodeName(path));
-  return withTimeLimit(zk, `create ${path}`, create, async (limited) => {
+  const deleteOrphan = (): Promise<void> =>
+    cleanUp(zk, async () => {
+      const orphan = await findByPrefix(zk, parent, prefix);
+      if (orphan !== null) await deleteGuaranteed(zk, orphan);
+    });
+  const run = async (limited: WithSignal<CreateOptions>): Promise<string> => {
     const { signal } = limited;
-    let mayExist = false;
-    try {
-      for (;;) {
-        try {
-          mayExist = true;
-          return await createWithParents(zk, ownPath, limited, (one) =>
-            zk.create(ownPath, value, one),
-          );
-        } catch (error) {
-          if (signal.aborted) throw error;
-          if (error instanceof NotReadOnlyError) {
-            await untilWritable(zk, signal);
-            continue;
-          }
-          mayExist = isUnanswered(error) && error.mayHaveHappened;
-          if (!isUnanswered(error)) throw error;
-          const found = mayExist ? await findByPrefix(zk, parent, prefix, error, signal) : null;
-          if (found !== null) return found;
-          mayExist = false;
-        }
-        await zk.connected({ signal });
+    /** The error that has left the outcome of the last create unknown. */
+    let loss: unknown = null;
+    const attempt = async (): Promise<string> => {
+      const found = loss === null ? null : await findByPrefix(zk, parent, prefix, signal);
+      if (found !== null) return found;
+      loss = null;
+      try {
+        return await createWithParents(zk, ownPath, limited, (one) =>
+          zk.create(ownPath, value, { ...one, ...untimed }),
+        );
+      } catch (error) {
+        if (signal.aborted || (isUnanswered(error) && error.mayHaveHappened)) loss = error;
+        throw error;
       }
+    };
+    try {
+      return await repeat(zk, attempt, signal);
     } catch (error) {
-      // Errors are ignored: there is no caller left to handle them.
-      if (mayExist && signal.aborted) deleteOrphan(zk, parent, prefix).catch(() => {});
+      if (loss === null) throw error;
+      // An ephemeral znode that no caller knows would block others until the session ends.
+      if (signal.aborted || create.mode?.startsWith('ephemeral')) deleteOrphan().catch(() => {});
+      else if (error instanceof NoAuthError) throw loss;
       throw error;
     }
-  });
+  };
+  return inSteps(zk, `create ${path}`, create, run, { undo: deleteOrphan });
 }
 
 /** Runs `create`. If `options.parents` is set, creates missing parents and runs it again. */
@@ -104,45 +109,30 @@ export type WithSignal<Options> = Omit<Options, 'timeoutMs' | 'signal'> & {
   readonly signal: AbortSignal;
 };
 
-/**
- * Runs several requests with one signal, which combines the signal and the time limit of the
- * caller. Fails as soon as it aborts, even if `run` has not settled.
- */
-export async function withTimeLimit<T, Options extends RequestOptions>(
-  { ports: { clock } }: HasPorts,
+/** Runs a call of the client that takes several requests, within the limits of its options. */
+export function inSteps<T, Options extends RequestOptions>(
+  zk: HasPorts,
   action: string,
   options: Options,
   run: (options: WithSignal<Options>) => Promise<T>,
+  late?: LateResult<T>,
 ): Promise<T> {
-  const { signal, timeoutMs, ...others } = options;
-  const controller = new AbortController();
-  const onAbort = (): void => controller.abort(signal?.reason);
-  addAbortListener(signal, onAbort);
+  const { signal: _, timeoutMs, ...others } = options;
   const message = `Cannot ${action}: timed out after ${timeoutMs} ms, the request may still take effect`;
-  const onTimeout = (): void => controller.abort(new RequestTimeoutError({ message }));
-  const timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
-  try {
-    signal?.throwIfAborted();
-    const aborted = new Promise<never>((_, reject) => {
-      controller.signal.addEventListener('abort', () => reject(controller.signal.reason));
-    });
-    return await Promise.race([run({ ...others, signal: controller.signal }), aborted]);
-  } finally {
-    removeAbortListener(signal, onAbort);
-    if (timer !== null) clock.cancelTimer(timer);
-  }
+  const timeoutError = (): Error => new RequestTimeoutError({ message });
+  return withTimeLimit(zk, options, timeoutError, (signal) => run({ ...others, signal }), late);
 }
 
 /**
- * Deletes a znode and tries again after lost connections. Succeeds when the znode does not exist,
+ * Deletes a znode and tries again after errors that may pass. Succeeds when the znode does not exist,
  * or when the session has ended, which deletes ephemeral znodes.
  */
 export async function deleteGuaranteed(
-  zk: Connection & { delete(path: string): Promise<void> },
+  zk: Connection & Pick<CreateAccess, 'delete'>,
   path: string,
 ): Promise<void> {
   try {
-    await untilAnswered(zk, () => zk.delete(path));
+    await retry(zk, (request) => zk.delete(path, request));
   } catch (error) {
     if (!(error instanceof NoNodeError) && !isSessionEnded(error)) throw error;
   }
@@ -162,40 +152,23 @@ export function uuid({ ports: { random } }: HasPorts): string {
   return version4.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
 
-/**
- * Returns the path of the child whose name starts with `prefix`, null when there is none.
- *
- * @param lossError the error that left the outcome of the create unknown
- * @throws `lossError` when the client has no permission to list the children
- */
+/** Returns the path of the child whose name starts with `prefix`, null when there is none. */
 async function findByPrefix(
   zk: CreateAccess,
   parent: string,
   prefix: string,
-  lossError: Error,
   signal?: AbortSignal,
 ): Promise<string | null> {
-  const options = signal === undefined ? {} : { signal };
   try {
     // The new server may not have applied the create yet, hence the sync. Both requests leave in
     // one write.
-    const read = (): Promise<[unknown, string[]]> =>
+    const read = (options: RequestOptions): Promise<[unknown, string[]]> =>
       Promise.all([zk.sync(parent, options), zk.getChildren(parent, options)]);
-    const [, names] = await untilAnswered(zk, read, signal);
+    const [, names] = await retry(zk, read, signal);
     const name = names.find((one) => one.startsWith(prefix));
     return name === undefined ? null : childPath(parent, name);
   } catch (error) {
     if (error instanceof NoNodeError) return null;
-    throw error instanceof NoAuthError ? lossError : error;
+    throw error;
   }
-}
-
-async function deleteOrphan(zk: CreateAccess, parent: string, prefix: string): Promise<void> {
-  const path = await findByPrefix(
-    zk,
-    parent,
-    prefix,
-    new Error('the outcome of the create is unknown'),
-  );
-  if (path !== null) await deleteGuaranteed(zk, path);
 }

@@ -20,7 +20,7 @@ function leaseOf(lostWhen: LostWhen, first: ConnectionState = serving) {
       setState = () => {};
     };
   };
-  const zk = { state: first, sessionTimeoutMs: 9000, ports: { clock }, onState };
+  const zk = { state: first, sessionTimeoutMs: 9000, sinceContactMs: 0, ports: { clock }, onState };
   const lease = new LeaseState(zk as unknown as ZooKeeper, '/m', lostWhen);
   return { lease, clock, setState: (state: ConnectionState) => setState(state) };
 }

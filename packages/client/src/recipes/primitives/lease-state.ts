@@ -18,6 +18,14 @@ import { LeaseLostError } from './errors.ts';
 export type LostWhen = 'disconnected' | 'expired';
 
 /**
+ * True while a read-write server serves the session, and has heard from it within two thirds of its
+ * timeout. Asks the clock, so it also turns false while the event loop is blocked.
+ */
+export function isInContact(zk: ZooKeeper): boolean {
+  return zk.state.status === 'connected' && zk.sinceContactMs < (zk.sessionTimeoutMs * 2) / 3;
+}
+
+/**
  * Whether a lease is held. Follows the connection state, and ends once: by `release` or by `lose`.
  */
 export class LeaseState {
@@ -45,11 +53,13 @@ export class LeaseState {
 
   /** See `Lease.lost`. */
   get lost(): AbortSignal {
+    this.#checkContact();
     return this.#controller.signal;
   }
 
   /** See `Lease.isHeld`. */
   get isHeld(): boolean {
+    this.#checkContact();
     return !this.#isOver;
   }
 
@@ -69,6 +79,17 @@ export class LeaseState {
     this.#resolveEnded();
   }
 
+  /** No timer fires and no state arrives while the event loop is blocked. */
+  #checkContact(): void {
+    if (this.#isOver || isInContact(this.#zk)) return;
+    const { state, sinceContactMs, sessionTimeoutMs } = this.#zk;
+    this.#onState(state);
+    if (this.#lostWhen === 'expired' && sinceContactMs < sessionTimeoutMs) return;
+    this.lose(
+      `no server has confirmed the session for ${Math.round(sinceContactMs)} ms. Check whether the event loop was blocked`,
+    );
+  }
+
   #onState(state: ConnectionState): void {
     // A read-only server has lost its ensemble, which may expire the session: same as disconnected.
     if (state.status === 'connected') {
@@ -79,7 +100,9 @@ export class LeaseState {
       const cause = state.status === 'disconnected' ? state.cause : undefined;
       this.lose('the client is disconnected', cause);
     } else if (this.#timer === null && !this.#isOver) {
-      const waitMs = Math.floor(this.#zk.sessionTimeoutMs / 3);
+      const { sinceContactMs, sessionTimeoutMs } = this.#zk;
+      const leftMs = Math.max(0, sessionTimeoutMs - sinceContactMs);
+      const waitMs = Math.floor(Math.min(sessionTimeoutMs / 3, leftMs));
       const onTime = (): void => this.lose(`the client was disconnected for ${waitMs} ms`);
       this.#timer = this.#zk.ports.clock.startTimer(waitMs, onTime);
     }

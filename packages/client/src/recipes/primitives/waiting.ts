@@ -1,8 +1,10 @@
-import { addAbortListener, removeAbortListener } from '../../base/abort-listeners.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { isConnected } from '../../base/states.ts';
+import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { captureStack, replaceStack } from '../../requests/stacks.ts';
+import type { WatchSelection } from '../../operations/watching.ts';
+import { cleanUp, retry, untimed } from '../../requests/retry.ts';
+import { type LateResult, waitForCallback, withTimeLimit } from '../../requests/waits.ts';
 import { WaitTimeoutError } from './errors.ts';
 
 export {
@@ -11,6 +13,8 @@ export {
   untilAnswered,
   untilWritable,
 } from '../../requests/retry.ts';
+
+export { sleep, waitForCallback } from '../../requests/waits.ts';
 
 /** Options of every call that waits. */
 export interface WaitOptions {
@@ -21,7 +25,8 @@ export interface WaitOptions {
 }
 
 /**
- * Runs an operation with the signal and the timeout of its caller.
+ * Runs an operation with the signal and the timeout of its caller. Fails on time even if the
+ * operation has not stopped yet, so one that acquires something needs `late.undo`.
  *
  * @param unfinished what has not happened when the time is over, as in `Lock /jobs was not
  *   acquired`
@@ -32,52 +37,15 @@ export async function withTimeout<T>(
   options: WaitOptions,
   unfinished: string,
   run: (signal: AbortSignal) => Promise<T>,
+  late?: LateResult<T>,
 ): Promise<T> {
-  const { signal, timeoutMs } = options;
-  signal?.throwIfAborted();
-  validateTimeout(timeoutMs);
-  const { clock } = zk.ports;
-  const controller = new AbortController();
-  const onAbort = (): void => controller.abort(signal?.reason);
-  addAbortListener(signal, onAbort);
-  const onTimeout = (): void => {
-    controller.abort(new WaitTimeoutError(`${unfinished} within ${timeoutMs} ms`));
+  validateTimeout(options.timeoutMs);
+  const timeoutError = (cause: Error | null): Error => {
+    const message = `${unfinished} within ${options.timeoutMs} ms`;
+    if (cause === null) return new WaitTimeoutError(message);
+    return new WaitTimeoutError(`${message}. ${cause.message}`, { cause });
   };
-  const timer = timeoutMs === undefined ? null : clock.startTimer(timeoutMs, onTimeout);
-  try {
-    return await run(controller.signal);
-  } catch (error) {
-    // The stack of the timer has no caller; this one has the functions that await the operation.
-    if (error === controller.signal.reason) replaceStack(error, captureStack(), signal);
-    throw error;
-  } finally {
-    removeAbortListener(signal, onAbort);
-    if (timer !== null) clock.cancelTimer(timer);
-  }
-}
-
-/**
- * Waits until `start` calls one of its callbacks, or the signal aborts.
- *
- * @param start returns a function that cleans up; it is called in either case
- */
-export async function waitForCallback<T>(
-  signal: AbortSignal,
-  start: (resolve: (value: T) => void, reject: (reason: unknown) => void) => () => void,
-): Promise<T> {
-  signal.throwIfAborted();
-  let cleanUp = (): void => {};
-  let onAbort = (): void => {};
-  try {
-    return await new Promise<T>((resolve, reject) => {
-      onAbort = () => reject(signal.reason);
-      addAbortListener(signal, onAbort);
-      cleanUp = start(resolve, reject);
-    });
-  } finally {
-    removeAbortListener(signal, onAbort);
-    cleanUp();
-  }
+  return await withTimeLimit(zk, options, timeoutError, run, late);
 }
 
 /** Arguments of `waitForWatch`. */
@@ -86,7 +54,10 @@ export interface WatchedRead {
   /** The kind of watch that `read` sets. */
   readonly type: 'data' | 'children';
   readonly signal: AbortSignal;
-  /** Reads with this watcher. Returns false if there is no need to wait for the watch. */
+  /**
+   * Reads with `{ ...untimed, watch }`: a request that a signal aborts would leave its watch on the
+   * server. Returns false if there is no need to wait. Repeated after errors that may pass.
+   */
   readonly read: (watch: () => void) => Promise<boolean>;
 }
 
@@ -98,22 +69,38 @@ export async function waitForWatch(zk: ZooKeeper, watched: WatchedRead): Promise
   const { path, type, signal, read } = watched;
   let hasFired = false;
   let onFired = (): void => {};
-  const watcher = (): void => {
-    hasFired = true;
+  const watcher = (event?: WatchEvent): void => {
+    hasFired ||= event?.path === path;
     onFired();
   };
+  signal.throwIfAborted();
+  const fired = new Promise<void>((resolve) => {
+    onFired = resolve;
+  });
+  const attempt = (): Promise<boolean> => {
+    hasFired = false;
+    return read(watcher);
+  };
+  const reading = retry(zk, attempt, signal);
+  const stopListening = onWatchesLost(zk, onFired);
   try {
-    await waitForCallback<void>(signal, (resolve, reject) => {
-      onFired = resolve;
-      read(watcher).then((mustWait) => {
-        if (!mustWait) resolve();
-      }, reject);
-      return onWatchesLost(zk, resolve);
-    });
+    if (await abortable(reading, signal)) await abortable(fired, signal);
   } finally {
-    // Fails if `read` set no watch, which is fine.
-    if (!hasFired) zk.removeWatches(path, { type, watcher, local: true }).catch(() => {});
+    stopListening();
+    const remove = (): unknown => hasFired || removeWatch(zk, path, type, watcher);
+    reading.then(remove, remove);
   }
+}
+
+/** Removes a watcher whose read has been answered, if it is still set. Never fails. */
+export function removeWatch(
+  zk: ZooKeeper,
+  path: string,
+  type: WatchSelection,
+  watcher: Watcher,
+): Promise<void> {
+  const options = { ...untimed, type, watcher, local: true };
+  return cleanUp(zk, () => zk.removeWatches(path, options)).catch(() => {});
 }
 
 /**
@@ -145,12 +132,12 @@ export class SerialExecutor {
       this.#last = result.catch(() => {});
       return result;
     }
-    const result = withTimeout(zk, options, unfinished, (signal) =>
-      abortable(previous, signal).then(() => run(signal)),
-    );
-    // Drops the results: each would keep all earlier ones in memory.
-    this.#last = Promise.allSettled([previous, result]).then(() => {});
-    return result;
+    return withTimeout(zk, options, unfinished, (signal) => {
+      const result = abortable(previous, signal).then(() => run(signal));
+      // Drops the results: each would keep all earlier ones in memory.
+      this.#last = Promise.allSettled([previous, result]).then(() => {});
+      return result;
+    });
   }
 }
 

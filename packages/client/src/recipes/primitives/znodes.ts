@@ -3,11 +3,15 @@ import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import type { Data } from '../../operations/values.ts';
-import { createParents } from '../../znodes/create-parents.ts';
+import { cleanUp, retry, untimed } from '../../requests/retry.ts';
+import {
+  type CreateParentsOptions,
+  type ParentAccess,
+  createParents as tryCreateParents,
+} from '../../znodes/create-parents.ts';
 import { protectedCreate } from '../../znodes/protected-create.ts';
-import { isSessionEnded, isUnanswered, untilAnswered } from './waiting.ts';
 
-export { type CreateParentsOptions, createParents } from '../../znodes/create-parents.ts';
+export type { CreateParentsOptions } from '../../znodes/create-parents.ts';
 export { deleteGuaranteed, protectionPrefix, uuid } from '../../znodes/protected-create.ts';
 
 /** Options of `createProtected`. */
@@ -47,7 +51,49 @@ export function createProtected(
   options: ProtectedCreateOptions = {},
 ): Promise<string> {
   const mode = 'ephemeralSequential';
-  return protectedCreate(zk, path, data, { mode, parents: 'container', ...options });
+  return protectedCreate(zk, path, data, { mode, parents: 'container', ...options }, retry);
+}
+
+/**
+ * Creates the missing parents of a path, by default as containers. Several clients may do so at the
+ * same time.
+ *
+ * @throws NoNodeError when the chroot of the client does not exist
+ */
+export function createParents(
+  zk: ParentAccess,
+  path: string,
+  options: CreateParentsOptions = {},
+): Promise<void> {
+  return retry(zk, () => tryCreateParents(zk, path, options), options.signal);
+}
+
+/** The result of a request; null if its znode does not exist. */
+export async function unlessMissing<T>(request: Promise<T>): Promise<T | null> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof NoNodeError) return null;
+    throw error;
+  }
+}
+
+/** The names of a znode's children; none if it does not exist. */
+export async function readChildren(
+  zk: ZooKeeper,
+  path: string,
+  signal: AbortSignal,
+): Promise<string[]> {
+  return (await unlessMissing(retry(zk, (request) => zk.getChildren(path, request), signal))) ?? [];
+}
+
+/** Reads a znode; null if it does not exist. */
+export function readZnode(
+  zk: ZooKeeper,
+  path: string,
+  signal?: AbortSignal,
+): Promise<NodeData | null> {
+  return unlessMissing(retry(zk, (request) => zk.getData(path, request), signal));
 }
 
 /**
@@ -56,21 +102,16 @@ export function createProtected(
  *
  * Guarantee: when the promise resolves, this client's znode does not exist.
  */
-export async function deleteOwn(
+export function deleteOwn(
   zk: ZooKeeper,
   path: string,
   isOwn: (znode: NodeData) => boolean,
 ): Promise<void> {
-  for (;;) {
-    try {
-      if (!isOwn(await syncAndRead(zk, path))) return;
-      await zk.delete(path);
-      return;
-    } catch (error) {
-      if (error instanceof NoNodeError || isSessionEnded(error)) return;
-      if (!isUnanswered(error)) throw error;
-    }
-  }
+  const attempt = async (): Promise<void> => {
+    if (!isOwn(await syncAndRead(zk, path))) return;
+    await zk.delete(path, untimed);
+  };
+  return cleanUp(zk, () => unlessMissing(attempt()));
 }
 
 /**
@@ -79,9 +120,9 @@ export async function deleteOwn(
  * @throws like `getData`
  */
 export function syncAndRead(zk: ZooKeeper, path: string): Promise<NodeData> {
-  return untilAnswered(zk, async () => {
+  return retry(zk, async (request) => {
     // Pipelined.
-    const [, znode] = await Promise.all([zk.sync(path), zk.getData(path)]);
+    const [, znode] = await Promise.all([zk.sync(path, request), zk.getData(path, request)]);
     return znode;
   });
 }
@@ -95,7 +136,7 @@ export async function createIfMissing(
   const { acl, signal, data } = options;
   for (;;) {
     try {
-      await untilAnswered(zk, () => zk.create(path, data, { acl, signal }), signal);
+      await retry(zk, (request) => zk.create(path, data, { ...request, acl }), signal);
       return;
     } catch (error) {
       if (error instanceof NodeExistsError) return;

@@ -1,0 +1,50 @@
+/**
+ * When a server has last heard from the session, as far as its replies show. The session timeout
+ * runs from then. All times are monotonic, in ms.
+ *
+ * The time at which a reply is read proves nothing: it may have waited in the socket while the
+ * event loop was blocked. So a reply confirms the last write to the socket, or, if its request is
+ * older than a pause of this process, the last write before that pause. The time of its own request
+ * would be too strict for a server that works through a backlog, which keeps the session alive.
+ */
+export class Contact {
+  confirmedMs: number = -Infinity;
+  #isReadOnly = false;
+  #sentMs = 0;
+  #unanswered = 0;
+  #sentBeforePauseMs = 0;
+  #unansweredBeforePause = 0;
+
+  onHandshakeSent(nowMs: number): void {
+    this.#sentMs = nowMs;
+    this.#unanswered = 1;
+    this.#unansweredBeforePause = 0;
+  }
+
+  /** A read-only server cannot keep the session alive, so its replies confirm nothing. */
+  onHandshakeReply(isReadOnly: boolean): void {
+    this.#isReadOnly = isReadOnly;
+    this.onReply();
+  }
+
+  /**
+   * @param unanswered the requests and pings in flight, including those of this write
+   * @param idleMsMax the longest time between two writes of a process that is not paused
+   */
+  onSent(nowMs: number, unanswered: number, idleMsMax: number): void {
+    if (nowMs - this.#sentMs > idleMsMax) {
+      this.#sentBeforePauseMs = this.#sentMs;
+      this.#unansweredBeforePause = this.#unanswered;
+    }
+    this.#sentMs = nowMs;
+    this.#unanswered = unanswered;
+  }
+
+  /** Notes the reply to a request or a ping. */
+  onReply(): void {
+    const isOld = this.#unansweredBeforePause > 0;
+    if (isOld) this.#unansweredBeforePause--;
+    this.#unanswered--;
+    if (!this.#isReadOnly) this.confirmedMs = isOld ? this.#sentBeforePauseMs : this.#sentMs;
+  }
+}
