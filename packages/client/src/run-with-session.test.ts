@@ -280,3 +280,15 @@ test('a disposal that fails with the session neither ends the run nor hides an e
   await faulty.server.pass(5000);
   assert.equal(await faulty.running, 'SuppressedError');
 });
+
+test('a silent server delays a stop by at most a second after stopWithinMs', async () => {
+  const stop = new AbortController();
+  const options = { signal: stop.signal, stopWithinMs: 500 };
+  const { server, running, clients } = run((_, signal) => aborted(signal), options);
+  await server.pass(0);
+  server.isSilent = true;
+  stop.abort();
+  await server.pass(1500);
+  assert.equal(clients[0]?.state.status, 'closed');
+  assert.equal(await running, undefined);
+});

@@ -96,6 +96,9 @@ export async function runWithSession<T>(
 
 const firstDelayMaxMs = 1000;
 
+/** How long after `stopWithinMs` a program waits for a server to confirm the end of its session. */
+const closeWaitMs = 1000;
+
 /** The result of the work, or the reason for a restart. */
 type RunResult<T> = { readonly value: T } | { readonly reason: unknown };
 
@@ -110,7 +113,10 @@ async function runOnce<T>(
   const { signal } = controller;
   let timer: TimerHandle | null = null;
   const onStop = (): void => {
-    timer = clock.startTimer(stopWithinMs, () => void zk.close());
+    timer = clock.startTimer(stopWithinMs, () => {
+      void zk.close();
+      timer = clock.startTimer(closeWaitMs, () => void zk.close({ keepSession: true }));
+    });
     controller.abort(stopSignal?.reason);
   };
   addAbortListener(stopSignal, onStop);
@@ -137,9 +143,9 @@ async function runOnce<T>(
     return { reason: error };
   } finally {
     stopListening();
+    await zk.close();
     removeAbortListener(stopSignal, onStop);
     if (timer !== null) clock.cancelTimer(timer);
-    await zk.close();
   }
 }
 

@@ -532,7 +532,7 @@ export class ZooKeeper implements AsyncDisposable {
    * Also resolves when no server can be reached. Later calls fail with `SessionExpiredError`.
    *
    * @param options with `keepSession` only the connection is closed: another client can resume the
-   * session until it expires
+   * session until it expires. That also ends an earlier `close` that waits for a silent server
    */
   close(options?: { readonly keepSession?: boolean }): Promise<void> {
     return this.#session.close(options?.keepSession === true);

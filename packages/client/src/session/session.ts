@@ -178,7 +178,10 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
 
   /** Closes the session after all calls made before; with `keepSession` only the connection. */
   close(keepSession: boolean): Promise<void> {
-    if (this.#closePromise !== null) return this.#closePromise;
+    if (this.#closePromise !== null) {
+      if (keepSession) this.#end({ status: 'closed' });
+      return this.#closePromise;
+    }
     this.#closePromise = new Promise((resolve) => {
       this.#resolveClose = resolve;
     });
