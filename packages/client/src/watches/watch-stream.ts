@@ -12,7 +12,7 @@ import type {
   WatchOptions,
 } from '../requests/call-options.ts';
 import type { RequestOptions } from '../requests/request.ts';
-import { isUnanswered } from '../requests/retry.ts';
+import { isUnanswered, untimed } from '../requests/retry.ts';
 
 /**
  * The mode of a stream of watch events:
@@ -234,7 +234,7 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
     let missed = hasMissed;
     while (this.#result === null) {
       try {
-        await this.#setWatch({});
+        await this.#setWatch(untimed);
         if (missed) this.#pushGap('reconnected');
         if (this.#closing !== null) await this.#removeWatch();
         return;

@@ -1,14 +1,9 @@
 import type { Acl } from '../../base/acl.ts';
-import { NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import {
-  untilAnswered,
-  type WaitOptions,
-  waitForWatch,
-  withTimeout,
-} from '../primitives/waiting.ts';
-import { createIfMissing } from '../primitives/znodes.ts';
+import { retry } from '../../requests/retry.ts';
+import { type WaitOptions, waitForChange, withTimeout } from '../primitives/waiting.ts';
+import { createIfMissing, unlessMissing } from '../primitives/znodes.ts';
 
 /** Options of `Barrier`. */
 export interface BarrierOptions {
@@ -57,11 +52,7 @@ export class Barrier {
    * @throws SessionExpiredError if the session ended before the server confirmed it; ZooKeeperError
    */
   async remove(): Promise<void> {
-    try {
-      await untilAnswered(this.#zk, () => this.#zk.delete(this.path));
-    } catch (error) {
-      if (!(error instanceof NoNodeError)) throw error;
-    }
+    await unlessMissing(retry(this.#zk, (request) => this.#zk.delete(this.path, request)));
   }
 
   /**
@@ -72,31 +63,9 @@ export class Barrier {
   wait(options: WaitOptions = {}): Promise<void> {
     const { path } = this;
     return withTimeout(this.#zk, options, `Barrier ${path} was not removed`, async (signal) => {
-      for (let isSet = true; isSet; ) {
-        const read = async (watch: () => void): Promise<boolean> => {
-          isSet = await exists(this.#zk, path, watch, signal);
-          return isSet;
-        };
-        await waitForWatch(this.#zk, { path, type: 'data', signal, read });
+      while (await waitForChange(this.#zk, path, signal)) {
+        // The barrier may have been set again.
       }
     });
-  }
-}
-
-/**
- * Whether a znode exists; if so, sets a watch. Unlike `zk.exists` it sets none on a missing znode.
- */
-async function exists(
-  zk: ZooKeeper,
-  path: string,
-  watch: () => void,
-  signal: AbortSignal,
-): Promise<boolean> {
-  try {
-    await untilAnswered(zk, () => zk.getData(path, { watch, signal }), signal);
-    return true;
-  } catch (error) {
-    if (error instanceof NoNodeError) return false;
-    throw error;
   }
 }

@@ -1,17 +1,26 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
-import { NoNodeError } from '../../base/errors.ts';
+import { NodeExistsError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { untimed } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import {
-  untilAnswered,
   type WaitOptions,
+  waitForChange,
   waitForWatch,
   withTimeout,
 } from '../primitives/waiting.ts';
-import { createIfMissing, createProtected, deleteGuaranteed, uuid } from '../primitives/znodes.ts';
+import {
+  createIfMissing,
+  createProtected,
+  deleteEphemeral,
+  deleteGuaranteed,
+  readChildren,
+  readZnode,
+  uuid,
+} from '../primitives/znodes.ts';
 
 /** Options of `DoubleBarrier`. */
 export interface DoubleBarrierOptions {
@@ -46,7 +55,8 @@ export class DoubleBarrier {
   readonly path: string;
   readonly #zk: ZooKeeper;
   readonly #options: DoubleBarrierOptions;
-  readonly #name: string;
+  /** The name of this process's znode; null while it is outside. */
+  #name: string | null = null;
 
   /** Does not send a request. @throws BadArgumentsError if the path or `membersMin` is invalid */
   constructor(zk: ZooKeeper, path: string, options: DoubleBarrierOptions) {
@@ -62,7 +72,6 @@ export class DoubleBarrier {
     this.path = path;
     this.#zk = zk;
     this.#options = options;
-    this.#name = uuid(zk);
   }
 
   /**
@@ -71,68 +80,83 @@ export class DoubleBarrier {
    * @throws WaitTimeoutError, SessionExpiredError, or the signal's reason; this process has not
    *   entered then
    */
-  enter(options: WaitOptions = {}): Promise<void> {
-    return withTimeout(
-      this.#zk,
-      options,
-      `Not enough processes entered barrier ${this.path}`,
-      async (signal) => {
-        const { acl = this.#zk.defaultAcl } = this.#options;
-        const options = { mode: 'ephemeral', prefix: this.#name, acl, signal } as const;
-        const own = await createProtected(this.#zk, `${this.path}/`, '', options);
-        try {
-          await this.#waitUntilReady(acl, signal);
-        } catch (error) {
-          deleteGuaranteed(this.#zk, own).catch(() => {});
-          throw error;
-        }
-      },
-    );
+  async enter(options: WaitOptions = {}): Promise<void> {
+    if (this.#name !== null)
+      throw new NodeExistsError({
+        action: 'enter barrier',
+        path: this.path,
+        meaning: 'this object has entered already',
+      });
+    // A new name for each call: the znode of a failed one is deleted in the background.
+    const name = uuid(this.#zk);
+    const { acl = this.#zk.defaultAcl } = this.#options;
+    const undo = (): Promise<void> => deleteEphemeral(this.#zk, childPath(this.path, name));
+    const run = async (signal: AbortSignal): Promise<void> => {
+      await createProtected(this.#zk, `${this.path}/`, '', {
+        mode: 'ephemeral',
+        prefix: name,
+        acl,
+        signal,
+      });
+      try {
+        await this.#waitUntilReady(name, acl, signal);
+      } catch (error) {
+        undo().catch(() => {});
+        throw error;
+      }
+    };
+    const unfinished = `Not enough processes entered barrier ${this.path}`;
+    this.#name = name;
+    try {
+      await withTimeout(this.#zk, options, unfinished, run, { undo });
+    } catch (error) {
+      this.#name = null;
+      throw error;
+    }
   }
 
   /**
    * Leaves, and waits until all processes have left.
    *
-   * @throws WaitTimeoutError, SessionExpiredError, or the signal's reason
+   * @throws WaitTimeoutError, SessionExpiredError, or the signal's reason; the others do not wait
+   *   for this process then
    */
-  leave(options: WaitOptions = {}): Promise<void> {
-    return withTimeout(
-      this.#zk,
-      options,
-      `Not all processes left barrier ${this.path}`,
-      async (signal) => {
+  async leave(options: WaitOptions = {}): Promise<void> {
+    const unfinished = `Not all processes left barrier ${this.path}`;
+    try {
+      await withTimeout(this.#zk, options, unfinished, async (signal) => {
         while (await this.#waitForOthers(signal)) {
           // A process has left, possibly this one: read the members again.
         }
         await deleteGuaranteed(this.#zk, this.#readyPath);
-      },
-    );
+      });
+    } finally {
+      this.#deleteOwn().catch(() => {});
+    }
   }
 
   get #readyPath(): string {
     return childPath(this.path, readyName);
   }
 
-  async #waitUntilReady(acl: Acl, signal: AbortSignal): Promise<void> {
-    for (;;) {
-      let entered = false;
-      const read = async (watch: () => void): Promise<boolean> => {
-        const ready = untilAnswered(
-          this.#zk,
-          () => this.#zk.exists(this.#readyPath, { watch, signal }),
-          signal,
-        );
-        const [stat, names] = await Promise.all([ready, this.#members(signal)]);
-        if (!names.includes(this.#name)) throw this.#deletedError();
-        entered = stat !== null;
-        if (entered || names.length < this.#options.membersMin) return !entered;
-        // The last process to enter notifies the others.
-        await createIfMissing(this.#zk, this.#readyPath, { acl, signal });
-        entered = true;
-        return false;
-      };
-      await waitForWatch(this.#zk, { path: this.#readyPath, type: 'data', signal, read });
-      if (entered) return;
+  async #waitUntilReady(name: string, acl: Acl, signal: AbortSignal): Promise<void> {
+    const path = this.#readyPath;
+    let isReady = false;
+    const read = async (watch: () => void): Promise<boolean> => {
+      const stat = await this.#zk.exists(path, { ...untimed, watch });
+      const names = await this.#members(signal);
+      if (!names.includes(name)) throw this.#deletedError(name);
+      isReady = stat !== null || names.length >= this.#options.membersMin;
+      // The last process to enter notifies the others.
+      if (isReady && stat === null) await createIfMissing(this.#zk, path, { acl, signal });
+      return !isReady;
+    };
+    while (!isReady) {
+      const event = await waitForWatch(this.#zk, { path, type: 'data', signal, read });
+      if (event?.type !== 'nodeCreated' || isReady) continue;
+      const own = await readZnode(this.#zk, childPath(this.path, name), signal);
+      if (own === null) throw this.#deletedError(name);
+      return;
     }
   }
 
@@ -142,43 +166,28 @@ export class DoubleBarrier {
    */
   async #waitForOthers(signal: AbortSignal): Promise<boolean> {
     const names = (await this.#members(signal)).sort();
-    const own = childPath(this.path, this.#name);
-    const isIn = names.includes(this.#name);
     if (names.length === 0) return false;
     const isFirst = names[0] === this.#name;
-    if (isFirst && names.length === 1) {
-      // Another process may have entered in the meantime.
-      await deleteGuaranteed(this.#zk, own);
-      return true;
-    }
-    if (isIn && !isFirst) await deleteGuaranteed(this.#zk, own);
-    const path = childPath(this.path, (isFirst ? names.at(-1) : names[0]) as string);
-    const read = async (watch: () => void): Promise<boolean> => {
-      try {
-        await untilAnswered(this.#zk, () => this.#zk.getData(path, { watch, signal }), signal);
-        return true;
-      } catch (error) {
-        if (error instanceof NoNodeError) return false;
-        throw error;
-      }
-    };
-    await waitForWatch(this.#zk, { path, type: 'data', signal, read });
+    const awaited = (isFirst ? names.at(-1) : names[0]) as string;
+    const isAlone = awaited === this.#name;
+    if (isAlone || !isFirst) await this.#deleteOwn();
+    if (!isAlone) await waitForChange(this.#zk, childPath(this.path, awaited), signal);
+    // Even if this process was alone, another one may have entered in the meantime.
     return true;
   }
 
-  async #members(signal: AbortSignal): Promise<string[]> {
-    try {
-      const list = (): Promise<string[]> => this.#zk.getChildren(this.path, { signal });
-      const names = await untilAnswered(this.#zk, list, signal);
-      return names.filter((name) => name !== readyName);
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
+  async #deleteOwn(): Promise<void> {
+    const name = this.#name;
+    this.#name = null;
+    if (name !== null) await deleteEphemeral(this.#zk, childPath(this.path, name));
   }
 
-  #deletedError(): LeaseLostError {
-    const own = childPath(this.path, this.#name);
+  async #members(signal: AbortSignal): Promise<string[]> {
+    return (await readChildren(this.#zk, this.path, signal)).filter((name) => name !== readyName);
+  }
+
+  #deletedError(name: string): LeaseLostError {
+    const own = childPath(this.path, name);
     return new LeaseLostError(`Cannot enter barrier ${this.path}: another client deleted ${own}`);
   }
 }

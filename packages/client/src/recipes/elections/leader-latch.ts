@@ -1,5 +1,6 @@
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { keepTrying, mayPass } from '../../requests/retry.ts';
 import { LockLease } from '../locks/lock-lease.ts';
 import { LockNode } from '../locks/lock-node.ts';
 import { directPredecessor, type OrderedLock } from '../locks/ordered-lock.ts';
@@ -51,6 +52,9 @@ export class LeaderLatch implements AsyncDisposable {
   readonly #queues = new Set<EventQueue<LeaderChange>>();
   readonly #running: Promise<void>;
   #leadership: Lease | null = null;
+  #problem: Error | null = null;
+  /** The present lock node. */
+  #node: LockNode | null = null;
   #end: { readonly error: Error | null } | null = null;
 
   /** Joins the election at once. @throws BadArgumentsError if the path is invalid */
@@ -74,26 +78,36 @@ export class LeaderLatch implements AsyncDisposable {
   }
 
   /**
+   * Why this latch cannot take part in the election at present; else null. It keeps trying until it
+   * is closed or its session ends.
+   */
+  get problem(): Error | null {
+    return this.#end?.error ?? this.#problem;
+  }
+
+  /**
    * Waits until this latch leads.
    *
-   * @throws WaitTimeoutError, after which the latch remains a candidate; SessionExpiredError;
+   * @throws WaitTimeoutError, after which the latch remains a candidate; like `changes`;
    *   LeaseLostError if the latch is closed; or the signal's reason
    */
   whenLeader(options: WaitOptions = {}): Promise<Lease> {
     const unfinished = `The latch at ${this.path} did not become the leader`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+    const run = async (signal: AbortSignal): Promise<Lease> => {
       for await (const { leadership } of this.changes({ signal })) {
         if (leadership?.isHeld === true) return leadership;
       }
       signal.throwIfAborted();
       throw this.#closedError();
-    });
+    };
+    return withTimeout(this.#zk, options, unfinished, run, { problem: () => this.#problem });
   }
 
   /**
    * Yields the current state and each change. Ends when the latch is closed or the signal aborts.
    *
-   * @throws ZooKeeperError if the election has failed, for example SessionExpiredError
+   * @throws SessionExpiredError; an error that needs a person, such as NoAuthError, after which the
+   *   latch keeps trying until it is closed
    */
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
@@ -117,7 +131,7 @@ export class LeaderLatch implements AsyncDisposable {
   /** Leaves the election, handing over if this latch leads. Resolves when its znode is deleted. */
   async close(): Promise<void> {
     this.#closing.abort(this.#closedError());
-    await this.#running;
+    await Promise.all([this.#node?.delete(), this.#running]);
   }
 
   /** `await using latch = …` closes it at the end of the block. */
@@ -127,8 +141,13 @@ export class LeaderLatch implements AsyncDisposable {
 
   async #run(): Promise<void> {
     const { signal } = this.#closing;
+    const onProblem = (problem: Error | null): void => {
+      this.#problem = problem;
+      if (problem === null || mayPass(problem)) return;
+      for (const queue of this.#queues) queue.close(problem);
+    };
     try {
-      for (;;) await this.#campaign(signal);
+      for (;;) await keepTrying(this.#zk, () => this.#campaign(signal), signal, onProblem);
     } catch (error) {
       this.#end = { error: signal.aborted ? null : (error as Error) };
       this.#publish(null);
@@ -142,6 +161,8 @@ export class LeaderLatch implements AsyncDisposable {
     const { acl, lostWhen } = this.#options;
     const options = { parent, name: latchName, data: id, acl };
     const node = await LockNode.create(this.#zk, options, signal);
+    this.#node = node;
+    this.#problem = null;
     try {
       for (;;) {
         await node.waitForTurn(directPredecessor([latchName]), signal);
@@ -155,6 +176,7 @@ export class LeaderLatch implements AsyncDisposable {
     } catch (error) {
       if (!(error instanceof LeaseLostError) || signal.aborted) throw error;
     } finally {
+      this.#node = null;
       await node.delete();
     }
   }

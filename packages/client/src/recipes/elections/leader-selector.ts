@@ -1,5 +1,6 @@
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { OrderedLock } from '../locks/ordered-lock.ts';
+import { LeaseLostError } from '../primitives/errors.ts';
 import type { Lease } from '../primitives/lease.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import {
@@ -47,8 +48,7 @@ export class LeaderSelector {
    *
    * @param options limit the wait, not the job
    * @returns the result of the job
-   * @throws the error of the job; WaitTimeoutError, SessionExpiredError or the signal's reason if
-   *   the job did not run
+   * @throws the error of the job; an error of `Mutex.acquire` if the job did not run
    */
   async run<T>(job: LeaderJob<T>, options?: WaitOptions): Promise<T> {
     const leadership = await this.#lock.acquire(options);
@@ -61,10 +61,10 @@ export class LeaderSelector {
 
   /**
    * Repeats `run` until the signal aborts during a wait, rejoining at the end of the queue each
-   * time. An error of a job that has lost its leadership is ignored: the job is assumed to have
+   * time, and when another client has deleted its znode. An error of a job that has lost its leadership is ignored: the job is assumed to have
    * stopped because of the loss.
    *
-   * @throws the error of a job that was the leader; SessionExpiredError
+   * @throws the error of a job that was the leader; SessionExpiredError; NoAuthError
    */
   async runInTurns(
     job: LeaderJob<void>,
@@ -77,6 +77,7 @@ export class LeaderSelector {
         leadership = await this.#lock.acquire(options);
       } catch (error) {
         if (signal?.aborted) return;
+        if (error instanceof LeaseLostError) continue;
         throw error;
       }
       await runOneTurn(leadership, job);

@@ -1,6 +1,6 @@
 import { badArgument } from '../../base/arguments.ts';
-import { ZooKeeperError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { retry } from '../../requests/retry.ts';
 import { NumbersUsedUpError } from '../primitives/errors.ts';
 import { SerialExecutor, type WaitOptions } from '../primitives/waiting.ts';
 import { AtomicLong } from '../values/atomic-numbers.ts';
@@ -59,12 +59,12 @@ export class IdSequence {
    */
   next(options: WaitOptions = {}): Promise<bigint> {
     const unfinished = `No id was taken from ${this.path}`;
-    return this.#executor.run(this.#zk, options, unfinished, (signal) => this.#nextId({ signal }));
+    return this.#executor.run(this.#zk, options, unfinished, (signal) => this.#nextId(signal));
   }
 
-  async #nextId(options: WaitOptions): Promise<bigint> {
+  async #nextId(signal: AbortSignal): Promise<bigint> {
     if (this.#next > this.#last) {
-      const { before, after } = await this.#fetchBlock(options);
+      const { before, after } = await this.#fetchBlock(signal);
       this.#next = before + 1n;
       this.#last = after;
     }
@@ -79,15 +79,9 @@ export class IdSequence {
   }
 
   /** Reserves a block. If the write may have happened, skips that block and reserves another. */
-  async #fetchBlock(options: WaitOptions): ReturnType<AtomicLong['add']> {
-    for (;;) {
-      try {
-        return await this.#counter.update((before) => this.#endOfBlock(before), options);
-      } catch (error) {
-        if (!(error instanceof ZooKeeperError && error.mayHaveHappened)) throw error;
-      }
-      await this.#zk.connected(options);
-    }
+  #fetchBlock(signal: AbortSignal): ReturnType<AtomicLong['add']> {
+    const next = (before: bigint): bigint => this.#endOfBlock(before);
+    return retry(this.#zk, () => this.#counter.update(next, { signal }), signal);
   }
 }
 

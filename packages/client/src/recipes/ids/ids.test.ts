@@ -69,7 +69,7 @@ test('each worker gets the smallest free id', async () => {
 test('a worker id is claimed once if the answer is lost, and lost if its znode is deleted', async () => {
   const [server, zk] = await serverAndClient();
   await (await WorkerId.claim(zk, '/w')).release();
-  server.loseNext(OpCode.create, 'reply');
+  server.loseNext(OpCode.create2, 'reply');
   const claiming = WorkerId.claim(zk, '/w');
   await server.pass(3000);
   const worker = await claiming;
@@ -171,7 +171,7 @@ for (const loss of ['request', 'reply'] as const) {
 test('an aborted claim frees the worker id', async () => {
   const [server, zk] = await serverAndClient();
   await zk.create('/w');
-  server.loseNext(OpCode.create, 'reply');
+  server.loseNext(OpCode.create2, 'reply');
   const claimed = outcome(WorkerId.claim(zk, '/w', { timeoutMs: 10 }));
   await server.pass(3000);
   assert.equal(await claimed, 'WaitTimeoutError');
@@ -197,4 +197,14 @@ test('snowflake ids support a clock with fractions of a millisecond', async () =
     nowMs: () => Date.UTC(2025) + 0.5,
   });
   assert.ok((await ids.next()) > 0n);
+});
+
+test('workers that start together get the smallest ids with a bounded number of requests each', async () => {
+  const [server, zk] = await serverAndClient();
+  const workers = await Promise.all(Array.from({ length: 40 }, () => WorkerId.claim(zk, '/w')));
+  assert.deepEqual(new Set(workers.map(({ id }) => id)), new Set(workers.keys()));
+  await server.pass(0);
+  assert.equal(server.children('/w').length, 40);
+  const requests = [...server.handled.values()].reduce((sum, count) => sum + count);
+  assert.ok(requests <= 40 * 17, `${requests} requests`);
 });

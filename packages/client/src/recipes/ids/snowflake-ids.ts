@@ -1,22 +1,12 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
-import {
-  BadVersionError,
-  DataInconsistencyError,
-  NodeExistsError,
-  NoNodeError,
-} from '../../base/errors.ts';
+import { BadVersionError, DataInconsistencyError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { retry } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
-import {
-  isUnanswered,
-  SerialExecutor,
-  untilAnswered,
-  type WaitOptions,
-  withTimeout,
-} from '../primitives/waiting.ts';
-import { createParents } from '../primitives/znodes.ts';
+import { SerialExecutor, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { createIfMissing, createParents, readZnode } from '../primitives/znodes.ts';
 import { idToName, WorkerId, type WorkerIdOptions } from './worker-id.ts';
 
 /** Options of `SnowflakeIds.start`. */
@@ -94,7 +84,7 @@ export class SnowflakeIds implements AsyncDisposable {
     if (!Number.isInteger(aheadMs) || aheadMs < 1) {
       throw badArgument(`generate ids at ${path}`, 'aheadMs', aheadMs, 'a positive integer');
     }
-    return withTimeout(zk, options, `No worker id was claimed at ${path}`, async (signal) => {
+    const run = async (signal: AbortSignal): Promise<SnowflakeIds> => {
       const worker = await WorkerId.claim(zk, childPath(path, 'workers'), {
         ...options,
         workersMax: 2 ** workerBits,
@@ -110,6 +100,9 @@ export class SnowflakeIds implements AsyncDisposable {
         worker.release().catch(() => {});
         throw error;
       }
+    };
+    return withTimeout(zk, options, `No worker id was claimed at ${path}`, run, {
+      undo: (ids) => ids.close(),
     });
   }
 
@@ -156,12 +149,15 @@ export class SnowflakeIds implements AsyncDisposable {
       const untilMs = Math.max(this.#timeMs, this.#nowMs()) + this.#aheadMs;
       const { version } = this.#reserved;
       try {
-        const stat = await this.#zk.setData(this.#path, `${untilMs}`, { version });
+        const stat = await retry(
+          this.#zk,
+          (request) => this.#zk.setData(this.#path, `${untilMs}`, { ...request, version }),
+          signal,
+        );
         this.#reserved = { untilMs, version: stat.version };
       } catch (error) {
-        if (error instanceof BadVersionError) await this.#recoverReservation(error, signal);
-        else if (isUnanswered(error)) await this.#zk.connected({ signal });
-        else throw error;
+        if (!(error instanceof BadVersionError)) throw error;
+        await this.#recoverReservation(error, signal);
       }
     }
   }
@@ -172,8 +168,8 @@ export class SnowflakeIds implements AsyncDisposable {
    */
   async #recoverReservation(cause: Error, signal: AbortSignal): Promise<void> {
     const now = await readReservation(this.#zk, this.#path, this.#options.acl, signal);
-    const claim = await untilAnswered(this.#zk, () => this.#zk.exists(this.worker.path), signal);
-    if (claim?.czxid !== this.worker.token) {
+    const claim = await readZnode(this.#zk, this.worker.path, signal);
+    if (claim?.stat.czxid !== this.worker.token) {
       const message = `Cannot generate ids at ${this.#path}: another process has this worker id now`;
       throw new LeaseLostError(message, { cause });
     }
@@ -193,21 +189,15 @@ async function readReservation(
   signal: AbortSignal,
 ): Promise<Reservation> {
   for (;;) {
-    try {
-      const { data, stat } = await untilAnswered(zk, () => zk.getData(path), signal);
-      const text = new TextDecoder().decode(data ?? undefined);
+    const znode = await readZnode(zk, path, signal);
+    if (znode !== null) {
+      const { text, stat } = znode;
       if (/^\d{1,15}$/.test(text)) return { untilMs: Number(text), version: stat.version };
       const message = `Cannot generate ids at ${path}: its data ${JSON.stringify(text)} is not a time in ms`;
       throw new DataInconsistencyError({ path, message });
-    } catch (error) {
-      if (!(error instanceof NoNodeError)) throw error;
     }
     await createParents(zk, path, { acl, signal, mode: 'persistent' });
-    try {
-      await untilAnswered(zk, () => zk.create(path, '0', { acl }), signal);
-    } catch (error) {
-      if (!(error instanceof NodeExistsError)) throw error;
-    }
+    await createIfMissing(zk, path, { acl, signal, data: '0' });
   }
 }
 

@@ -1,22 +1,21 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
-import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
+import { untimed } from '../../requests/retry.ts';
+import { electionLock } from '../elections/election-lock.ts';
+import { LockNode } from '../locks/lock-node.ts';
+import { type Claim, releaseClaim, tryClaim } from '../primitives/claims.ts';
 import type { Lease } from '../primitives/lease.ts';
 import { LeaseState, type LostWhen } from '../primitives/lease-state.ts';
 import {
-  abortable,
-  isUnanswered,
-  onWatchesLost,
-  untilAnswered,
+  releaseIfLate,
   type WaitOptions,
   waitForWatch,
   withTimeout,
 } from '../primitives/waiting.ts';
-import { createParents, deleteOwn, syncAndRead, uuid } from '../primitives/znodes.ts';
+import { readChildren, unlessMissing } from '../primitives/znodes.ts';
 
 /** Options of `WorkerId.claim`. */
 export interface WorkerIdOptions extends WaitOptions {
@@ -42,24 +41,25 @@ export interface WorkerIdOptions extends WaitOptions {
  * ```
  *
  * Layout: an ephemeral child per worker. Its name is the id in ten digits, its data identifies the
- * claim.
+ * claim. Processes that keep colliding take turns, with lock nodes `_c_<uuid>-claim-…` beside them.
  */
 export class WorkerId implements Lease {
   readonly id: number;
   readonly path: string;
   readonly token: bigint;
   readonly #zk: ZooKeeper;
+  readonly #node: LockNode;
   readonly #lease: LeaseState;
   #releasing: Promise<void> | null = null;
 
-  private constructor(zk: ZooKeeper, claimed: Claimed, lostWhen: LostWhen) {
-    this.id = claimed.id;
-    this.path = claimed.path;
-    this.token = claimed.stat.czxid;
+  private constructor(zk: ZooKeeper, node: LockNode, lostWhen: LostWhen) {
+    this.id = Number(node.name);
+    this.path = node.path;
+    this.token = node.token;
     this.#zk = zk;
-    this.#lease = new LeaseState(zk, claimed.path, lostWhen);
-    this.#watch();
-    void this.#lease.ended.then(onWatchesLost(zk, () => this.#watch()));
+    this.#node = node;
+    this.#lease = new LeaseState(zk, node.path, lostWhen);
+    node.attach(this.#lease);
   }
 
   /**
@@ -77,18 +77,19 @@ export class WorkerId implements Lease {
         'a positive integer',
       );
     }
-    return withTimeout(zk, options, `No worker id was free in ${path}`, async (signal) => {
-      const claimId = uuid(zk);
-      for (;;) {
-        const taken = new Set(await readNames(zk, path, signal));
-        for (let id = 0; id < workersMax; id++) {
-          if (taken.has(idToName(id))) continue;
-          const claimed = await tryClaim(zk, { path, id, claimId, acl, signal });
-          if (claimed !== null) return new WorkerId(zk, claimed, lostWhen);
-        }
-        await waitForFreeId(zk, path, workersMax, signal);
+    const run = async (signal: AbortSignal): Promise<WorkerId> => {
+      const claim = await claimSmallest(zk, path, { workersMax, acl, signal });
+      const node = new LockNode(zk, claim.path, claim.token);
+      try {
+        await node.watch(signal);
+        return new WorkerId(zk, node, lostWhen);
+      } catch (error) {
+        node.markReleased();
+        releaseClaim(zk, claim).catch(() => {});
+        throw error;
       }
-    });
+    };
+    return withTimeout(zk, options, `No worker id was free in ${path}`, run, releaseIfLate);
   }
 
   get lost(): AbortSignal {
@@ -104,8 +105,8 @@ export class WorkerId implements Lease {
   }
 
   release(): Promise<void> {
-    this.#lease.release();
-    this.#releasing ??= this.#delete();
+    this.#node.markReleased();
+    this.#releasing ??= releaseClaim(this.#zk, this);
     return this.#releasing;
   }
 
@@ -113,108 +114,44 @@ export class WorkerId implements Lease {
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();
   }
-
-  async #delete(): Promise<void> {
-    await deleteOwn(this.#zk, this.path, ({ stat }) => stat.czxid === this.token);
-  }
-
-  /** Watches for a deletion by another client. */
-  #watch(): void {
-    if (!this.isHeld) return;
-    const watch = (): void => this.#watch();
-    untilAnswered(this.#zk, () => this.#zk.exists(this.path, { watch })).then(
-      (stat) => {
-        if (stat?.czxid !== this.token) this.#lease.lose('its znode was deleted');
-      },
-      (error) => this.#lease.lose('the session is over', error),
-    );
-  }
 }
 
-interface Claimed {
-  readonly id: number;
-  readonly path: string;
-  readonly stat: Stat;
-}
-
-interface ClaimOptions {
-  readonly path: string;
-  readonly id: number;
-  readonly claimId: string;
-  readonly acl: Acl;
-  readonly signal: AbortSignal;
-}
-
-/** Returns null if another client was faster. Deletes the znode on failure. */
-async function tryClaim(zk: ZooKeeper, claim: ClaimOptions): Promise<Claimed | null> {
-  const path = childPath(claim.path, idToName(claim.id));
-  try {
-    const stat = await createOrFind(zk, path, claim);
-    return stat === null ? null : { id: claim.id, path, stat };
-  } catch (error) {
-    deleteOwn(zk, path, ({ data }) => hasClaimId(data, claim.claimId)).catch(() => {});
-    throw error;
-  }
-}
-
-/** The Stat of this claim's znode; null if it belongs to another client. */
-async function createOrFind(
+async function claimSmallest(
   zk: ZooKeeper,
   path: string,
-  claim: ClaimOptions,
-): Promise<Stat | null> {
-  const { claimId, acl, signal } = claim;
-  for (;;) {
-    signal.throwIfAborted();
-    try {
-      await zk.create(path, claimId, { mode: 'ephemeral', acl });
-    } catch (error) {
-      if (error instanceof NoNodeError) {
-        await createParents(zk, path, { acl, signal });
-        continue;
-      }
-      if (isUnanswered(error)) {
-        await zk.connected({ signal });
-        continue;
-      }
-      if (!(error instanceof NodeExistsError)) throw error;
-    }
-    try {
-      // It may be this claim's: the answer to an earlier attempt may have been lost.
-      const { data, stat } = await abortable(syncAndRead(zk, path), signal);
-      return hasClaimId(data, claimId) ? stat.copy() : null;
-    } catch (error) {
-      if (!(error instanceof NoNodeError)) throw error;
-    }
-  }
-}
-
-function hasClaimId(data: Uint8Array | null, claimId: string): boolean {
-  return new TextDecoder().decode(data ?? undefined) === claimId;
-}
-
-async function readNames(zk: ZooKeeper, path: string, signal: AbortSignal): Promise<string[]> {
-  try {
-    return await untilAnswered(zk, () => zk.getChildren(path), signal);
-  } catch (error) {
-    if (error instanceof NoNodeError) return [];
-    throw error;
-  }
-}
-
-function waitForFreeId(
-  zk: ZooKeeper,
-  path: string,
-  workersMax: number,
-  signal: AbortSignal,
-): Promise<void> {
+  options: { readonly workersMax: number; readonly acl: Acl; readonly signal: AbortSignal },
+): Promise<Claim> {
+  const { workersMax, acl, signal } = options;
   const read = async (watch: () => void): Promise<boolean> => {
-    const names = await untilAnswered(zk, () => zk.getChildren(path, { watch }), signal);
-    const taken = new Set(names);
-    for (let id = 0; id < workersMax; id++) if (!taken.has(idToName(id))) return false;
-    return true;
+    const names = await unlessMissing(zk.getChildren(path, { ...untimed, watch }));
+    return firstFree(names ?? [], workersMax) === null;
   };
-  return waitForWatch(zk, { path, type: 'children', signal, read });
+  let turn: Lease | null = null;
+  try {
+    for (let failures = 0; ; failures++) {
+      // All processes want the same id, so without turns their requests would grow quadratically.
+      if (failures === failuresMax)
+        turn = await electionLock(zk, path, `claim-${workersMax}-`, { acl }).acquire({ signal });
+      const name = firstFree(await readChildren(zk, path, signal), workersMax);
+      if (name === null) {
+        await waitForWatch(zk, { path, type: 'children', signal, read });
+        continue;
+      }
+      const claim = await tryClaim(zk, childPath(path, name), acl, signal);
+      if (claim !== null) return claim;
+    }
+  } finally {
+    turn?.release().catch(() => {});
+  }
+}
+
+/** The number of attempts after which a process waits for its turn. */
+const failuresMax = 3;
+
+function firstFree(names: readonly string[], workersMax: number): string | null {
+  const taken = new Set(names);
+  for (let id = 0; id < workersMax; id++) if (!taken.has(idToName(id))) return idToName(id);
+  return null;
 }
 
 /** The name of an id's znode: ten digits. */

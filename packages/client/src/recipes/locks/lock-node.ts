@@ -1,20 +1,15 @@
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { NoNodeError } from '../../base/errors.ts';
+import type { Stat } from '../../base/stat.ts';
 import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
+import { retry, untilWritable, untimed } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
-import type { LeaseState } from '../primitives/lease-state.ts';
+import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
-import {
-  isUnanswered,
-  onWatchesLost,
-  untilAnswered,
-  untilWritable,
-  waitForWatch,
-} from '../primitives/waiting.ts';
-import { createProtected, deleteGuaranteed } from '../primitives/znodes.ts';
+import { onWatchesLost, removeWatch, waitForChange } from '../primitives/waiting.ts';
+import { createProtected, deleteEphemeral, readChildren } from '../primitives/znodes.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -42,17 +37,23 @@ export class LockNode {
   readonly name: string;
   readonly #zk: ZooKeeper;
   readonly #parent: string;
-  readonly #deleted = new AbortController();
+  readonly #stopListening: () => void;
   #lease: LeaseState | null = null;
-  #isReleased = false;
-  /** The czxid of the znode; 0n until `findPredecessor` has resolved. */
-  token = 0n;
+  /** Why the znode does not count any more; null while it does. */
+  #end: Error | null = null;
+  #deleting: Promise<void> | null = null;
+  #wake: () => void = () => {};
+  /** The czxid of the znode; 0n until `watch` has resolved. */
+  token: bigint;
 
-  private constructor(zk: ZooKeeper, path: string) {
+  /** For a znode that exists. */
+  constructor(zk: ZooKeeper, path: string, token = 0n) {
+    this.token = token;
     this.path = path;
     this.name = znodeName(path);
     this.#zk = zk;
     this.#parent = parentOf(path);
+    this.#stopListening = onWatchesLost(zk, () => this.#watchAgain());
   }
 
   /**
@@ -81,11 +82,6 @@ export class LockNode {
     return node;
   }
 
-  /** A lock node whose znode exists. */
-  static existing(zk: ZooKeeper, path: string): LockNode {
-    return new LockNode(zk, path);
-  }
-
   /**
    * Waits until the node has no predecessor, as read from a server that accepts writes.
    *
@@ -94,56 +90,71 @@ export class LockNode {
   async waitForTurn(find: FindPredecessor, signal: AbortSignal): Promise<void> {
     for (;;) {
       const predecessor = await this.findPredecessor(find, signal);
-      this.#deleted.signal.throwIfAborted();
+      if (this.#end !== null) throw this.#end;
       if (predecessor === null) return;
-      await this.#waitForDeletion(childPath(this.#parent, predecessor), signal);
+      await waitForChange(this.#zk, childPath(this.#parent, predecessor), signal, (wake) => {
+        this.#wake = wake;
+      });
     }
   }
 
   /** The node that this one waits for at present; null if none. @throws LeaseLostError */
   async findPredecessor(find: FindPredecessor, signal: AbortSignal): Promise<string | null> {
     for (;;) {
-      // Pipelined. The first call also reads the token, and sets the watch for the deletion.
-      const watching = this.token === 0n ? this.#watch(signal) : Promise.resolve();
-      const list = untilAnswered(
-        this.#zk,
-        () => this.#zk.getChildren(this.#parent, { signal }),
-        signal,
-      );
-      const [, children] = await Promise.all([watching, list]).catch((error) => {
-        throw error instanceof NoNodeError ? this.#onDeleted() : error;
-      });
-      if (!children.includes(this.name)) throw this.#onDeleted();
+      if (this.#end !== null) throw this.#end;
+      // Pipelined.
+      const watching = this.token === 0n ? this.watch(signal) : null;
+      const [, children] = await Promise.all([
+        watching,
+        readChildren(this.#zk, this.#parent, signal),
+      ]);
+      this.expectAmong(children);
       const predecessor = find(children, this.name);
-      if (predecessor !== null || this.#zk.state.status === 'connected') return predecessor;
+      if (predecessor !== null || isInContact(this.#zk)) return predecessor;
       await untilWritable(this.#zk, signal);
     }
+  }
+
+  /** @throws LeaseLostError if the children of the parent lack this node */
+  expectAmong(children: readonly string[]): void {
+    if (!children.includes(this.name)) throw this.#onDeleted();
+  }
+
+  /** Reads the token, and watches for a deletion by another client. @throws LeaseLostError */
+  async watch(signal?: AbortSignal): Promise<void> {
+    const watch = this.#onEvent;
+    const read = (): Promise<Stat | null> => {
+      if (this.#end !== null) throw this.#end;
+      return this.#zk.exists(this.path, { ...untimed, watch });
+    };
+    const stat = await retry(this.#zk, read, signal);
+    this.token ||= stat?.czxid ?? 0n;
+    if (stat?.czxid === this.token) return;
+    void removeWatch(this.#zk, this.path, 'data', watch);
+    throw this.#onDeleted();
   }
 
   /** From now on `lease` is lost when another client deletes the znode. */
   attach(lease: LeaseState): void {
     this.#lease = lease;
-    // A failure also shows in the connection state.
-    const unsubscribe = onWatchesLost(this.#zk, () => void this.#watch().catch(() => {}));
-    void lease.ended.then(unsubscribe);
-    if (this.#deleted.signal.aborted) lease.lose('its znode was deleted');
+    if (this.#end !== null) lease.lose('its znode was deleted', this.#end);
   }
 
   /**
-   * Call it before deleting the znode, so that the deletion does not count as a loss. Aborts
+   * Call it before deleting the znode, so that the deletion does not count as a loss. Ends
    * `waitForTurn`, in which a latch may be after it lost its leadership together with the
    * connection.
    */
   markReleased(): void {
-    this.#isReleased = true;
     this.#lease?.release();
-    this.#deleted.abort(new LeaseLostError(`The lock node ${this.path} was released`));
+    this.#finish(new LeaseLostError(`The lock node ${this.path} was released`));
   }
 
   /** Leaves the queue. Resolves when the znode is deleted. */
-  async delete(): Promise<void> {
+  delete(): Promise<void> {
     this.markReleased();
-    await deleteGuaranteed(this.#zk, this.path);
+    this.#deleting ??= deleteEphemeral(this.#zk, this.path);
+    return this.#deleting;
   }
 
   /** Leaves the queue without waiting, for callers that have an error to report. */
@@ -151,41 +162,31 @@ export class LockNode {
     this.delete().catch(() => {});
   }
 
-  async #watch(signal?: AbortSignal): Promise<void> {
-    const options = { watch: this.#onEvent, ...(signal === undefined ? {} : { signal }) };
-    const stat = await untilAnswered(this.#zk, () => this.#zk.exists(this.path, options), signal);
-    if (stat === null) throw this.#onDeleted();
-    this.token = stat.czxid;
-  }
-
-  readonly #onEvent = (event: WatchEvent): void => {
-    if (this.#isReleased || event.type === 'sessionEnded') return;
-    if (event.type === 'nodeDeleted') this.#onDeleted();
-    // The data changed: set the watch again. A failure also shows in the connection state.
-    else this.#watch().catch(() => {});
+  readonly #onEvent = ({ type }: WatchEvent): void => {
+    if (this.#end !== null || type === 'sessionEnded') return;
+    if (type === 'nodeDeleted') this.#onDeleted();
+    else this.#watchAgain();
   };
 
-  /** Returns when the znode `path` is or may be deleted: read the children again. */
-  async #waitForDeletion(path: string, signal: AbortSignal): Promise<void> {
-    const read = async (watch: () => void): Promise<boolean> => {
-      try {
-        await this.#zk.getData(path, { watch, signal });
-        return true;
-      } catch (error) {
-        if (error instanceof NoNodeError || isUnanswered(error)) return false;
-        throw error;
-      }
-    };
-    const either = AbortSignal.any([signal, this.#deleted.signal]);
-    await waitForWatch(this.#zk, { path, type: 'data', signal: either, read });
+  #watchAgain(): void {
+    this.watch().catch((error: Error) => {
+      this.#lease?.lose('its znode cannot be watched', error);
+      this.#finish(error);
+    });
   }
 
-  /** Another client deleted the znode. */
-  #onDeleted(): LeaseLostError {
-    const error = new LeaseLostError(`The lock node ${this.path} was deleted by another client`);
-    this.#deleted.abort(error);
+  #onDeleted(): Error {
     this.#lease?.lose('its znode was deleted');
-    return error;
+    return this.#finish(
+      new LeaseLostError(`The lock node ${this.path} was deleted by another client`),
+    );
+  }
+
+  #finish(reason: Error): Error {
+    this.#end ??= reason;
+    this.#stopListening();
+    this.#wake();
+    return this.#end;
   }
 }
 

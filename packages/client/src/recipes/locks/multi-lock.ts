@@ -2,7 +2,7 @@ import { addAbortListener, removeAbortListener } from '../../base/abort-listener
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
-import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 
 /** The leases of several locks, as one. */
 export interface MultiLease extends AsyncDisposable {
@@ -49,7 +49,7 @@ export class MultiLock {
   /** Waits for all locks. @throws like `acquire` of the locks; none is held then */
   acquire(options: WaitOptions = {}): Promise<MultiLease> {
     const unfinished = `The ${this.#locks.length} locks were not all acquired`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+    const run = async (signal: AbortSignal): Promise<MultiLease> => {
       const leases: Lease[] = [];
       try {
         for (const lock of this.#locks) leases.push(await lock.acquire({ signal }));
@@ -58,7 +58,8 @@ export class MultiLock {
         for (const lease of leases.reverse()) lease.release().catch(() => {});
         throw error;
       }
-    });
+    };
+    return withTimeout(this.#zk, options, unfinished, run, releaseIfLate);
   }
 }
 
@@ -87,6 +88,8 @@ class LeaseGroup implements MultiLease {
   }
 
   get lost(): AbortSignal {
+    // A lease checks the clock when it is asked.
+    void this.isHeld;
     return this.#lost.signal;
   }
 

@@ -1,12 +1,12 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
 import type { LostWhen } from '../primitives/lease-state.ts';
-import { untilAnswered, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { readChildren, readZnode } from '../primitives/znodes.ts';
 import {
   type FindPredecessor,
   LockNode,
@@ -66,56 +66,53 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
    */
   acquire(options: WaitOptions = {}): Promise<L> {
     const unfinished = `Lock ${this.path} was not acquired`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
-      const node = await this.#createNode(signal);
-      try {
-        await node.waitForTurn(this.#layout.findPredecessor, signal);
-        return this.#layout.lease(node);
-      } catch (error) {
-        node.deleteInBackground();
-        throw error;
-      }
+    return this.#withNode(options, unfinished, async (node, signal) => {
+      await node.waitForTurn(this.#layout.findPredecessor, signal);
+      return this.#layout.lease(node);
     });
   }
 
   /** Acquires the lock if it is free, else returns null. Waits for the server only. */
   tryAcquire(options: WaitOptions = {}): Promise<L | null> {
     const unfinished = `The attempt to acquire lock ${this.path} did not complete`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
-      const node = await this.#createNode(signal);
-      try {
-        const predecessor = await node.findPredecessor(this.#layout.findPredecessor, signal);
-        if (predecessor === null) return this.#layout.lease(node);
-      } catch (error) {
-        node.deleteInBackground();
-        throw error;
-      }
+    return this.#withNode(options, unfinished, async (node, signal) => {
+      const predecessor = await node.findPredecessor(this.#layout.findPredecessor, signal);
+      if (predecessor === null) return this.#layout.lease(node);
       await node.delete();
       return null;
     });
   }
 
   /** The clients that hold the lock or wait for it, in order, as of the time of the call. */
-  async participants(options: WaitOptions = {}): Promise<Participant[]> {
-    const children = await untilAnswered(this.#zk, () => this.#children(options), options.signal);
-    const names = sortBySequence(children, this.#layout.names);
-    const read = names.map((name) =>
-      readParticipant(this.#zk, childPath(this.path, name), options),
-    );
-    return (await Promise.all(read)).filter((participant) => participant !== null);
+  participants(options: WaitOptions = {}): Promise<Participant[]> {
+    const unfinished = `The participants of ${this.path} were not read`;
+    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+      const children = await readChildren(this.#zk, this.path, signal);
+      const reads = sortBySequence(children, this.#layout.names).map(async (name) => {
+        const path = childPath(this.path, name);
+        const znode = await readZnode(this.#zk, path, signal);
+        return znode === null ? [] : [{ path, data: znode.data?.slice() ?? null }];
+      });
+      return (await Promise.all(reads)).flat();
+    });
   }
 
-  async #children(options: WaitOptions): Promise<string[]> {
-    try {
-      return await this.#zk.getChildren(this.path, options);
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
-  }
-
-  #createNode(signal: AbortSignal): Promise<LockNode> {
-    return LockNode.create(this.#zk, this.#layout.node(this.#options), signal);
+  /** Runs `acquire` with a new lock node, which is deleted if the call fails. */
+  #withNode<T extends L | null>(
+    options: WaitOptions,
+    unfinished: string,
+    acquire: (node: LockNode, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const run = async (signal: AbortSignal): Promise<T> => {
+      const node = await LockNode.create(this.#zk, this.#layout.node(this.#options), signal);
+      try {
+        return await acquire(node, signal);
+      } catch (error) {
+        node.deleteInBackground();
+        throw error;
+      }
+    };
+    return withTimeout(this.#zk, options, unfinished, run, releaseIfLate);
   }
 }
 
@@ -125,18 +122,4 @@ export function directPredecessor(names: readonly string[]): FindPredecessor {
     const queue = sortBySequence(children, names);
     return queue[queue.indexOf(own) - 1] ?? null;
   };
-}
-
-async function readParticipant(
-  zk: ZooKeeper,
-  path: string,
-  options: WaitOptions,
-): Promise<Participant | null> {
-  try {
-    const { data } = await untilAnswered(zk, () => zk.getData(path, options), options.signal);
-    return { path, data: data?.slice() ?? null };
-  } catch (error) {
-    if (error instanceof NoNodeError) return null;
-    throw error;
-  }
 }

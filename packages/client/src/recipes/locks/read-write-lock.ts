@@ -1,10 +1,10 @@
-import { childPath, znodeName } from '@meerkat/protocol';
+import { childPath } from '@meerkat/protocol';
 import { NodeExistsError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { retry } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import type { Lease } from '../primitives/lease.ts';
-import { untilAnswered } from '../primitives/waiting.ts';
-import { protectionPrefix } from '../primitives/znodes.ts';
+import { deleteEphemeral, protectionPrefix } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import { type FindPredecessor, LockNode, sequenceOf, sortBySequence } from './lock-node.ts';
 import { directPredecessor, type LockOptions, OrderedLock } from './ordered-lock.ts';
@@ -107,10 +107,13 @@ class WriteLockLease extends LockLease implements WriteLease {
       );
     }
     this.#node.markReleased();
+    const number = sequenceOf(this.#node.name, [writeName]) ?? '';
+    const path = childPath(this.#parent, `${protectionPrefix(this.#zk)}${readName}${number}`);
     try {
-      return await this.#replaceNode();
+      return await this.#replaceNode(path);
     } catch (error) {
       this.#node.deleteInBackground();
+      deleteEphemeral(this.#zk, path).catch(() => {});
       throw error;
     }
   }
@@ -119,10 +122,8 @@ class WriteLockLease extends LockLease implements WriteLease {
    * Replaces the write node by a read node with the same sequence number. With a new number at the
    * end of the queue, the next writer would get the lock as soon as the write node is deleted.
    */
-  async #replaceNode(): Promise<Lease> {
+  async #replaceNode(path: string): Promise<Lease> {
     const { data, acl, lostWhen } = this.#options;
-    const number = sequenceOf(znodeName(this.path), [writeName]) ?? '';
-    const path = childPath(this.#parent, `${protectionPrefix(this.#zk)}${readName}${number}`);
     const create = {
       op: 'create',
       path,
@@ -131,15 +132,15 @@ class WriteLockLease extends LockLease implements WriteLease {
       ...(acl === undefined ? {} : { acl }),
     } as const;
     try {
-      await untilAnswered(this.#zk, () =>
-        this.#zk.multi([create, { op: 'delete', path: this.path }]),
+      await retry(this.#zk, (request) =>
+        this.#zk.multi([create, { op: 'delete', path: this.path }], request),
       );
     } catch (error) {
       // An earlier attempt succeeded, and its answer was lost.
       if (!(error instanceof NodeExistsError)) throw error;
     }
-    const node = LockNode.existing(this.#zk, path);
-    await node.findPredecessor(() => null, new AbortController().signal);
+    const node = new LockNode(this.#zk, path);
+    await node.watch();
     return new LockLease(this.#zk, node, lostWhen);
   }
 }

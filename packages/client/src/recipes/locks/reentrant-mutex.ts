@@ -1,7 +1,8 @@
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
+import { problemListeners } from '../../requests/waits.ts';
 import type { Lease } from '../primitives/lease.ts';
-import { abortable, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { abortable, releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { Mutex, type MutexOptions } from './mutex.ts';
 
 /** Options of `ReentrantMutex.acquire`. */
@@ -47,7 +48,8 @@ export class ReentrantMutex {
   acquire(options: ReentrantAcquireOptions): Promise<Lease> {
     const { owner } = options;
     const unfinished = `Lock ${this.path} was not acquired`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+    const problem = (): Error | null => this.#entries.get(owner)?.problem ?? null;
+    const run = async (signal: AbortSignal): Promise<Lease> => {
       for (;;) {
         const entry = this.#entries.get(owner) ?? this.#enter(owner);
         entry.count++;
@@ -62,14 +64,18 @@ export class ReentrantMutex {
         }
         await this.#exit(owner, entry);
       }
-    });
+    };
+    return withTimeout(this.#zk, options, unfinished, run, { ...releaseIfLate, problem });
   }
 
   #enter(owner: object): Entry {
     const controller = new AbortController();
     const lease = this.#mutex.acquire({ signal: controller.signal });
     lease.catch(() => {});
-    const entry: Entry = { lease, controller, count: 0 };
+    const entry: Entry = { lease, controller, count: 0, problem: null };
+    problemListeners.set(controller.signal, (problem) => {
+      entry.problem = problem;
+    });
     this.#entries.set(owner, entry);
     return entry;
   }
@@ -89,6 +95,8 @@ interface Entry {
   readonly controller: AbortController;
   /** Number of callers that wait for the lease or have not released it. */
   count: number;
+  /** The refusal because of which they wait. */
+  problem: Error | null;
 }
 
 /** One of several leases of the same owner and lock. */

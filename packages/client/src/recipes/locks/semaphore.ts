@@ -2,13 +2,10 @@ import { childPath } from '@meerkat/protocol';
 import { badArgument } from '../../base/arguments.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { untimed } from '../../requests/retry.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
-import {
-  untilAnswered,
-  type WaitOptions,
-  waitForWatch,
-  withTimeout,
-} from '../primitives/waiting.ts';
+import { type WaitOptions, waitForWatch, withTimeout } from '../primitives/waiting.ts';
+import { unlessMissing } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import { type FindPredecessor, LockNode } from './lock-node.ts';
 import { Mutex } from './mutex.ts';
@@ -69,15 +66,19 @@ export class Semaphore implements Acquirable {
    */
   acquireMany(count: number, options: WaitOptions = {}): Promise<Lease[]> {
     const unfinished = `No lease of semaphore ${this.path} was acquired`;
-    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+    const run = async (signal: AbortSignal): Promise<Lease[]> => {
       validateCount(`acquire leases of ${this.path}`, 'count', count, this.#options.leasesMax);
       // Only the holder of the mutex waits for free leases, so no client overtakes another.
       const lock = await this.#mutex.acquire({ signal });
       try {
         return await this.#createLeases(count, signal);
       } finally {
-        await lock.release();
+        // A forbidden deletion goes on in the background, and must not cost the caller its leases.
+        await lock.release().catch(() => {});
       }
+    };
+    return withTimeout(this.#zk, options, unfinished, run, {
+      undo: (leases) => Promise.all(leases.map((lease) => lease.release())),
     });
   }
 
@@ -101,23 +102,20 @@ export class Semaphore implements Acquirable {
   async #waitForFreeLeases(nodes: readonly LockNode[], signal: AbortSignal): Promise<void> {
     // No single predecessor: any released lease will do.
     const find: FindPredecessor = (children) => {
+      for (const node of nodes) node.expectAmong(children);
       return children.length <= this.#options.leasesMax ? null : '';
     };
-    for (;;) {
-      const reads = nodes.map((node) => node.findPredecessor(find, signal));
-      if ((await Promise.all(reads)).every((predecessor) => predecessor === null)) return;
-      await this.#waitForChange(signal);
-    }
-  }
-
-  /** Waits until a lease node is created or deleted; returns at once if there are few enough. */
-  #waitForChange(signal: AbortSignal): Promise<void> {
     const read = async (watch: () => void): Promise<boolean> => {
-      const list = (): Promise<string[]> => this.#zk.getChildren(this.#leases, { watch, signal });
-      const children = await untilAnswered(this.#zk, list, signal);
-      return children.length > this.#options.leasesMax;
+      const children = await unlessMissing(
+        this.#zk.getChildren(this.#leases, { ...untimed, watch }),
+      );
+      return children !== null && children.length > this.#options.leasesMax;
     };
-    return waitForWatch(this.#zk, { path: this.#leases, type: 'children', signal, read });
+    const [first, ...others] = nodes as [LockNode, ...LockNode[]];
+    await Promise.all(others.map((node) => node.watch(signal)));
+    while ((await first.findPredecessor(find, signal)) !== null) {
+      await waitForWatch(this.#zk, { path: this.#leases, type: 'children', signal, read });
+    }
   }
 
   get #leases(): string {

@@ -5,7 +5,7 @@ import type { MultiOperation } from '../../operations/multi.ts';
  * id.
  *
  * Every distributed lock has two limits. A holder may learn late that it lost the lease, because
- * its process was paused. And requests that it sent before may arrive after the next holder has
+ * its process was paused or its event loop blocked. And requests that it sent before may arrive after the next holder has
  * begun. Therefore
  * 1. stop the work when `lost` aborts, and
  * 2. where correctness depends on it, let the resource check: send `token` with each request, and
@@ -21,13 +21,15 @@ export interface Lease extends AsyncDisposable {
    * Aborts with a `LeaseLostError` when the lease is lost or may be lost; not when it is released.
    */
   readonly lost: AbortSignal;
-  /** True until the lease is released or lost. */
+  /** True until the lease is released or lost. Also turns false in a blocked event loop. */
   readonly isHeld: boolean;
   /** For `zk.multi([lease.check, …])`, which fails with `NoNodeError` once the lease is gone. */
   readonly check: MultiOperation;
   /**
    * Releases the lease; further calls do nothing. Resolves when the znode is deleted: after a lost
    * connection, once the client is connected again or the session has ended.
+   *
+   * @throws NoAuthError, after which the client deletes the znode as soon as it may
    */
   release(): Promise<void>;
 }

@@ -1,4 +1,5 @@
 import { validateTimeout } from '../../base/arguments.ts';
+import { NoNodeError } from '../../base/errors.ts';
 import { isConnected } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
@@ -30,6 +31,7 @@ export interface WaitOptions {
  *
  * @param unfinished what has not happened when the time is over, as in `Lock /jobs was not
  *   acquired`
+ * @param late its `problem` is that of the work in the background for which the operation waits
  * @throws WaitTimeoutError; BadArgumentsError; or the signal's reason
  */
 export async function withTimeout<T>(
@@ -37,20 +39,27 @@ export async function withTimeout<T>(
   options: WaitOptions,
   unfinished: string,
   run: (signal: AbortSignal) => Promise<T>,
-  late?: LateResult<T>,
+  late?: LateResult<NoInfer<T>> & { readonly problem?: () => Error | null },
 ): Promise<T> {
   validateTimeout(options.timeoutMs);
-  const timeoutError = (cause: Error | null): Error => {
+  const timeoutError = (problem: Error | null): Error => {
     const message = `${unfinished} within ${options.timeoutMs} ms`;
+    const cause = problem ?? late?.problem?.() ?? null;
     if (cause === null) return new WaitTimeoutError(message);
     return new WaitTimeoutError(`${message}. ${cause.message}`, { cause });
   };
   return await withTimeLimit(zk, options, timeoutError, run, late);
 }
 
+/** For `withTimeout`: releases a lease that is acquired after its call has failed. */
+export const releaseIfLate: LateResult<{ release(): Promise<void> } | null> = {
+  undo: (lease) => lease?.release(),
+};
+
 /** Arguments of `waitForWatch`. */
 export interface WatchedRead {
-  readonly path: string;
+  /** The znode or the znodes that `read` may watch. */
+  readonly path: string | readonly string[];
   /** The kind of watch that `read` sets. */
   readonly type: 'data' | 'children';
   readonly signal: AbortSignal;
@@ -64,31 +73,61 @@ export interface WatchedRead {
 /**
  * Reads with a watch, and waits until the watch fires. Removes a watch that has not fired: the
  * znode may stay unchanged for hours while watchers pile up.
+ *
+ * @returns the event, if one has ended the wait
  */
-export async function waitForWatch(zk: ZooKeeper, watched: WatchedRead): Promise<void> {
+export async function waitForWatch(
+  zk: ZooKeeper,
+  watched: WatchedRead,
+): Promise<WatchEvent | undefined> {
   const { path, type, signal, read } = watched;
-  let hasFired = false;
-  let onFired = (): void => {};
+  const firedPaths = new Set<string | undefined>();
+  let onFired: (event?: WatchEvent) => void = () => {};
   const watcher = (event?: WatchEvent): void => {
-    hasFired ||= event?.path === path;
-    onFired();
+    firedPaths.add(event?.path);
+    onFired(event);
   };
   signal.throwIfAborted();
-  const fired = new Promise<void>((resolve) => {
+  const fired = new Promise<WatchEvent | undefined>((resolve) => {
     onFired = resolve;
   });
   const attempt = (): Promise<boolean> => {
-    hasFired = false;
+    firedPaths.clear();
     return read(watcher);
   };
   const reading = retry(zk, attempt, signal);
   const stopListening = onWatchesLost(zk, onFired);
   try {
-    if (await abortable(reading, signal)) await abortable(fired, signal);
+    return (await abortable(reading, signal)) ? await abortable(fired, signal) : undefined;
   } finally {
     stopListening();
-    const remove = (): unknown => hasFired || removeWatch(zk, path, type, watcher);
+    const remove = (): void => {
+      for (const one of [path].flat())
+        if (!firedPaths.has(one)) void removeWatch(zk, one, type, watcher);
+    };
     reading.then(remove, remove);
+  }
+}
+
+/** Waits until a znode may have changed. Returns false at once if it does not exist. */
+export async function waitForChange(
+  zk: ZooKeeper,
+  path: string,
+  signal: AbortSignal,
+  onWatch?: (wake: () => void) => void,
+): Promise<boolean> {
+  const read = async (watch: () => void): Promise<boolean> => {
+    onWatch?.(watch);
+    // Unlike `exists`, it sets no watch on a missing znode.
+    await zk.getData(path, { ...untimed, watch });
+    return true;
+  };
+  try {
+    await waitForWatch(zk, { path, type: 'data', signal, read });
+    return true;
+  } catch (error) {
+    if (error instanceof NoNodeError) return false;
+    throw error;
   }
 }
 
@@ -125,19 +164,21 @@ export class SerialExecutor {
     unfinished: string,
     run: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const previous = this.#last;
     if (options.signal === undefined && options.timeoutMs === undefined) {
       // The usual case needs neither listeners nor a timer.
-      const result = previous.then(() => run(new AbortController().signal));
+      const result = this.#last.then(() => run(new AbortController().signal));
       this.#last = result.catch(() => {});
       return result;
     }
-    return withTimeout(zk, options, unfinished, (signal) => {
-      const result = abortable(previous, signal).then(() => run(signal));
-      // Drops the results: each would keep all earlier ones in memory.
-      this.#last = Promise.allSettled([previous, result]).then(() => {});
-      return result;
-    });
+    return withTimeout(zk, options, unfinished, (signal) => this.enqueue(signal, run));
+  }
+
+  /** As `run`, within a call that has its time limit already. */
+  enqueue<T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const result = abortable(this.#last, signal).then(() => run(signal));
+    // Drops the results: each would keep all earlier ones in memory.
+    this.#last = Promise.allSettled([this.#last, result]).then(() => {});
+    return result;
   }
 }
 

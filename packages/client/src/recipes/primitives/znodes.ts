@@ -96,6 +96,11 @@ export function readZnode(
   return unlessMissing(retry(zk, (request) => zk.getData(path, request), signal));
 }
 
+/** Deletes an ephemeral znode whose name no other client uses. @throws like `cleanUp` */
+export function deleteEphemeral(zk: ZooKeeper, path: string): Promise<void> {
+  return cleanUp(zk, (request) => unlessMissing(zk.delete(path, request)));
+}
+
 /**
  * Deletes a znode unless it belongs to another client. For paths that other clients can use as soon
  * as they are free: checks the owner before each attempt.

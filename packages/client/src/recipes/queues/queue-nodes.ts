@@ -1,43 +1,22 @@
-import { childPath } from '@meerkat/protocol';
-import type { Acl } from '../../base/acl.ts';
+import { childPath, znodeName } from '@meerkat/protocol';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
-import type { TimerHandle } from '../../base/ports.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import type { NodeData } from '../../operations/data.ts';
+import type { RequestOptions } from '../../requests/request.ts';
+import { cleanUp, isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { type Claim, releaseClaim, tryClaim } from '../primitives/claims.ts';
 import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
-import {
-  isSessionEnded,
-  isUnanswered,
-  untilAnswered,
-  waitForWatch,
-} from '../primitives/waiting.ts';
-import { createParents, uuid } from '../primitives/znodes.ts';
-
-/** Location and order of a queue's znodes. */
-export interface QueueLayout {
-  readonly path: string;
-  /** The prefix of the items' names. Other children are ignored. */
-  readonly prefix: string;
-  readonly acl?: Acl | undefined;
-  /** The parent of the lock znodes of items in work; null: an item is deleted when it is taken. */
-  readonly lockPath: string | null;
-  /** The time until an item is due, ms; 0 if it is due. */
-  readonly dueInMs: (name: string) => number;
-}
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { readChildren, readZnode, unlessMissing } from '../primitives/znodes.ts';
+import { type QueueLayout, QueueOrder } from './queue-order.ts';
 
 /** An item that was taken from a queue. */
 export interface TakenItem {
   readonly path: string;
   readonly data: Uint8Array | null;
   /** The lock znode of the item; null if the item was deleted when it was taken. */
-  readonly lockPath: string | null;
-  /** The data of the lock znode, which identifies this lock. */
-  readonly lockId: string;
-  /**
-   * The czxid of the lock znode: the next client to take the item has a greater one. Null without a
-   * lock.
-   */
-  readonly token: bigint | null;
+  readonly lock: Claim | null;
 }
 
 /**
@@ -47,24 +26,25 @@ export interface TakenItem {
 export class QueueNodes {
   readonly layout: QueueLayout;
   readonly #zk: ZooKeeper;
-  /** Names from the last read of the children that have not been tried, the next one last. */
-  #candidates: string[] = [];
+  readonly #order: QueueOrder;
 
   constructor(zk: ZooKeeper, layout: QueueLayout) {
     validatePath(layout.path, 'create a queue at');
     if (layout.lockPath !== null) validatePath(layout.lockPath, 'lock the items of a queue in');
     this.#zk = zk;
     this.layout = layout;
+    this.#order = new QueueOrder(zk, layout);
   }
 
   /**
-   * Adds an item.
+   * Adds an item. Like a call of the client, it reports every error: it has no signal that could end
+   * its repetitions, and a quota is how a queue holds back its producers.
    *
    * @throws NumbersUsedUpError; ZooKeeperError, with `mayHaveHappened` if the item may have been
    *   added
    */
   async put(name: string, data: Uint8Array | null): Promise<void> {
-    const { path, acl = this.#zk.defaultAcl } = this.layout;
+    const { path, acl } = this.layout;
     const prefix = childPath(path, name);
     const failed = `No item was added to queue ${path}`;
     const options = { mode: 'persistentSequential', acl, parents: 'container' } as const;
@@ -87,44 +67,28 @@ export class QueueNodes {
     throw numbersUsedUp(number, path, failed);
   }
 
-  /** The first item that is due, without taking it; null if there is none. */
+  /** The data of the first item, without taking it; null if there is none. */
   async peek(signal: AbortSignal): Promise<Uint8Array | null> {
-    for (const name of (await this.#list(signal)).reverse()) {
-      if (this.layout.dueInMs(name) > 0) continue;
-      const data = await this.#read(childPath(this.layout.path, name), signal);
-      if (data !== undefined) return data;
+    const { path, prefix } = this.layout;
+    for (;;) {
+      const names = await readChildren(this.#zk, path, signal);
+      const first = names.sort().find((name) => name.startsWith(prefix));
+      if (first === undefined) return null;
+      const znode = await readZnode(this.#zk, childPath(path, first), signal);
+      if (znode !== null) return znode.data?.slice() ?? null;
     }
-    return null;
   }
 
   /** Takes the first item that is due and not locked; null if there is none. */
-  async tryTake(signal: AbortSignal): Promise<TakenItem | null> {
-    for (let isFresh = false; ; ) {
-      const name = this.#candidates.pop();
-      if (name === undefined) {
-        if (isFresh) return null;
-        this.#candidates = await this.#list(signal);
-        isFresh = true;
-        continue;
-      }
-      if (this.layout.dueInMs(name) > 0) {
-        // The items behind it are due even later, and new ones may arrive until then.
-        this.#candidates = [];
-        if (isFresh) return null;
-        continue;
-      }
-      const item = await this.#tryTakeItem(name, signal);
-      if (item !== null) return item;
-    }
+  tryTake(options: WaitOptions): Promise<TakenItem | null> {
+    const unfinished = `Queue ${this.layout.path} was not read`;
+    return this.#takeNext(options, unfinished, (signal) => this.#order.tryReserve(signal));
   }
 
-  /** Waits for an item and takes it. */
-  async take(signal: AbortSignal): Promise<TakenItem> {
-    for (;;) {
-      const item = await this.tryTake(signal);
-      if (item !== null) return item;
-      await this.#waitForChange(signal);
-    }
+  /** Waits for an item and takes it. @param unfinished as for `withTimeout` */
+  async take(options: WaitOptions, unfinished: string): Promise<TakenItem> {
+    const item = await this.#takeNext(options, unfinished, (signal) => this.#order.reserve(signal));
+    return item as TakenItem;
   }
 
   /**
@@ -132,178 +96,90 @@ export class QueueNodes {
    *
    * @throws SessionExpiredError if the session ended before the server confirmed the deletion
    */
-  async remove({ path, lockPath, lockId }: TakenItem): Promise<void> {
-    if (lockPath === null) return;
+  async remove({ path, lock }: TakenItem): Promise<void> {
+    if (lock === null) return;
     try {
-      await untilAnswered(this.#zk, () => this.#zk.delete(path));
-    } catch (error) {
-      if (!(error instanceof NoNodeError)) throw error;
-    }
-    await this.#deleteLock(lockPath, lockId, true);
-  }
-
-  /** Unlocks an item without deleting it, so that another client can take it. */
-  async release({ lockPath, lockId }: TakenItem): Promise<void> {
-    if (lockPath !== null) await this.#deleteLock(lockPath, lockId, true);
-  }
-
-  /** The names of the items in reverse order: the first one last. */
-  async #list(signal: AbortSignal, watch?: () => void): Promise<string[]> {
-    const names = await this.#names(this.layout.path, signal, watch);
-    const items = names.filter((name) => name.startsWith(this.layout.prefix));
-    return items.sort((a, b) => (a < b ? 1 : a > b ? -1 : 0));
-  }
-
-  /**
-   * The children of a path. Creates the path if it is missing, so that there is a znode to watch.
-   */
-  async #names(path: string, signal: AbortSignal, watch?: () => void): Promise<string[]> {
-    const options = watch === undefined ? { signal } : { signal, watch };
-    for (;;) {
-      try {
-        return await untilAnswered(this.#zk, () => this.#zk.getChildren(path, options), signal);
-      } catch (error) {
-        if (!(error instanceof NoNodeError)) throw error;
-      }
-      const { acl = this.#zk.defaultAcl } = this.layout;
-      await createParents(this.#zk, childPath(path, 'item'), { acl, signal });
-    }
-  }
-
-  /** Waits until an item is added, is due, or is unlocked. */
-  async #waitForChange(signal: AbortSignal): Promise<void> {
-    const { path, lockPath, dueInMs } = this.layout;
-    const { clock } = this.#zk.ports;
-    let timer: TimerHandle | null = null;
-    let watcher = (): void => {};
-    const read = async (watch: () => void): Promise<boolean> => {
-      watcher = watch;
-      const [names, locks] = await Promise.all([
-        this.#list(signal, watch),
-        lockPath === null ? [] : this.#names(lockPath, signal, watch),
-      ]);
-      const locked = new Set(locks);
-      const free = names.filter((name) => !locked.has(name));
-      const nextInMs = Math.min(...free.slice(-1).map(dueInMs));
-      if (nextInMs <= 0) return false;
-      if (nextInMs < timerMsMax) timer = clock.startTimer(nextInMs, watch);
-      return true;
-    };
-    try {
-      await waitForWatch(this.#zk, { path, type: 'children', signal, read });
+      await unlessMissing(retry(this.#zk, (request) => this.#zk.delete(path, request)));
     } finally {
-      if (timer !== null) clock.cancelTimer(timer);
-      if (lockPath !== null) {
-        const options = { type: 'children', watcher, local: true } as const;
-        this.#zk.removeWatches(lockPath, options).catch(() => {});
-      }
+      await this.unlock(lock);
     }
   }
 
-  /** The data of a znode; `undefined` if it does not exist. */
-  async #read(path: string, signal: AbortSignal): Promise<Uint8Array | null | undefined> {
-    try {
-      const get = (): ReturnType<ZooKeeper['getData']> => this.#zk.getData(path, { signal });
-      const { data } = await untilAnswered(this.#zk, get, signal);
-      return data?.slice() ?? null;
-    } catch (error) {
-      if (error instanceof NoNodeError) return undefined;
-      throw error;
-    }
+  /** Deletes the lock of an item, if it has one, so that another client can take it. */
+  async unlock(lock: Claim | null): Promise<void> {
+    if (lock === null) return;
+    // A deletion whose answer was lost may have made room for the lock of another client.
+    await this.#zk.delete(lock.path, untimed).catch(() => releaseClaim(this.#zk, lock));
   }
 
-  async #tryTakeItem(name: string, signal: AbortSignal): Promise<TakenItem | null> {
-    const { lockPath } = this.layout;
-    const path = childPath(this.layout.path, name);
-    if (lockPath !== null) return this.#tryLockItem(path, childPath(lockPath, name), signal);
-    const data = await this.#read(path, signal);
-    if (data === undefined) return null;
-    try {
-      await this.#zk.delete(path);
-      return { path, data, lockPath: null, lockId: '', token: null };
-    } catch (error) {
-      // Without an answer the item may or may not be taken. Leave it: another client takes it if it
-      // still exists.
-      if (error instanceof NoNodeError || isUnanswered(error)) return null;
-      throw error;
-    }
-  }
-
-  async #tryLockItem(
-    path: string,
-    lockPath: string,
-    signal: AbortSignal,
+  #takeNext(
+    options: WaitOptions,
+    unfinished: string,
+    reserve: (signal: AbortSignal) => Promise<string | null>,
   ): Promise<TakenItem | null> {
-    const lockId = uuid(this.#zk);
-    try {
-      const token = await this.#createLock(lockPath, lockId, signal);
-      if (token === null) return null;
-      const data = await this.#read(path, signal);
-      if (data !== undefined) return { path, data, lockPath, lockId, token };
-    } catch (error) {
-      this.#deleteLock(lockPath, lockId, false).catch(() => {});
-      throw error;
-    }
-    await this.#deleteLock(lockPath, lockId, true);
-    return null;
-  }
-
-  /**
-   * Creates the lock znode of an item and returns its czxid. Returns null if the item is locked, be
-   * it by another consumer of the same session.
-   */
-  async #createLock(lockPath: string, lockId: string, signal: AbortSignal): Promise<bigint | null> {
-    const { acl = this.#zk.defaultAcl } = this.layout;
-    for (;;) {
-      try {
-        const { stat } = await this.#zk.createWithStat(lockPath, lockId, {
-          mode: 'ephemeral',
-          acl,
-        });
-        return stat.czxid;
-      } catch (error) {
-        if (error instanceof NodeExistsError) return await this.#ownLockToken(lockPath, lockId);
-        if (error instanceof NoNodeError) await createParents(this.#zk, lockPath, { acl, signal });
-        else if (isUnanswered(error)) await this.#zk.connected({ signal });
-        else throw error;
+    const run = async (signal: AbortSignal): Promise<TakenItem | null> => {
+      for (let name = await reserve(signal); name !== null; name = await reserve(signal)) {
+        try {
+          const item = await this.#tryTakeItem(name, signal);
+          this.#order.finish(name, item === null ? 'missed' : 'taken');
+          if (item !== null) return item;
+        } catch (error) {
+          this.#order.finish(name, 'failed');
+          throw error;
+        }
       }
-    }
+      return null;
+    };
+    return withTimeout(this.#zk, options, unfinished, run, {
+      undo: (item) => (item === null ? undefined : this.#putBack(item)),
+      graceMs: this.layout.lockPath === null ? deletionWaitMs : 0,
+    });
   }
 
-  /** The czxid of a lock if it is this one; its create may have succeeded without an answer. */
-  async #ownLockToken(lockPath: string, lockId: string): Promise<bigint | null> {
+  /** Returns null if another client was faster. */
+  async #tryTakeItem(name: string, signal: AbortSignal): Promise<TakenItem | null> {
+    const { lockPath, acl } = this.layout;
+    const path = childPath(this.layout.path, name);
+    if (lockPath === null) return this.#tryDeleteItem(path, signal);
+    const lock = await tryClaim(this.#zk, childPath(lockPath, name), acl, signal);
+    if (lock === null) return null;
+    let znode: NodeData | null = null;
     try {
-      const { data, stat } = await untilAnswered(this.#zk, () => this.#zk.getData(lockPath));
-      return data !== null && decoder.decode(data) === lockId ? stat.czxid : null;
-    } catch (error) {
-      if (error instanceof NoNodeError) return null;
-      throw error;
+      znode = await readZnode(this.#zk, path, signal);
+      return znode === null ? null : { path, data: znode.data?.slice() ?? null, lock };
+    } finally {
+      if (znode === null) await this.unlock(lock);
     }
   }
 
-  /**
-   * Deletes this lock, but never a later one of another client. A deletion whose answer was lost
-   * may have made room for that.
-   *
-   * @param isOwn true if the lock znode certainly has this `lockId`
-   */
-  async #deleteLock(lockPath: string, lockId: string, isOwn: boolean): Promise<void> {
-    for (let isSure = isOwn; ; isSure = false) {
+  /** After a lost answer, a missing item counts as another client's, so none is taken twice. */
+  #tryDeleteItem(path: string, signal: AbortSignal): Promise<TakenItem | null> {
+    const attempt = async (request: RequestOptions): Promise<TakenItem> => {
+      const { data } = await this.#zk.getData(path, request);
+      await this.#zk.delete(path, untimed);
+      return { path, data: data?.slice() ?? null, lock: null };
+    };
+    return unlessMissing(retry(this.#zk, attempt, signal));
+  }
+
+  /** Returns an item that no caller has received to its place in the queue. */
+  async #putBack({ path, data, lock }: TakenItem): Promise<void> {
+    const create = async (): Promise<void> => {
       try {
-        // The server must have applied the requests of the previous connection before the read.
-        if (!isSure) await untilAnswered(this.#zk, () => this.#zk.sync(lockPath));
-        if (!isSure && (await this.#ownLockToken(lockPath, lockId)) === null) return;
-        await this.#zk.delete(lockPath);
-        return;
+        // A further number keeps the order, and the name unique even below a new parent.
+        await this.put(znodeName(path), data);
       } catch (error) {
-        if (error instanceof NoNodeError || isSessionEnded(error)) return;
-        if (!isUnanswered(error)) throw error;
+        // If it has been created, a client may have taken it since.
+        if (!isUnanswered(error) || !error.mayHaveHappened) throw error;
       }
-    }
+    };
+    this.#order.finish(znodeName(path), 'failed');
+    await (lock === null ? cleanUp(this.#zk, create) : this.unlock(lock));
   }
 }
 
-/** The longest delay of a timer in Node. Before it ends, the list will have changed. */
-const timerMsMax = 0x7fffffff;
-
-const decoder = new TextDecoder();
+/**
+ * How long a call that has timed out or was aborted still waits for a deletion in flight, ms. A
+ * program that stops closes its client next, and the item could not be put back.
+ */
+const deletionWaitMs = 1000;

@@ -188,3 +188,36 @@ test('a delay queue delivers nothing before it is due', async () => {
   assert.deepEqual(order, ['sooner', 'later']);
   assert.match(server.children('/q').join(), /^$/);
 });
+
+test('an urgent item overtakes a backlog, which is listed again only when it grows', async () => {
+  const [server, one, two] = await serverAndTwoClients();
+  const [producer, worker] = [new PriorityQueue(one, '/q'), new PriorityQueue(two, '/q')];
+  for (let count = 0; count < 10; count++) await producer.put(10, 'bulk');
+  for (let count = 0; count < 5; count++) await worker.take();
+  await producer.put(-10, 'urgent');
+  assert.equal(texts(await worker.take()), 'urgent');
+  assert.equal(server.handled.get(OpCode.getChildren2), 2);
+});
+
+test('an urgent item that another worker has released overtakes a backlog', async () => {
+  const [server, zk] = await serverAndClient();
+  const open = (): PriorityQueue => new PriorityQueue(zk, '/q', { lockPath: '/locks' });
+  const queue = open();
+  for (const priority of [0, 5, 5]) await queue.put(priority, `${priority}`);
+  const urgent = await open().take();
+  await queue.take();
+  await server.run(urgent.release(), 1001);
+  assert.equal(texts(await queue.take()), '0');
+});
+
+test('an item wakes one of the consumers that wait at a queue object', async () => {
+  const [server, one, two] = await serverAndTwoClients();
+  const queue = new SimpleQueue(one, '/q');
+  const takes = Array.from({ length: 40 }, () => queue.take());
+  for (const [index, take] of takes.entries()) {
+    await new SimpleQueue(two, '/q').put(`${index}`);
+    assert.equal(textOf(await take), `${index}`);
+  }
+  const requests = [...server.handled.values()].reduce((sum, count) => sum + count);
+  assert.ok(requests <= 40 * 7, `${requests} requests`);
+});

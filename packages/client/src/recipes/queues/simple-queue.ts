@@ -39,7 +39,8 @@ export class SimpleQueue {
     this.#nodes = new QueueNodes(zk, {
       path,
       prefix: 'qn-',
-      acl: options.acl,
+      acl: options.acl ?? zk.defaultAcl,
+      isFifo: true,
       lockPath: null,
       dueInMs,
     });
@@ -59,23 +60,15 @@ export class SimpleQueue {
    *
    * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
    */
-  take(options: WaitOptions = {}): Promise<Uint8Array> {
-    return withTimeout(
-      this.#zk,
-      options,
-      `No item arrived in queue ${this.path}`,
-      async (signal) => {
-        return (await this.#nodes.take(signal)).data ?? new Uint8Array(0);
-      },
-    );
+  async take(options: WaitOptions = {}): Promise<Uint8Array> {
+    const { data } = await this.#nodes.take(options, `No item arrived in queue ${this.path}`);
+    return data ?? new Uint8Array(0);
   }
 
   /** Takes the first item; null if the queue is empty. */
-  tryTake(options: WaitOptions = {}): Promise<Uint8Array | null> {
-    return withTimeout(this.#zk, options, `Queue ${this.path} was not read`, async (signal) => {
-      const item = await this.#nodes.tryTake(signal);
-      return item === null ? null : (item.data ?? new Uint8Array(0));
-    });
+  async tryTake(options: WaitOptions = {}): Promise<Uint8Array | null> {
+    const item = await this.#nodes.tryTake(options);
+    return item === null ? null : (item.data ?? new Uint8Array(0));
   }
 
   /** Reads the first item without taking it; null if the queue is empty. */

@@ -3,7 +3,7 @@ import { badArgument } from '../../base/arguments.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { LeaseState } from '../primitives/lease-state.ts';
-import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import type { WaitOptions } from '../primitives/waiting.ts';
 import { decodeItems, encodeItems } from './item-codec.ts';
 import { QueueNodes, type TakenItem } from './queue-nodes.ts';
 
@@ -65,11 +65,12 @@ export abstract class WorkSource {
     path: string,
     options: WorkQueueOptions,
     dueInMs: (name: string) => number,
+    isFifo = false,
   ) {
     this.path = path;
     this.#zk = zk;
-    const { lockPath = null, acl } = options;
-    this.#nodes = new QueueNodes(zk, { path, prefix: itemName, acl, lockPath, dueInMs });
+    const { lockPath = null, acl = zk.defaultAcl } = options;
+    this.#nodes = new QueueNodes(zk, { path, prefix: itemName, acl, lockPath, isFifo, dueInMs });
   }
 
   /**
@@ -77,23 +78,14 @@ export abstract class WorkSource {
    *
    * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
    */
-  take(options: WaitOptions = {}): Promise<Work> {
-    return withTimeout(
-      this.#zk,
-      options,
-      `No work arrived in queue ${this.path}`,
-      async (signal) => {
-        return this.#work(await this.#nodes.take(signal));
-      },
-    );
+  async take(options: WaitOptions = {}): Promise<Work> {
+    return this.#work(await this.#nodes.take(options, `No work arrived in queue ${this.path}`));
   }
 
   /** Takes work if there is any, else returns null. */
-  tryTake(options: WaitOptions = {}): Promise<Work | null> {
-    return withTimeout(this.#zk, options, `Queue ${this.path} was not read`, async (signal) => {
-      const item = await this.#nodes.tryTake(signal);
-      return item === null ? null : this.#work(item);
-    });
+  async tryTake(options: WaitOptions = {}): Promise<Work | null> {
+    const item = await this.#nodes.tryTake(options);
+    return item === null ? null : this.#work(item);
   }
 
   /**
@@ -130,7 +122,12 @@ export abstract class WorkSource {
   }
 
   #work(item: TakenItem): Work {
-    return new TakenWork(this.#zk, this.#nodes, item, decodeItems(item.data, item.path));
+    try {
+      return new TakenWork(this.#zk, this.#nodes, item, decodeItems(item.data, item.path));
+    } catch (error) {
+      this.#nodes.unlock(item.lock).catch(() => {});
+      throw error;
+    }
   }
 }
 
@@ -156,7 +153,7 @@ export abstract class WorkSource {
 export class WorkQueue extends WorkSource {
   /** Does not send a request. @throws BadArgumentsError if a path is invalid */
   constructor(zk: ZooKeeper, path: string, options: WorkQueueOptions = {}) {
-    super(zk, path, options, () => 0);
+    super(zk, path, options, () => 0, true);
   }
 
   /**
@@ -274,8 +271,8 @@ class TakenWork implements Work {
   constructor(zk: ZooKeeper, nodes: QueueNodes, item: TakenItem, items: readonly Uint8Array[]) {
     this.items = items;
     this.path = item.path;
-    this.token = item.token;
-    const isLocked = item.lockPath !== null;
+    this.token = item.lock?.token ?? null;
+    const isLocked = item.lock !== null;
     this.#lease = isLocked ? new LeaseState(zk, item.path, 'disconnected') : null;
     this.#nodes = nodes;
     this.#item = item;
@@ -293,7 +290,7 @@ class TakenWork implements Work {
 
   release(): Promise<void> {
     this.#lease?.release();
-    this.#finishing ??= this.#nodes.release(this.#item);
+    this.#finishing ??= this.#nodes.unlock(this.#item.lock);
     return this.#finishing;
   }
 

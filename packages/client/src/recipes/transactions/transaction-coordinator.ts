@@ -1,17 +1,13 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
-import { BadArgumentsError, NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import { BadArgumentsError, NodeExistsError } from '../../base/errors.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { WaitTimeoutError } from '../primitives/errors.ts';
-import {
-  untilAnswered,
-  type WaitOptions,
-  waitForWatch,
-  withTimeout,
-} from '../primitives/waiting.ts';
-import { createParents, deleteGuaranteed, uuid } from '../primitives/znodes.ts';
+import { cleanUp, isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { createWithParents } from '../../znodes/protected-create.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { deleteGuaranteed, uuid } from '../primitives/znodes.ts';
 import {
   beginOperations,
   coordinatorName,
@@ -20,6 +16,7 @@ import {
   readTransaction,
   type Transaction,
   type TransactionOutcome,
+  waitForVotes,
 } from './transaction-record.ts';
 
 /** A transaction to begin. */
@@ -75,22 +72,29 @@ export class TransactionCoordinator {
    * carried it out.
    *
    * @throws BadArgumentsError; SessionExpiredError; ZooKeeperError; WaitTimeoutError; or the
-   *   signal's reason. After the last two the transaction is aborted unless it is decided
+   *   signal's reason. The transaction is then aborted unless it is decided
    */
   run(request: TransactionRequest, options: WaitOptions = {}): Promise<TransactionOutcome> {
     const transaction = this.#createTransaction(request);
     const path = childPath(this.path, transaction.id);
-    return withTimeout(this.#zk, options, `Transaction ${path} was not decided`, async (signal) => {
+    let outcome: TransactionOutcome | null = null;
+    const run = async (signal: AbortSignal): Promise<TransactionOutcome> => {
+      await this.#begin(path, transaction, signal);
       try {
-        await this.#begin(path, transaction, signal);
-        const outcome = await this.#waitForOutcome(path, transaction.voteWithinMs, signal);
-        await this.#acknowledge(path);
-        return outcome;
+        await waitForVotes(this.#zk, path, transaction, signal);
+        outcome = await decide(this.#zk, path, 'commitIfAllVoted', signal);
       } catch (error) {
-        if (signal.aborted) this.#abort(path).catch(() => {});
+        this.#abortInBackground(path);
         throw error;
       }
-    });
+      await cleanUp(this.#zk, () => this.#acknowledge(path));
+      return outcome;
+    };
+    const unfinished = `Transaction ${path} was not decided`;
+    // Once the outcome is known, no error may hide it: its znodes are about to be deleted.
+    return withTimeout(this.#zk, options, unfinished, run).catch(
+      (error) => outcome ?? Promise.reject(error),
+    );
   }
 
   /** The outcome of a transaction, or `voting`. An unknown transaction counts as aborted. */
@@ -121,39 +125,23 @@ export class TransactionCoordinator {
 
   async #begin(path: string, transaction: Transaction, signal: AbortSignal): Promise<void> {
     const operations = beginOperations(path, transaction, this.#acl);
-    for (;;) {
+    const parents = { acl: this.#acl, parents: 'persistent', signal } as const;
+    let mayExist = false;
+    const attempt = async (): Promise<void> => {
       try {
-        await untilAnswered(this.#zk, () => this.#zk.multi(operations), signal);
-        return;
+        await createWithParents(this.#zk, path, parents, () => this.#zk.multi(operations, untimed));
       } catch (error) {
+        mayExist ||= isUnanswered(error);
         // The name is unique: the answer to an earlier attempt was lost.
-        if (error instanceof NodeExistsError) return;
-        if (!(error instanceof NoNodeError)) throw error;
+        if (!(error instanceof NodeExistsError)) throw error;
       }
-      const parents = { acl: this.#acl, mode: 'persistent', signal } as const;
-      await createParents(this.#zk, path, parents);
-    }
-  }
-
-  /** Waits for the decision, and decides when the time to vote is over. */
-  async #waitForOutcome(
-    path: string,
-    voteWithinMs: number,
-    signal: AbortSignal,
-  ): Promise<TransactionOutcome> {
-    const isVoting = async (watch: () => void): Promise<boolean> => {
-      await untilAnswered(this.#zk, () => this.#zk.exists(path, { watch }), signal);
-      return (await readTransaction(this.#zk, path, signal))?.state === 'voting';
     };
     try {
-      const options = { signal, timeoutMs: voteWithinMs };
-      await withTimeout(this.#zk, options, `Not all participants of ${path} voted`, (time) =>
-        waitForWatch(this.#zk, { path, type: 'data', signal: time, read: isVoting }),
-      );
+      await retry(this.#zk, attempt, signal);
     } catch (error) {
-      if (!(error instanceof WaitTimeoutError) || signal.aborted) throw error;
+      if (mayExist) this.#abortInBackground(path);
+      throw error;
     }
-    return await decide(this.#zk, path, 'commitIfAllVoted', signal);
   }
 
   /**
@@ -166,11 +154,12 @@ export class TransactionCoordinator {
   }
 
   /** Aborts a transaction. If the session has ended, the participants decide. */
-  async #abort(path: string): Promise<void> {
-    // The transaction may have begun without an answer, and the server of the new connection may be
-    // behind.
-    await untilAnswered(this.#zk, () => this.#zk.sync(path));
-    await decide(this.#zk, path, 'abort');
-    await this.#acknowledge(path);
+  #abortInBackground(path: string): void {
+    cleanUp(this.#zk, async (request) => {
+      // The transaction may have begun without an answer, and the new server may be behind.
+      await this.#zk.sync(path, request);
+      await decide(this.#zk, path, 'abort');
+      await this.#acknowledge(path);
+    }).catch(() => {});
   }
 }

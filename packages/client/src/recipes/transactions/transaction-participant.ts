@@ -3,16 +3,10 @@ import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { DataInconsistencyError } from '../../base/errors.ts';
 import { pathProblem } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { keepTrying } from '../../requests/retry.ts';
+import { sleep } from '../../requests/waits.ts';
 import { ChildrenCache } from '../caches/children-cache.ts';
-import { WaitTimeoutError } from '../primitives/errors.ts';
-import {
-  abortable,
-  untilAnswered,
-  type WaitOptions,
-  waitForCallback,
-  waitForWatch,
-  withTimeout,
-} from '../primitives/waiting.ts';
+import type { WaitOptions } from '../primitives/waiting.ts';
 import {
   decide,
   deleteIfFinished,
@@ -24,6 +18,7 @@ import {
   type TransactionState,
   voteYes,
   waitForCoordinator,
+  waitForVotes,
   yesName,
 } from './transaction-record.ts';
 
@@ -81,8 +76,8 @@ export class TransactionParticipant implements AsyncDisposable {
   readonly #options: ParticipantOptions;
   readonly #cache: ChildrenCache;
   readonly #closing = new AbortController();
-  /** One per active transaction: a common signal would collect the listeners of all. */
-  readonly #controllers = new Set<AbortController>();
+  /** The running tasks, and the problem of each. */
+  readonly #tasks = new Map<AbortController, Error | null>();
   readonly #failed = new AbortController();
   /** The active transactions, by path. */
   readonly #active = new Map<string, Promise<void>>();
@@ -135,12 +130,17 @@ export class TransactionParticipant implements AsyncDisposable {
     return this.#failed.signal;
   }
 
+  /** Why this participant cannot go on at present; else null. It keeps trying. */
+  get problem(): Error | null {
+    return [...this.#tasks.values()].find((problem) => problem !== null) ?? null;
+  }
+
   /**
    * Stops, after the running handlers. The next `start` with this name resumes the transactions.
    */
   async close(): Promise<void> {
     this.#closing.abort(new Error(`Participant ${this.name} of ${this.path} is closed`));
-    for (const controller of this.#controllers) controller.abort(this.#closing.signal.reason);
+    for (const controller of this.#tasks.keys()) controller.abort(this.#closing.signal.reason);
     await this.#running;
     await Promise.all(this.#active.values());
     await Promise.all(this.#cleanups);
@@ -155,9 +155,11 @@ export class TransactionParticipant implements AsyncDisposable {
     const { signal } = this.#closing;
     try {
       for await (const change of this.#cache.changes({ signal })) {
-        if (change.type !== 'added' && change.type !== 'changed') continue;
-        if (change.node.path === this.path) continue;
-        this.#waiting.add(change.node.path);
+        if (change.type === 'added' || change.type === 'changed')
+          this.#waiting.add(change.node.path);
+        else if (change.type === 'missed')
+          for (const { path } of this.#cache.nodes()) this.#waiting.add(path);
+        this.#waiting.delete(this.path);
         this.#startNext();
       }
     } catch (error) {
@@ -173,12 +175,10 @@ export class TransactionParticipant implements AsyncDisposable {
       if (this.#active.size >= atOnceMax || this.#closing.signal.aborted) return;
       if (this.#active.has(path)) continue;
       this.#waiting.delete(path);
-      const processing = this.#withSignal((signal) => this.#process(path, signal))
-        .catch((error) => this.#fail(error))
-        .finally(() => {
-          this.#active.delete(path);
-          this.#startNext();
-        });
+      const processing = this.#runTask((signal) => this.#process(path, signal)).finally(() => {
+        this.#active.delete(path);
+        this.#startNext();
+      });
       this.#active.set(path, processing);
     }
   }
@@ -191,7 +191,7 @@ export class TransactionParticipant implements AsyncDisposable {
     if (!children.has(doneName(this.name))) {
       const outcome = read.state === 'voting' ? await this.#vote(path, read, signal) : read.state;
       await this.#carryOut(outcome, transaction, signal);
-      await markDone(this.#zk, path, this.name, this.#acl);
+      await markDone(this.#zk, path, this.name, { acl: this.#acl, signal });
     }
     if ((await deleteIfFinished(this.#zk, path)) === 'unacknowledged')
       this.#deleteAfterCoordinator(path);
@@ -201,25 +201,29 @@ export class TransactionParticipant implements AsyncDisposable {
    * If the coordinator fails before it knows the outcome, no other process would delete the znodes.
    */
   #deleteAfterCoordinator(path: string): void {
-    const cleanup = this.#withSignal((signal) => waitForCoordinator(this.#zk, path, signal))
-      .then(() => deleteIfFinished(this.#zk, path))
-      .catch((error) => this.#fail(error))
-      .finally(() => this.#cleanups.delete(cleanup));
+    const cleanup = this.#runTask(async (signal) => {
+      await waitForCoordinator(this.#zk, path, signal);
+      await deleteIfFinished(this.#zk, path);
+    }).finally(() => this.#cleanups.delete(cleanup));
     this.#cleanups.add(cleanup);
   }
 
-  async #withSignal<T>(run: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  /** Repeats a task until it succeeds, the participant is closed, or the session ends. */
+  async #runTask(run: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    if (this.#closing.signal.aborted) return;
     const controller = new AbortController();
-    this.#controllers.add(controller);
+    const { signal } = controller;
+    const onProblem = (problem: Error | null): void => {
+      if (this.#tasks.has(controller)) this.#tasks.set(controller, problem);
+    };
+    this.#tasks.set(controller, null);
     try {
-      return await run(controller.signal);
+      await keepTrying(this.#zk, () => run(signal), signal, onProblem);
+    } catch (error) {
+      if (!signal.aborted) this.#failed.abort(error);
     } finally {
-      this.#controllers.delete(controller);
+      this.#tasks.delete(controller);
     }
-  }
-
-  #fail(error: unknown): void {
-    if (!this.#closing.signal.aborted) this.#failed.abort(error);
   }
 
   async #vote(
@@ -237,7 +241,7 @@ export class TransactionParticipant implements AsyncDisposable {
         return await decide(this.#zk, path, 'abort', signal);
       }
     }
-    await this.#waitForVotes(path, transaction, signal);
+    await waitForVotes(this.#zk, path, transaction, signal);
     return await decide(this.#zk, path, 'commitIfAllVoted', signal);
   }
 
@@ -250,26 +254,6 @@ export class TransactionParticipant implements AsyncDisposable {
     }
   }
 
-  /** Waits until the transaction is decided, all participants have voted, or the time is over. */
-  async #waitForVotes(path: string, transaction: Transaction, closing: AbortSignal): Promise<void> {
-    const votes = transaction.participants.map(yesName);
-    const isOpen = async (watch: () => void): Promise<boolean> => {
-      await untilAnswered(this.#zk, () => this.#zk.exists(path, { watch }));
-      const read = await readTransaction(this.#zk, path);
-      // The last participant to vote sees all votes, and decides.
-      return read?.state === 'voting' && !votes.every((name) => read.children.has(name));
-    };
-    try {
-      const options = { signal: closing, timeoutMs: transaction.voteWithinMs };
-      await withTimeout(this.#zk, options, `Not all participants of ${path} voted`, (signal) =>
-        waitForWatch(this.#zk, { path, type: 'data', signal, read: isOpen }),
-      );
-    } catch (error) {
-      closing.throwIfAborted();
-      if (!(error instanceof WaitTimeoutError)) throw error;
-    }
-  }
-
   /** Calls `commit` or `abort` until it succeeds. */
   async #carryOut(
     outcome: TransactionOutcome,
@@ -277,7 +261,6 @@ export class TransactionParticipant implements AsyncDisposable {
     signal: AbortSignal,
   ): Promise<void> {
     const { onError, retryAfterMs = 1000 } = this.#options;
-    const { clock } = this.#zk.ports;
     for (;;) {
       signal.throwIfAborted();
       try {
@@ -287,17 +270,14 @@ export class TransactionParticipant implements AsyncDisposable {
       } catch (error) {
         onError?.(error, transaction);
       }
-      await waitForCallback<void>(signal, (resolve) => {
-        const timer = clock.startTimer(retryAfterMs, resolve);
-        return () => clock.cancelTimer(timer);
-      });
+      await sleep(this.#zk, retryAfterMs, signal);
     }
   }
 
   /** Reads a transaction; null for other znodes. */
   async #read(path: string, signal: AbortSignal): Promise<TransactionState | null> {
     try {
-      return await abortable(readTransaction(this.#zk, path), signal);
+      return await readTransaction(this.#zk, path, signal);
     } catch (error) {
       if (error instanceof DataInconsistencyError) return null;
       throw error;

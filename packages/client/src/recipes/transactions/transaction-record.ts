@@ -8,8 +8,13 @@ import {
   NotEmptyError,
 } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import type { NodeData } from '../../operations/data.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
-import { isUnanswered, untilAnswered, waitForWatch } from '../primitives/waiting.ts';
+import type { RequestOptions } from '../../requests/request.ts';
+import { retry, untimed } from '../../requests/retry.ts';
+import { WaitTimeoutError } from '../primitives/errors.ts';
+import { waitForChange, waitForWatch, withTimeout } from '../primitives/waiting.ts';
+import { unlessMissing } from '../primitives/znodes.ts';
 
 /** The decision about a transaction. */
 export type TransactionOutcome = 'committed' | 'aborted';
@@ -68,15 +73,46 @@ export async function readTransaction(
   path: string,
   signal?: AbortSignal,
 ): Promise<TransactionState | null> {
+  // Pipelined: the children are at least as new as the state.
+  const attempt = (request: RequestOptions): Promise<[NodeData, string[]]> =>
+    Promise.all([zk.getData(path, request), zk.getChildren(path, request)]);
+  const read = await unlessMissing(retry(zk, attempt, signal));
+  if (read === null) return null;
+  const [{ data, stat }, names] = read;
+  return decode(path, data, stat.czxid, new Set(names));
+}
+
+/** Waits until a transaction is decided, all participants have voted, or the time is over. */
+export async function waitForVotes(
+  zk: ZooKeeper,
+  path: string,
+  { participants, voteWithinMs }: Transaction,
+  signal: AbortSignal,
+): Promise<void> {
+  const run = async (limited: AbortSignal): Promise<void> => {
+    let isOpen = true;
+    const read = async (watch: () => void): Promise<boolean> => {
+      await zk.exists(path, { ...untimed, watch });
+      const now = await readTransaction(zk, path, limited);
+      // The last participant to vote sees all votes, and decides.
+      isOpen =
+        now?.state === 'voting' && !participants.every((name) => now.children.has(yesName(name)));
+      return isOpen;
+    };
+    while (isOpen) {
+      const event = await waitForWatch(zk, { path, type: 'data', signal: limited, read });
+      if (event?.type === 'nodeDataChanged') return;
+    }
+  };
   try {
-    // Pipelined: the children are at least as new as the state.
-    const read = (): Promise<[Awaited<ReturnType<ZooKeeper['getData']>>, string[]]> =>
-      Promise.all([zk.getData(path), zk.getChildren(path)]);
-    const [{ data, stat }, names] = await untilAnswered(zk, read, signal);
-    return decode(path, data, stat.czxid, new Set(names));
+    await withTimeout(
+      zk,
+      { signal, timeoutMs: voteWithinMs },
+      `Not all participants of ${path} voted`,
+      run,
+    );
   } catch (error) {
-    if (error instanceof NoNodeError) return null;
-    throw error;
+    if (!(error instanceof WaitTimeoutError) || signal.aborted) throw error;
   }
 }
 
@@ -93,7 +129,7 @@ export async function voteYes(
     { op: 'create', path: childPath(path, yesName(participant)), acl },
   ];
   try {
-    await untilAnswered(zk, () => zk.multi(operations), signal);
+    await retry(zk, (request) => zk.multi(operations, request), signal);
     return true;
   } catch (error) {
     // The answer to an earlier attempt was lost.
@@ -126,10 +162,10 @@ export async function decide(
     const checks = canCommit ? votes.map((name) => checkOf(path, name)) : [];
     const data = encode(transaction, canCommit ? 'committed' : 'aborted');
     try {
-      await zk.multi([...checks, { op: 'setData', path, data, version: 0 }]);
+      const decision = { op: 'setData', path, data, version: 0 } as const;
+      await retry(zk, (options) => zk.multi([...checks, decision], options), signal);
     } catch (error) {
-      if (isUnanswered(error)) await zk.connected(signal === undefined ? {} : { signal });
-      else if (!(error instanceof BadVersionError || error instanceof NoNodeError)) throw error;
+      if (!(error instanceof BadVersionError || error instanceof NoNodeError)) throw error;
     }
   }
 }
@@ -139,10 +175,13 @@ export async function markDone(
   zk: ZooKeeper,
   path: string,
   participant: string,
-  acl: Acl,
+  { acl, signal }: { readonly acl: Acl; readonly signal: AbortSignal },
 ): Promise<void> {
+  const create = (): Promise<string> =>
+    zk.create(childPath(path, doneName(participant)), '', { ...untimed, acl });
   try {
-    await untilAnswered(zk, () => zk.create(childPath(path, doneName(participant)), '', { acl }));
+    // A participant that is closing tries once, which spares it a second call of its handler.
+    await (signal.aborted ? create() : retry(zk, create, signal));
   } catch (error) {
     if (!(error instanceof NodeExistsError || error instanceof NoNodeError)) throw error;
   }
@@ -169,11 +208,10 @@ export async function deleteIfFinished(
     if (children.has(coordinatorName)) return 'unacknowledged';
     const removals = [...children].map((name) => deleteOf(childPath(path, name)));
     try {
-      await zk.multi([...removals, deleteOf(path)]);
+      await retry(zk, (request) => zk.multi([...removals, deleteOf(path)], request));
       return 'deleted';
     } catch (error) {
-      const isRace = error instanceof NoNodeError || error instanceof NotEmptyError;
-      if (!isRace && !isUnanswered(error)) throw error;
+      if (!(error instanceof NoNodeError || error instanceof NotEmptyError)) throw error;
     }
   }
 }
@@ -184,13 +222,8 @@ export async function waitForCoordinator(
   path: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const coordinator = childPath(path, coordinatorName);
-  for (let isThere = true; isThere; ) {
-    const read = async (watch: () => void): Promise<boolean> => {
-      isThere = (await untilAnswered(zk, () => zk.exists(coordinator, { watch }))) !== null;
-      return isThere;
-    };
-    await waitForWatch(zk, { path: coordinator, type: 'data', signal, read });
+  while (await waitForChange(zk, childPath(path, coordinatorName), signal)) {
+    // Only a missing znode ends the wait.
   }
 }
 

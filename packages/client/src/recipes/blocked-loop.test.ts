@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ErrorCode } from '@meerkat/protocol';
+import { connectedClient } from '../testing/fake-client.ts';
+import { turn } from '../testing/fake-ports.ts';
+import { serverAndClient } from '../testing/memory-server.ts';
+import { LeaderLatch, MultiLock, Mutex, WorkerId } from './index.ts';
+import { isInContact } from './primitives/lease-state.ts';
+
+// The session timeout is 9 s. `skipTo` moves the clock and fires no timer, like a blocked loop.
+
+test('a holder whose event loop is blocked stops claiming before its session can expire', async () => {
+  const [server, zk] = await serverAndClient();
+  const lock = await new Mutex(zk, '/m').acquire();
+  const group = await new MultiLock(zk, [new Mutex(zk, '/n')]).acquire();
+  const worker = await WorkerId.claim(zk, '/w', { lostWhen: 'expired' });
+  const latch = new LeaderLatch(zk, '/e');
+  await latch.whenLeader();
+  const claimsAfter = (ms: number): boolean[] => {
+    server.clock.skipTo(server.clock.nowMs() + ms);
+    return [lock.isHeld, !group.lost.aborted, latch.isLeader, worker.isHeld];
+  };
+  assert.deepEqual(claimsAfter(5999), [true, true, true, true]);
+  assert.deepEqual(claimsAfter(1), [false, false, false, true]);
+  assert.deepEqual(claimsAfter(3000), [false, false, false, false]);
+  assert.match(String(lock.lost.reason), /event loop/);
+  await server.pass(2000);
+  assert.equal(latch.isLeader, true, 'the session has survived, so the latch leads again');
+});
+
+test('a reply that has waited in the socket does not confirm the session', async () => {
+  const { zk, ports, stream } = await connectedClient();
+  const old = zk.exists('/a');
+  await turn();
+  ports.clock.skipTo(ports.clock.nowMs() + 20_000);
+  const recent = zk.exists('/a');
+  await turn();
+  stream.reply(1, ErrorCode.noNode);
+  await old;
+  assert.equal(isInContact(zk), false);
+  stream.reply(2, ErrorCode.noNode);
+  await recent;
+  assert.equal(isInContact(zk), true);
+});
+
+test('a server that works through a backlog for minutes confirms the session', async () => {
+  const { zk, ports, stream } = await connectedClient();
+  const reads = Array.from({ length: 60 }, () => zk.exists('/a'));
+  await turn();
+  for (const [index, read] of reads.entries()) {
+    await ports.pass(2250);
+    assert.equal(isInContact(zk), true);
+    stream.reply(index + 1, ErrorCode.noNode);
+    await read;
+  }
+});
+
+test('short blocks and slow answers cost an idle holder nothing', async () => {
+  const [server, zk] = await serverAndClient();
+  const lock = await new Mutex(zk, '/m').acquire();
+  server.answerDelayMs = 500;
+  for (let round = 0; round < 20; round++) {
+    await server.pass(600 + 170 * round);
+    server.clock.skipTo(server.clock.nowMs() + 2500);
+    assert.equal(lock.isHeld, true);
+  }
+});
