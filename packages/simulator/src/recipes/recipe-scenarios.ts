@@ -1,4 +1,3 @@
-import type { ScenarioFactory } from './recipe-simulation.ts';
 import { BarrierScenario, DoubleBarrierScenario } from './scenarios/barrier-scenarios.ts';
 import { CacheScenario } from './scenarios/cache-scenario.ts';
 import { ConfigScenario } from './scenarios/config-scenario.ts';
@@ -28,6 +27,7 @@ import {
   CounterScenario,
   SharedValueScenario,
 } from './scenarios/value-scenarios.ts';
+import type { ScenarioFactory } from './world/recipe-scenario.ts';
 
 /** All scenarios by name. Consecutive seeds run them in turn. */
 export const recipeScenarios: Readonly<Record<string, ScenarioFactory>> = {

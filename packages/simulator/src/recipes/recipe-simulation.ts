@@ -1,10 +1,11 @@
 /**
- * Processes use a recipe on a simulated ensemble while connections, servers and the processes
+ * Processes use recipes on a simulated ensemble while connections, servers and the processes
  * themselves fail. The seed determines everything. After a period with faults there is one without:
  * then every process must be served, and the final state must satisfy the guarantee of the recipe.
  */
 
-import { onUnhandledRejection, SeededRandom } from '@meerkat/world';
+import type { ClientOptions } from '@meerkat/client/browser';
+import { onUnhandledRejection, pick, SeededRandom } from '@meerkat/world';
 import type { Fault } from '../faults/fault.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { networkFaults } from '../faults/network-faults.ts';
@@ -13,12 +14,15 @@ import { plainLimits } from '../members/drawn-limits.ts';
 import { plainRoles } from '../members/drawn-roles.ts';
 import { plainStorage } from '../members/drawn-storage.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
+import { recipeScenarios } from './recipe-scenarios.ts';
+import { keepBusy } from './world/busy-writer.ts';
+import { type Conditions, drawConditions } from './world/conditions.ts';
+import { ProgressChecker } from './world/progress-checker.ts';
 import type { RecipeProcess } from './world/recipe-process.ts';
-import type { RecipeScenario, ScenarioHost } from './world/recipe-scenario.ts';
+import type { RecipeScenario, ScenarioFactory, ScenarioHost } from './world/recipe-scenario.ts';
 import { RecipeWorld } from './world/recipe-world.ts';
-
-/** Creates the scenario of a run. */
-export type ScenarioFactory = (host: ScenarioHost) => RecipeScenario;
+import { Refusals } from './world/refusals.ts';
+import { forbidRepeatedReads } from './world/repeated-reads.ts';
 
 /** The result of a simulation. */
 export interface RecipeReport {
@@ -39,20 +43,48 @@ export interface RecipeReport {
 /** Runs one simulation of a recipe. */
 export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
   readonly random: SeededRandom;
+  readonly conditions: Conditions;
+  readonly counts: Map<string, number> = new Map();
+  impairedMs = 0;
   readonly #seed: number;
-  readonly #scenario: RecipeScenario;
+  readonly #scenarios: readonly RecipeScenario[];
   readonly #faults: FaultSchedule;
+  readonly #refusals: Refusals | null;
+  readonly #progress: ProgressChecker;
+  /** Until this time, a recipe may be in the pause after a refusal. */
+  #pausingUntilMs = 0;
 
   constructor(seed: number, makeScenario: ScenarioFactory) {
     const random = new SeededRandom(seed);
-    super(drawRecipeSettings(random), random, (process) => this.#scenario.live(process));
+    const settings = {
+      ...drawRecipeSettings(random),
+      ...(random.percent(30) && { containerCheckMs: 200 }),
+    };
+    super(settings, random, async (process) => {
+      await Promise.all(this.#scenarios.map((scenario) => scenario.live(process)));
+    });
     this.#seed = seed;
     this.random = new SeededRandom(random.below(2 ** 32));
-    this.#scenario = makeScenario(this);
+    this.conditions = drawConditions(random);
+    const { otherScenarios, hasFailures, hasRefusals, distanceMs } = this.conditions;
+    const others = Array.from({ length: otherScenarios }, () =>
+      pick(random, Object.entries(recipeScenarios)),
+    );
+    const factories = new Set([makeScenario, ...others.map(([, factory]) => factory)]);
+    this.#scenarios = [...factories].map((factory) => factory(this));
     const schedule = new SeededRandom(random.below(2 ** 32));
-    this.#faults = new FaultSchedule(schedule, this, faultsOfProcesses);
+    this.#faults = new FaultSchedule(schedule, this, hasFailures ? faultsOfProcesses : {});
+    this.#refusals = hasRefusals ? new Refusals(this, schedule) : null;
+    this.#progress = new ProgressChecker(2 * (distanceMs + settings.latencyMs[1]));
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
+    this.logEvent(`conditions: ${JSON.stringify(this.conditions)}`);
+    for (const [name] of others) this.logEvent(`the processes also run ${name}`);
     this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
+  }
+
+  override clientOptions(): ClientOptions {
+    const { requestTimeoutMs } = this.conditions;
+    return requestTimeoutMs === null ? {} : { requestTimeoutMs, hooks: forbidRepeatedReads(this) };
   }
 
   /**
@@ -72,6 +104,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     const { stormMs, faultGapMs, tickTimeMs } = this.settings;
     for (const member of this.members) this.startLater(member, 300);
     for (const client of this.clients) this.#startProcess(client);
+    this.#refusals?.start();
+    this.#onInterval();
     await this.runFor(4 * tickTimeMs);
     const untilMs = this.nowMs() + stormMs;
     while (this.nowMs() < untilMs) {
@@ -79,6 +113,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
       this.inject(() => this.#faults.injectFault());
     }
     const healedAfterMs = await this.#heal();
+    if (this.conditions.isBusy) await this.#keepBusy();
     await this.#finish();
     return {
       seed: this.#seed,
@@ -86,7 +121,7 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
       lives: this.clients.reduce((sum, { lives }) => sum + lives, 0),
       simulatedMs: this.nowMs() - beganMs,
       servedAfterMs: healedAfterMs,
-      counts: this.#scenario.counts,
+      counts: this.counts,
       faults: this.#faults.counts,
       hash: this.trace.hash,
     };
@@ -104,14 +139,70 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
       this.startLater(member, 1000);
     }
     this.logEvent('no more faults');
-    this.#scenario.onCalm();
-    const isServed = (): boolean => this.#scenario.isServed;
-    const withinMs = healingTicksMax * this.tickTimeMs;
-    return this.runUntil(
-      isServed,
-      withinMs,
-      'all processes are served',
-      () => this.#scenario.waiting,
+    const beganMs = this.nowMs();
+    // A rule that is still in force may cost a session.
+    await this.#runUntilAll('all processes are served', () => this.#refusals?.areInForce !== true);
+    for (const scenario of this.#scenarios) scenario.onCalm();
+    await this.#runUntilAll('all processes are served', ({ isServed }) => isServed);
+    return this.nowMs() - beganMs;
+  }
+
+  /** Keeps the lasting conditions in place, and checks the progress of the recipes. */
+  #onInterval(): void {
+    this.after(50, () => this.#onInterval());
+    const nowMs = this.nowMs();
+    this.#refusals?.applyToMemory();
+    if (this.#refusals?.areInForce === true) this.#pausingUntilMs = nowMs + retryPauseMsMax;
+    const areMembersWell = this.members.every(({ isServing, isPaused }) => isServing && !isPaused);
+    if (!this.#keepDistance() || !areMembersWell) this.impairedMs = nowMs;
+    const isWell =
+      nowMs > Math.max(this.impairedMs, this.#pausingUntilMs) &&
+      this.clients.every(({ isConnected, isPaused }) => isConnected && !isPaused);
+    this.#progress.check(isWell ? this.#scenarios.flatMap((one) => one.outstanding()) : [], nowMs);
+  }
+
+  /**
+   * Restores the distance of the processes, which the end of a fault removes. Returns whether
+   * nothing else delays packets.
+   */
+  #keepDistance(): boolean {
+    const {
+      fabric,
+      conditions: { distanceMs },
+    } = this;
+    let distantLinks = 0;
+    const keep = (from: string, to: string): void => {
+      if (fabric.delayMs(from, to) === 0) fabric.setSlow(from, to, distanceMs);
+      if (fabric.delayMs(from, to) === distanceMs) distantLinks += 1;
+    };
+    for (const client of distanceMs > 0 ? this.clients : []) {
+      for (const member of this.members) {
+        keep(client.host, member.host);
+        keep(member.host, client.host);
+      }
+    }
+    return (
+      fabric.impaired.size === distantLinks && fabric.delayedUntilMs <= this.nowMs() + distanceMs
+    );
+  }
+
+  /** Changes the znodes that recipes follow, for longer than they may take to report a change. */
+  async #keepBusy(): Promise<void> {
+    const path = this.#scenarios.flatMap(({ followedPath }) => followedPath ?? [])[0];
+    if (path === undefined) return;
+    const ms = this.#progress.limitMs + 1000;
+    this.logEvent(`${path} is busy for ${ms} ms`);
+    this.addProcess((process) => keepBusy(process, path, ms)).start();
+    await this.runFor(ms);
+  }
+
+  async #runUntilAll(rule: string, isSo: (scenario: RecipeScenario) => boolean): Promise<void> {
+    const detail = (): string => this.#scenarios.find((one) => !isSo(one))?.waiting ?? '';
+    await this.runUntil(
+      () => this.#scenarios.every(isSo),
+      healingTicksMax * this.tickTimeMs,
+      rule,
+      detail,
     );
   }
 
@@ -119,18 +210,19 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
    * Lets the processes finish and the sessions of crashed ones expire, then checks the final state.
    */
   async #finish(): Promise<void> {
-    this.#scenario.isEnding = true;
+    for (const scenario of this.#scenarios) scenario.isEnding = true;
     this.logEvent('finishing');
     // A member that returns touches its sessions, which extends those of crashed processes.
-    const isFinished = (): boolean => {
-      return this.#scenario.isFinished && this.members.every((member) => member.isServing);
-    };
-    const withinMs = healingTicksMax * this.tickTimeMs;
-    await this.runUntil(isFinished, withinMs, 'all processes finish', () => this.#scenario.waiting);
+    await this.#runUntilAll('all processes finish', ({ isFinished }) => {
+      return isFinished && this.members.every((member) => member.isServing);
+    });
     await this.runFor(12 * this.tickTimeMs);
-    this.#scenario.checkEnd();
+    for (const scenario of this.#scenarios) scenario.checkEnd();
   }
 }
+
+/** The longest pause of a recipe before it repeats a refused request. */
+const retryPauseMsMax = 5000;
 
 /** The longest time until all processes are served, ticks. */
 const healingTicksMax = 100;

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Lease, Mutex } from '@meerkat/client/recipes';
 import { recipeScenarios } from '../recipes/recipe-scenarios.ts';
-import { RecipeSimulation, type ScenarioFactory } from '../recipes/recipe-simulation.ts';
+import { RecipeSimulation } from '../recipes/recipe-simulation.ts';
 import { type Acquire, MutexScenario } from '../recipes/scenarios/lock-scenarios.ts';
+import type { ScenarioFactory } from '../recipes/world/recipe-scenario.ts';
 
 test('the same seed produces the same trace', async () => {
   const maker = recipeScenarios.mutex as ScenarioFactory;

@@ -1,4 +1,5 @@
 import { Barrier, DoubleBarrier, LeaseLostError, WaitTimeoutError } from '@meerkat/client/recipes';
+import type { Outstanding } from '../world/progress-checker.ts';
 import type { RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeHistory, TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';
@@ -7,6 +8,20 @@ import { TurnScenario } from './turn-scenario.ts';
 export class BarrierScenario extends TurnScenario {
   readonly #path = '/barrier/one';
   readonly #history: TreeHistory = this.host.truth.historyOf(this.#path);
+  protected override readonly isConcurrent: boolean = true;
+  readonly #waiters = new Set<{ readonly alias: string; readonly sinceZxid: number }>();
+
+  override outstanding(): Outstanding[] {
+    const { truth, clients } = this.host;
+    if (truth.get(this.#path) !== null) return [];
+    const waiters = [...this.#waiters].filter((one) =>
+      clients.some(({ alias }) => alias === one.alias),
+    );
+    return waiters.map(({ alias, sinceZxid }) => ({
+      rule: 'no waiter sleeps beside a removed barrier',
+      detail: `${alias} waits since zxid ${sinceZxid}`,
+    }));
+  }
 
   protected begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const barrier = new Barrier(process.zk, this.#path);
@@ -24,14 +39,19 @@ export class BarrierScenario extends TurnScenario {
   }
 
   async #wait(process: RecipeProcess, barrier: Barrier, sinceZxid: number): Promise<void> {
+    const waiter = { alias: process.alias, sinceZxid };
+    this.#waiters.add(waiter);
     try {
-      await barrier.wait({ timeoutMs: 1 + process.random.below(2000) });
+      const timeoutMs = this.drawTimeoutMs(process) ?? 1 + process.random.below(4000);
+      await this.within(process, timeoutMs, (limits) => barrier.wait(limits));
       this.count('passed');
       this.serve(process);
       this.#checkState(false, sinceZxid, `${process.alias} has passed`);
     } catch (error) {
       if (!(error instanceof WaitTimeoutError)) throw error;
       this.count('blocked');
+    } finally {
+      this.#waiters.delete(waiter);
     }
   }
 
@@ -70,7 +90,7 @@ export class DoubleBarrierScenario extends TurnScenario {
       );
       await process.sleep(process.random.below(100));
       const sinceZxid = Number(process.zk.lastZxid);
-      await barrier.leave();
+      await this.untilAccepted(process, () => barrier.leave());
       const areOut = this.#history.since(sinceZxid).some((state) => !countMembers(state).has(path));
       this.demand(
         areOut || process.isEnding,
@@ -86,7 +106,8 @@ export class DoubleBarrierScenario extends TurnScenario {
 
   async #enter(process: RecipeProcess, barrier: DoubleBarrier): Promise<boolean> {
     try {
-      await barrier.enter({ timeoutMs: 500 + process.random.below(2000) });
+      const timeoutMs = this.drawTimeoutMs(process) ?? 500 + process.random.below(2000);
+      await this.within(process, timeoutMs, (limits) => barrier.enter(limits));
       return true;
     } catch (error) {
       if (error instanceof WaitTimeoutError) return false;

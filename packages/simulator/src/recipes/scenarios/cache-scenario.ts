@@ -5,10 +5,13 @@ import {
   ChildrenCache,
   NodeCache,
   TreeCache,
+  type WaitOptions,
+  WaitTimeoutError,
   type ZnodeCache,
 } from '@meerkat/client/recipes';
 import { CacheChecker, type CheckedCache } from '../world/cache-checker.ts';
-import { isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import { isRefusal, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 import type { TreeHistory } from '../world/tree-history.ts';
 
@@ -25,10 +28,19 @@ export interface CacheWithDepth {
 export class CacheScenario extends RecipeScenario {
   readonly #history: TreeHistory = this.host.truth.historyOf(root);
   readonly #checkers = new Map<string, CacheChecker>();
+  override readonly followedPath: string = root;
+
+  override outstanding(): Outstanding[] {
+    return this.host.clients.flatMap(({ alias }) => {
+      const stale = this.#checkers.get(alias)?.staleZnodes() ?? ['no cache'];
+      const rule = 'a change is reported within a few round trips';
+      return stale.map((znode) => ({ rule, detail: `${alias} has ${znode}` }));
+    });
+  }
 
   async live(process: RecipeProcess): Promise<void> {
-    await process.ensure('/cached');
-    const { cache, depthMax } = await this.start(process);
+    await this.untilAccepted(process, () => process.ensure('/cached'));
+    const { cache, depthMax } = await this.untilAccepted(process, () => this.start(process));
     const isSlow = process.random.percent(25);
     const checked = { process, cache, depthMax, isSlow };
     const checker = new CacheChecker(this, checked, this.#history);
@@ -40,14 +52,14 @@ export class CacheScenario extends RecipeScenario {
   }
 
   /** Starts a random kind of cache. */
-  protected async start(process: RecipeProcess): Promise<CacheWithDepth> {
+  protected async start(process: RecipeProcess, limits: WaitOptions = {}): Promise<CacheWithDepth> {
     const { zk } = process;
     const kind = process.random.below(4);
-    if (kind === 0) return { cache: await NodeCache.start(zk, root), depthMax: 0 };
-    if (kind === 1) return { cache: await ChildrenCache.start(zk, root), depthMax: 1 };
+    if (kind === 0) return { cache: await NodeCache.start(zk, root, limits), depthMax: 0 };
+    if (kind === 1) return { cache: await ChildrenCache.start(zk, root, limits), depthMax: 1 };
     const watches = kind === 2 ? 'recursive' : 'oneShot';
     this.logEvent(`${process.alias} starts a tree cache with ${watches} watches`);
-    return { cache: await TreeCache.start(zk, root, { watches }), depthMax: 9 };
+    return { cache: await TreeCache.start(zk, root, { watches, ...limits }), depthMax: 9 };
   }
 
   async #follow(checked: CheckedCache, checker: CacheChecker): Promise<void> {
@@ -118,11 +130,24 @@ export class CacheScenario extends RecipeScenario {
   async #copy(process: RecipeProcess, cache: ZnodeCache, checker: CacheChecker): Promise<void> {
     while (!this.isEnding) {
       await process.sleep(process.random.below(500));
-      checker.onSnapshot(await cache.snapshot());
+      checker.onSnapshot(await this.untilAccepted(process, () => cache.snapshot()));
       this.count('snapshots');
+      if (process.random.percent(10)) await this.#startAndClose(process);
       this.serve(process);
     }
     this.idle.add(process.alias);
+  }
+
+  /** A second cache of the same znodes must not take the watches of the first with it. */
+  async #startAndClose(process: RecipeProcess): Promise<void> {
+    try {
+      const { cache } = await this.within(process, this.drawTimeoutMs(process), (limits) =>
+        this.start(process, limits),
+      );
+      await cache.close();
+    } catch (error) {
+      if (!(error instanceof WaitTimeoutError) && !isRefusal(error)) throw error;
+    }
   }
 
   checkEnd(): void {

@@ -5,7 +5,8 @@ import {
   type FallbackStore,
   type StandardSchema,
 } from '@meerkat/client/recipes';
-import { isInterruption, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { type Outcome, outcomeOf, TurnScenario } from './turn-scenario.ts';
 
@@ -45,6 +46,19 @@ export class ConfigScenario extends TurnScenario {
    */
   readonly #unserved = new Set<string>();
 
+  override readonly followedPath: string = path;
+
+  override outstanding(): Outstanding[] {
+    const stored = storedIn(this.host.truth.below(path));
+    const reports = [...this.#configs].map(([alias, { current }]) => {
+      return [
+        alias,
+        matches(stored, current) ? 'the stored values' : JSON.stringify(current.versions),
+      ] as const;
+    });
+    return this.outdated(new Map(reports), 'the stored values');
+  }
+
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const { zk, alias, random } = process;
     const config = await ConfigCenter.start(zk, path, {
@@ -54,12 +68,10 @@ export class ConfigScenario extends TurnScenario {
       historyMax: this.#historyMax,
     });
     this.#configs.set(alias, config);
-    this.#follow(process, config).catch((error: unknown) => {
-      if (!isSessionEnd(error)) this.host.fail(error);
-    });
+    process.inBackground(this.untilAccepted(process, () => this.#follow(process, config)));
     let number = 0;
     return async () => {
-      config.failed.throwIfAborted();
+      this.checkRunning(config.failed);
       const choice = random.below(100);
       const value = `${alias}-${number++}`;
       if (choice < 40) await this.#set(config, value, names);

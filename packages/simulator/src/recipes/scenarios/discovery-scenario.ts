@@ -3,7 +3,8 @@ import {
   ServiceProvider,
   ServiceRegistration,
 } from '@meerkat/client/recipes';
-import { isInterruption, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';
 
@@ -24,6 +25,13 @@ export class DiscoveryScenario extends TurnScenario {
   readonly #lists = this.#history.each((state) => instancesIn(state).sort().join());
   readonly #instances = this.#history.each(instancesIn);
   readonly #lives = new Map<string, Life>();
+  /** The last list that each life has got from `changes`. */
+  readonly #reports = new Map<string, string>();
+  override readonly followedPath: string = path;
+
+  override outstanding(): Outstanding[] {
+    return this.outdated(this.#reports, this.#lists().at(-1));
+  }
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const { zk, alias, random } = process;
@@ -33,13 +41,13 @@ export class DiscoveryScenario extends TurnScenario {
       health: { check: isFit, intervalMs: 200 },
       nowMs: () => this.host.nowMs(),
     });
-    const provider = await ServiceProvider.start(zk, basePath, name);
+    const provider = await this.untilAccepted(process, () =>
+      ServiceProvider.start(zk, basePath, name),
+    );
     this.#lives.set(alias, { registration, provider });
-    this.#follow(process, provider).catch((error: unknown) => {
-      if (!isSessionEnd(error)) this.host.fail(error);
-    });
+    process.inBackground(this.untilAccepted(process, () => this.#follow(process, provider)));
     return async () => {
-      registration.failed.throwIfAborted();
+      this.checkRunning(registration.failed);
       if (random.percent(20)) await this.#update(registration, random.below(5));
       const picked = provider.pick();
       if (picked === null) return;
@@ -62,6 +70,7 @@ export class DiscoveryScenario extends TurnScenario {
     for await (const instances of provider.cache.changes()) {
       this.count('lists');
       const list = instances.map(describeInstance).sort().join();
+      this.#reports.set(process.alias, list);
       this.demand(
         this.#lists().includes(list),
         'each reported list existed',

@@ -3,24 +3,31 @@ import { exclusive, type GrantedLease, LeaseLedger } from '../world/lease-ledger
 import type { RecipeProcess } from '../world/recipe-process.ts';
 import { type Acquire, LockScenario } from './lock-scenarios.ts';
 
-const path = '/elections/one';
+const latchPath = '/elections/latch';
+const selectorPath = '/elections/selector';
 
 /** Candidates that stay in the election while they live. */
 export class LatchScenario extends LockScenario {
   protected readonly ledger: LeaseLedger = new LeaseLedger(this, exclusive, true);
-  protected readonly queuePaths: readonly string[] = [path];
+  protected readonly queuePaths: readonly string[] = [latchPath];
 
   override async live(process: RecipeProcess): Promise<void> {
-    await process.ensure('/resource');
+    await this.untilAccepted(process, () => process.ensure('/resource'));
     const { lostWhen } = this;
-    const latch = new LeaderLatch(process.zk, path, { id: process.alias, lostWhen });
-    const ending = this.#closeInTheEnd(process, latch);
+    const latch = new LeaderLatch(process.zk, latchPath, { id: process.alias, lostWhen });
+    const leading = this.untilAccepted(process, () => this.#lead(process, latch));
+    await Promise.all([
+      this.during(process, 'waits', leading),
+      this.#closeInTheEnd(process, latch),
+    ]);
+  }
+
+  async #lead(process: RecipeProcess, latch: LeaderLatch): Promise<void> {
     for await (const { leadership } of latch.changes()) {
       if (leadership?.isHeld !== true) continue;
       this.demand(latch.isLeader, 'a latch that reports its leadership leads', () => process.alias);
       await this.work(process, { lease: leadership, kind: 'leadership' });
     }
-    await ending;
   }
 
   /** Some leaders hand over; most lead until they lose the leadership. */
@@ -56,21 +63,22 @@ export class LatchScenario extends LockScenario {
 /** Processes run a job in turn. */
 export class SelectorScenario extends LockScenario {
   protected readonly ledger: LeaseLedger = new LeaseLedger(this, exclusive, true);
-  protected readonly queuePaths: readonly string[] = [path];
+  protected readonly queuePaths: readonly string[] = [selectorPath];
 
   override async live(process: RecipeProcess): Promise<void> {
-    await process.ensure('/resource');
+    await this.untilAccepted(process, () => process.ensure('/resource'));
     const { lostWhen } = this;
-    const selector = new LeaderSelector(process.zk, path, { id: process.alias, lostWhen });
+    const selector = new LeaderSelector(process.zk, selectorPath, { id: process.alias, lostWhen });
     const ending = new AbortController();
     const job = async (lease: Lease): Promise<void> => {
       await this.work(process, { lease, kind: 'leadership' });
       if (process.random.percent(20)) lease.lost.throwIfAborted();
       if (this.isEnding) ending.abort();
     };
+    const run = (): Promise<void> => selector.runInTurns(job, { signal: ending.signal });
     while (!this.isEnding) {
       try {
-        await selector.runInTurns(job, { signal: ending.signal });
+        await this.during(process, 'waits', this.untilAccepted(process, run));
       } catch (error) {
         if (!(error instanceof LeaseLostError)) throw error;
         this.demand(

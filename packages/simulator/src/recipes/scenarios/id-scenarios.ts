@@ -1,6 +1,12 @@
-import { IdSequence, LeaseLostError, SnowflakeIds, WorkerId } from '@meerkat/client/recipes';
+import {
+  IdSequence,
+  LeaseLostError,
+  SnowflakeIds,
+  WaitTimeoutError,
+  WorkerId,
+} from '@meerkat/client/recipes';
 import { type Compatible, LeaseLedger } from '../world/lease-ledger.ts';
-import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
+import { isInterruption, isRefused, type RecipeProcess } from '../world/recipe-process.ts';
 import { type Acquire, LockScenario } from './lock-scenarios.ts';
 import { TurnScenario } from './turn-scenario.ts';
 
@@ -26,6 +32,7 @@ abstract class IdScenario extends TurnScenario {
 export class IdSequenceScenario extends IdScenario {
   readonly #blockSize = this.host.random.percent(50) ? 1 : 1 + this.host.random.below(20);
   #greatest = 0n;
+  protected override readonly isConcurrent: boolean = true;
 
   protected begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const ids = new IdSequence(process.zk, '/ids/sequence', { blockSize: this.#blockSize });
@@ -33,14 +40,16 @@ export class IdSequenceScenario extends IdScenario {
     return Promise.resolve(async () => {
       const greatest = this.#greatest;
       try {
-        const id = await ids.next();
+        const id = await this.within(process, this.drawTimeoutMs(process), (limits) =>
+          ids.next(limits),
+        );
         this.logEvent(`${process.alias} gets ${id}`);
         // With a block size of 1 ids increase across all processes.
         this.checkId(process, id, this.#blockSize === 1 ? greatest : last);
         last = id;
         if (id > this.#greatest) this.#greatest = id;
       } catch (error) {
-        if (!isInterruption(error)) throw error;
+        if (!(error instanceof WaitTimeoutError) && !isInterruption(error)) throw error;
       }
     });
   }
@@ -63,7 +72,7 @@ export class SnowflakeScenario extends IdScenario {
           last = id;
         }
         if (random.percent(10)) {
-          await ids.close();
+          await isRefused(ids.close());
           ids = null;
           last = 0n;
         }

@@ -1,4 +1,4 @@
-import { ConnectionLossError, NoNodeError } from '@meerkat/client/browser';
+import { NoNodeError } from '@meerkat/client/browser';
 import {
   type Lease,
   LeaseLostError,
@@ -8,7 +8,9 @@ import {
   Mutex,
   type OrderedLock,
   ReadWriteLock,
+  ReentrantMutex,
   Semaphore,
+  type WaitOptions,
   WaitTimeoutError,
 } from '@meerkat/client/recipes';
 import {
@@ -17,7 +19,13 @@ import {
   LeaseLedger,
   sharedByReaders,
 } from '../world/lease-ledger.ts';
-import type { RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import {
+  isInterruption,
+  isRefusal,
+  isRefused,
+  type RecipeProcess,
+} from '../world/recipe-process.ts';
 import { RecipeScenario, type ScenarioHost } from '../world/recipe-scenario.ts';
 
 /** Processes acquire a lock, work while they hold it, and release it. */
@@ -26,6 +34,9 @@ export abstract class LockScenario extends RecipeScenario {
   /** The parents of the lock nodes. They must be empty in the end. */
   protected abstract readonly queuePaths: readonly string[];
   protected readonly lostWhen: LostWhen;
+  /** The callers that wait for the lock or work with it, by the alias of their process. */
+  readonly #callers = new Set<{ readonly alias: string; readonly does: 'waits' | 'holds' }>();
+  #grants = 0;
 
   constructor(host: ScenarioHost) {
     super(host);
@@ -33,26 +44,59 @@ export abstract class LockScenario extends RecipeScenario {
   }
 
   async live(process: RecipeProcess): Promise<void> {
-    await process.ensure('/resource');
+    await this.untilAccepted(process, () => process.ensure('/resource'));
     const acquire = this.createAcquire(process);
-    while (!this.isEnding) {
-      await process.sleep(20 + process.random.below(400));
-      const lease = await this.acquire(process, acquire);
-      if (lease !== null) await this.work(process, lease);
-    }
+    await this.asCallers(async () => {
+      while (!this.isEnding) {
+        await process.sleep(20 + process.random.below(400));
+        const lease = await this.acquire(process, acquire);
+        if (lease !== null) await this.work(process, lease);
+      }
+    });
     this.idle.add(process.alias);
+  }
+
+  override outstanding(): Outstanding[] {
+    const { clients, truth } = this.host;
+    const callers = [...this.#callers].filter((one) =>
+      clients.some(({ alias }) => alias === one.alias),
+    );
+    if (callers.length === 0 || callers.some(({ does }) => does === 'holds')) return [];
+    // The lock nodes of a crashed process stay until its session expires.
+    const owners = new Set([0n, ...clients.map(({ zk }) => BigInt.asIntN(64, zk.sessionId))]);
+    const nodes = this.queuePaths.flatMap((path) => [...truth.below(path).values()].slice(1));
+    if (nodes.some(({ owner }) => !owners.has(owner))) return [];
+    const detail = `no lease of ${this.queuePaths.join()} follows number ${this.#grants}`;
+    return [{ rule: 'no waiter sleeps beside a free lock', detail }];
+  }
+
+  /** Notes that a caller waits for the lock, or holds it, until `work` ends. */
+  protected async during<T>(
+    { alias }: RecipeProcess,
+    does: 'waits' | 'holds',
+    work: Promise<T>,
+  ): Promise<T> {
+    const caller = { alias, does };
+    if (does === 'holds') this.#grants += 1;
+    this.#callers.add(caller);
+    try {
+      return await work;
+    } finally {
+      this.#callers.delete(caller);
+    }
   }
 
   /** Returns a function that acquires the lock. */
   protected abstract createAcquire(process: RecipeProcess): Acquire;
 
   /** Waits for the lock; null after a timeout. */
-  protected async acquire(process: RecipeProcess, acquire: Acquire): Promise<AcquiredLock | null> {
-    const { random } = process;
-    const limits =
-      random.percent(25) && !this.host.isCalm ? { timeoutMs: 1 + random.below(1500) } : {};
+  protected async acquire<T>(
+    process: RecipeProcess,
+    acquire: (limits: WaitOptions) => Promise<T>,
+  ): Promise<T | null> {
     try {
-      return await acquire(limits);
+      const attempt = (): Promise<T> => this.within(process, this.drawTimeoutMs(process), acquire);
+      return await this.during(process, 'waits', this.untilAccepted(process, attempt));
     } catch (error) {
       if (!(error instanceof WaitTimeoutError) && !(error instanceof LeaseLostError)) throw error;
       const isOver = this.host.truth.isSessionOver(process.zk.sessionId);
@@ -69,12 +113,17 @@ export abstract class LockScenario extends RecipeScenario {
   }
 
   /** Uses a resource while holding the lock, and releases it. Some holders ignore `lost`. */
-  protected async work(process: RecipeProcess, { lease, kind }: AcquiredLock): Promise<void> {
+  protected work(process: RecipeProcess, lock: AcquiredLock): Promise<void> {
+    return this.during(process, 'holds', this.#work(process, lock));
+  }
+
+  async #work(process: RecipeProcess, { lease, kind }: AcquiredLock): Promise<void> {
     const { random } = process;
     const granted = this.ledger.acquired(process, lease, kind);
     const isCareless = random.percent(20);
     for (let left = random.below(5); left > 0; left--) {
-      await process.sleep(random.below(60));
+      await this.#compute(process);
+      if (lease.isHeld) this.ledger.checkClaim(process, granted);
       if (lease.lost.aborted && !isCareless) break;
       // A request can arrive long after it was sent.
       const underWayMs = random.percent(10) ? random.below(3000) : random.below(20);
@@ -85,13 +134,25 @@ export abstract class LockScenario extends RecipeScenario {
     this.serve(process);
   }
 
+  /** Lets time pass for a holder, sometimes with a blocked event loop. */
+  async #compute(process: RecipeProcess): Promise<void> {
+    const { random, zk } = process;
+    if (!this.host.conditions.blocksLoops || this.host.isCalm || random.percent(97)) {
+      return process.sleep(random.below(60));
+    }
+    // A reply that has waited in the socket says nothing about the session now.
+    const reply = random.percent(50) ? zk.exists('/').catch(() => {}) : null;
+    await process.block(random.below(2 * zk.sessionTimeoutMs));
+    await reply;
+  }
+
   protected async release(
     process: RecipeProcess,
     lease: Lease,
     granted: GrantedLease,
   ): Promise<void> {
     this.ledger.releasing(granted);
-    await lease.release();
+    if (await isRefused(lease.release())) return;
     // After the end of the session `release` does not wait for the deletion.
     this.demand(
       process.isEnding || this.host.truth.isDeleted(granted),
@@ -119,7 +180,7 @@ export abstract class LockScenario extends RecipeScenario {
         return `${granted.holder} wrote after ${granted.path} was deleted`;
       });
     } catch (error) {
-      if (error instanceof ConnectionLossError) return;
+      if (isInterruption(error) || isRefusal(error)) return;
       if (!(error instanceof NoNodeError)) throw error;
       this.demand(this.host.truth.isDeleted(granted), 'a holder can write', () => {
         return `${granted.holder} was rejected although ${granted.path} exists`;
@@ -136,7 +197,7 @@ export abstract class LockScenario extends RecipeScenario {
 }
 
 /** Acquires a lock with a timeout. */
-export type Acquire = (limits: { timeoutMs?: number }) => Promise<AcquiredLock | null>;
+export type Acquire = (limits: WaitOptions) => Promise<AcquiredLock | null>;
 
 /** An acquired lock and its kind. */
 export interface AcquiredLock {
@@ -153,7 +214,11 @@ export class MutexScenario extends LockScenario {
     const { lostWhen } = this;
     const layout = process.random.percent(20) ? 'kazoo' : 'curator';
     const mutex = new Mutex(process.zk, '/locks/one', { lostWhen, layout });
+    const reentrant = new ReentrantMutex(process.zk, '/locks/one', { lostWhen, layout });
     return async (limits) => {
+      if (process.random.percent(20)) {
+        return { lease: await reentrant.acquire({ ...limits, owner: {} }), kind: 'lock' };
+      }
       const isTried = process.random.percent(20);
       const lease = await (isTried ? mutex.tryAcquire(limits) : mutex.acquire(limits));
       return lease === null ? null : { lease, kind: 'lock' };
@@ -212,19 +277,19 @@ export class MultiLockScenario extends LockScenario {
   override async live(process: RecipeProcess): Promise<void> {
     const { random, zk } = process;
     const { lostWhen } = this;
-    while (!this.isEnding) {
-      await process.sleep(20 + random.below(400));
-      const paths = this.queuePaths.filter(() => random.percent(70));
-      const lock = new MultiLock(
-        zk,
-        paths.map((path) => new Mutex(zk, path, { lostWhen })),
-      );
-      const lease = await this.acquire(process, async (limits) => {
-        await this.#workWithAll(process, paths, await lock.acquire(limits));
-        return null;
-      });
-      if (lease !== null) throw new Error('unexpected lease');
-    }
+    await this.asCallers(async () => {
+      while (!this.isEnding) {
+        await process.sleep(20 + random.below(400));
+        const paths = this.queuePaths.filter(() => random.percent(70));
+        const lock = new MultiLock(
+          zk,
+          paths.map((path) => new Mutex(zk, path, { lostWhen })),
+        );
+        const lease = await this.acquire(process, (limits) => lock.acquire(limits));
+        if (lease !== null)
+          await this.during(process, 'holds', this.#workWithAll(process, paths, lease));
+      }
+    });
     this.idle.add(process.alias);
   }
 
@@ -249,7 +314,7 @@ export class MultiLockScenario extends LockScenario {
       for (const { ledger, granted } of leases) ledger.use(granted);
     }
     for (const { ledger, granted } of leases) ledger.releasing(granted);
-    await together.release();
+    if (await isRefused(together.release())) return;
     const left = leases.filter(({ granted }) => !this.host.truth.isDeleted(granted));
     this.demand(process.isEnding || left.length === 0, 'a released lock node is deleted', () => {
       return left.map(({ granted }) => granted.path).join();

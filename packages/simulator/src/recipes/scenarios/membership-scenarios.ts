@@ -1,7 +1,8 @@
 import { NoNodeError, type ZooKeeper } from '@meerkat/client/browser';
 import { GroupMember, PersistentNode } from '@meerkat/client/recipes';
 import { textOf } from '@meerkat/world';
-import { isInterruption, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import { isInterruption, isRefused, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';
 
@@ -12,6 +13,19 @@ export class GroupScenario extends TurnScenario {
   /** The members in each state of the server. */
   readonly #groups = this.host.truth.historyOf(groupPath).each(membersIn);
   readonly #members = new Map<string, GroupMember>();
+  /** The last list that each life has got from `changes`. */
+  readonly #reports = new Map<string, string>();
+  override readonly followedPath: string = groupPath;
+
+  override outstanding(): Outstanding[] {
+    const { clients, truth } = this.host;
+    // A process cannot join while the session of its last life has its znode.
+    const isWaiting = clients.some(({ name, zk }) => {
+      const owner = truth.get(`${groupPath}/${name}`)?.owner;
+      return owner !== undefined && owner !== BigInt.asIntN(64, zk.sessionId);
+    });
+    return isWaiting ? [] : this.outdated(this.#reports, this.#groups().at(-1));
+  }
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const { zk, name, alias, random } = process;
@@ -19,20 +33,18 @@ export class GroupScenario extends TurnScenario {
     const join = async (): Promise<GroupMember> => {
       const member = await GroupMember.join(zk, groupPath, name, { data: `${alias}-${number++}` });
       this.#members.set(alias, member);
-      this.#follow(process, member).catch((error: unknown) => {
-        if (!isSessionEnd(error)) this.host.fail(error);
-      });
+      process.inBackground(this.untilAccepted(process, () => this.#follow(process, member)));
       return member;
     };
     let member = await join();
     return async () => {
-      member.failed.throwIfAborted();
+      this.checkRunning(member.failed);
       if (random.percent(20)) await member.setData(`${alias}-${number++}`);
       if (random.percent(10)) {
-        await member.close();
-        const isThere = this.host.truth.get(`${groupPath}/${name}`) !== null;
+        const isLeft = !(await isRefused(member.close()));
+        const isThere = isLeft && this.host.truth.get(`${groupPath}/${name}`) !== null;
         this.demand(!isThere || process.isEnding, 'a member that left is gone', () => alias);
-        member = await join();
+        member = await this.untilAccepted(process, join);
       }
       await this.serveBySession(process);
     };
@@ -44,6 +56,7 @@ export class GroupScenario extends TurnScenario {
       this.count('groups');
       const words = [...members].map(([id, data]) => `${id} ${textOf(data)}`);
       const group = words.sort().join();
+      this.#reports.set(process.alias, group);
       this.demand(this.#groups().includes(group), 'each reported group existed', () => {
         return `${process.alias}: ${group}`;
       });
@@ -100,15 +113,15 @@ export class PersistentNodeScenario extends TurnScenario {
       return data;
     };
     return async () => {
-      node.failed.throwIfAborted();
+      this.checkRunning(node.failed);
       if (random.percent(20)) await node.setData(nextData());
       if (random.percent(40)) await this.#interfere(zk, random.below(2));
       if (random.percent(5)) {
-        await node.close();
+        const isClosed = !(await isRefused(node.close()));
         const found = this.host.truth.get(path);
-        const isOwn = found?.owner === BigInt.asIntN(64, zk.sessionId);
+        const isOwn = isClosed && found?.owner === BigInt.asIntN(64, zk.sessionId);
         this.demand(!isOwn || process.isEnding, 'a closed persistent node is deleted', () => alias);
-        node = await PersistentNode.start(zk, path, nextData());
+        node = await this.untilAccepted(process, () => PersistentNode.start(zk, path, nextData()));
       }
       await this.serveBySession(process);
     };

@@ -3,6 +3,7 @@ import {
   type DelayQueueOptions,
   PriorityQueue,
   SimpleQueue,
+  type WaitOptions,
   WaitTimeoutError,
   type Work,
   WorkQueue,
@@ -10,7 +11,13 @@ import {
 } from '@meerkat/client/recipes';
 import { textOf } from '@meerkat/world';
 import { exclusive, LeaseLedger } from '../world/lease-ledger.ts';
-import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import {
+  isInterruption,
+  isRefusal,
+  isRefused,
+  type RecipeProcess,
+} from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 
 /** The history of an item. */
@@ -23,9 +30,38 @@ interface Item {
   isDone: boolean;
 }
 
+type Source<T> = Record<'take' | 'tryTake', (limits: WaitOptions) => Promise<T | null>>;
+
 /** Processes put numbered items into a queue and take them. */
 abstract class QueueScenario extends RecipeScenario {
   protected readonly items: Map<string, Item> = new Map();
+  protected abstract readonly path: string;
+  #takenCount = 0;
+
+  /** Consumers never rest for long, so an item that is free has to be taken. */
+  override outstanding(): Outstanding[] {
+    if (!this.host.truth.children(this.path).some((name) => this.isFree(name))) return [];
+    const detail = `no item of ${this.path} follows number ${this.#takenCount}`;
+    return [{ rule: 'no waiter sleeps beside an item', detail }];
+  }
+
+  /** Whether a consumer could take the znode with this name now. */
+  protected isFree(_name: string): boolean {
+    return true;
+  }
+
+  /** Takes an item in one of all ways. Returns null if there was none in time. */
+  protected async take<T>(process: RecipeProcess, queue: Source<T>): Promise<T | null> {
+    const method = process.random.percent(30) ? 'tryTake' : 'take';
+    try {
+      return await this.untilAccepted(process, () =>
+        this.within(process, this.drawTimeoutMs(process), (limits) => queue[method](limits)),
+      );
+    } catch (error) {
+      if (error instanceof WaitTimeoutError) return null;
+      throw error;
+    }
+  }
 
   /** Consumers continue until the queue is empty. */
   override get isFinished(): boolean {
@@ -43,8 +79,6 @@ abstract class QueueScenario extends RecipeScenario {
     await Promise.all([producing, consuming]);
   }
 
-  protected readonly path: string = '/queue/items';
-
   /** Returns a function that adds an item. */
   protected abstract createPut(process: RecipeProcess): (item: string) => Promise<void>;
 
@@ -60,6 +94,7 @@ abstract class QueueScenario extends RecipeScenario {
     this.serve(process);
     const known = item as Item;
     known.taken += 1;
+    this.#takenCount += 1;
     return known;
   }
 
@@ -67,6 +102,8 @@ abstract class QueueScenario extends RecipeScenario {
     const put = this.createPut(process);
     for (let number = 0; !this.isEnding; number++) {
       await process.sleep(50 + process.random.below(400));
+      // Distant consumers would never catch up.
+      if (this.host.truth.children(this.path).length >= 20) continue;
       const name = `${process.alias}-${number}`;
       const item: Item = { isAcknowledged: false, taken: 0, isDone: false };
       this.items.set(name, item);
@@ -76,7 +113,7 @@ abstract class QueueScenario extends RecipeScenario {
         this.count('put');
         this.logEvent(`${name} was added`);
       } catch (error) {
-        if (!isInterruption(error)) throw error;
+        if (!isInterruption(error) && !isRefusal(error)) throw error;
       }
     }
     this.idle.add(process.alias);
@@ -91,7 +128,15 @@ abstract class QueueScenario extends RecipeScenario {
 /** A queue whose items stay until they are done. */
 export class WorkQueueScenario extends QueueScenario {
   readonly #ledgers = new Map<string, LeaseLedger>();
-  readonly #lockPath = '/queue/locks';
+  protected readonly path: string = '/queues/work';
+
+  get #lockPath(): string {
+    return `${this.path}-locks`;
+  }
+
+  protected override isFree(name: string): boolean {
+    return this.host.truth.get(`${this.#lockPath}/${name}`) === null;
+  }
 
   protected createPut(process: RecipeProcess): (item: string) => Promise<void> {
     const queue = new WorkQueue(process.zk, this.path, this.options);
@@ -109,10 +154,12 @@ export class WorkQueueScenario extends QueueScenario {
 
   protected async consume(process: RecipeProcess): Promise<void> {
     const queue = this.createSource(process);
-    for (;;) {
-      const work = await takeWork(process, queue);
-      if (work !== null) await this.#process(process, work);
-    }
+    await this.asCallers(async () => {
+      for (;;) {
+        const work = await this.take(process, queue);
+        if (work !== null) await this.#process(process, work);
+      }
+    });
   }
 
   async #process(process: RecipeProcess, work: Work): Promise<void> {
@@ -129,9 +176,6 @@ export class WorkQueueScenario extends QueueScenario {
     const lease = {
       path: `${this.#lockPath}/${work.path.slice(work.path.lastIndexOf('/') + 1)}`,
       token: work.token as bigint,
-      get isHeld(): boolean {
-        return !work.lost.aborted && !granted.isReleased;
-      },
     };
     const granted = ledger.acquired(process, lease, 'mark');
     await process.sleep(random.below(100));
@@ -139,10 +183,10 @@ export class WorkQueueScenario extends QueueScenario {
     ledger.releasing(granted);
     if (random.percent(20)) {
       this.logEvent(`${alias} releases ${name}`);
-      await work.release();
+      await isRefused(work.release());
       return;
     }
-    await work.done();
+    if (await isRefused(work.done())) return;
     this.logEvent(`${alias} is done with ${name}`);
     item.isDone = true;
     const there = this.host.truth.get(work.path);
@@ -163,6 +207,12 @@ export class WorkQueueScenario extends QueueScenario {
 export class DelayQueueScenario extends WorkQueueScenario {
   /** The due times by item. */
   readonly #dueMs = new Map<string, number>();
+  protected override readonly path: string = '/queues/delay';
+
+  protected override isFree(name: string): boolean {
+    const dueMs = Number.parseInt(name.split('|')[1] ?? '', 16);
+    return dueMs <= this.host.nowMs() && super.isFree(name);
+  }
 
   protected override get options(): DelayQueueOptions {
     return { ...super.options, nowMs: () => this.host.nowMs() };
@@ -203,14 +253,20 @@ abstract class TakeOnceScenario extends QueueScenario {
     // A consumer that loses its connection or crashes may lose an item.
     const lost = [...this.items].filter(([, item]) => item.isAcknowledged && item.taken === 0);
     const excuses = this.host.clients.reduce((sum, { interruptions }) => sum + interruptions, 0);
-    this.demand(lost.length <= excuses, 'items are lost only with a connection', () => {
-      return `${lost.map(([name]) => name).join()}, after ${excuses} interruptions`;
-    });
+    this.demand(
+      lost.length <= excuses * this.host.conditions.callers,
+      'items are lost only with a connection',
+      () => {
+        return `${lost.map(([name]) => name).join()}, after ${excuses} interruptions`;
+      },
+    );
   }
 }
 
 /** ZooKeeper's queue recipe. */
 export class SimpleQueueScenario extends TakeOnceScenario {
+  protected readonly path: string = '/queues/simple';
+
   protected createPut(process: RecipeProcess): (item: string) => Promise<void> {
     const queue = new SimpleQueue(process.zk, this.path);
     return (item) => queue.put(item);
@@ -218,18 +274,22 @@ export class SimpleQueueScenario extends TakeOnceScenario {
 
   protected async consume(process: RecipeProcess): Promise<void> {
     const queue = new SimpleQueue(process.zk, this.path);
-    for (;;) {
-      const timeoutMs = 100 + process.random.below(2000);
-      const isTried = process.random.percent(30);
-      const bytes = await (isTried ? queue.tryTake() : nullOnTimeout(queue.take({ timeoutMs })));
-      if (bytes !== null) this.onTaken(process, textOf(bytes));
-      await process.sleep(process.random.below(100));
-    }
+    await this.asCallers(async () => {
+      for (;;) {
+        const bytes = await this.take(process, queue);
+        if (bytes !== null) this.onTaken(process, textOf(bytes));
+        await process.sleep(process.random.below(100));
+      }
+    });
   }
 }
 
 /** A queue ordered by priority. */
 export class PriorityQueueScenario extends TakeOnceScenario {
+  protected readonly path: string = '/queues/priority';
+  /** The longest work on an item. Slow consumers let a backlog grow. */
+  readonly #workMs = this.host.random.percent(50) ? 100 : 800;
+
   protected createPut(process: RecipeProcess): (item: string) => Promise<void> {
     const queue = new PriorityQueue(process.zk, this.path);
     return (item) => queue.put(process.random.below(7) - 3, item);
@@ -237,25 +297,33 @@ export class PriorityQueueScenario extends TakeOnceScenario {
 
   protected async consume(process: RecipeProcess): Promise<void> {
     const queue = new PriorityQueue(process.zk, this.path);
-    for (;;) {
-      const work = await takeWork(process, queue);
-      if (work !== null) this.onTaken(process, firstItemText(work));
-      await process.sleep(process.random.below(100));
-    }
+    const overtaken = new Map<string, number>();
+    await this.asCallers(async () => {
+      for (;;) {
+        const seenZxid = Number(process.zk.lastZxid);
+        const work = await this.take(process, queue);
+        if (work !== null) {
+          this.onTaken(process, firstItemText(work));
+          this.#checkOrder(work, seenZxid, overtaken);
+        }
+        await process.sleep(process.random.below(this.#workMs));
+      }
+    });
   }
-}
 
-function takeWork(process: RecipeProcess, queue: WorkSource): Promise<Work | null> {
-  const timeoutMs = 100 + process.random.below(2000);
-  return process.random.percent(30) ? queue.tryTake() : nullOnTimeout(queue.take({ timeoutMs }));
-}
-
-async function nullOnTimeout<T>(taking: Promise<T>): Promise<T | null> {
-  try {
-    return await taking;
-  } catch (error) {
-    if (error instanceof WaitTimeoutError) return null;
-    throw error;
+  /**
+   * Counts how often a process has passed over each more urgent item that its client could know.
+   * Calls that overlap, or complete a cancelled one, may do so once each.
+   */
+  #checkOrder(work: Work, seenZxid: number, overtaken: Map<string, number>): void {
+    for (const [path, { czxid }] of this.host.truth.below(this.path)) {
+      if (path === this.path || path >= work.path || czxid > seenZxid) continue;
+      const times = (overtaken.get(path) ?? 0) + 1;
+      overtaken.set(path, times);
+      this.demand(times <= this.host.conditions.callers + 1, 'urgent items come first', () => {
+        return `${path} was passed over ${times} times, now for ${work.path}`;
+      });
+    }
   }
 }
 

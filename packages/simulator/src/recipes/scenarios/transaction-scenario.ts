@@ -37,15 +37,15 @@ export class TransactionScenario extends TurnScenario {
     });
     const coordinator = new TransactionCoordinator(zk, path);
     return async () => {
-      participant.failed.throwIfAborted();
+      this.checkRunning(participant.failed);
       const names = this.host.clients.map((client) => client.name);
       const participants = names.filter(() => random.percent(60));
       if (participants.length === 0) return;
-      const limits =
-        random.percent(20) && !this.host.isCalm ? { timeoutMs: 1 + random.below(500) } : {};
       const voteWithinMs = 100 + random.below(1500);
       try {
-        const outcome = await coordinator.run({ participants, voteWithinMs }, limits);
+        const outcome = await this.within(process, this.drawTimeoutMs(process), (limits) =>
+          coordinator.run({ participants, voteWithinMs }, limits),
+        );
         this.count(`runs ${outcome}`);
         if (outcome === 'committed') this.serve(process);
       } catch (error) {

@@ -1,4 +1,5 @@
 import { ZooKeeperError } from '@meerkat/client/browser';
+import { WaitTimeoutError } from '@meerkat/client/recipes';
 import { isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 
@@ -7,12 +8,18 @@ export type Outcome = 'done' | 'undone' | 'unknown';
 
 /** Processes repeat the same work until the end. */
 export abstract class TurnScenario extends RecipeScenario {
+  /** Whether several callers of a process may do its repeated work at the same time. */
+  protected readonly isConcurrent: boolean = false;
+
   async live(process: RecipeProcess): Promise<void> {
-    const turn = await this.begin(process);
-    while (!this.isEnding) {
-      await process.sleep(10 + process.random.below(200));
-      await turn();
-    }
+    const turn = await this.untilAccepted(process, () => this.begin(process));
+    const repeat = async (): Promise<void> => {
+      while (!this.isEnding) {
+        await process.sleep(10 + process.random.below(200));
+        await this.untilAccepted(process, turn);
+      }
+    };
+    await (this.isConcurrent ? this.asCallers(repeat) : repeat());
     this.idle.add(process.alias);
   }
 
@@ -38,6 +45,7 @@ export async function outcomeOf(change: () => Promise<boolean>): Promise<Outcome
   try {
     return (await change()) ? 'done' : 'undone';
   } catch (error) {
+    if (error instanceof WaitTimeoutError) return 'unknown';
     if (!(error instanceof ZooKeeperError) || isSessionEnd(error)) throw error;
     return error.mayHaveHappened ? 'unknown' : 'undone';
   }

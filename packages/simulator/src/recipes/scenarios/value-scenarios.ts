@@ -1,12 +1,14 @@
 import { AtomicLong, AtomicValue, SharedValue } from '@meerkat/client/recipes';
-import { isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import type { Outstanding } from '../world/progress-checker.ts';
+import type { RecipeProcess } from '../world/recipe-process.ts';
 import { type Outcome, outcomeOf, TurnScenario } from './turn-scenario.ts';
 
 const decoder = new TextDecoder();
 
 /** Processes append words to a common text. */
 abstract class TextScenario extends TurnScenario {
-  protected readonly path: string = '/values/text';
+  protected abstract readonly path: string;
+  protected override readonly isConcurrent: boolean = true;
   readonly #outcomes = new Map<string, Outcome>();
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
@@ -48,6 +50,8 @@ abstract class TextScenario extends TurnScenario {
 
 /** Appends by `update` and `compareAndSet`. */
 export class AtomicValueScenario extends TextScenario {
+  protected readonly path: string = '/values/atomic';
+
   protected createAppend(process: RecipeProcess): Promise<(word: string) => Promise<boolean>> {
     const value = new AtomicValue(process.zk, this.path);
     const append = async (word: string): Promise<boolean> => {
@@ -57,7 +61,9 @@ export class AtomicValueScenario extends TextScenario {
         return await value.compareAndSet(before, after);
       }
       const next = (bytes: Uint8Array | null): string => decoder.decode(bytes ?? undefined) + word;
-      const { before, after } = await value.update(next);
+      const { before, after } = await this.within(process, this.drawTimeoutMs(process), (limits) =>
+        value.update(next, limits),
+      );
       const isNext = decoder.decode(after ?? undefined) === next(before);
       this.demand(isNext, 'an update returns its result', () => word);
       return true;
@@ -69,6 +75,14 @@ export class AtomicValueScenario extends TextScenario {
 /** Appends by `trySet`, based on the followed value. */
 export class SharedValueScenario extends TextScenario {
   readonly #shared = new Map<string, { value: SharedValue; last: string }>();
+  protected readonly path: string = '/values/shared';
+
+  override outstanding(): Outstanding[] {
+    const reports = [...this.#shared].map(
+      ([alias, { value }]) => [alias, `version ${value.current.version}`] as const,
+    );
+    return this.outdated(new Map(reports), `version ${this.host.truth.get(this.path)?.version}`);
+  }
 
   protected async createAppend(
     process: RecipeProcess,
@@ -76,9 +90,7 @@ export class SharedValueScenario extends TextScenario {
     const value = await SharedValue.start(process.zk, this.path, '');
     const known = { value, last: '' };
     this.#shared.set(process.alias, known);
-    this.#follow(process, value).catch((error: unknown) => {
-      if (!isSessionEnd(error)) this.host.fail(error);
-    });
+    process.inBackground(this.untilAccepted(process, () => this.#follow(process, value)));
     const see = (): SharedValue['current'] => {
       const { current } = value;
       const text = decoder.decode(current.value);
@@ -122,6 +134,7 @@ export class SharedValueScenario extends TextScenario {
 /** Processes add to a common counter. */
 export class CounterScenario extends TurnScenario {
   readonly #path = '/values/count';
+  protected override readonly isConcurrent: boolean = true;
   /** The sum of the acknowledged additions. */
   #acknowledged = 0n;
   /** The sum of the additions with an unknown outcome. */
@@ -139,7 +152,11 @@ export class CounterScenario extends TurnScenario {
       // Remains if the session ends.
       this.#unknown += delta;
       const outcome = await outcomeOf(async () => {
-        const { before, after } = await counter.add(delta);
+        const { before, after } = await this.within(
+          process,
+          this.drawTimeoutMs(process),
+          (limits) => counter.add(delta, limits),
+        );
         this.#onResult(process.alias, { least, before, after, delta });
         return true;
       });

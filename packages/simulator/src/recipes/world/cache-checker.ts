@@ -82,6 +82,20 @@ export class CacheChecker {
     this.#compare(nodes, state, `a snapshot equals the state of the server, at ${zxid}`);
   }
 
+  /** Describes the znodes in which the cache differs from the server now. */
+  staleZnodes(): string[] {
+    const { cache } = this.#checked;
+    const state = this.#within(this.#history.newest);
+    const old = [...cache.nodes()].filter(
+      ({ path, stat }) => state.get(path)?.mzxid !== Number(stat.mzxid),
+    );
+    const missing = [...state].filter(([path]) => cache.get(path) === undefined);
+    return [
+      ...old.map(({ path, stat }) => `${path} of zxid ${stat.mzxid}`),
+      ...missing.map(([path, { czxid }]) => `not seen ${path}, created by ${czxid}`),
+    ];
+  }
+
   /** Compares the cache with the final state of the server. */
   checkEnd(truth: TreeState): void {
     const { cache } = this.#checked;

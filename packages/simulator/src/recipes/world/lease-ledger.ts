@@ -4,14 +4,12 @@ import type { RecipeScenario } from './recipe-scenario.ts';
 import type { WatchedZnode } from './server-truth.ts';
 
 /** The part of a lease that the ledger checks. */
-export type CheckedLease = Pick<Lease, 'path' | 'token' | 'isHeld'>;
+export type CheckedLease = Pick<Lease, 'path' | 'token'>;
 
 /** A lease that a recipe has granted to a process. */
 export interface GrantedLease extends WatchedZnode {
   readonly holder: string;
   readonly kind: string;
-  /** Whether the holder believes that it holds the lease: it was neither lost nor released. */
-  readonly believesHeld: () => boolean;
   /** The holder has begun to release the lease. */
   isReleased: boolean;
   isGone: boolean;
@@ -59,7 +57,6 @@ export class LeaseLedger {
       kind,
       holder: alias,
       sessionId: process.zk.sessionId,
-      believesHeld: () => lease.isHeld && process.isUp && process.alias === alias,
       isReleased: false,
       isGone: false,
       onDeleted: (isSessionOver) => {
@@ -80,7 +77,6 @@ export class LeaseLedger {
     scenario.host.truth.watch(granted);
     const others = this.#leases.filter((one) => one.path !== path || one.czxid !== czxid);
     const present = others.filter((other) => !scenario.host.truth.isDeleted(other));
-    if (others.some((other) => other.believesHeld())) scenario.count('noticed late');
     this.#leases = [...present, granted];
     const together = scenario.host.truth.isDeleted(granted) ? present : this.#leases;
     scenario.demand(this.#compatible(together), 'mutual exclusion', () => {
@@ -90,6 +86,18 @@ export class LeaseLedger {
       return `${alias} gets a lease while these exist: ${holders.join(', ')}`;
     });
     return granted;
+  }
+
+  /**
+   * Checks a lease whose holder has just been told that it is held. The promise assumes that the
+   * holder could hear its member; see the leases in `docs/reference/guarantees.md`.
+   */
+  checkClaim(process: RecipeProcess, granted: GrantedLease): void {
+    const { host } = this.#scenario;
+    if (granted.isReleased || host.nowMs() - host.impairedMs < process.zk.sessionTimeoutMs) return;
+    this.#scenario.demand(!host.truth.isDeleted(granted), 'a lost lease is not claimed', () => {
+      return `${granted.holder} is told that it holds ${granted.path}`;
+    });
   }
 
   /** The holder begins to release a lease. */

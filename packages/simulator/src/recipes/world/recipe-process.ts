@@ -13,6 +13,8 @@ import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-clie
 export interface RecipeProcessHost extends AsyncClientHost {
   logEvent(text: string): void;
   fail(error: unknown): void;
+  /** Returns further options for a new client. */
+  clientOptions(): ClientOptions;
 }
 
 /** The work of a process until it is finished or its session ends. */
@@ -97,6 +99,7 @@ export class RecipeProcess implements FaultyClient {
       retryDelayMs: 300,
       reconnectJitterMs: 200,
       onListenerError: (error) => host.fail(error),
+      ...host.clientOptions(),
     };
     const zk = new ZooKeeper(servers, options, ports);
     this.#zk = zk;
@@ -144,6 +147,19 @@ export class RecipeProcess implements FaultyClient {
     });
   }
 
+  /** Blocks the event loop. The caller continues before the timers and input of that time. */
+  block(ms: number): Promise<void> {
+    this.#host.logEvent(`${this.alias} blocks its event loop for ${ms} ms`);
+    this.pause(ms);
+    return this.sleep(0);
+  }
+
+  /** Lets work run beside the current life. Its error is an error of that life. */
+  inBackground(work: Promise<unknown>): void {
+    const { zk } = this;
+    work.catch((error: unknown) => this.#onFailure(zk, error));
+  }
+
   /** Creates a persistent znode unless it exists. */
   async ensure(path: string, data = ''): Promise<void> {
     await this.untilAnswered(async () => {
@@ -178,9 +194,27 @@ export class RecipeProcess implements FaultyClient {
   }
 }
 
-/** True if a call failed with a lost connection. It may have happened. */
+/** True if a call got no answer. It may have happened. */
 export function isInterruption(error: unknown): boolean {
-  return error instanceof ZooKeeperError && error.name === 'ConnectionLossError';
+  const names = ['ConnectionLossError', 'RequestTimeoutError'];
+  return error instanceof ZooKeeperError && names.includes(error.name);
+}
+
+/** True if a server has refused a call, by a rule or for lack of memory. */
+export function isRefusal(error: unknown): boolean {
+  const names = ['NoAuthError', 'QuotaExceededError', 'SystemError'];
+  return error instanceof ZooKeeperError && names.includes(error.name);
+}
+
+/** Awaits a call that gives something up. If it is refused, the recipe must complete it later. */
+export async function isRefused(call: Promise<void>): Promise<boolean> {
+  try {
+    await call;
+    return false;
+  } catch (error) {
+    if (isRefusal(error)) return true;
+    throw error;
+  }
 }
 
 /** True if an error reports the end of the session. */

@@ -4,6 +4,7 @@
  * repeatable.
  */
 
+import type { ClientOptions } from '@meerkat/client/browser';
 import { type ProcessClock, SeededRandom, settlePromises, Violation } from '@meerkat/world';
 import type { FaultHost } from '../../faults/fault.ts';
 import { clientPort, type EnsembleMember } from '../../members/ensemble-member.ts';
@@ -22,6 +23,7 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   protected onApplied: ((bytes: Uint8Array) => void) | null = null;
   readonly #random: SeededRandom;
   #failure: { readonly error: unknown } | null = null;
+  #processCount = 0;
   #isTouched = false;
   #endOfTurnCallbacks: { readonly process: ProcessClock; readonly callback: () => void }[] = [];
 
@@ -35,12 +37,16 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
     };
     this.members = Array.from({ length: voters }, (_, i) => this.#newMember(i + 1));
     this.truth = new ServerTruth(this.members);
-    this.clients = Array.from({ length: clients }, (_, i) => this.#newProcess(i + 1, life));
+    this.clients = Array.from({ length: clients }, () => this.addProcess(life));
   }
 
   /** Fails the run before the next event. */
   fail(error: unknown): void {
     this.#failure ??= { error };
+  }
+
+  clientOptions(): ClientOptions {
+    return {};
   }
 
   touch(): void {
@@ -131,12 +137,13 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
     });
   }
 
-  #newProcess(number: number, life: Life): RecipeProcess {
+  /** Creates a process, which is down. Faults aim only at those in `clients`. */
+  addProcess(life: Life): RecipeProcess {
     const { tickTimeMs, voters } = this.settings;
     const names = Array.from({ length: voters }, (_, i) => `host${i + 1}:${clientPort}`);
     const random = new SeededRandom(this.#random.below(2 ** 32));
     const sessionTimeoutMs = (): number => tickTimeMs * (2 + random.below(6));
-    return new RecipeProcess(number, this, random, {
+    return new RecipeProcess(++this.#processCount, this, random, {
       servers: names.join(),
       sessionTimeoutMs,
       life,
