@@ -3,6 +3,7 @@ import {
   ServiceProvider,
   ServiceRegistration,
 } from '@meerkat/client/recipes';
+import { describeList, type List, ListChecker } from '../world/list-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
 import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
@@ -22,15 +23,14 @@ interface Life {
 export class DiscoveryScenario extends TurnScenario {
   readonly #history = this.host.truth.historyOf(path);
   /** The instances in each state of the server. */
-  readonly #lists = this.#history.each((state) => instancesIn(state).sort().join());
-  readonly #instances = this.#history.each(instancesIn);
+  readonly #lists = this.#history.each(instancesIn);
   readonly #lives = new Map<string, Life>();
   /** The last list that each life has got from `changes`. */
   readonly #reports = new Map<string, string>();
   override readonly followedPath: string = path;
 
   override outstanding(): Outstanding[] {
-    return this.outdated(this.#reports, this.#lists().at(-1));
+    return this.outdated(this.#reports, describeList(this.#lists().at(-1)));
   }
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
@@ -51,7 +51,8 @@ export class DiscoveryScenario extends TurnScenario {
       if (random.percent(20)) await this.#update(registration, random.below(5));
       const picked = provider.pick();
       if (picked === null) return;
-      this.#checkInstances([picked], `${alias} selects`);
+      const was = this.#lists().some((list) => list.get(picked.id) === describeInstance(picked));
+      this.demand(was, 'a selected instance was registered', () => `${alias} selects ${picked.id}`);
       this.count('selections');
       await this.serveBySession(process);
     };
@@ -65,40 +66,26 @@ export class DiscoveryScenario extends TurnScenario {
     }
   }
 
-  /** Checks that each reported list existed on the server. */
   async #follow(process: RecipeProcess, provider: ServiceProvider): Promise<void> {
+    const checker = new ListChecker(this, this.#lists);
     for await (const instances of provider.cache.changes()) {
       this.count('lists');
-      const list = instances.map(describeInstance).sort().join();
-      this.#reports.set(process.alias, list);
-      this.demand(
-        this.#lists().includes(list),
-        'each reported list existed',
-        () => `${process.alias}: ${list}`,
-      );
+      const list = listOf(instances);
+      this.#reports.set(process.alias, describeList(list));
+      checker.onList(process.alias, list);
     }
-  }
-
-  #checkInstances(instances: readonly ServiceInstance[], subject: string): void {
-    const lists = this.#instances();
-    const unexpected = instances
-      .map(describeInstance)
-      .filter((one) => !lists.some((list) => list.includes(one)));
-    this.demand(unexpected.length === 0, 'a selected instance was registered', () => {
-      return `${subject} ${unexpected.join()}`;
-    });
   }
 
   checkEnd(): void {
     const lives = this.host.clients.map(({ alias }) => [alias, this.#lives.get(alias)] as const);
     const registered = lives.flatMap(([, life]) => life?.registration.instance ?? []);
-    const expected = registered.map(describeInstance).sort().join();
-    const truth = instancesIn(this.host.truth.below(path)).sort().join();
+    const expected = describeList(listOf(registered));
+    const truth = describeList(instancesIn(this.host.truth.below(path)));
     this.demand(truth === expected, 'exactly the running instances are registered', () => {
       return `${truth}, expected ${expected}`;
     });
     for (const [alias, life] of lives) {
-      const seen = (life?.provider.candidates ?? []).map(describeInstance).sort().join();
+      const seen = describeList(listOf(life?.provider.candidates ?? []));
       this.demand(
         seen === truth,
         'all processes see the same state',
@@ -108,15 +95,21 @@ export class DiscoveryScenario extends TurnScenario {
   }
 }
 
-function describeInstance({ id, weight, metadata }: ServiceInstance): string {
-  return `${id} ${weight} ${String(metadata.alias)}`;
+function listOf(instances: readonly ServiceInstance[]): List {
+  return new Map(instances.map((one) => [one.id, describeInstance(one)]));
+}
+
+function describeInstance({ weight, metadata }: ServiceInstance): string {
+  return `${weight} ${String(metadata.alias)}`;
 }
 
 /** The instances in a tree. */
-function instancesIn(state: TreeState): string[] {
+function instancesIn(state: TreeState): List {
   const znodes = [...state].filter(([at]) => at !== path);
-  return znodes.map(([at, { data }]) => {
-    const { payload } = JSON.parse(data) as { payload: { weight?: number; alias?: string } };
-    return `${at.slice(path.length + 1)} ${payload.weight ?? 1} ${payload.alias}`;
-  });
+  return new Map(
+    znodes.map(([at, { data }]) => {
+      const { payload } = JSON.parse(data) as { payload: { weight?: number; alias?: string } };
+      return [at.slice(path.length + 1), `${payload.weight ?? 1} ${payload.alias}`];
+    }),
+  );
 }

@@ -1,6 +1,7 @@
 import { NoNodeError, type ZooKeeper } from '@meerkat/client/browser';
 import { GroupMember, PersistentNode } from '@meerkat/client/recipes';
 import { textOf } from '@meerkat/world';
+import { describeList, type List, ListChecker } from '../world/list-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
 import { isInterruption, isRefused, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
@@ -24,7 +25,7 @@ export class GroupScenario extends TurnScenario {
       const owner = truth.get(`${groupPath}/${name}`)?.owner;
       return owner !== undefined && owner !== BigInt.asIntN(64, zk.sessionId);
     });
-    return isWaiting ? [] : this.outdated(this.#reports, this.#groups().at(-1));
+    return isWaiting ? [] : this.outdated(this.#reports, describeList(this.#groups().at(-1)));
   }
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
@@ -50,16 +51,13 @@ export class GroupScenario extends TurnScenario {
     };
   }
 
-  /** Checks that each reported group existed on the server. */
   async #follow(process: RecipeProcess, member: GroupMember): Promise<void> {
+    const checker = new ListChecker(this, this.#groups);
     for await (const members of member.changes()) {
       this.count('groups');
-      const words = [...members].map(([id, data]) => `${id} ${textOf(data)}`);
-      const group = words.sort().join();
-      this.#reports.set(process.alias, group);
-      this.demand(this.#groups().includes(group), 'each reported group existed', () => {
-        return `${process.alias}: ${group}`;
-      });
+      const group = new Map([...members].map(([id, data]) => [id, textOf(data)]));
+      this.#reports.set(process.alias, describeList(group));
+      checker.onList(process.alias, group);
     }
   }
 
@@ -88,10 +86,9 @@ export class GroupScenario extends TurnScenario {
 }
 
 /** The members of a group and their data. */
-function membersIn(state: TreeState): string {
+function membersIn(state: TreeState): List {
   const there = [...state].filter(([path]) => path !== groupPath);
-  const words = there.map(([path, { data }]) => `${path.slice(groupPath.length + 1)} ${data}`);
-  return words.sort().join();
+  return new Map(there.map(([path, { data }]) => [path.slice(groupPath.length + 1), data]));
 }
 
 const nodesPath = '/kept';

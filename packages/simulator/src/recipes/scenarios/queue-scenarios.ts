@@ -36,6 +36,8 @@ type Source<T> = Record<'take' | 'tryTake', (limits: WaitOptions) => Promise<T |
 abstract class QueueScenario extends RecipeScenario {
   protected readonly items: Map<string, Item> = new Map();
   protected abstract readonly path: string;
+  /** How long a cancelled take may wait for the answer to the deletion of its item. */
+  protected readonly graceMs: number = 0;
   #takenCount = 0;
 
   /** Consumers never rest for long, so an item that is free has to be taken. */
@@ -55,7 +57,12 @@ abstract class QueueScenario extends RecipeScenario {
     const method = process.random.percent(30) ? 'tryTake' : 'take';
     try {
       return await this.untilAccepted(process, () =>
-        this.within(process, this.drawTimeoutMs(process), (limits) => queue[method](limits)),
+        this.within(
+          process,
+          this.drawTimeoutMs(process),
+          (limits) => queue[method](limits),
+          this.graceMs,
+        ),
       );
     } catch (error) {
       if (error instanceof WaitTimeoutError) return null;
@@ -242,6 +249,8 @@ export class DelayQueueScenario extends WorkQueueScenario {
 
 /** Queues whose items are deleted when they are taken. */
 abstract class TakeOnceScenario extends QueueScenario {
+  protected override readonly graceMs: number = 1000;
+
   protected override onTaken(process: RecipeProcess, name: string): Item {
     const item = super.onTaken(process, name);
     this.demand(item.taken === 1, 'no item is taken twice', () => `${process.alias} gets ${name}`);

@@ -109,12 +109,14 @@ export abstract class RecipeScenario {
   /**
    * Makes a call, and cancels it after `timeoutMs` by that option or by a signal; never for null.
    *
+   * @param graceMs how much longer the manual allows the call to take
    * @throws WaitTimeoutError if it was cancelled
    */
   protected async within<T>(
     { zk, random, alias }: RecipeProcess,
     timeoutMs: number | null,
     call: (limits: WaitOptions) => Promise<T>,
+    graceMs = 0,
   ): Promise<T> {
     if (timeoutMs === null) return call({});
     const { clock } = zk.ports;
@@ -122,7 +124,7 @@ export abstract class RecipeScenario {
     const limits = random.percent(50) ? { timeoutMs } : { signal: controller.signal };
     let timer = clock.startTimer(timeoutMs, () => {
       controller.abort(new WaitTimeoutError('cancelled by the caller'));
-      timer = clock.startTimer(1, () => {
+      timer = clock.startTimer(graceMs + 1, () => {
         const detail = `${alias} still waits after ${timeoutMs} ms, by ${Object.keys(limits).join()}`;
         this.host.fail(new Violation('a cancelled call ends on time', detail));
       });
