@@ -47,6 +47,8 @@ export class ClientConnection {
   authIds: readonly Id[];
   /** The rules for its identities; null if there are none. */
   rules: ClientRules | null = null;
+  /** Whether it has restored a watch for the creation of a znode that its rules hide. */
+  awaitsHiddenZnode = false;
   /** Whether an identity is required that the connection is not known to have yet. */
   mustSignIn = false;
   /** Whether its only SASL exchange has begun. */

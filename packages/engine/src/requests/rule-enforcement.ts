@@ -1,6 +1,8 @@
+import { utf8 } from '@meerkat/protocol';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import type { FairService } from '../connections/fair-service.ts';
+import type { ClientRules } from '../rules/client-rules.ts';
 import type { RuleSet } from '../rules/rule-set.ts';
 import type { Session } from '../sessions/session.ts';
 import { CloseXid } from '../sessions/session-observer.ts';
@@ -41,7 +43,11 @@ export class RuleEnforcement {
     if (rules.inForce === this.#applied) return;
     this.#applied = rules.inForce;
     for (const connection of Array.from(this.#host.connections.all())) {
+      const before = connection.rules;
       if (this.#update(connection)) this.#host.refuse(connection, 'blocked', detail);
+      else if (this.#missesEvents(connection, before)) {
+        this.#host.refuse(connection, 'hidden-watches', hiddenWatchesDetail);
+      }
     }
   }
 
@@ -73,6 +79,25 @@ export class RuleEnforcement {
     if (session !== null) this.#host.closeSession(session, CloseXid.operator);
   }
 
+  /**
+   * Whether the readable subtrees of a connection have changed, and it watches a path outside of the
+   * old or the new ones. Such events are dropped, and a client finds out only by connecting again.
+   * The answer depends on paths alone, so it does not show whether a hidden znode has changed.
+   */
+  #missesEvents(connection: ClientConnection, before: ClientRules | null): boolean {
+    const { rules, slot, awaitsHiddenZnode } = connection;
+    if ((before?.readable ?? '') === (rules?.readable ?? '')) return false;
+    if (awaitsHiddenZnode) return true;
+    for (const table of ['data', 'children'] as const) {
+      for (const path of this.#state.watches.table(table).pathsOf(slot)) {
+        const bytes = utf8(path);
+        if ([before, rules].some((each) => each?.mayRead(bytes, 0, bytes.length) === false))
+          return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether the connection is blocked. */
   #update(connection: ClientConnection): boolean {
     connection.rules = this.#applied.of(connection.authIds);
@@ -81,3 +106,4 @@ export class RuleEnforcement {
 }
 
 const detail = 'a rule blocks the client: see meerkat rules';
+const hiddenWatchesDetail = 'its confine rule has changed, so it has to set its watches again';

@@ -4,6 +4,8 @@ import type { EventType, JuteReader, OpCode } from '@meerkat/protocol';
 export interface ClientRules {
   readonly isBlocked: boolean;
   readonly isConfined: boolean;
+  /** Names the subtrees that it may read, in order to compare them; '' if it is not confined. */
+  readonly readable: string;
   /** Whether it may read a znode. The ACL applies as well. */
   mayRead(bytes: Uint8Array, start: number, end: number): boolean;
   /** Whether it may change a znode. */

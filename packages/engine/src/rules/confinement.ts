@@ -18,12 +18,15 @@ import type { ConfineRule } from './rule-format.ts';
  * read the members of the ensemble.
  */
 export class Confinement {
+  /** See `ClientRules`. */
+  readonly readable: string;
   /** The root is the empty path here. */
   readonly #writable: readonly Uint8Array[];
   readonly #readable: readonly Uint8Array[];
 
   constructor({ write, read }: ConfineRule) {
     const encode = (path: string): Uint8Array => utf8(path === '/' ? '' : path);
+    this.readable = JSON.stringify([...write, ...read].sort());
     this.#writable = write.map(encode);
     this.#readable = [...write, ...read, '/zookeeper/config'].map(encode);
   }

@@ -58,6 +58,7 @@ export function isSuperuser(ids: readonly Id[]): boolean {
 export class MatchedRules implements ClientRules {
   readonly isBlocked: boolean;
   readonly isConfined: boolean;
+  readonly readable: string;
   readonly #blocks: readonly Budget[];
   readonly #rates: readonly Rate[];
   readonly #confinements: readonly Confinement[];
@@ -68,6 +69,10 @@ export class MatchedRules implements ClientRules {
     this.#confinements = entries.flatMap(({ confinement }) => confinement ?? []);
     this.isBlocked = this.#blocks.length > 0;
     this.isConfined = this.#confinements.length > 0;
+    this.readable = this.#confinements
+      .map(({ readable }) => readable)
+      .sort()
+      .join();
   }
 
   mayRead(bytes: Uint8Array, start: number, end: number): boolean {

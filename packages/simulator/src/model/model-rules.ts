@@ -14,6 +14,14 @@ export class ModelConfinement {
     this.#rules = rules;
   }
 
+  /** Equal for clients whose rules name the same subtrees to read. */
+  get readable(): string {
+    return this.#rules
+      .map((rule) => readableOf(rule).sort().join())
+      .sort()
+      .join(';');
+  }
+
   /** Whether a write gets as far as the ACLs. */
   mayWrite(write: ModelWrite): boolean {
     if (write.kind === 'multi') return write.parts.every((part) => this.mayWrite(part));

@@ -14,6 +14,10 @@ export class ModelWatches {
     return this.#watches.size === 0;
   }
 
+  get paths(): string[] {
+    return [...this.#watches].map((watch) => watch.slice(watch.indexOf(' ') + 1));
+  }
+
   /** Whether exactly this watch is set. */
   isSet(kind: ModelWatchKind, path: string): boolean {
     return this.#watches.has(`${kind} ${path}`);

@@ -9,7 +9,13 @@ test('the server answers as the model does, through pipelining, reconnects and c
 });
 
 test('the server applies the rules for clients as the model does', () => {
-  const totals = { refusedWrites: 0, refusedReads: 0, withheldEvents: 0, blocks: 0 };
+  const totals = {
+    refusedWrites: 0,
+    refusedReads: 0,
+    withheldEvents: 0,
+    blocks: 0,
+    hiddenWatches: 0,
+  };
   const seeds = forEachSeed('MODEL_SEEDS', 25, (seed) => {
     const run = new RulesRun(seed);
     run.run(600);

@@ -266,3 +266,38 @@ test('rules hold on each member, after a snapshot, an election and a restart of 
   cluster.start();
   assertConfined(users());
 });
+
+test('a client whose watches a rule hides connects again, and misses no event', () => {
+  const { open, superuser } = start();
+  superuser.call(...create('/held'));
+  const first = open();
+  const { zxid } = first.call(...getData('/held', true));
+  store(superuser, { kind: 'confine', client, write: ['/own'], read: [] });
+  assert.ok(first.isClosed);
+  const second = open(address, first.session);
+  second.call(...setWatches(zxid, { data: ['/held'], exist: ['/ready'] }));
+  superuser.call(...create('/ready'));
+  assert.deepEqual(
+    second.takeEvents().map(({ path }) => path),
+    ['/held'],
+  );
+  assert.ok(!second.isClosed);
+  store(superuser);
+  assert.ok(second.isClosed);
+  const third = open(address, first.session);
+  third.call(...setWatches(zxid, { exist: ['/ready'] }));
+  assert.deepEqual(
+    third.takeEvents().map(({ path }) => path),
+    ['/ready'],
+  );
+});
+
+test('a client that watches only its own subtree stays connected when rules change', () => {
+  const { open, superuser } = start();
+  const user = open();
+  user.call(...exists('/own/ready', true));
+  store(superuser, { kind: 'confine', client, write: ['/own'], read: [] });
+  store(superuser, { kind: 'confine', client, write: ['/other'], read: ['/own'] });
+  store(superuser);
+  assert.ok(!user.isClosed);
+});

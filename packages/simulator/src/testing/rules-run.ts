@@ -32,6 +32,7 @@ interface User {
   caller: ModelCaller;
   watches: ModelWatches;
   speaksKeeper: boolean;
+  awaitsHiddenZnode: boolean;
 }
 
 /**
@@ -40,7 +41,13 @@ interface User {
  */
 export class RulesRun {
   /** How often a rule made a difference. */
-  readonly counts = { refusedWrites: 0, refusedReads: 0, withheldEvents: 0, blocks: 0 };
+  readonly counts = {
+    refusedWrites: 0,
+    refusedReads: 0,
+    withheldEvents: 0,
+    blocks: 0,
+    hiddenWatches: 0,
+  };
   readonly #random: SeededRandom;
   readonly #server: InProcessServer;
   readonly #keeper: KeeperWorkload;
@@ -95,6 +102,7 @@ export class RulesRun {
       caller,
       watches: new ModelWatches(),
       speaksKeeper: false,
+      awaitsHiddenZnode: false,
     };
     this.#users.push(user);
     return user;
@@ -103,7 +111,11 @@ export class RulesRun {
   #resume(user: User): void {
     const { session } = user.client;
     user.client = ScriptedClient.open(this.#server, { session, timeOut: 40_000 }, user.address);
-    Object.assign(user, { watches: new ModelWatches(), speaksKeeper: false });
+    Object.assign(user, {
+      watches: new ModelWatches(),
+      speaksKeeper: false,
+      awaitsHiddenZnode: false,
+    });
     if (user.caller.isSuperuser) user.client.call(...auth('digest', credentials), -4);
     user.client.take();
   }
@@ -120,10 +132,16 @@ export class RulesRun {
     const blocked = this.#users.filter((user) => this.#isBlocked(user));
     // The events of this write are sent under the earlier rules.
     this.#write(superuser, { kind: 'setData', path: rulesPath, data, version: -1 });
+    const before = this.#users.map((user) => [user, this.#confinementOf(user)] as const);
     this.#rules = rules;
-    for (const user of this.#users) {
+    for (const [user, confinement] of before) {
       if (this.#isBlocked(user)) this.counts.blocks++;
       else if (blocked.includes(user)) this.#resume(user);
+      else if (missesEvents(user, confinement, this.#confinementOf(user))) {
+        assert.ok(user.client.isClosed, `${user.address} has to set its watches again`);
+        this.counts.hiddenWatches++;
+        this.#resume(user);
+      }
       assert.equal(user.client.isClosed, this.#isBlocked(user), `connection of ${user.address}`);
     }
   }
@@ -152,6 +170,11 @@ export class RulesRun {
     assertAnswer(read, client.call(...encodeRequest(read)), expected);
     assert.deepEqual(eventsOf(client), expected.events ?? []);
     if (read.kind === 'keeperFlags') user.speaksKeeper = true;
+    if (read.kind === 'setWatches') {
+      user.awaitsHiddenZnode ||= read.exist.some(
+        (path) => !this.#confinementOf(user).mayGet(`1 ${path}`),
+      );
+    }
     const isHidden = 'path' in read && !this.#confinementOf(user).mayGet(`1 ${read.path}`);
     if (isHidden && expected.err === ErrorCode.noAuth) this.counts.refusedReads++;
   }
@@ -194,6 +217,15 @@ export class RulesRun {
   #confinementOf(user: User): ModelConfinement {
     return new ModelConfinement(this.#rulesOf(user).filter((rule) => rule.kind === 'confine'));
   }
+}
+
+function missesEvents(user: User, before: ModelConfinement, after: ModelConfinement): boolean {
+  const isHidden = (path: string): boolean =>
+    [before, after].some((one) => !one.mayGet(`3 ${path}`));
+  return (
+    before.readable !== after.readable &&
+    (user.awaitsHiddenZnode || user.watches.paths.some(isHidden))
+  );
 }
 
 function drawRule(random: SeededRandom): Rule {

@@ -114,6 +114,7 @@ export function setWatches(
     }) &&
     forEachPath(reader, (bytes, start, end) => {
       const maySee = connection.rules?.maySee(bytes, start, end) !== false;
+      if (!maySee) connection.awaitsHiddenZnode = true;
       const exists = maySee && findZnode(state.tree, bytes, start, end) !== noNode;
       if (exists) writeNotification(events, EventType.nodeCreated, bytes, start, end, -1);
       else if (fits(start, end)) watches.addData(slot, bytes, start, end);
