@@ -19,86 +19,54 @@ export interface StatFields {
   readonly pzxid: Zxid;
 }
 
-/**
- * The metadata of a znode. Fields are decoded from the bytes of the reply on access, so a caller
- * that only needs the data does not pay for them.
- */
+/** The metadata of a znode. It has plain fields, so it can be compared, spread and cloned. */
 export class Stat {
-  readonly #bytes: Uint8Array;
-  readonly #offset: number;
+  /** Zxid of the transaction that created the znode. */
+  readonly czxid: Zxid;
+  /** Zxid of the transaction that last set the data. */
+  readonly mzxid: Zxid;
+  /** Creation time, ms since 1970 by the server's clock. */
+  readonly ctimeMs: number;
+  /** Time of the last change of the data, ms since 1970 by the server's clock. */
+  readonly mtimeMs: number;
+  /** Number of changes of the data. */
+  readonly version: number;
+  /** Number of changes of the list of children. */
+  readonly cversion: number;
+  /** Number of changes of the ACL. */
+  readonly aversion: number;
+  /** Session that owns an ephemeral znode; 0 for other znodes. */
+  readonly ephemeralOwner: SessionId;
+  /** Size of the data in bytes. */
+  readonly dataLength: number;
+  /** Number of children. */
+  readonly numChildren: number;
+  /** Zxid of the transaction that last created or deleted a child. */
+  readonly pzxid: Zxid;
 
   /** @param offset of the encoded Stat in `bytes` */
   constructor(bytes: Uint8Array, offset: number) {
-    this.#bytes = bytes;
-    this.#offset = offset;
+    this.czxid = longAt(bytes, offset);
+    this.mzxid = longAt(bytes, offset + 8);
+    this.ctimeMs = timeAt(bytes, offset + 16);
+    this.mtimeMs = timeAt(bytes, offset + 24);
+    this.version = intAt(bytes, offset + 32);
+    this.cversion = intAt(bytes, offset + 36);
+    this.aversion = intAt(bytes, offset + 40);
+    this.ephemeralOwner = longAt(bytes, offset + 44);
+    this.dataLength = intAt(bytes, offset + 52);
+    this.numChildren = intAt(bytes, offset + 56);
+    this.pzxid = longAt(bytes, offset + 60);
   }
 
-  /** Zxid of the transaction that created the znode. */
-  get czxid(): Zxid {
-    return this.#long(0);
-  }
-
-  /** Zxid of the transaction that last set the data. */
-  get mzxid(): Zxid {
-    return this.#long(8);
-  }
-
-  /** Creation time, ms since 1970 by the server's clock. */
-  get ctimeMs(): number {
-    return this.#time(16);
-  }
-
-  /** Time of the last change of the data, ms since 1970 by the server's clock. */
-  get mtimeMs(): number {
-    return this.#time(24);
-  }
-
-  /** Number of changes of the data. */
-  get version(): number {
-    return this.#int(32);
-  }
-
-  /** Number of changes of the list of children. */
-  get cversion(): number {
-    return this.#int(36);
-  }
-
-  /** Number of changes of the ACL. */
-  get aversion(): number {
-    return this.#int(40);
-  }
-
-  /** Session that owns an ephemeral znode; 0 for other znodes. */
-  get ephemeralOwner(): SessionId {
-    return this.#long(44);
-  }
-
-  /** Size of the data in bytes. */
-  get dataLength(): number {
-    return this.#int(52);
-  }
-
-  /** Number of children. */
-  get numChildren(): number {
-    return this.#int(56);
-  }
-
-  /** Zxid of the transaction that last created or deleted a child. */
-  get pzxid(): Zxid {
-    return this.#long(60);
-  }
-
-  /** Copies the Stat, so that keeping it does not keep the whole reply in memory. */
+  /** An equal Stat. */
   copy(): Stat {
-    return new Stat(this.#bytes.slice(this.#offset, this.#offset + statBytes), 0);
+    return Object.assign(new Stat(new Uint8Array(statBytes), 0), this);
   }
 
   /** All fields as a plain object. */
   toObject(): StatFields {
-    const { czxid, mzxid, ctimeMs, mtimeMs, version, cversion, aversion } = this;
-    const { ephemeralOwner, dataLength, numChildren, pzxid } = this;
-    const first = { czxid, mzxid, ctimeMs, mtimeMs, version, cversion, aversion };
-    return { ...first, ephemeralOwner, dataLength, numChildren, pzxid };
+    return { ...(this as StatFields) };
   }
 
   /** All fields for JSON, with 64-bit ids as hexadecimal text (`0x…`), as ZooKeeper prints them. */
@@ -109,35 +77,31 @@ export class Stat {
     }
     return fields;
   }
-
-  #int(offset: number): number {
-    const at = this.#offset + offset;
-    const bytes = this.#bytes;
-    const high = ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16);
-    return high | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number);
-  }
-
-  #long(offset: number): bigint {
-    return (BigInt(this.#int(offset)) << 32n) | BigInt(this.#int(offset + 4) >>> 0);
-  }
-
-  #time(offset: number): number {
-    return this.#int(offset) * 4294967296 + (this.#int(offset + 4) >>> 0);
-  }
 }
 
-// Node calls this method in `console.log`, which would print no fields, since they are getters.
-Object.defineProperty(Stat.prototype, Symbol.for('nodejs.util.inspect.custom'), {
-  value(this: Stat): StatFields {
-    return this.toObject();
-  },
-});
+function intAt(bytes: Uint8Array, at: number): number {
+  const high = ((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16);
+  return high | ((bytes[at + 2] as number) << 8) | (bytes[at + 3] as number);
+}
+
+/** Joins two halves without allocating a bigint for each. */
+const halves = new DataView(new ArrayBuffer(8));
+
+function longAt(bytes: Uint8Array, at: number): bigint {
+  halves.setInt32(0, intAt(bytes, at));
+  halves.setInt32(4, intAt(bytes, at + 4));
+  return halves.getBigInt64(0);
+}
+
+function timeAt(bytes: Uint8Array, at: number): number {
+  return intAt(bytes, at) * 4294967296 + (intAt(bytes, at + 4) >>> 0);
+}
 
 function toHex(value: bigint): string {
   return `0x${BigInt.asUintN(64, value).toString(16)}`;
 }
 
-/** Reads a Stat from a reply without decoding its fields. */
+/** Reads a Stat from a reply. */
 export function readStat(reader: JuteReader): Stat {
   if (reader.remaining < statBytes) {
     throw new JuteError(`Cannot read a Stat: ${reader.remaining} bytes are left of ${statBytes}`);

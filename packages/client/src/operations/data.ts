@@ -13,7 +13,7 @@ export interface NodeData {
   readonly data: Uint8Array | null;
   /**
    * The data as UTF-8, decoded on access: '' for null, and U+FFFD for malformed bytes. The codec
-   * `utf8()` rejects both instead. It is a getter, so a copy made with `...` or JSON lacks it.
+   * `utf8()` rejects both instead. `JSON.stringify` leaves it out.
    */
   readonly text: string;
   readonly stat: Stat;
@@ -23,16 +23,26 @@ export interface NodeData {
 export class LazyNodeData implements NodeData {
   readonly data: Uint8Array | null;
   readonly stat: Stat;
+  declare readonly text: string;
 
   constructor(data: Uint8Array | null, stat: Stat) {
     this.data = data;
     this.stat = stat;
+    // A spread or a clone would lose a getter of the class.
+    Object.defineProperty(this, 'text', textProperty);
   }
 
-  get text(): string {
-    return toText(this.data);
+  toJSON(): object {
+    return { ...(this as NodeData), text: undefined };
   }
 }
+
+const textProperty: PropertyDescriptor = {
+  enumerable: true,
+  get(this: NodeData): string {
+    return toText(this.data);
+  },
+};
 
 /** The body of a setData request. */
 export interface SetDataBody {

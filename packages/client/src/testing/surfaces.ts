@@ -147,7 +147,7 @@ export const classes: Readonly<Record<string, Surface>> = {
   },
   Stat: {
     make: async ({ zk }) => (await zk.getData('/taken/settings')).stat,
-    calls: { copy: nothing, toObject: nothing, toJSON: nothing, '[inspect]': nothing },
+    calls: { copy: nothing, toObject: nothing, toJSON: nothing },
   },
   AtomicInteger: {
     make: ({ zk, own }) => new recipes.AtomicInteger(zk, own),

@@ -89,7 +89,7 @@ export class NameTree {
       try {
         const create = { data: encode(id, toBytes(value)), mode, acl, signal } as const;
         const { data, stat } = await this.#createOrFind(path, create);
-        const read = { ...decode(data), stat: stat.copy() };
+        const read = { ...decode(data), stat };
         if (read.id === id) {
           return { ...toBoundName(name, read), unbind, [Symbol.asyncDispose]: unbind };
         }
@@ -193,7 +193,7 @@ export class NameTree {
   async #read(path: string, signal: AbortSignal): Promise<StoredBinding | null> {
     try {
       const { data, stat } = await untilAnswered(this.#zk, () => this.#zk.getData(path), signal);
-      return { ...decode(data), stat: stat.copy() };
+      return { ...decode(data), stat };
     } catch (error) {
       if (error instanceof NoNodeError) return null;
       throw error;
