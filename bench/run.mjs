@@ -15,6 +15,7 @@ import { buildAll, installWhenNeeded, root } from '../tools/set-up.mjs';
  * @property {number} sessions
  * @property {number} znodes
  * @property {number} failovers
+ * @property {number[]} participants
  * @property {string[] | undefined} rows
  * @property {string[] | undefined} systems
  * @property {string | undefined} logs
@@ -50,18 +51,21 @@ Scenarios (default: throughput):
   sizing      one server with --znodes; then three lose a disk and their leader, and are restored
   startup     from the start of node to the first answer
   executable  the same for the single executable, which is built first (Linux)
+  client      pipelined calls of the client library, beside node-zookeeper-client
+  pick        time of ServiceProvider.pick() with each strategy
   all         all of these
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
   failures-page writes the saved results of failures into docs/internals/performance.md
   busy        speed and closed connections of three saturated members, beside the newest release
+  recipes     requests of each recipe, beside Curator
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
   report      writes docs/internals/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
   --rounds <n>         rounds of each measurement (3; failures: 1)
-  --seconds <s>        measured in each (8; secure: 11)
+  --seconds <s>        measured in each (8; secure: 11; client: 1; pick: 0.1)
   --warm-up <s>        before that (3; secure: 20); repeated in comparisons while Java compiles
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
@@ -72,7 +76,8 @@ Options:
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
-                       docs/internals/benchmarks.md (all)
+                       docs/internals/benchmarks.md; of recipes, such as Mutex (all)
+  --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
                        of secure: meerkat, java, etcd, plain, floor (all)
   --results <directory> where failures saves its trials (.build/failures)
@@ -83,7 +88,7 @@ Options:
   --tls-clients <n>    of tls-storm (2000)
 
 The load runs on the same machine, so leave it alone meanwhile. The Java server is that of the tests
-(.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH. For failures, run
+(.ci/install-peers gate), or the class path in ZOOKEEPER_CLASSPATH. For failures and recipes, run
 .ci/install-peers bench.
 `;
 
@@ -101,6 +106,7 @@ const { values, positionals } = parseArgs({
     znodes: { type: 'string', default: '1100000' },
     sessions: { type: 'string', default: '10000' },
     failovers: { type: 'string', default: '10' },
+    participants: { type: 'string', default: '10,100,1000' },
     rows: { type: 'string' },
     systems: { type: 'string' },
     logs: { type: 'string' },
@@ -112,6 +118,13 @@ const { values, positionals } = parseArgs({
     help: { type: 'boolean', short: 'h', default: false },
   },
 });
+
+/** @type {Record<string, Partial<BenchSettings>>} */
+const shortTimes = {
+  failures: { rounds: 1 },
+  client: { seconds: 1, warmUpSeconds: 1 },
+  pick: { seconds: 0.1, warmUpSeconds: 0.1 },
+};
 
 if (values.help) {
   console.log(usage);
@@ -145,6 +158,8 @@ async function runScenarios(names) {
   const { tlsSpeed } = await import('./tls-speed.mjs');
   const { tlsStorm } = await import('./tls-storm.mjs');
   const { tlsChains } = await import('./tls-chains.mjs');
+  const { clientSpeed, pickSpeed } = await import('./client.mjs');
+  const { recipeRequests } = await import('./recipes/requests.mjs');
   const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
@@ -166,6 +181,8 @@ async function runScenarios(names) {
     ensemble,
     elections,
     ...tls,
+    client: clientSpeed,
+    pick: pickSpeed,
   };
   /** @type {typeof scenarios} */
   const withOthers = {
@@ -173,6 +190,7 @@ async function runScenarios(names) {
     failures,
     'failures-page': failuresPage,
     busy,
+    recipes: recipeRequests,
     linearizable,
     secure,
     report,
@@ -181,7 +199,7 @@ async function runScenarios(names) {
     const scenario = withOthers[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
-    await scenario(readSettings({ secure: secureTimes, failures: { rounds: 1 } }[name]));
+    await scenario(readSettings(name === 'secure' ? secureTimes : shortTimes[name]));
   }
 }
 
@@ -205,6 +223,7 @@ function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3 } = {}) {
     failovers: Number(values.failovers),
     tlsClients: Number(values['tls-clients']),
     znodes: Number(values.znodes),
+    participants: values.participants.split(',').map(Number),
     rows: values.rows?.split(','),
     systems: values.systems?.split(','),
     logs: values.logs === undefined ? undefined : resolve(values.logs),
