@@ -14,6 +14,12 @@ export function toText(data: Uint8Array | null): string {
   return data === null ? '' : decoder.decode(data);
 }
 
+/** True if both have the same bytes, or both are null. */
+export function isEqual(one: Uint8Array | null, two: Uint8Array | null): boolean {
+  if (one === null || two === null) return one === two;
+  return one.length === two.length && one.every((byte, index) => byte === two[index]);
+}
+
 /** @throws BadArgumentsError when the data is neither bytes, text nor null */
 export function validateData(data: Data, action: string, path: string): void {
   if (data === null || data instanceof Uint8Array || typeof data === 'string') return;

@@ -4,6 +4,8 @@
  */
 export class WaitTimeoutError extends Error {
   override readonly name: string = 'WaitTimeoutError';
+  /** True if an update of an atomic value or of a configuration was sent and may take effect. */
+  declare readonly mayHaveHappened?: boolean;
 }
 
 /**

@@ -5,8 +5,8 @@ import type { MultiOperation } from '../../operations/multi.ts';
  * id.
  *
  * Every distributed lock has two limits. A holder may learn late that it lost the lease, because
- * its process was paused or its event loop blocked. And requests that it sent before may arrive after the next holder has
- * begun. Therefore
+ * its process was paused or its event loop blocked. And requests that it sent before may arrive
+ * after the next holder has begun. Therefore
  * 1. stop the work when `lost` aborts, and
  * 2. where correctness depends on it, let the resource check: send `token` with each request, and
  *    let the resource reject tokens smaller than the greatest it has seen. For writes to ZooKeeper

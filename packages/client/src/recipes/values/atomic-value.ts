@@ -1,20 +1,12 @@
 import type { Acl } from '../../base/acl.ts';
-import {
-  BadVersionError,
-  NodeExistsError,
-  NoNodeError,
-  type ZooKeeperError,
-} from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { type Data, toBytes } from '../../operations/values.ts';
-import {
-  isUnanswered,
-  untilAnswered,
-  type WaitOptions,
-  withTimeout,
-} from '../primitives/waiting.ts';
-import { createParents } from '../primitives/znodes.ts';
+import type { NodeData } from '../../operations/data.ts';
+import { anyVersion, type Data, isEqual, toBytes } from '../../operations/values.ts';
+import { retry, untimed } from '../../requests/retry.ts';
+import { ConditionalWriter } from '../primitives/conditional-writer.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { createParents, readZnode } from '../primitives/znodes.ts';
 
 /** Options of atomic values. */
 export interface AtomicOptions {
@@ -33,8 +25,9 @@ export interface Updated<T> {
  *
  * Guarantee: `update` replaces exactly the value that was passed to its function, and does so once.
  * It reads, computes, and writes on condition that the version is unchanged; if another client was
- * faster, it repeats this. After a lost connection it checks whether the write happened. It fails
- * with `mayHaveHappened` only if that cannot be determined.
+ * faster, it repeats this after a random pause. The updates of one object run one at a time. After
+ * a lost connection it checks whether the write happened. It fails with `mayHaveHappened` only if
+ * that cannot be determined.
  *
  * ```ts
  * const settings = new AtomicValue(zk, '/settings');
@@ -47,6 +40,7 @@ export class AtomicValue {
   readonly path: string;
   readonly #zk: ZooKeeper;
   readonly #acl: Acl;
+  readonly #writer = new ConditionalWriter();
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: AtomicOptions = {}) {
@@ -58,8 +52,10 @@ export class AtomicValue {
 
   /** The current value; null if the znode is missing or its data is null. */
   async get(options: WaitOptions = {}): Promise<Uint8Array | null> {
-    const read = (signal: AbortSignal): Promise<Read> => this.#read(signal);
-    return (await withTimeout(this.#zk, options, `${this.path} was not read`, read)).data;
+    const znode = await withTimeout(this.#zk, options, `${this.path} was not read`, (signal) =>
+      readZnode(this.#zk, this.path, signal),
+    );
+    return znode?.data?.slice() ?? null;
   }
 
   /** Replaces the value unconditionally. @throws ZooKeeperError; check `mayHaveHappened` */
@@ -85,89 +81,53 @@ export class AtomicValue {
    * Replaces the value with the result of `next`, which is called again if another client was
    * faster. Return `unchanged` from it to keep the value.
    *
-   * @throws the error of `next`; WaitTimeoutError; ZooKeeperError, with `mayHaveHappened` if the
+   * @throws the error of `next`; WaitTimeoutError or ZooKeeperError, with `mayHaveHappened` if the
    *   value may have been replaced; or the signal's reason
    */
   update(
     next: (before: Uint8Array | null) => Data | typeof unchanged,
     options: WaitOptions = {},
   ): Promise<Updated<Uint8Array | null>> {
-    return withTimeout(this.#zk, options, `${this.path} was not updated`, async (signal) => {
-      for (let read = await this.#read(signal); ; read = await this.#read(signal)) {
-        const before = read.data;
-        const value = next(before);
-        if (value === unchanged) return { before, after: before };
-        const after = toBytes(value);
-        if (await this.#tryWrite(read, after, signal)) return { before, after };
-      }
+    return this.#writer.run(this.#zk, options, `${this.path} was not updated`, async (signal) => {
+      const read = await readZnode(this.#zk, this.path, signal);
+      const before = read?.data?.slice() ?? null;
+      const value = next(before);
+      if (value === unchanged) return { result: { before, after: before }, write: null };
+      const after = toBytes(value);
+      const write = {
+        send: () => this.#write(read, after, { ...untimed, signal }),
+        wasApplied: () => this.#wasWritten(read, after, signal),
+        createParents: () => createParents(this.#zk, this.path, { acl: this.#acl, signal }),
+      };
+      return { result: { before, after }, write };
     });
   }
 
-  async #read(signal: AbortSignal): Promise<Read> {
-    try {
-      const get = (): ReturnType<ZooKeeper['getData']> => this.#zk.getData(this.path, { signal });
-      const { data, stat } = await untilAnswered(this.#zk, get, signal);
-      return { data: data?.slice() ?? null, version: stat.version };
-    } catch (error) {
-      if (error instanceof NoNodeError) return { data: null, version: missingVersion };
-      throw error;
-    }
+  #write(read: NodeData | null, data: Data, request: WaitOptions): Promise<unknown> {
+    const { path } = this;
+    if (read === null) return this.#zk.create(path, data, { ...request, acl: this.#acl });
+    const { version } = read.stat;
+    if (version !== anyVersion) return this.#zk.setData(path, data, { ...request, version });
+    // On older servers a version wraps around to -1, which is no condition. So the next one is
+    // checked.
+    const check = { op: 'check', path, version: 0 } as const;
+    return this.#zk.multi([{ op: 'setData', path, data }, check], request);
   }
 
-  /** Returns false if another client was faster. */
-  async #tryWrite(read: Read, after: Uint8Array | null, signal: AbortSignal): Promise<boolean> {
-    try {
-      const { version } = read;
-      if (version === missingVersion) await this.#zk.create(this.path, after, { acl: this.#acl });
-      else await this.#zk.setData(this.path, after, { version });
-      return true;
-    } catch (error) {
-      if (error instanceof BadVersionError || error instanceof NodeExistsError) return false;
-      if (error instanceof NoNodeError) {
-        // The parent is missing, or the znode was deleted in the meantime.
-        await createParents(this.#zk, this.path, { acl: this.#acl, signal });
-        return false;
-      }
-      if (!isUnanswered(error)) throw error;
-      await this.#ensureNotWritten(read, after, error, signal);
-      return false;
-    }
-  }
-
-  /**
-   * Returns if the write has certainly not happened.
-   *
-   * @throws `error` if that cannot be determined
-   */
-  async #ensureNotWritten(
-    before: Read,
+  /** Never true: another client may have written the same bytes. */
+  async #wasWritten(
+    before: NodeData | null,
     after: Uint8Array | null,
-    error: ZooKeeperError,
     signal: AbortSignal,
-  ): Promise<void> {
-    if (!error.mayHaveHappened) return;
+  ): Promise<false | 'unknown'> {
     // The server of the new connection may be behind the one that received the write.
-    await untilAnswered(this.#zk, () => this.#zk.sync(this.path, { signal }), signal);
-    const now = await this.#read(signal);
-    if (now.version === before.version) return;
-    const isNext = now.version === before.version + 1;
-    if (isNext && !isEqual(now.data, after)) return;
-    throw error;
+    await retry(this.#zk, (request) => this.#zk.sync(this.path, request), signal);
+    const now = await readZnode(this.#zk, this.path, signal);
+    if (now?.stat.mzxid === before?.stat.mzxid) return false;
+    const isNext = now?.stat.version === (before?.stat.version ?? -1) + 1;
+    return isNext && !isEqual(now.data, after) ? false : 'unknown';
   }
 }
 
 /** Returned by the function of an update to keep the value. */
 export const unchanged: unique symbol = Symbol('unchanged');
-
-interface Read {
-  readonly data: Uint8Array | null;
-  /** `missingVersion` if there is no znode. A new znode has version 0. */
-  readonly version: number;
-}
-
-const missingVersion = -1;
-
-function isEqual(one: Uint8Array | null, two: Uint8Array | null): boolean {
-  if (one === null || two === null) return one === two;
-  return one.length === two.length && one.every((byte, index) => byte === two[index]);
-}
