@@ -124,8 +124,8 @@ export function inSteps<T, Options extends RequestOptions>(
 }
 
 /**
- * Deletes a znode and tries again after errors that may pass. Succeeds when the znode does not exist,
- * or when the session has ended, which deletes ephemeral znodes.
+ * Deletes a znode and tries again after errors that may pass. Succeeds when the znode does not
+ * exist, or when the session has ended, which deletes ephemeral znodes.
  */
 export async function deleteGuaranteed(
   zk: Connection & Pick<CreateAccess, 'delete'>,

@@ -1,405 +1,297 @@
-import { childPath, parentOf, znodeName } from '@meerkat/protocol';
-import {
-  BadArgumentsError,
-  MarshallingError,
-  NoAuthError,
-  NoNodeError,
-  SessionExpiredError,
-} from '../../base/errors.ts';
-import type { Stat } from '../../base/stat.ts';
+import { childPath } from '@meerkat/protocol';
+import { NoAuthError, NoNodeError, SessionExpiredError } from '../../base/errors.ts';
+import { validatePath } from '../../base/paths.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
-import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
+import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { LazyNodeData, type NodeData } from '../../operations/data.ts';
-import { isUnanswered } from '../primitives/waiting.ts';
+import type { NodeData } from '../../operations/data.ts';
+import { isInContact } from '../primitives/lease-state.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { type Answer, CacheRequests, type WatchMethod } from './cache-requests.ts';
+import { Condition, reportProblem } from './condition.ts';
+import { ForbiddenZnodes } from './forbidden-znodes.ts';
+import { type Read, ReadRounds } from './read-rounds.ts';
+import { type CacheChange, ZnodeCopy } from './znode-copy.ts';
 
-/** A znode as of its last read. */
-export interface CachedNode extends NodeData {
-  readonly path: string;
-  /** The data; null when null was stored. */
-  readonly data: Uint8Array | null;
-  /** As of the last change of the data. Later changes of the children do not update it. */
-  readonly stat: Stat;
-}
-
-/** An event of a cache. */
-export type CacheChange =
-  | { readonly type: 'added'; readonly node: CachedNode }
-  | { readonly type: 'changed'; readonly node: CachedNode; readonly before: CachedNode }
-  | { readonly type: 'removed'; readonly node: CachedNode }
-  /** Changes may have been missed. The events up to `inStep` are the difference. */
-  | { readonly type: 'missed' }
-  /** The cache is in sync with the server: it is filled, or has caught up. */
-  | { readonly type: 'inStep' };
-
-/** One recursive watch for the whole tree, or one-shot watches on each znode. */
-export type WatchMethod = 'recursive' | 'oneShot';
+export type { WatchMethod } from './cache-requests.ts';
+export type { CacheChange, CachedNode } from './znode-copy.ts';
 
 /** Options of `CachedZnodes`. */
 export interface CachedZnodesOptions {
   readonly root: string;
   /** The depth below the root: 0 for the root only, 1 for its children, too. */
   readonly depthMax: number;
-  readonly method: WatchMethod;
-  readonly onChange: (change: CacheChange) => void;
-  /** The session ended, or the server has refused a read for good. */
-  readonly onFailure: (error: Error) => void;
+  /** Default `oneShot`. */
+  readonly method?: WatchMethod;
+  readonly onChange?: (change: CacheChange) => void;
+  /** The cache was stopped, or the session ended with this error. */
+  readonly onEnd?: (error: Error | null) => void;
 }
 
 /**
- * A copy of znodes that follows the server; the core of all caches.
+ * Keeps a copy of znodes in step with the server; the core of all recipes that follow znodes.
  *
- * Owns the copy and the list of reads. Relies on the order of one connection: an event arrives
- * before the answer of any read that shows the change, so a znode that was read after its last
- * event is up to date. Reads are pipelined.
- * Every promise settles when the session ends.
+ * Decides which reads follow from an event or an answer. Relies on the order of one connection: an
+ * event arrives before the answer of any read that shows the change, so a znode that was read after
+ * its last event is up to date.
  */
 export class CachedZnodes {
+  readonly copy: ZnodeCopy;
+  readonly forbidden: ForbiddenZnodes;
+  /** Notified at the end of each round, and after a failed read. */
+  readonly condition: Condition = new Condition();
   readonly #zk: ZooKeeper;
   readonly #options: CachedZnodesOptions;
-  readonly #nodes = new Map<string, CachedNode>();
-  /**
-   * The names of cached children by parent. Separate from `#nodes`, because a child may be read
-   * before its parent.
-   */
-  readonly #children = new Map<string, Set<string>>();
-  /** Paths to read. `true`: with their children. */
-  readonly #pendingReads = new Map<string, boolean>();
-  /** The paths of `#pendingReads` that are not being read, in order. */
-  #queue: string[] = [];
-  #queueHead = 0;
-  /** Paths being read. If one changes in the meantime, it is in `#pendingReads` again. */
-  readonly #activeReads = new Set<string>();
+  readonly #isRecursive: boolean;
+  readonly #reads: ReadRounds;
+  readonly #requests: CacheRequests;
+  readonly #stopped = new AbortController();
   readonly #stopListening: () => void;
-  /** The number of the connection. Answers of an earlier one are ignored. */
-  #epoch = 0;
-  /** Znodes per request. It shrinks until the server accepts it. */
-  #batchSize = batchSizeMax;
-  #isInStep = false;
-  #removals = 0;
-  #isClosed = false;
-  /**
-   * The target of `watcher`, replaced on `close` so that remaining watches do not keep the copy in
-   * memory.
-   */
-  readonly #handler: { onEvent: (event: WatchEvent) => void };
-  /** The watcher to set on the root if the method is `recursive`. */
-  readonly watcher: Watcher;
+  #hasCaughtUp = false;
+  /** False after an event, which may be only the first of its transaction. */
+  #isAfterAnswer = false;
+  #rounds = 0;
+  #revision = 0;
+  #revisionAtRoundEnd = -1;
+  #hasFailed = false;
+  #closing: Promise<void> | null = null;
 
-  constructor(zk: ZooKeeper, settings: CachedZnodesOptions) {
+  /** Does not send a request. @throws BadArgumentsError if the root is invalid */
+  constructor(zk: ZooKeeper, options: CachedZnodesOptions) {
+    const { root, method = 'oneShot', onChange } = options;
+    const { signal } = this.#stopped;
+    validatePath(root, 'cache');
     this.#zk = zk;
-    this.#options = settings;
+    this.#options = options;
+    this.#isRecursive = method === 'recursive';
+    this.copy = new ZnodeCopy(root, (change) => {
+      this.#revision++;
+      onChange?.(change);
+    });
+    this.#requests = new CacheRequests(zk, method, {
+      onEvent: (event) => this.#onEvent(event),
+      onAnswer: (read, answer) => this.#onAnswer(read, answer),
+    });
+    const send = (reads: readonly Read[]): void => this.#requests.send(reads);
+    this.#reads = new ReadRounds(zk, { send, onRoundEnd: () => this.#onRoundEnd() }, signal);
+    const readAgain = (path: string): void => this.#reads.add(readOf('getData', path, true));
+    this.forbidden = new ForbiddenZnodes(zk, readAgain, signal);
     this.#stopListening = zk.onState((state) => this.#onState(state));
-    this.#handler = { onEvent: (event) => this.#onEvent(event) };
-    this.watcher = createWatcher(this.#handler);
-  }
-
-  /** Begins to read. If the method is `recursive`, `watcher` must be set on the root already. */
-  start(): void {
-    this.#scheduleRead(this.#options.root, true);
     // A session that ended earlier reports no further state.
-    if (isFinal(this.#zk.state)) this.#onState(this.#zk.state);
+    if (isFinal(zk.state)) this.#onState(zk.state);
   }
 
-  /** True if the copy is in sync with the server, as of its last answer. */
+  /** See `ZnodeCache.isInStep`. */
   get isInStep(): boolean {
-    return this.#isInStep;
+    const zk = this.#zk;
+    return this.#hasCaughtUp && (isInContact(zk) || zk.state.status === 'connectedReadOnly');
   }
 
-  /**
-   * The number of znodes removed by events. An event has no zxid: only the next answer tells which
-   * transaction the copy has reached.
-   */
-  get removals(): number {
-    return this.#removals;
+  /** True if the copy is the state of the server at its last answer. */
+  get isExact(): boolean {
+    return this.#hasCaughtUp && this.#isAfterAnswer && this.#reads.isEmpty;
   }
 
-  get size(): number {
-    return this.#nodes.size;
+  /** The number of rounds that have ended. */
+  get rounds(): number {
+    return this.#rounds;
   }
 
-  get(path: string): CachedNode | undefined {
-    return this.#nodes.get(path);
+  /** Grows with each change of the copy. */
+  get revision(): number {
+    return this.#revision;
   }
 
-  /** The names of the cached children, sorted. */
-  children(path: string): string[] {
-    return [...(this.#children.get(path) ?? [])].sort();
+  /** The error that keeps the round from ending. */
+  get failure(): Error | null {
+    return this.#reads.problem;
   }
 
-  /** All cached znodes, in no particular order. */
-  nodes(): IterableIterator<CachedNode> {
-    return this.#nodes.values();
+  /** See `ZnodeCache.problem`. */
+  get problem(): Error | null {
+    return this.failure ?? this.forbidden.firstError;
   }
 
-  /**
-   * Stops following the server. One-shot watches remain without effect; the owner removes the
-   * recursive one.
-   */
-  close(): void {
-    this.#isClosed = true;
-    this.#handler.onEvent = () => {};
-    this.#stopListening();
-  }
-
-  #onEvent({ type, path }: WatchEvent): void {
-    if (type === 'nodeDeleted') this.#onDeleted(path);
-    else if (type === 'nodeCreated') this.#scheduleRead(path, this.#options.method === 'oneShot');
-    else if (type === 'nodeDataChanged') this.#scheduleRead(path, false);
-    else if (type === 'nodeChildrenChanged') this.#scheduleRead(path, true);
-  }
-
-  #onState(state: ConnectionState): void {
-    if (this.#isClosed) return;
-    if (isFinal(state)) {
-      const message = `The cache of ${this.#options.root} stopped: the session is over (${state.status})`;
-      this.#options.onFailure(new SessionExpiredError({ message }));
-    } else if (isConnected(state)) {
-      this.#onConnected();
-    } else {
-      this.#isInStep = false;
+  /** Sets the watches, reads all znodes, and waits for that. Closes the cache if it fails. */
+  async fill(options: WaitOptions): Promise<void> {
+    const unfinished = `The cache of ${this.#options.root} was not filled`;
+    try {
+      await withTimeout(this.#zk, options, unfinished, (signal) => {
+        this.#readAll();
+        return this.whenInStep(signal);
+      });
+    } catch (error) {
+      void this.close();
+      throw error;
     }
   }
 
-  #onConnected(): void {
-    this.#epoch++;
-    const unread = [...this.#activeReads];
-    this.#activeReads.clear();
-    if (!this.#zk.rearmsWatches) {
-      // The new connection has no watches: the next reads set them.
-      if (this.#options.method === 'oneShot') unread.push(...this.#nodes.keys());
-      else this.#watchAgain(this.#epoch);
-    }
-    if (this.#options.method === 'recursive') {
-      this.#options.onChange({ type: 'missed' });
-      this.#pendingReads.clear();
-    }
-    // The server fires one-shot watches for changes that were missed, so only unanswered reads are
-    // repeated. The root is read, too: its answer follows those events.
-    for (const path of [this.#options.root, ...unread]) this.#pendingReads.set(path, true);
-    this.#queue = [...this.#pendingReads.keys()];
-    this.#queueHead = 0;
-    this.#startReads();
+  /** Causes a round. With one-shot watches, the first one fills the cache. */
+  readRoot(): void {
+    this.#reads.add(readOf('getData', this.#options.root));
   }
 
-  #onDeleted(path: string): void {
-    this.#removals += 1;
-    this.#remove(path);
-    // The znode may exist again. With `oneShot` only a watch on the root itself shows that.
-    if (path === this.#options.root && this.#options.method === 'oneShot')
-      this.#scheduleRead(path, true);
-  }
-
-  #scheduleRead(path: string, withChildren: boolean): void {
-    this.#isInStep = false;
-    this.#enqueue(path, withChildren);
-    this.#startReads();
-  }
-
-  #enqueue(path: string, withChildren: boolean): void {
-    const known = this.#pendingReads.get(path);
-    this.#pendingReads.set(path, withChildren || known === true);
-    if (known === undefined && !this.#activeReads.has(path)) this.#queue.push(path);
-  }
-
-  #startReads(): void {
-    if (!isConnected(this.#zk.state) || this.#isClosed) return;
-    while (this.#activeReads.size < readsMax && this.#queueHead < this.#queue.length) {
-      this.#readBatch(this.#options.method === 'recursive' ? this.#batchSize : 1);
-    }
-    if (this.#queueHead < this.#queue.length) return;
-    this.#queue = [];
-    this.#queueHead = 0;
-    if (this.#activeReads.size > 0 || this.#isInStep) return;
-    this.#isInStep = true;
-    this.#options.onChange({ type: 'inStep' });
-  }
-
-  /** Reads the next paths of the queue: several in one request if the server supports that. */
-  #readBatch(countMax: number): void {
-    const batch: PendingRead[] = [];
-    while (batch.length < countMax && this.#queueHead < this.#queue.length) {
-      const path = this.#queue[this.#queueHead++] as string;
-      batch.push({ path, withChildren: this.#pendingReads.get(path) === true });
-      this.#pendingReads.delete(path);
-      this.#activeReads.add(path);
-    }
-    const epoch = this.#epoch;
-    if (batch.length > 1) this.#readMany(batch, epoch);
-    else for (const pending of batch) this.#readOne(pending, epoch);
-  }
-
-  #readOne(pending: PendingRead, epoch: number): void {
-    const { path } = pending;
-    this.#zk.getData(path, this.#readOptions).then(
-      (znode) => this.#onData(pending, epoch, znode),
-      (error) => this.#onFailed(path, epoch, error as Error),
-    );
-  }
-
-  #readMany(batch: readonly PendingRead[], epoch: number): void {
-    const operations = batch.map(({ path }) => ({ op: 'getData', path }) as const);
-    this.#zk.multiRead(operations).then(
-      (results) => {
-        for (const [index, result] of results.entries()) {
-          const pending = batch[index] as PendingRead;
-          if (result.op === 'getData') this.#onData(pending, epoch, result);
-          else if (result.op === 'error') this.#onFailed(pending.path, epoch, result.error);
-        }
-      },
-      (error) => {
-        if (error instanceof BadArgumentsError || error instanceof MarshallingError) {
-          // The batch has exceeded a limit of the server.
-          this.#batchSize = Math.min(this.#batchSize, batch.length >> 1);
-          for (const pending of batch) this.#readOne(pending, epoch);
-        } else {
-          for (const { path } of batch) this.#onFailed(path, epoch, error as Error);
-        }
-      },
-    );
-  }
-
-  #onData({ path, withChildren }: PendingRead, epoch: number, read: NodeData): void {
-    if (epoch !== this.#epoch || this.#isClosed) return;
-    const isNew = this.#nodes.get(path)?.stat.czxid !== read.stat.czxid;
-    this.#put(path, read);
-    const { root, depthMax, method } = this.#options;
-    // The path may have another znode now, whose children are not watched yet.
-    const mustList = withChildren || (isNew && method === 'oneShot');
-    if (!mustList || levelsBelow(path, root) >= depthMax) {
-      this.#onRead(path, epoch);
-    } else if (method === 'recursive' && read.stat.numChildren === 0) {
-      // The recursive watch covers the children: no need to list them.
-      this.#putChildren(path, []);
-      this.#onRead(path, epoch);
-    } else {
-      this.#list(path, epoch);
-    }
-  }
-
-  #list(path: string, epoch: number): void {
-    this.#zk.getChildren(path, this.#readOptions).then(
-      (names) => {
-        if (epoch === this.#epoch && !this.#isClosed) this.#putChildren(path, names);
-        this.#onRead(path, epoch);
-      },
-      (error) => this.#onFailed(path, epoch, error as Error),
-    );
-  }
-
-  get #readOptions(): { watch?: Watcher } {
-    return this.#options.method === 'oneShot' ? { watch: this.watcher } : {};
-  }
-
-  #onRead(path: string, epoch: number): void {
-    if (epoch !== this.#epoch || this.#isClosed) return;
-    this.#activeReads.delete(path);
-    if (this.#pendingReads.has(path)) this.#queue.push(path);
-    // A batch is answered as a whole: wait until there is room for the next.
-    if (this.#activeReads.size <= readsMax - batchSizeMax) this.#startReads();
-  }
-
-  #onFailed(path: string, epoch: number, error: Error): void {
-    if (epoch !== this.#epoch || this.#isClosed) return;
-    if (error instanceof NoNodeError) {
-      this.#remove(path);
-      if (path === this.#options.root && this.#options.method === 'oneShot') {
-        this.#watchMissingRoot(epoch);
-        return;
-      }
-    } else if (isUnanswered(error)) {
-      // After a lost connection the next one reads everything. After a timeout, read again now.
-      this.#enqueue(path, true);
-      if (!isConnected(this.#zk.state)) return;
-    } else if (error instanceof NoAuthError) {
-      this.#remove(path);
-    } else {
-      this.#options.onFailure(error);
-      return;
-    }
-    this.#onRead(path, epoch);
-  }
-
-  /** Sets the recursive watch on a new connection, before the reads. */
-  #watchAgain(epoch: number): void {
-    this.#zk.addWatch(this.#options.root, this.watcher).catch((error: Error) => {
-      if (epoch !== this.#epoch || this.#isClosed || !isConnected(this.#zk.state)) return;
-      this.#isInStep = false;
-      if (isUnanswered(error)) this.#onConnected();
-      else this.#options.onFailure(error);
+  /** @throws a lasting failure; an error when the cache has stopped; the signal's reason */
+  async whenInStep(signal: AbortSignal): Promise<void> {
+    await this.condition.until(signal, () => {
+      reportProblem(this.failure, signal);
+      return this.#hasCaughtUp;
     });
   }
 
-  /** Waits for the creation of the root, with a watch by `exists`. */
-  #watchMissingRoot(epoch: number): void {
+  /** Waits for `isExact`, which a later event may have undone. @throws like `whenInStep` */
+  async whenExact(signal: AbortSignal): Promise<void> {
+    if (!this.isExact && this.#reads.isEmpty) this.readRoot();
+    await this.condition.until(signal, () => {
+      reportProblem(this.failure, signal);
+      return this.isExact;
+    });
+  }
+
+  /**
+   * Yields a view of the copy as of the end of a round, and again after each round that has changed
+   * it. A slow reader skips rounds. Ends when the cache is stopped or the signal aborts.
+   *
+   * @throws SessionExpiredError
+   */
+  async *views<T>(view: () => T, signal?: AbortSignal): AsyncGenerator<T, void, undefined> {
+    let seen = -1;
+    const next = (): T | false => {
+      if (this.#revision === seen || this.#revision !== this.#revisionAtRoundEnd) return false;
+      seen = this.#revision;
+      return view();
+    };
+    try {
+      for (;;) yield await this.condition.until(signal, next);
+    } catch (error) {
+      const isStopped = error === this.#stopped.signal.reason && !this.#hasFailed;
+      if (!isStopped && !signal?.aborted) throw error;
+    }
+  }
+
+  /** Stops following the server. The watches stay until `close`, unless they fire. */
+  stop(error: Error | null = null): void {
+    if (this.#stopped.signal.aborted) return;
+    const reason = error ?? new Error(`Cannot follow ${this.#options.root}: the recipe is closed`);
+    this.#hasFailed = error !== null;
+    this.#hasCaughtUp = false;
+    this.#stopped.abort(reason);
+    this.#stopListening();
+    this.condition.close(reason);
+    this.#options.onEnd?.(error);
+  }
+
+  /** Stops, and removes the watches. Never fails. */
+  close(): Promise<void> {
+    this.stop();
+    this.#closing ??= this.#hasFailed ? Promise.resolve() : this.#requests.removeWatches();
+    return this.#closing;
+  }
+
+  #onState(state: ConnectionState): void {
+    this.#hasCaughtUp = false;
+    this.#reads.restart();
+    if (isFinal(state)) {
+      const message = `The cache of ${this.#options.root} stopped: the session is over (${state.status})`;
+      this.stop(new SessionExpiredError({ message }));
+    } else if (isConnected(state)) {
+      if (this.#isRecursive) this.#options.onChange?.({ type: 'missed' });
+      // The server fires one-shot watches for the changes that were missed, before any answer.
+      if (!this.#isRecursive && this.#zk.rearmsWatches) this.readRoot();
+      else this.#readAll();
+    }
+  }
+
+  #readAll(): void {
+    this.#hasCaughtUp = false;
+    this.#reads.restart();
+    this.#reads.add(readOf(this.#isRecursive ? 'addWatch' : 'getData', this.#options.root, true));
+  }
+
+  /** A watch that `removeWatches` of the application has removed is set again. */
+  #onEvent({ type, path }: WatchEvent): void {
+    if (this.#stopped.signal.aborted || type === 'sessionEnded') return;
+    this.#isAfterAnswer = false;
+    if (type === 'nodeDeleted') for (const read of this.#onMissing(path)) this.#reads.add(read);
+    else if (type === 'persistentWatchRemoved') this.#readAll();
+    else if (type === 'nodeChildrenChanged' || type === 'childWatchRemoved')
+      this.#reads.add(readOf('getChildren', path));
+    else this.#reads.add(readOf('getData', path));
+  }
+
+  #onAnswer(read: Read, answer: Answer): void {
+    if (this.#stopped.signal.aborted) return;
+    this.#isAfterAnswer = true;
+    if (answer.type === 'error') return this.#onError(read, answer.error);
+    let next: Read[] = [];
+    if (answer.type === 'data') next = this.#onData(read, answer.znode);
+    else if (answer.type === 'children') next = this.#onChildren(read, answer.names);
+    else if (answer.mayExist) next = [readOf('getData', read.path, true)];
+    this.#reads.onAnswer(read, next);
+  }
+
+  #onData({ path, isDeep }: Read, znode: NodeData): Read[] {
+    const isNew = this.copy.get(path)?.stat.czxid !== znode.stat.czxid;
+    const wasForbidden = this.forbidden.delete(path);
+    if (this.forbidden.hides(path)) return [];
+    this.copy.put(path, znode);
+    // The children of a new znode have no one-shot watches yet.
+    const mustList = isDeep || wasForbidden || (isNew && !this.#isRecursive);
+    if (!mustList || levelsBelow(path, this.#options.root) >= this.#options.depthMax) return [];
+    const list = readOf('getChildren', path, isDeep);
+    // The recursive watch reports later children without a list.
+    return this.#isRecursive && znode.stat.numChildren === 0 ? this.#onChildren(list, []) : [list];
+  }
+
+  #onChildren({ path, isDeep }: Read, names: readonly string[]): Read[] {
+    this.copy.keepChildren(path, names);
+    // A cached child reports its own changes.
+    const isUnknown = (child: string): boolean =>
+      this.copy.get(child) === undefined && !this.forbidden.errors.has(child);
+    return names
+      .map((name) => childPath(path, name))
+      .filter((child) => isDeep || isUnknown(child))
+      .map((child) => readOf('getData', child, true));
+  }
+
+  #onMissing(path: string): Read[] {
+    this.copy.remove(path);
+    this.forbidden.delete(path);
+    // The creation of any other znode shows in the list of its parent.
+    return path === this.#options.root && !this.#isRecursive ? [readOf('exists', path)] : [];
+  }
+
+  #onError(read: Read, error: Error): void {
+    const { path } = read;
     const { root } = this.#options;
-    this.#zk.exists(root, { watch: this.watcher }).then(
-      (stat) => {
-        if (stat !== null && epoch === this.#epoch) this.#enqueue(root, true);
-        this.#onRead(root, epoch);
-      },
-      (error) => this.#onFailed(root, epoch, error as Error),
-    );
-  }
-
-  #put(path: string, { data, stat }: NodeData): void {
-    const known = this.#nodes.get(path);
-    if (known?.stat.czxid === stat.czxid && known.stat.mzxid === stat.mzxid) return;
-    // The znode was deleted and created again. Some of the cached children may belong to the new
-    // one.
-    if (known !== undefined && known.stat.czxid !== stat.czxid) this.#remove(path, stat.czxid);
-    const node = Object.assign(new LazyNodeData(data?.slice() ?? null, stat.copy()), { path });
-    const before = this.#nodes.get(path);
-    this.#nodes.set(path, node);
-    if (before === undefined) {
-      if (path !== this.#options.root) this.#addChild(parentOf(path), znodeName(path));
-      this.#options.onChange({ type: 'added', node });
+    if (error instanceof NoNodeError) {
+      this.#reads.onAnswer(read, this.#onMissing(path));
+    } else if (error instanceof NoAuthError && path !== root) {
+      this.copy.remove(path);
+      this.forbidden.add(path, error);
+      // If the whole tree is forbidden, the round must not end with an empty copy.
+      this.#reads.onAnswer(read, [readOf('getData', root)]);
     } else {
-      this.#options.onChange({ type: 'changed', node, before });
+      this.#hasCaughtUp = false;
+      this.#reads.onFailure(read, error);
+      // A client gets no events of znodes that it may not read.
+      if (error instanceof NoAuthError) this.#readAll();
+      this.condition.notify();
     }
   }
 
-  #addChild(path: string, name: string): void {
-    const names = this.#children.get(path);
-    if (names === undefined) this.#children.set(path, new Set([name]));
-    else names.add(name);
-  }
-
-  #putChildren(path: string, names: readonly string[]): void {
-    const known = this.#children.get(path);
-    if (known !== undefined) {
-      const present = new Set(names);
-      for (const name of known) if (!present.has(name)) this.#remove(childPath(path, name));
-    }
-    // With one-shot watches a known child reports its own changes.
-    const all = this.#options.method === 'recursive';
-    for (const name of names) {
-      const child = childPath(path, name);
-      if (all || !this.#nodes.has(child)) this.#enqueue(child, true);
-    }
-  }
-
-  /** Removes the cached znodes at and below a path, except those created after `untilZxid`. */
-  #remove(path: string, untilZxid: bigint | null = null): void {
-    for (const name of this.#children.get(path) ?? []) {
-      this.#remove(childPath(path, name), untilZxid);
-    }
-    const node = this.#nodes.get(path);
-    if (node === undefined || (untilZxid !== null && node.stat.czxid > untilZxid)) return;
-    this.#nodes.delete(path);
-    if (path !== this.#options.root) this.#removeChild(parentOf(path), znodeName(path));
-    this.#options.onChange({ type: 'removed', node });
-  }
-
-  #removeChild(path: string, name: string): void {
-    const names = this.#children.get(path);
-    if (names?.delete(name) === true && names.size === 0) this.#children.delete(path);
+  #onRoundEnd(): void {
+    const isNews = !this.#hasCaughtUp || this.#revision !== this.#revisionAtRoundEnd;
+    this.#hasCaughtUp = true;
+    this.#rounds++;
+    this.#revisionAtRoundEnd = this.#revision;
+    if (isNews) this.#options.onChange?.({ type: 'inStep' });
+    this.condition.notify();
   }
 }
 
-/** Outside of the class, so that the closure holds nothing else. */
-function createWatcher(handler: { onEvent: (event: WatchEvent) => void }): Watcher {
-  return (event) => handler.onEvent(event);
+function readOf(op: Read['op'], path: string, isDeep = false): Read {
+  return { op, path, isDeep };
 }
 
 /** How many levels `path` is below `root`. */
@@ -410,17 +302,3 @@ function levelsBelow(path: string, root: string): number {
   for (let at = 0; at !== -1; at = below.indexOf('/', at + 1)) depth++;
   return depth;
 }
-
-interface PendingRead {
-  readonly path: string;
-  readonly withChildren: boolean;
-}
-
-/**
- * Znodes per request. Even if each has the maximum of one megabyte, the answer is within
- * `replyBytesMax`, and within the default limits of ZooKeeper.
- */
-const batchSizeMax = 32;
-
-/** Concurrent reads: enough to keep the connection busy, few enough to let other calls through. */
-const readsMax = 2000;

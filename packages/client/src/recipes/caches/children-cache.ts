@@ -21,7 +21,7 @@ export class ChildrenCache extends ZnodeCache {
   /**
    * Reads the children and watches them.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static start(zk: ZooKeeper, path: string, options: WaitOptions = {}): Promise<ChildrenCache> {
     return new ChildrenCache(zk, path).fill(options);

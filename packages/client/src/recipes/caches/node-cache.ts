@@ -19,7 +19,7 @@ import { ZnodeCache } from './znode-cache.ts';
  * The znode may be missing at first. Curator's `NodeCache` does the same.
  */
 export class NodeCache extends ZnodeCache {
-  /** @throws WaitTimeoutError; SessionExpiredError; or the signal's reason */
+  /** @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason */
   static start(zk: ZooKeeper, path: string, options: WaitOptions = {}): Promise<NodeCache> {
     return new NodeCache(zk, path).fill(options);
   }

@@ -40,7 +40,7 @@ export class TreeCache extends ZnodeCache {
   /**
    * Reads everything below `path`, many znodes at a time, and watches it.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static async start(
     zk: ZooKeeper,

@@ -1,16 +1,8 @@
 import { ErrorCode } from '@meerkat/protocol';
 import { UnimplementedError } from '../../base/errors.ts';
-import { validatePath } from '../../base/paths.ts';
-import type { Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
-import {
-  abortable,
-  untilAnswered,
-  type WaitOptions,
-  waitForCallback,
-  withTimeout,
-} from '../primitives/waiting.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import {
   type CacheChange,
   type CachedNode,
@@ -45,81 +37,84 @@ export class ZnodeCache implements AsyncDisposable {
   readonly path: string;
   readonly #zk: ZooKeeper;
   readonly #znodes: CachedZnodes;
-  readonly #method: WatchMethod;
   readonly #queues = new Set<EventQueue<CacheChange>>();
-  readonly #inStepListeners = new Set<() => void>();
-  #watcher: Watcher | null = null;
-  /** The value of `removals` that an answer of the server has confirmed. */
-  #confirmedRemovals = 0;
   #closed: { readonly error: Error | null } | null = null;
 
   /** @internal Use `start` of a cache. */
   constructor(zk: ZooKeeper, path: string, depthMax: number, method: WatchMethod) {
-    validatePath(path, 'cache');
     this.path = path;
     this.#zk = zk;
-    this.#method = method;
     this.#znodes = new CachedZnodes(zk, {
       root: path,
       depthMax,
       method,
-      onChange: (change) => this.#onChange(change),
-      onFailure: (error) => this.#close(error),
+      onChange: (change) => {
+        for (const queue of this.#queues) queue.push(change);
+      },
+      onEnd: (error) => {
+        this.#closed = { error };
+        for (const queue of this.#queues) queue.close(error);
+      },
     });
   }
 
   /** The number of cached znodes. */
   get size(): number {
-    return this.#znodes.size;
+    return this.#znodes.copy.size;
   }
 
   /**
-   * True if the cache is in sync with the server, as of its last answer. False during the first
-   * fill and after a lost connection.
+   * True while the cache follows the server, a few round trips behind at most. False from a lost
+   * connection or a refused read until it has caught up, and after its end.
    */
   get isInStep(): boolean {
     return this.#znodes.isInStep;
   }
 
+  /**
+   * The error because of which the cache is behind or incomplete; null if there is none. The cache
+   * keeps trying.
+   */
+  get problem(): Error | null {
+    return this.#znodes.problem;
+  }
+
+  /** The errors of znodes that the client may not read, by path. Their subtrees are left out. */
+  get unreadable(): Map<string, Error> {
+    return new Map(this.#znodes.forbidden.errors);
+  }
+
   /** The cached znode; `undefined` if there is none. */
   get(path: string): CachedNode | undefined {
-    return this.#znodes.get(path);
+    return this.#znodes.copy.get(path);
   }
 
   /** The names of the cached children of a znode, sorted. */
   children(path: string): string[] {
-    return this.#znodes.children(path);
+    return this.#znodes.copy.children(path);
   }
 
   /** All cached znodes. The cache may change during an iteration that awaits: see `snapshot`. */
   nodes(): IterableIterator<CachedNode> {
-    return this.#znodes.nodes();
+    return this.#znodes.copy.nodes();
   }
 
   /**
-   * Waits until the cache is in sync and copies it, as of one moment.
+   * Copies the cache, as of one moment. Waits until no read is pending, which may never happen if
+   * the znodes change in every round trip: set a `timeoutMs` then.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   snapshot(options: WaitOptions = {}): Promise<CacheSnapshot> {
-    return withTimeout(
-      this.#zk,
-      options,
-      `The cache of ${this.path} did not catch up with the server`,
-      async (signal) => {
-        await this.whenInStep(signal);
-        for (let removals = this.#confirmedRemovals; removals !== this.#znodes.removals; ) {
-          removals = this.#znodes.removals;
-          // Any answer will do: its zxid is not older than the removals before it.
-          await untilAnswered(this.#zk, () => this.#zk.exists(this.path, { signal }), signal);
-          this.#confirmedRemovals = removals;
-          await this.whenInStep(signal);
-        }
-        const nodes = new Map<string, CachedNode>();
-        for (const node of this.#znodes.nodes()) nodes.set(node.path, node);
-        return { nodes, zxid: this.#zk.lastZxid };
-      },
-    );
+    const unfinished = `The cache of ${this.path} did not catch up with the server`;
+    return withTimeout(this.#zk, options, unfinished, async (signal) => {
+      // The wait also lets the events arrive that `lastZxid` already covers.
+      do await this.#znodes.whenExact(signal);
+      while (!this.#znodes.isExact);
+      const nodes = new Map<string, CachedNode>();
+      for (const node of this.nodes()) nodes.set(node.path, node);
+      return { nodes, zxid: this.#zk.lastZxid };
+    });
   }
 
   /**
@@ -132,7 +127,7 @@ export class ZnodeCache implements AsyncDisposable {
   async *changes(options: ChangesOptions = {}): AsyncGenerator<CacheChange, void, undefined> {
     const { signal, initial = true, lagMax = 10_000 } = options;
     const queue = new EventQueue<CacheChange>({ lagMax, missed: { type: 'missed' } });
-    const present = initial ? [...this.#znodes.nodes()] : [];
+    const present = initial ? [...this.#znodes.copy.nodes()] : [];
     const isInStep = initial && this.isInStep;
     this.#queues.add(queue);
     if (this.#closed !== null) queue.close(this.#closed.error);
@@ -148,14 +143,9 @@ export class ZnodeCache implements AsyncDisposable {
     }
   }
 
-  /** Stops following the server. The cached znodes remain readable. */
-  async close(): Promise<void> {
-    if (this.#closed !== null) return;
-    this.#close(null);
-    if (this.#watcher === null) return;
-    const { path } = this;
-    const options = { type: 'persistentRecursive', watcher: this.#watcher, local: true } as const;
-    await this.#zk.removeWatches(path, options).catch(() => {});
+  /** Stops following the server, and removes the watches. The cached znodes remain readable. */
+  close(): Promise<void> {
+    return this.#znodes.close();
   }
 
   /** `await using cache = …` closes it at the end of the block. */
@@ -165,60 +155,13 @@ export class ZnodeCache implements AsyncDisposable {
 
   /** @internal Sets the watch, fills the cache, and waits until it is in sync. */
   async fill(options: WaitOptions): Promise<this> {
-    try {
-      await withTimeout(
-        this.#zk,
-        options,
-        `The cache of ${this.path} was not filled`,
-        async (signal) => {
-          if (this.#method === 'recursive') await this.#watch(signal);
-          this.#znodes.start();
-          await this.whenInStep(signal);
-        },
-      );
-      return this;
-    } catch (error) {
-      await this.close();
-      throw error;
-    }
+    await this.#znodes.fill(options);
+    return this;
   }
 
   /** @internal */
-  async whenInStep(signal: AbortSignal): Promise<void> {
-    while (!this.isInStep) {
-      if (this.#closed !== null) throw this.#closed.error ?? new Error('the cache is closed');
-      let listener = (): void => {};
-      await waitForCallback<void>(signal, (resolve) => {
-        listener = resolve;
-        this.#inStepListeners.add(listener);
-        return () => this.#inStepListeners.delete(listener);
-      });
-    }
-  }
-
-  async #watch(signal: AbortSignal): Promise<void> {
-    this.#watcher = this.#znodes.watcher;
-    const { watcher } = this.#znodes;
-    const mode = 'persistentRecursive';
-    const adding = untilAnswered(this.#zk, () => this.#zk.addWatch(this.path, watcher, { mode }));
-    await abortable(adding, signal);
-  }
-
-  #onChange(change: CacheChange): void {
-    for (const queue of this.#queues) queue.push(change);
-    if (change.type === 'inStep') this.#notifyInStep();
-  }
-
-  #notifyInStep(): void {
-    for (const listener of this.#inStepListeners) listener();
-  }
-
-  #close(error: Error | null): void {
-    if (this.#closed !== null) return;
-    this.#closed = { error };
-    this.#znodes.close();
-    for (const queue of this.#queues) queue.close(error);
-    this.#notifyInStep();
+  whenInStep(signal: AbortSignal): Promise<void> {
+    return this.#znodes.whenInStep(signal);
   }
 }
 

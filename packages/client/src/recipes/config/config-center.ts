@@ -3,15 +3,16 @@ import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { Dispatcher } from '../../base/listeners.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { ConditionalWriter } from '../primitives/conditional-writer.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
-import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { abortable, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { ConfigFallback, type FallbackStore } from './config-fallback.ts';
 import { ConfigFollower } from './config-follower.ts';
 import {
   type ConfigVersion,
   type ConfigWrite,
+  prepareConfigWrite,
   readHistory,
-  storeConfig,
 } from './config-history.ts';
 import type { ConfigInputs, ConfigKeys, ConfigSnapshot, ConfigValues } from './config-keys.ts';
 import { validateValue } from './validate-value.ts';
@@ -44,9 +45,9 @@ export interface ConfigSetOptions<K> extends WaitOptions {
  * A configuration that all processes share, and that changes while they run.
  *
  * Guarantee: `current` has values that their schemas accept, all as of one moment. It follows the
- * server and never goes back to older values. An invalid stored value never replaces a valid one;
- * it appears in `problems`. `set` stores its values together or not at all, and once. If no server
- * is reachable, a process starts with the last values that it had, and `source` is `file`.
+ * server and never goes back to older values. An invalid or forbidden value never replaces a valid
+ * one; it appears in `problems`. `set` stores its values together or not at all, and once. If no
+ * server is reachable, a process starts with the last values that it had, and `source` is `file`.
  *
  * ```ts
  * await using config = await ConfigCenter.start(zk, '/config/web', {
@@ -56,7 +57,7 @@ export interface ConfigSetOptions<K> extends WaitOptions {
  * for await (const pool of config.changesOf('pool', { signal })) await rebuild(pool);
  * ```
  *
- * Layout: see `storeConfig`. The values are JSON, which any tool can read and write.
+ * Layout: see `prepareConfigWrite`. The values are JSON, which any tool can read and write.
  */
 export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   readonly path: string;
@@ -65,6 +66,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   readonly #options: ConfigOptions<K>;
   readonly #fallback: ConfigFallback | null;
   readonly #follower: ConfigFollower<K>;
+  readonly #writer = new ConditionalWriter();
   readonly #closed = new AbortController();
   readonly #failed = new AbortController();
   readonly #dispatcher = new Dispatcher(undefined);
@@ -102,7 +104,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
    * client with `open`, which does not wait for a connection.
    *
    * @throws DataInconsistencyError if a key has neither a valid value nor a default;
-   *   WaitTimeoutError; SessionExpiredError; or the signal's reason
+   *   WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static async start<K extends ConfigKeys>(
     zk: ZooKeeper,
@@ -116,7 +118,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
       );
       return config;
     } catch (error) {
-      await config.close();
+      void config.close();
       throw error;
     }
   }
@@ -134,9 +136,14 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     return this.current.values;
   }
 
-  /** True if `current` is in sync with the server, as of its last answer. */
+  /** True if `current` follows the server, as in `ChildrenCache.isInStep`. */
   get isInStep(): boolean {
     return this.#follower.isInStep;
+  }
+
+  /** The error of a read that is being repeated; null if there is none. */
+  get problem(): Error | null {
+    return this.#follower.problem;
   }
 
   /** The error of the last read or write of the fallback; null if it succeeded or there is none. */
@@ -191,25 +198,21 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
    * Stores values, all or none. They appear in `current` after the time of an event.
    *
    * @returns the new versions
-   * @throws DataInconsistencyError if a schema rejects its value; BadVersionError; ZooKeeperError,
-   *   with `mayHaveHappened` if they may have been stored; WaitTimeoutError; or the signal's reason
+   * @throws DataInconsistencyError if a schema rejects its value; BadVersionError; ZooKeeperError
+   *   or WaitTimeoutError, with `mayHaveHappened` if they may have been stored; or the signal's
+   *   reason
    */
   async set(
     values: Partial<ConfigInputs<K>>,
     options: ConfigSetOptions<K> = {},
   ): Promise<{ readonly [N in keyof K]?: number }> {
     const names = Object.keys(values);
-    const writes = await Promise.all(
-      names.map(async (name): Promise<ConfigWrite> => {
-        const path = childPath(this.path, name);
-        const stored: unknown = values[name];
-        await validateValue(this.#keyOf(name).schema, stored, path);
-        const version = options.versions?.[name];
-        if (version === undefined) return { path, stored };
-        return { path, stored, version: version ?? -1 };
-      }),
-    );
-    const versions = await this.#store(writes, options);
+    const writes = names.map((name): [string, ConfigWrite] => {
+      const write = { path: childPath(this.path, name), stored: values[name] };
+      const version = options.versions?.[name];
+      return [name, version === undefined ? write : { ...write, version: version ?? -1 }];
+    });
+    const versions = await this.#store(options, async () => new Map(writes));
     return Object.fromEntries(names.map((name, index) => [name, versions[index]])) as {
       [N in keyof K]?: number;
     };
@@ -235,24 +238,14 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     version: number,
     options: WaitOptions = {},
   ): Promise<number> {
-    const kept = await this.history(name, options);
-    const found = kept.find((one) => one.version === version);
     const path = childPath(this.path, name);
-    if (found === undefined) {
-      const versions = kept.map((one) => one.version).join(', ') || 'none';
-      throw badArgument(
-        `roll back ${path}`,
-        'version',
-        version,
-        `one that was kept (${versions})`,
-        path,
-      );
-    }
-    await validateValue(this.#keyOf(name).schema, found.stored, path);
     const comment = `rolled back to version ${version}`;
-    const [stored = -1] = await this.#store([{ path, stored: found.stored }], {
-      ...options,
-      comment,
+    const [stored = -1] = await this.#store({ ...options, comment }, async (signal) => {
+      const kept = await this.history(name, { signal });
+      const found = kept.find((one) => one.version === version);
+      if (found !== undefined) return new Map([[name, { path, stored: found.stored }]]);
+      const expected = `one that was kept (${kept.map((one) => one.version).join(', ') || 'none'})`;
+      throw badArgument(`roll back ${path}`, 'version', version, expected, path);
     });
     return stored;
   }
@@ -260,8 +253,8 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   /** Stops following the configuration. */
   async close(): Promise<void> {
     this.#closed.abort();
-    await this.#follower.close();
     for (const queue of this.#queues) queue.close(null);
+    await this.#follower.close();
   }
 
   /** `await using config = …` closes it at the end of the block. */
@@ -276,17 +269,22 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     throw badArgument(`use the configuration ${this.path}`, 'key', name, `one of ${known}`);
   }
 
-  #store(writes: ConfigWrite[], options: ConfigSetOptions<K>): Promise<number[]> {
-    const { historyMax = 20, acl } = this.#options;
-    const { comment } = options;
-    return withTimeout(this.#zk, options, `Configuration ${this.path} was not stored`, (signal) =>
-      storeConfig(this.#zk, writes, {
-        historyMax,
-        signal,
-        ...(comment === undefined ? {} : { comment }),
-        ...(acl === undefined ? {} : { acl }),
-      }),
-    );
+  /** @param findWrites by the name of the key. The timeout covers it, and the validation */
+  #store(
+    options: ConfigSetOptions<K>,
+    findWrites: (signal: AbortSignal) => Promise<Map<string, ConfigWrite>>,
+  ): Promise<number[]> {
+    const { historyMax = 20, acl = this.#zk.defaultAcl } = this.#options;
+    const settings = { ...options, historyMax, acl };
+    const unfinished = `Configuration ${this.path} was not stored`;
+    let writes: Map<string, ConfigWrite> | undefined;
+    return this.#writer.run(this.#zk, options, unfinished, async (signal) => {
+      writes ??= await findWrites(signal);
+      for (const [name, { stored, path }] of writes) {
+        await abortable(validateValue(this.#keyOf(name).schema, stored, path), signal);
+      }
+      return await prepareConfigWrite(this.#zk, [...writes.values()], { ...settings, signal });
+    });
   }
 
   #onSnapshot(snapshot: ConfigSnapshot<K>): void {

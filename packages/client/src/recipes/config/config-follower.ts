@@ -1,9 +1,11 @@
 import { childPath } from '@meerkat/protocol';
 import { DataInconsistencyError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import type { CachedNode } from '../caches/cached-znodes.ts';
-import { ChildrenCache } from '../caches/children-cache.ts';
-import { waitForCallback } from '../primitives/waiting.ts';
+import type { NodeData } from '../../operations/data.ts';
+import { mayPass } from '../../requests/retry.ts';
+import { CachedZnodes } from '../caches/cached-znodes.ts';
+import { reportProblem } from '../caches/condition.ts';
+import { abortable } from '../primitives/waiting.ts';
 import type { ConfigFallback } from './config-fallback.ts';
 import {
   type ConfigKey,
@@ -13,6 +15,7 @@ import {
   type ValidConfig,
   validateConfig,
 } from './config-keys.ts';
+import { type Found, readAtOneMoment } from './one-moment.ts';
 
 /** Options of `ConfigFollower`. */
 export interface ConfigFollowerOptions<K extends ConfigKeys> {
@@ -29,26 +32,29 @@ export interface ConfigFollowerOptions<K extends ConfigKeys> {
  * Follows the stored values of a configuration and validates them.
  *
  * Guarantee: each snapshot has the values of the server as of one moment; the last valid value
- * stands in for one that is invalid. Snapshots are taken when the cache is in sync, which it never
- * is between two events of one transaction.
+ * stands in for one that is invalid or forbidden. They come from the cache if that is exact at the
+ * end of a round, and else from `readAtOneMoment`.
  */
 export class ConfigFollower<K extends ConfigKeys> {
   readonly #zk: ZooKeeper;
   readonly #options: ConfigFollowerOptions<K>;
   readonly #closing = new AbortController();
   /**
-   * Caches the result for each version of a znode, so that an unchanged value stays the same
+   * Caches the result for the last version of each znode, so that an unchanged value stays the same
    * object.
    */
-  readonly #validated = new WeakMap<CachedNode, ValidConfig | Error>();
+  readonly #validated = new Map<string, { mzxid: bigint; result: ValidConfig | Error }>();
   #valid = new Map<string, ValidConfig>();
   #current: ConfigSnapshot<K> | null = null;
-  #cache: ChildrenCache | null = null;
+  readonly #cache: CachedZnodes;
+  readonly #paths: readonly string[];
   #running: Promise<void> = Promise.resolve();
 
   constructor(zk: ZooKeeper, following: ConfigFollowerOptions<K>) {
     this.#zk = zk;
     this.#options = following;
+    this.#cache = new CachedZnodes(zk, { root: following.path, depthMax: 1 });
+    this.#paths = Object.keys(following.keys).map((name) => childPath(following.path, name));
   }
 
   /** The latest snapshot; null before the first. */
@@ -56,15 +62,21 @@ export class ConfigFollower<K extends ConfigKeys> {
     return this.#current;
   }
 
-  /** True if the latest snapshot is in sync with the server, as of its last answer. */
+  /** True if the latest snapshot follows the server. */
   get isInStep(): boolean {
-    return this.#cache?.isInStep === true && this.#current?.source === 'service';
+    return this.#cache.isInStep && this.#current?.source === 'service';
+  }
+
+  /** See `ConfigCenter.problem`. */
+  get problem(): Error | null {
+    const { failure, forbidden } = this.#cache;
+    return failure ?? this.#paths.flatMap((path) => forbidden.errors.get(path) ?? [])[0] ?? null;
   }
 
   /** Stops following, and waits until the fallback is saved. */
   async close(): Promise<void> {
     this.#closing.abort(new Error(`The configuration ${this.#options.path} is closed`));
-    await this.#running;
+    await Promise.all([this.#cache.close(), this.#running]);
     await this.#options.fallback?.flush();
   }
 
@@ -73,60 +85,64 @@ export class ConfigFollower<K extends ConfigKeys> {
    * fallback.
    */
   async start(signal: AbortSignal): Promise<void> {
-    const saved =
-      (await this.#options.fallback?.load(this.#options.keys)) ?? new Map<string, ValidConfig>();
+    const { fallback, fallbackAfterMs, keys } = this.#options;
+    const { clock } = this.#zk.ports;
+    const saved = (await fallback?.load(keys)) ?? new Map<string, ValidConfig>();
     this.#valid = saved;
-    const shown = waitForCallback<void>(signal, (resolve, reject) => {
-      this.#running = this.#run(resolve).catch((error) => {
-        this.#options.onFailure(error as Error);
-        reject(error);
-      });
-      return () => {};
+    this.#running = this.#run(this.#closing.signal).catch((error: Error) => {
+      if (this.#closing.signal.aborted) return;
+      this.#cache.condition.close(error);
+      this.#options.onFailure(error);
     });
-    const isComplete = Object.entries(this.#options.keys).every(
+    const isComplete = Object.entries(keys).every(
       ([name, key]) => saved.has(name) || 'default' in key,
     );
-    if (saved.size === 0 || !isComplete) return await shown;
-    const { clock } = this.#zk.ports;
-    const decided = new AbortController();
-    const late = waitForCallback<void>(AbortSignal.any([signal, decided.signal]), (resolve) => {
-      const timer = clock.startTimer(this.#options.fallbackAfterMs, resolve);
-      return () => clock.cancelTimer(timer);
+    const timer = clock.startTimer(fallbackAfterMs, () => {
+      if (this.#current === null && saved.size > 0 && isComplete)
+        this.#publish(saved, 'file', new Map());
     });
-    // The slower one may still reject.
-    for (const one of [shown, late]) one.catch(() => {});
-    await Promise.race([shown, late]).finally(() => decided.abort());
-    if (this.#current === null) this.#publish(saved, 'file', new Map());
+    const hasValues = (): boolean => {
+      reportProblem(this.#cache.failure, signal);
+      return this.#current !== null;
+    };
+    await this.#cache.condition.until(signal, hasValues).finally(() => clock.cancelTimer(timer));
   }
 
-  async #run(onShown: () => void): Promise<void> {
-    const { signal } = this.#closing;
-    try {
-      this.#cache = await ChildrenCache.start(this.#zk, this.#options.path, { signal });
-      try {
-        for await (const { type } of this.#cache.changes({ signal })) {
-          // If the cache is out of sync again, its next `inStep` shows consistent values.
-          if (type !== 'inStep' || !this.#cache.isInStep) continue;
-          await this.#update(this.#cache.all());
-          onShown();
-        }
-      } finally {
-        await this.#cache.close();
+  async #run(signal: AbortSignal): Promise<void> {
+    const cache = this.#cache;
+    cache.readRoot();
+    for (let seen: Error | number = 0; ; ) {
+      await cache.condition.until(signal, () => (cache.failure ?? cache.rounds) !== seen);
+      seen = cache.failure ?? cache.rounds;
+      if (seen instanceof Error) {
+        this.#onReadFailure(seen);
+      } else if (cache.isExact) {
+        const { copy, forbidden } = cache;
+        await this.#update(this.#paths.map((path) => copy.get(path) ?? forbidden.errors.get(path)));
+      } else {
+        const reading = readAtOneMoment(this.#zk, this.#options.path, this.#paths);
+        const found = await abortable(reading, signal);
+        // Otherwise the pending reads of the cache end a further round.
+        if (found !== null) await this.#update(found);
       }
-    } catch (error) {
-      if (!signal.aborted) throw error;
     }
   }
 
-  /** Publishes the valid ones of the stored values. */
-  async #update(nodes: readonly CachedNode[]): Promise<void> {
-    const byPath = new Map(nodes.map((node) => [node.path, node]));
+  /** A failure that needs a person is a problem of each key. */
+  #onReadFailure(error: Error): void {
+    if (this.#current === null || mayPass(error)) return;
+    const problems = new Map(Object.keys(this.#options.keys).map((name) => [name, error]));
+    this.#publish(this.#valid, this.#current.source, problems);
+  }
+
+  /** Publishes the valid ones of the stored values, which are in the order of the keys. */
+  async #update(found: readonly Found[]): Promise<void> {
     const problems = new Map<string, Error>();
     const good = new Map<string, ValidConfig>();
-    for (const [name, key] of Object.entries(this.#options.keys)) {
+    for (const [index, [name, key]] of Object.entries(this.#options.keys).entries()) {
       const path = childPath(this.#options.path, name);
-      const node = byPath.get(path);
-      const result = node === undefined ? missingValue(path) : await this.#validate(key, node);
+      const node = found[index];
+      const result = await this.#validate(key, path, node ?? missingValue(path));
       const before = this.#valid.get(name);
       if (!(result instanceof Error)) {
         good.set(name, result);
@@ -141,18 +157,22 @@ export class ConfigFollower<K extends ConfigKeys> {
     this.#options.fallback?.save(good);
   }
 
-  async #validate(key: ConfigKey, node: CachedNode): Promise<ValidConfig | Error> {
-    let result = this.#validated.get(node);
-    if (result === undefined) {
-      try {
-        const stored = parseConfig(node.data, node.path);
-        const { version } = node.stat;
-        result = await validateConfig(key, { stored, version }, node.path);
-      } catch (error) {
-        result = error as Error;
-      }
-      this.#validated.set(node, result);
+  async #validate(
+    key: ConfigKey,
+    path: string,
+    node: NodeData | Error,
+  ): Promise<ValidConfig | Error> {
+    if (node instanceof Error) return node;
+    const { mzxid, version } = node.stat;
+    const known = this.#validated.get(path);
+    if (known?.mzxid === mzxid) return known.result;
+    let result: ValidConfig | Error;
+    try {
+      result = await validateConfig(key, { stored: parseConfig(node.data, path), version }, path);
+    } catch (error) {
+      result = error as Error;
     }
+    this.#validated.set(path, { mzxid, result });
     return result;
   }
 
@@ -175,6 +195,7 @@ export class ConfigFollower<K extends ConfigKeys> {
     if (this.#current !== null && isSame(this.#current, snapshot)) return;
     this.#current = snapshot;
     this.#options.onSnapshot(snapshot);
+    this.#cache.condition.notify();
   }
 }
 

@@ -1,16 +1,12 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import {
-  BadVersionError,
-  NodeExistsError,
-  NoNodeError,
-  NotEmptyError,
-  type ZooKeeperError,
-} from '../../base/errors.ts';
+import { BadVersionError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import type { NodeData } from '../../operations/data.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
-import { isUnanswered, untilAnswered } from '../primitives/waiting.ts';
-import { createParents, uuid } from '../primitives/znodes.ts';
+import { type Attempt, retry, untimed } from '../../requests/retry.ts';
+import type { PreparedWrite } from '../primitives/conditional-writer.ts';
+import { createParents, readZnode, unlessMissing, uuid } from '../primitives/znodes.ts';
 import { parseConfig } from './config-keys.ts';
 
 /** A current or former value of a key. */
@@ -32,17 +28,17 @@ export interface ConfigWrite {
   readonly version?: number;
 }
 
-/** Options of `storeConfig`. */
+/** Options of `prepareConfigWrite`. */
 export interface ConfigWriteOptions {
   /** The number of versions to keep per key. */
   readonly historyMax: number;
   readonly comment?: string;
   readonly acl?: Acl;
-  readonly signal?: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /**
- * Stores values, all or none, and keeps the last versions of each.
+ * Prepares the transaction that stores values, and keeps the last versions of each.
  *
  * Guarantee: the values are stored once, in one transaction, each as the next version of its key.
  * If the answer is lost, the id in the record tells whether that happened. Only if that record has
@@ -52,53 +48,46 @@ export interface ConfigWriteOptions {
  * the znode. Its children are the kept versions, as in `0000000007` with `{"value": …, "id": …,
  * "comment": …}`. The next write adds the record of a value that was stored by other tools.
  *
- * @returns the new versions, in the order of `writes`
+ * @returns as its result the new versions, in the order of `writes`
  * @throws BadVersionError if the server has another version than a given one; ZooKeeperError; or
  *   the signal's reason
  */
-export async function storeConfig(
+export async function prepareConfigWrite(
   zk: ZooKeeper,
   writes: readonly ConfigWrite[],
   options: ConfigWriteOptions,
-): Promise<number[]> {
+): Promise<PreparedWrite<number[]>> {
   const id = uuid(zk);
   const { signal } = options;
-  for (;;) {
-    signal?.throwIfAborted();
-    const present = await Promise.all(writes.map(({ path }) => readKey(zk, path, signal)));
-    for (const [index, { path, version }] of writes.entries()) {
-      const found = present[index]?.version ?? -1;
-      if (version === undefined || version === found) continue;
-      const message = `Cannot replace version ${version} of ${path}: the server has version ${found}`;
-      throw new BadVersionError({ path, message });
-    }
-    const operations = writes.flatMap((write, index) =>
-      operationsFor(write, present[index] as PresentKey, id, options),
-    );
-    try {
-      await zk.multi(operations);
-      return present.map(({ version }) => version + 1);
-    } catch (error) {
-      if (isUnanswered(error)) {
-        if (await isStored(zk, writes, present, id, error, signal)) {
-          return present.map(({ version }) => version + 1);
-        }
-      } else if (error instanceof NoNodeError) {
-        for (const { path } of writes) {
-          await createParents(zk, path, { ...options, mode: 'persistent' });
-        }
-      } else if (!isRace(error)) {
-        throw error;
-      }
-    }
+  const present = await Promise.all(writes.map(({ path }) => readKey(zk, path, signal)));
+  for (const [index, { path, version }] of writes.entries()) {
+    const found = present[index]?.version ?? -1;
+    if (version === undefined || version === found) continue;
+    const message = `Cannot replace version ${version} of ${path}: the server has version ${found}`;
+    throw new BadVersionError({ path, message });
   }
+  const result = present.map(({ version }) => version + 1);
+  const path = writes[0]?.path;
+  if (path === undefined) return { result, write: null };
+  const operations = writes.flatMap((write, index) =>
+    operationsFor(write, present[index] as PresentKey, id, options),
+  );
+  const write = {
+    send: () => zk.multi(operations, { ...untimed, signal }),
+    wasApplied: () => wasStored(zk, path, result[0] as number, id, signal),
+    createParents: () =>
+      Promise.all(
+        writes.map((one) => createParents(zk, one.path, { ...options, mode: 'persistent' })),
+      ),
+  };
+  return { result, write };
 }
 
 /** The kept versions of a key, latest first; empty if the key is missing. */
 export async function readHistory(
   zk: ZooKeeper,
   path: string,
-  signal?: AbortSignal,
+  signal: AbortSignal,
 ): Promise<ConfigVersion[]> {
   const { names } = await readKey(zk, path, signal);
   const versions = await Promise.all(names.map((name) => readVersion(zk, path, name, signal)));
@@ -113,25 +102,15 @@ interface PresentKey {
   readonly names: readonly string[];
 }
 
-async function readKey(
-  zk: ZooKeeper,
-  path: string,
-  signal: AbortSignal | undefined,
-): Promise<PresentKey> {
-  const options = signal === undefined ? {} : { signal };
-  try {
-    // Pipelined. The transaction checks the version that was read first.
-    const [{ data, stat }, children] = await untilAnswered(
-      zk,
-      () => Promise.all([zk.getData(path, options), zk.getChildren(path, options)]),
-      signal,
-    );
-    const names = children.filter((name) => /^\d{10}$/.test(name)).sort();
-    return { version: stat.version, data: data?.slice() ?? null, names };
-  } catch (error) {
-    if (error instanceof NoNodeError) return { version: -1, data: null, names: [] };
-    throw error;
-  }
+async function readKey(zk: ZooKeeper, path: string, signal: AbortSignal): Promise<PresentKey> {
+  // Pipelined. The transaction checks the version that was read first.
+  const read: Attempt<[NodeData, string[]]> = (request) =>
+    Promise.all([zk.getData(path, request), zk.getChildren(path, request)]);
+  const found = await unlessMissing(retry(zk, read, signal));
+  if (found === null) return { version: -1, data: null, names: [] };
+  const [znode, children] = found;
+  const names = children.filter((name) => /^\d{10}$/.test(name)).sort();
+  return { version: znode.stat.version, data: znode.data, names };
 }
 
 /** Reads a kept version; null if it was deleted in the meantime. */
@@ -139,18 +118,14 @@ async function readVersion(
   zk: ZooKeeper,
   path: string,
   name: string,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): Promise<(ConfigVersion & { readonly id: string | null }) | null> {
   const recordPath = childPath(path, name);
-  try {
-    const { data, stat } = await untilAnswered(zk, () => zk.getData(recordPath), signal);
-    const record = parseConfig(data, recordPath) as Partial<VersionRecord> | null;
-    const { value: stored = null, comment = null, id = null } = record ?? {};
-    return { version: Number(name), stored, timeMs: stat.ctimeMs, comment, id };
-  } catch (error) {
-    if (error instanceof NoNodeError) return null;
-    throw error;
-  }
+  const znode = await readZnode(zk, recordPath, signal);
+  if (znode === null) return null;
+  const record = parseConfig(znode.data, recordPath) as Partial<VersionRecord> | null;
+  const { value: stored = null, comment = null, id = null } = record ?? {};
+  return { version: Number(name), stored, timeMs: znode.stat.ctimeMs, comment, id };
 }
 
 interface VersionRecord {
@@ -201,38 +176,19 @@ function encodeRecord(data: Uint8Array | null): string | null {
   }
 }
 
-/**
- * Whether a transaction without an answer happened.
- *
- * @throws `error` if that cannot be determined
- */
-async function isStored(
+/** Whether the transaction with this id has stored a version of a key. */
+async function wasStored(
   zk: ZooKeeper,
-  writes: readonly ConfigWrite[],
-  before: readonly PresentKey[],
+  path: string,
+  version: number,
   id: string,
-  error: ZooKeeperError,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  const [write] = writes;
-  const version = before[0]?.version ?? -1;
-  await zk.connected(signal === undefined ? {} : { signal });
-  if (!error.mayHaveHappened || write === undefined) return false;
+  signal: AbortSignal,
+): Promise<boolean | 'unknown'> {
   // The server of the new connection may be behind the one that received the write.
-  await untilAnswered(zk, () => zk.sync(write.path), signal);
-  const record = await readVersion(zk, write.path, nameOfVersion(version + 1), signal);
+  await retry(zk, (request) => zk.sync(path, request), signal);
+  const record = await readVersion(zk, path, nameOfVersion(version), signal);
   if (record !== null) return record.id === id;
-  if ((await readKey(zk, write.path, signal)).version > version) throw error;
-  return false;
-}
-
-/** Another client was faster: read again and retry. */
-function isRace(error: unknown): boolean {
-  return (
-    error instanceof BadVersionError ||
-    error instanceof NodeExistsError ||
-    error instanceof NotEmptyError
-  );
+  return (await readKey(zk, path, signal)).version < version ? false : 'unknown';
 }
 
 function nameOfVersion(version: number): string {

@@ -35,8 +35,8 @@ export interface ConfigSnapshot<K> {
   /** `file`: no server was reached yet, and these are the last known values. */
   readonly source: 'service' | 'file';
   /**
-   * The keys with an invalid stored value, and its error. The last valid value or the default
-   * stands in.
+   * The keys whose stored value is invalid or may not be read, and the error. The last valid value
+   * or the default stands in.
    */
   readonly problems: ReadonlyMap<keyof K & string, Error>;
 }

@@ -3,19 +3,21 @@ import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
-import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
+import { isUnanswered, retry, untimed } from '../../requests/retry.ts';
 import { NameTakenError } from '../primitives/errors.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import {
-  abortable,
-  isUnanswered,
-  untilAnswered,
-  type WaitOptions,
-  withTimeout,
-} from '../primitives/waiting.ts';
-import { createParents, deleteOwn, syncAndRead, uuid } from '../primitives/znodes.ts';
+  createParents,
+  deleteOwn,
+  readChildren,
+  readZnode,
+  syncAndRead,
+  unlessMissing,
+  uuid,
+} from '../primitives/znodes.ts';
 
 /** Options of `NameTree.bind`. */
 export interface BindOptions extends WaitOptions {
@@ -81,69 +83,46 @@ export class NameTree {
     const path = this.#bindingPath(name);
     const { lasts = 'session', acl = this.#zk.defaultAcl } = options;
     const mode = lasts === 'session' ? 'ephemeral' : 'persistent';
-    return withTimeout(this.#zk, options, `Name ${name} was not bound`, async (signal) => {
-      const id = uuid(this.#zk);
-      const unbind = (): Promise<void> => {
-        return deleteOwn(this.#zk, path, ({ data }) => decode(data).id === id);
-      };
+    const zk = this.#zk;
+    const id = uuid(zk);
+    const data = encode(id, toBytes(value));
+    const isOwn = (znode: NodeData): boolean => decode(znode.data).id === id;
+    const unbind = (): Promise<void> => deleteOwn(zk, path, isOwn);
+    let mayExist = false;
+    /** An existing znode may be this client's, if the answer to an earlier attempt was lost. */
+    const createOrFind = async (signal: AbortSignal): Promise<NodeData | null> => {
       try {
-        const create = { data: encode(id, toBytes(value)), mode, acl, signal } as const;
-        const { data, stat } = await this.#createOrFind(path, create);
-        const read = { ...decode(data), stat };
-        if (read.id === id) {
-          return { ...toBoundName(name, read), unbind, [Symbol.asyncDispose]: unbind };
-        }
-        const owner = `0x${stat.ephemeralOwner.toString(16)}`;
-        throw new NameTakenError(`Cannot bind ${name}: session ${owner} has bound it`);
+        await zk.create(path, data, { ...untimed, mode, acl });
+        mayExist = true;
       } catch (error) {
-        if (!(error instanceof NameTakenError)) unbind().catch(() => {});
-        throw error;
-      }
-    });
-  }
-
-  /**
-   * Creates a znode unless it exists, and reads it. It may be this client's in either case, because
-   * the answer to an earlier attempt may have been lost.
-   */
-  async #createOrFind(
-    path: string,
-    create: {
-      readonly data: Uint8Array;
-      readonly mode: 'ephemeral' | 'persistent';
-      readonly acl: Acl;
-      readonly signal: AbortSignal;
-    },
-  ): Promise<NodeData> {
-    const { data, mode, acl, signal } = create;
-    for (;;) {
-      signal.throwIfAborted();
-      try {
-        await this.#zk.create(path, data, { mode, acl });
-      } catch (error) {
-        if (error instanceof NoNodeError) {
-          await createParents(this.#zk, path, { acl, signal });
-          continue;
-        }
-        if (isUnanswered(error)) {
-          await this.#zk.connected({ signal });
-          continue;
-        }
+        mayExist ||= isUnanswered(error);
+        if (error instanceof NoNodeError)
+          return createParents(zk, path, { acl, signal }).then(() => null);
         if (!(error instanceof NodeExistsError)) throw error;
       }
+      return await unlessMissing(syncAndRead(zk, path));
+    };
+    const bind = async (signal: AbortSignal): Promise<NameBinding> => {
+      let znode: NodeData | null = null;
       try {
-        return await abortable(syncAndRead(this.#zk, path), signal);
+        while (znode === null) znode = await retry(zk, () => createOrFind(signal), signal);
       } catch (error) {
-        if (!(error instanceof NoNodeError)) throw error;
+        if (mayExist) unbind().catch(() => {});
+        throw error;
       }
-    }
+      if (isOwn(znode))
+        return { ...toBoundName(name, znode), unbind, [Symbol.asyncDispose]: unbind };
+      const owner = `0x${znode.stat.ephemeralOwner.toString(16)}`;
+      throw new NameTakenError(`Cannot bind ${name}: session ${owner} has bound it`);
+    };
+    return withTimeout(zk, options, `Name ${name} was not bound`, bind, { undo: unbind });
   }
 
   /** The value of a name; null if it is not bound. */
   async resolve(name: string, options: WaitOptions = {}): Promise<BoundName | null> {
     const path = this.#bindingPath(name);
     const read = await withTimeout(this.#zk, options, `Name ${name} was not resolved`, (signal) =>
-      this.#read(path, signal),
+      readZnode(this.#zk, path, signal),
     );
     return read === null ? null : toBoundName(name, read);
   }
@@ -159,20 +138,10 @@ export class NameTree {
   /** The next segments below a name, sorted; without a name those at the top. */
   async list(name?: string, options: WaitOptions = {}): Promise<string[]> {
     const path = name === undefined ? this.path : this.#pathOf(name);
-    try {
-      const read = (signal: AbortSignal): Promise<string[]> =>
-        untilAnswered(this.#zk, () => this.#zk.getChildren(path), signal);
-      const names = await withTimeout(
-        this.#zk,
-        options,
-        `The names below ${path} were not listed`,
-        read,
-      );
-      return names.filter((step) => step !== bindingName).sort();
-    } catch (error) {
-      if (error instanceof NoNodeError) return [];
-      throw error;
-    }
+    const read = (signal: AbortSignal): Promise<string[]> => readChildren(this.#zk, path, signal);
+    const unfinished = `The names below ${path} were not listed`;
+    const names = await withTimeout(this.#zk, options, unfinished, read);
+    return names.filter((step) => step !== bindingName).sort();
   }
 
   #pathOf(name: string): string {
@@ -189,16 +158,6 @@ export class NameTree {
   #bindingPath(name: string): string {
     return childPath(this.#pathOf(name), bindingName);
   }
-
-  async #read(path: string, signal: AbortSignal): Promise<StoredBinding | null> {
-    try {
-      const { data, stat } = await untilAnswered(this.#zk, () => this.#zk.getData(path), signal);
-      return { ...decode(data), stat };
-    } catch (error) {
-      if (error instanceof NoNodeError) return null;
-      throw error;
-    }
-  }
 }
 
 /** Splits the data of a binding into the line with its id and the value. */
@@ -209,14 +168,8 @@ function decode(data: Uint8Array | null): { readonly id: string; readonly value:
   return { id, value: bytes.slice(lineEnd + 1) };
 }
 
-interface StoredBinding {
-  readonly id: string;
-  readonly value: Uint8Array;
-  readonly stat: Stat;
-}
-
-function toBoundName(name: string, { value, stat }: StoredBinding): BoundName {
-  return { name, value, token: stat.czxid, sessionId: stat.ephemeralOwner };
+function toBoundName(name: string, { data, stat }: NodeData): BoundName {
+  return { name, value: decode(data).value, token: stat.czxid, sessionId: stat.ephemeralOwner };
 }
 
 function encode(id: string, value: Uint8Array | null): Uint8Array {

@@ -1,9 +1,8 @@
 import { childPath } from '@meerkat/protocol';
-import { NoNodeError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import type { CachedNode } from '../caches/cached-znodes.ts';
-import { ChildrenCache } from '../caches/children-cache.ts';
-import { untilAnswered, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { type CachedNode, CachedZnodes } from '../caches/cached-znodes.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
+import { readChildren } from '../primitives/znodes.ts';
 import { decodeInstance, type ServiceInstance } from './service-instance.ts';
 
 /**
@@ -18,16 +17,16 @@ import { decodeInstance, type ServiceInstance } from './service-instance.ts';
  * for await (const instances of billing.changes({ signal })) rebalance(instances);
  * ```
  *
- * Layout: Curator's `ServiceDiscovery`, `/base/name/id`. Znodes that cannot be decoded are left
- * out, and listed in `unreadable`.
+ * Layout: Curator's `ServiceDiscovery`, `/base/name/id`. Znodes that cannot be read or decoded are
+ * left out, and listed in `unreadable`.
  */
 export class ServiceCache implements AsyncDisposable {
   readonly name: string;
-  readonly #cache: ChildrenCache;
+  readonly #cache: CachedZnodes;
   /** Caches the result for each version of a znode. */
   readonly #parsed = new WeakMap<CachedNode, ServiceInstance | Error>();
 
-  private constructor(name: string, cache: ChildrenCache) {
+  private constructor(name: string, cache: CachedZnodes) {
     this.name = name;
     this.#cache = cache;
   }
@@ -35,7 +34,7 @@ export class ServiceCache implements AsyncDisposable {
   /**
    * Reads the instances and follows them.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static async start(
     zk: ZooKeeper,
@@ -43,7 +42,8 @@ export class ServiceCache implements AsyncDisposable {
     name: string,
     options: WaitOptions = {},
   ): Promise<ServiceCache> {
-    const cache = await ChildrenCache.start(zk, childPath(basePath, name), options);
+    const cache = new CachedZnodes(zk, { root: childPath(basePath, name), depthMax: 1 });
+    await cache.fill(options);
     return new ServiceCache(name, cache);
   }
 
@@ -52,30 +52,38 @@ export class ServiceCache implements AsyncDisposable {
     return this.#all().flatMap(({ parsed }) => (parsed instanceof Error ? [] : [parsed]));
   }
 
-  /** The errors of znodes that could not be decoded, by path. */
+  /** The errors of znodes that could not be read or decoded, by path. */
   get unreadable(): Map<string, Error> {
     const wrong = this.#all().flatMap(({ path, parsed }): [string, Error][] =>
       parsed instanceof Error ? [[path, parsed]] : [],
     );
-    return new Map(wrong);
+    return new Map([...this.#cache.forbidden.errors, ...wrong]);
   }
 
-  /** False during the first fill and after a lost connection: the list may be old. */
+  /** False after a lost connection or a refused read: the list may be old. */
   get isInStep(): boolean {
     return this.#cache.isInStep;
   }
 
+  /** As `ChildrenCache.problem`. */
+  get problem(): Error | null {
+    return this.#cache.problem;
+  }
+
+  /** @internal Grows with each change of `instances`. */
+  get revision(): number {
+    return this.#cache.revision;
+  }
+
   /**
-   * Yields the instances, first the current ones, then after each change. @throws
-   * SessionExpiredError
+   * Yields the instances, first the current ones, then after each round of reads with a change.
+   *
+   * @throws SessionExpiredError
    */
-  async *changes(
+  changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ServiceInstance[], void, undefined> {
-    for await (const { type } of this.#cache.changes(options)) {
-      // If the cache is out of sync again, its next `inStep` shows a consistent list.
-      if (type === 'inStep' && this.#cache.isInStep) yield this.instances;
-    }
+    return this.#cache.views(() => this.instances, options.signal);
   }
 
   /** Stops following the instances. */
@@ -89,7 +97,9 @@ export class ServiceCache implements AsyncDisposable {
   }
 
   #all(): { readonly path: string; readonly parsed: ServiceInstance | Error }[] {
-    return this.#cache.all().map((node) => ({ path: node.path, parsed: this.#parse(node) }));
+    return this.#cache.copy
+      .childrenOfRoot()
+      .map((node) => ({ path: node.path, parsed: this.#parse(node) }));
   }
 
   #parse(node: CachedNode): ServiceInstance | Error {
@@ -112,17 +122,7 @@ export async function serviceNames(
   basePath: string,
   options: WaitOptions = {},
 ): Promise<string[]> {
-  return await withTimeout(
-    zk,
-    options,
-    `The services in ${basePath} were not listed`,
-    async (signal) => {
-      try {
-        return (await untilAnswered(zk, () => zk.getChildren(basePath), signal)).sort();
-      } catch (error) {
-        if (error instanceof NoNodeError) return [];
-        throw error;
-      }
-    },
-  );
+  const list = (signal: AbortSignal): Promise<string[]> => readChildren(zk, basePath, signal);
+  const unfinished = `The services in ${basePath} were not listed`;
+  return (await withTimeout(zk, options, unfinished, list)).sort();
 }

@@ -2,13 +2,8 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { PersistentNode } from '../membership/persistent-node.ts';
-import {
-  abortable,
-  type WaitOptions,
-  waitForCallback,
-  withTimeout,
-} from '../primitives/waiting.ts';
+import { KeptZnode } from '../membership/kept-znode.ts';
+import { sleep, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { uuid } from '../primitives/znodes.ts';
 import {
   createInstance,
@@ -66,16 +61,11 @@ export interface RegistrationOptions extends WaitOptions {
 export class ServiceRegistration implements AsyncDisposable {
   readonly path: string;
   readonly #zk: ZooKeeper;
-  readonly #acl: Acl;
+  readonly #znode: KeptZnode;
   readonly #health: HealthOptions | undefined;
   readonly #closing = new AbortController();
-  readonly #failed = new AbortController();
   #description: ServiceDescription;
   #instance: ServiceInstance;
-  #node: PersistentNode | null = null;
-  /** The previous operation on `#node`: they run one at a time. */
-  #last: Promise<unknown> = Promise.resolve();
-  #checking: Promise<void> = Promise.resolve();
   #passes = 0;
   #failures = 0;
 
@@ -89,12 +79,13 @@ export class ServiceRegistration implements AsyncDisposable {
     validateTimeout(health?.intervalMs);
     validateTimeout(health?.timeoutMs);
     this.#zk = zk;
-    this.#acl = acl;
     this.#health = health;
     this.#description = description;
     const registrationTimeMs = nowMs();
     this.#instance = createInstance(description, { id: uuid(zk), registrationTimeMs });
     this.path = childPath(childPath(basePath, this.#instance.name), this.#instance.id);
+    const mode = this.#instance.type === 'static' ? 'persistent' : 'ephemeral';
+    this.#znode = new KeptZnode(zk, this.path, encodeInstance(this.#instance), { mode, acl });
   }
 
   /**
@@ -112,8 +103,11 @@ export class ServiceRegistration implements AsyncDisposable {
   ): Promise<ServiceRegistration> {
     const registration = new ServiceRegistration(zk, basePath, description, options);
     const unfinished = `Service instance ${registration.path} was not registered`;
-    await withTimeout(zk, options, unfinished, (signal) => registration.#checkHealth(signal));
-    if (options.health !== undefined) registration.#checking = registration.#runHealthChecks();
+    await registration.#znode.start(options, unfinished, (signal) =>
+      registration.#checkHealth(signal),
+    );
+    // The checks end with the registration or the session.
+    if (options.health !== undefined) registration.#runHealthChecks().catch(() => {});
     return registration;
   }
 
@@ -122,38 +116,46 @@ export class ServiceRegistration implements AsyncDisposable {
     return this.#instance;
   }
 
-  /** False while the instance is unhealthy, and after the end of the registration. */
-  get isRegistered(): boolean {
-    return this.#node !== null && !this.failed.aborted;
-  }
-
   /**
-   * Aborts when the registration has ended because the session ended or the server rejected a
-   * request. The reason is the error.
+   * False while the instance is unhealthy, its znode is missing or the client is out of contact,
+   * and after the end of the registration.
    */
-  get failed(): AbortSignal {
-    return this.#failed.signal;
+  get isRegistered(): boolean {
+    return this.#znode.isPresent;
   }
 
-  /** Changes the description. @throws BadArgumentsError; ZooKeeperError like `setData` */
-  async update(changes: Omit<Partial<ServiceDescription>, 'name' | 'id' | 'type'>): Promise<void> {
+  /** Aborts when the session has ended. The reason is the error. */
+  get failed(): AbortSignal {
+    return this.#znode.failed;
+  }
+
+  /** The error of a request that is being repeated; null if there is none. */
+  get problem(): Error | null {
+    return this.#znode.problem;
+  }
+
+  /** Changes the description. @throws BadArgumentsError; and like `PersistentNode.setData` */
+  async update(
+    changes: Omit<Partial<ServiceDescription>, 'name' | 'id' | 'type'>,
+    options: WaitOptions = {},
+  ): Promise<void> {
     const { id, registrationTimeMs } = this.#instance;
     const description = { ...this.#description, ...changes };
     this.#instance = createInstance(description, { id, registrationTimeMs });
     this.#description = description;
-    await this.#runSerially(() => this.#node?.setData(encodeInstance(this.#instance)));
+    await this.#znode.setData(encodeInstance(this.#instance), options);
   }
 
   /** Runs the health check now, and registers or unregisters the instance accordingly. */
-  checkHealth(): Promise<void> {
-    return this.#checkHealth(this.#closing.signal);
+  async checkHealth(): Promise<void> {
+    await this.#checkHealth(this.#closing.signal);
+    await this.#znode.whenAsWanted(this.#closing.signal);
   }
 
   /** Unregisters the instance. */
-  async close(): Promise<void> {
+  close(): Promise<void> {
     this.#closing.abort(new Error(`The registration of ${this.path} is closed`));
-    await this.#checking;
-    await this.#runSerially(() => this.#unregister());
+    return this.#znode.close();
   }
 
   /** `await using registration = …` unregisters the instance at the end of the block. */
@@ -162,18 +164,10 @@ export class ServiceRegistration implements AsyncDisposable {
   }
 
   async #runHealthChecks(): Promise<void> {
-    const signal = AbortSignal.any([this.#closing.signal, this.#failed.signal]);
-    const { clock } = this.#zk.ports;
-    try {
-      for (;;) {
-        await waitForCallback<void>(signal, (resolve) => {
-          const timer = clock.startTimer(this.#health?.intervalMs ?? 5000, resolve);
-          return () => clock.cancelTimer(timer);
-        });
-        await this.#checkHealth(signal);
-      }
-    } catch (error) {
-      if (!signal.aborted) this.#failed.abort(error);
+    const signal = AbortSignal.any([this.#closing.signal, this.failed]);
+    for (;;) {
+      await sleep(this.#zk, this.#health?.intervalMs ?? 5000, signal);
+      await this.#checkHealth(signal);
     }
   }
 
@@ -182,8 +176,8 @@ export class ServiceRegistration implements AsyncDisposable {
     const isHealthy = await this.#isHealthy(signal);
     this.#passes = isHealthy ? this.#passes + 1 : 0;
     this.#failures = isHealthy ? 0 : this.#failures + 1;
-    if (this.#passes >= passesMin) await this.#runSerially(() => this.#register(signal));
-    else if (this.#failures >= failuresMax) await this.#runSerially(() => this.#unregister());
+    if (this.#passes >= passesMin) this.#znode.setWanted(true);
+    else if (this.#failures >= failuresMax) this.#znode.setWanted(false);
   }
 
   async #isHealthy(signal: AbortSignal): Promise<boolean> {
@@ -194,33 +188,11 @@ export class ServiceRegistration implements AsyncDisposable {
         this.#zk,
         { signal, timeoutMs },
         `The health check of ${this.path} did not complete`,
-        (time) => abortable(Promise.resolve(check(time)), time),
+        async (time) => check(time),
       );
     } catch {
       signal.throwIfAborted();
       return false;
     }
-  }
-
-  async #register(signal: AbortSignal): Promise<void> {
-    if (this.#node !== null || this.#closing.signal.aborted) return;
-    const mode = this.#instance.type === 'static' ? 'persistent' : 'ephemeral';
-    const options = { mode, acl: this.#acl, signal } as const;
-    const data = encodeInstance(this.#instance);
-    const node = await PersistentNode.start(this.#zk, this.path, data, options);
-    node.failed.addEventListener('abort', () => this.#failed.abort(node.failed.reason));
-    this.#node = node;
-  }
-
-  async #unregister(): Promise<void> {
-    const node = this.#node;
-    this.#node = null;
-    await node?.close();
-  }
-
-  #runSerially(run: () => Promise<void> | undefined): Promise<void> {
-    const ran = this.#last.then(run);
-    this.#last = ran.catch(() => {});
-    return ran;
   }
 }

@@ -61,8 +61,8 @@ export class LeaderSelector {
 
   /**
    * Repeats `run` until the signal aborts during a wait, rejoining at the end of the queue each
-   * time, and when another client has deleted its znode. An error of a job that has lost its leadership is ignored: the job is assumed to have
-   * stopped because of the loss.
+   * time, and when another client has deleted its znode. An error of a job that has lost its
+   * leadership is ignored: the job is assumed to have stopped because of the loss.
    *
    * @throws the error of a job that was the leader; SessionExpiredError; NoAuthError
    */

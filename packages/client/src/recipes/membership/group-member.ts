@@ -2,8 +2,8 @@ import { childPath, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
-import { ChildrenCache } from '../caches/children-cache.ts';
-import type { WaitOptions } from '../primitives/waiting.ts';
+import { CachedZnodes } from '../caches/cached-znodes.ts';
+import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { PersistentNode } from './persistent-node.ts';
 
 /** Options of `GroupMember.join`. */
@@ -18,7 +18,7 @@ export interface GroupOptions extends WaitOptions {
  * A member of a group that sees the other members.
  *
  * Guarantee: a member is in the group from `join` until `close` or the end of its session. Every
- * member sees the others join and leave in the same order, after the time of an event and a read.
+ * member sees the others join and leave within a few round trips, however busy the group is.
  *
  * ```ts
  * await using me = await GroupMember.join(zk, '/groups/workers', hostname, { data: '10.0.0.7' });
@@ -32,9 +32,9 @@ export class GroupMember implements AsyncDisposable {
   readonly path: string;
   readonly id: string;
   readonly #node: PersistentNode;
-  readonly #cache: ChildrenCache;
+  readonly #cache: CachedZnodes;
 
-  private constructor(path: string, id: string, node: PersistentNode, cache: ChildrenCache) {
+  private constructor(path: string, id: string, node: PersistentNode, cache: CachedZnodes) {
     this.path = path;
     this.id = id;
     this.#node = node;
@@ -53,47 +53,56 @@ export class GroupMember implements AsyncDisposable {
     id: string,
     options: GroupOptions = {},
   ): Promise<GroupMember> {
-    const node = await PersistentNode.start(zk, childPath(path, id), options.data ?? '', options);
-    try {
-      return new GroupMember(path, id, node, await ChildrenCache.start(zk, path, options));
-    } catch (error) {
-      await node.close();
-      throw error;
-    }
+    const { data = '', acl = zk.defaultAcl } = options;
+    const join = async (signal: AbortSignal): Promise<GroupMember> => {
+      const node = await PersistentNode.start(zk, childPath(path, id), data, { acl, signal });
+      try {
+        const cache = new CachedZnodes(zk, { root: path, depthMax: 1 });
+        await cache.fill({ signal });
+        return new GroupMember(path, id, node, cache);
+      } catch (error) {
+        node.close().catch(() => {});
+        throw error;
+      }
+    };
+    const undo = (member: GroupMember): Promise<void> => member.close();
+    return await withTimeout(zk, options, `Group ${path} was not joined as ${id}`, join, { undo });
   }
 
   /** The data of all members by id, including this one. */
   get members(): Map<string, Uint8Array | null> {
-    return new Map(this.#cache.all().map(({ path, data }) => [znodeName(path), data]));
+    return new Map(
+      this.#cache.copy.childrenOfRoot().map(({ path, data }) => [znodeName(path), data]),
+    );
   }
 
   /** Replaces the data of this member. */
-  setData(data: Data): Promise<void> {
-    return this.#node.setData(data);
+  setData(data: Data, options: WaitOptions = {}): Promise<void> {
+    return this.#node.setData(data, options);
   }
 
-  /**
-   * Aborts when this process is not a member any more, because its session ended or the server
-   * rejected a request.
-   */
+  /** Aborts when the session has ended. The reason is the error. */
   get failed(): AbortSignal {
     return this.#node.failed;
   }
 
-  /** Yields the members, first the current ones, then after each change. */
-  async *changes(
+  /** The error of a request that is being repeated; null if there is none. */
+  get problem(): Error | null {
+    return this.#node.problem ?? this.#cache.problem;
+  }
+
+  /** Yields the members, first the current ones, then after each round of reads with a change. */
+  changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Map<string, Uint8Array | null>, void, undefined> {
-    for await (const { type } of this.#cache.changes(options)) {
-      // If the cache is out of sync again, its next `inStep` shows a consistent group.
-      if (type === 'inStep' && this.#cache.isInStep) yield this.members;
-    }
+    return this.#cache.views(() => this.members, options.signal);
   }
 
   /** Leaves the group. */
-  async close(): Promise<void> {
-    await this.#cache.close();
-    await this.#node.close();
+  close(): Promise<void> {
+    // The deletion does not wait behind the removal of many watches.
+    this.#cache.stop();
+    return this.#node.close().finally(() => this.#cache.close());
   }
 
   /** `await using me = …` leaves the group at the end of the block. */

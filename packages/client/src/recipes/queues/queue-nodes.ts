@@ -37,8 +37,8 @@ export class QueueNodes {
   }
 
   /**
-   * Adds an item. Like a call of the client, it reports every error: it has no signal that could end
-   * its repetitions, and a quota is how a queue holds back its producers.
+   * Adds an item. Like a call of the client, it reports every error: it has no signal that could
+   * end its repetitions, and a quota is how a queue holds back its producers.
    *
    * @throws NumbersUsedUpError; ZooKeeperError, with `mayHaveHappened` if the item may have been
    *   added

@@ -33,6 +33,11 @@ export class SharedCount implements AsyncDisposable {
     return new SharedCount(await SharedValue.start(zk, path, encodeInteger(seed, path), options));
   }
 
+  /** As `SharedValue.problem`. */
+  get problem(): Error | null {
+    return this.#shared.problem;
+  }
+
   /** The latest known number. */
   get current(): Versioned<number> {
     return this.#decode(this.#shared.current);

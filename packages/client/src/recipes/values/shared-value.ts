@@ -1,10 +1,10 @@
 import type { Acl } from '../../base/acl.ts';
-import { BadVersionError } from '../../base/errors.ts';
+import { BadVersionError, NoAuthError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { NodeCache } from '../caches/node-cache.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
-import { createIfMissing } from '../primitives/znodes.ts';
+import { createIfMissing, readZnode } from '../primitives/znodes.ts';
 
 /** Options of `SharedValue.start` and `SharedCount.start`. */
 export interface SharedOptions extends WaitOptions {
@@ -48,7 +48,7 @@ export class SharedValue implements AsyncDisposable {
   /**
    * Creates the value if it is missing, and follows it.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static start(
     zk: ZooKeeper,
@@ -56,11 +56,23 @@ export class SharedValue implements AsyncDisposable {
     seed: Data,
     options: SharedOptions = {},
   ): Promise<SharedValue> {
-    return withTimeout(zk, options, `Shared value ${path} was not read`, async (signal) => {
+    const start = async (signal: AbortSignal): Promise<SharedValue> => {
       const data = toBytes(seed) ?? new Uint8Array(0);
-      await createIfMissing(zk, path, { acl: options.acl ?? zk.defaultAcl, data, signal });
+      try {
+        await createIfMissing(zk, path, { acl: options.acl ?? zk.defaultAcl, data, signal });
+      } catch (error) {
+        // A client that may only read can follow a value that exists.
+        if (!(error instanceof NoAuthError && (await readZnode(zk, path, signal)))) throw error;
+      }
       return new SharedValue(zk, await NodeCache.start(zk, path, { signal }), seed);
-    });
+    };
+    const undo = (value: SharedValue): Promise<void> => value.close();
+    return withTimeout(zk, options, `Shared value ${path} was not read`, start, { undo });
+  }
+
+  /** The error because of which `current` may be old; null if there is none. */
+  get problem(): Error | null {
+    return this.#cache.problem;
   }
 
   /** The latest known value. */
