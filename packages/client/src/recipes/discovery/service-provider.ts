@@ -27,7 +27,7 @@ export interface ServiceProviderOptions extends WaitOptions {
    */
   readonly zone?: string;
   readonly downPolicy?: DownPolicy;
-  /** Instances for which it returns false are skipped. */
+  /** Instances for which it returns false are skipped. Each selection calls it for all of them. */
   readonly filter?: (instance: ServiceInstance) => boolean;
 }
 
@@ -50,11 +50,14 @@ export class ServiceProvider implements AsyncDisposable {
   readonly #zk: ZooKeeper;
   readonly #strategy: ProviderStrategy;
   readonly #zone: string | undefined;
-  readonly #filter: (instance: ServiceInstance) => boolean;
+  readonly #filter: ServiceProviderOptions['filter'];
   readonly #errorsMax: number;
   readonly #windowMs: number;
+  /** In the order of `sinceMs`. */
   readonly #errors = new Map<string, { count: number; readonly sinceMs: number }>();
   readonly #loads = new Map<string, number>();
+  /** Valid until the cache changes, or an instance goes down or comes back. */
+  #known: KnownInstances | null = null;
 
   private constructor(zk: ZooKeeper, cache: ServiceCache, options: ServiceProviderOptions) {
     const { errorsMax = 2, windowMs = 30_000 } = options.downPolicy ?? {};
@@ -62,7 +65,7 @@ export class ServiceProvider implements AsyncDisposable {
     this.cache = cache;
     this.#strategy = options.strategy ?? roundRobin();
     this.#zone = options.zone;
-    this.#filter = options.filter ?? (() => true);
+    this.#filter = options.filter;
     this.#errorsMax = errorsMax;
     this.#windowMs = windowMs;
   }
@@ -70,7 +73,7 @@ export class ServiceProvider implements AsyncDisposable {
   /**
    * Reads the instances of a service and follows them.
    *
-   * @throws WaitTimeoutError; SessionExpiredError; or the signal's reason
+   * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
   static async start(
     zk: ZooKeeper,
@@ -87,20 +90,14 @@ export class ServiceProvider implements AsyncDisposable {
    * any.
    */
   get candidates(): ServiceInstance[] {
-    this.#removeOldErrors();
-    const available = this.cache.instances.filter(
-      (instance) => instance.enabled && !this.isDown(instance) && this.#filter(instance),
-    );
-    if (this.#zone === undefined) return available;
-    const sameZone = available.filter(({ zone }) => zone === this.#zone);
-    return sameZone.length > 0 ? sameZone : available;
+    return [...this.#candidates()];
   }
 
   /**
    * Selects an instance for one call; null if none is available. Select again for the next call.
    */
   pick(): ServiceInstance | null {
-    return this.#pickFrom(this.candidates);
+    return this.#pickFrom(this.#candidates());
   }
 
   /**
@@ -117,7 +114,9 @@ export class ServiceProvider implements AsyncDisposable {
     const tried = new Set<string>();
     let failed: { readonly error: unknown } | null = null;
     while (tried.size < attemptsMax) {
-      const instance = this.#pickFrom(this.candidates.filter(({ id }) => !tried.has(id)));
+      const all = this.#candidates();
+      const untried = tried.size === 0 ? all : all.filter(({ id }) => !tried.has(id));
+      const instance = this.#pickFrom(untried);
       if (instance === null) break;
       tried.add(instance.id);
       try {
@@ -128,10 +127,10 @@ export class ServiceProvider implements AsyncDisposable {
       }
     }
     if (failed !== null) throw failed.error;
-    const known = this.cache.instances.length;
-    throw new NoInstanceError(
-      `No instance of service ${this.cache.name} is available (${known} registered)`,
-    );
+    const { name, instances, problem } = this.cache;
+    const message = `No instance of service ${name} is available (${instances.length} registered)`;
+    if (problem === null) throw new NoInstanceError(message);
+    throw new NoInstanceError(`${message}. ${problem.message}`, { cause: problem });
   }
 
   /**
@@ -143,6 +142,7 @@ export class ServiceProvider implements AsyncDisposable {
     const noted = this.#errors.get(key);
     if (noted !== undefined) noted.count++;
     else this.#errors.set(key, { count: 1, sinceMs: this.#zk.ports.clock.nowMs() });
+    if (this.isDown(instance)) this.#known = null;
   }
 
   /** True if an instance is skipped because of its errors. */
@@ -164,6 +164,24 @@ export class ServiceProvider implements AsyncDisposable {
   /** `await using provider = …` closes it at the end of the block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  #candidates(): readonly ServiceInstance[] {
+    this.#removeOldErrors();
+    const { revision } = this.cache;
+    if (this.#known?.revision !== revision) {
+      const available = this.cache.instances.filter((one) => one.enabled && !this.isDown(one));
+      this.#known = { revision, available, preferred: this.#preferZone(available) };
+    }
+    const { available, preferred } = this.#known;
+    // A filter may depend on more than the instance, so its result cannot be kept.
+    const filter = this.#filter;
+    return filter ? this.#preferZone(available.filter((one) => filter(one))) : preferred;
+  }
+
+  #preferZone(instances: readonly ServiceInstance[]): readonly ServiceInstance[] {
+    const sameZone = instances.filter(({ zone }) => zone === this.#zone);
+    return sameZone.length > 0 ? sameZone : instances;
   }
 
   #pickFrom(instances: readonly ServiceInstance[]): ServiceInstance | null {
@@ -188,11 +206,20 @@ export class ServiceProvider implements AsyncDisposable {
   }
 
   #removeOldErrors(): void {
-    const nowMs = this.#zk.ports.clock.nowMs();
     for (const [key, { sinceMs }] of this.#errors) {
-      if (nowMs - sinceMs >= this.#windowMs) this.#errors.delete(key);
+      if (this.#zk.ports.clock.nowMs() - sinceMs < this.#windowMs) return;
+      this.#errors.delete(key);
+      this.#known = null;
     }
   }
+}
+
+interface KnownInstances {
+  readonly revision: number;
+  /** Enabled, and not down. */
+  readonly available: readonly ServiceInstance[];
+  /** Those of the preferred zone, if it has any. */
+  readonly preferred: readonly ServiceInstance[];
 }
 
 /** An instance that registers again starts without errors. */
