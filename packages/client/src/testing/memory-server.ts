@@ -137,6 +137,10 @@ export class MemoryServer implements Transport {
     this.#state.tree.overwriteStat(this.#getNode(path), 'createCounter', number);
   }
 
+  setVersion(path: string, version: number): void {
+    this.#state.tree.overwriteStat(this.#getNode(path), 'version', version);
+  }
+
   exists(path: string): boolean {
     const { znodes } = this.#state.tree;
     return znodes.isLive(znodes.findString(path));
