@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import { openAcl } from '../../base/acl.ts';
+import { SystemError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { adminOnlyAcl } from '../../testing/acls.ts';
 import { outcome, stateOf } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import type { CacheChange, WatchMethod } from './cached-znodes.ts';
@@ -55,7 +58,7 @@ for (const watches of methods) {
     assert.equal(cache.isInStep, true);
     await cache.close();
     await done;
-    if (watches === 'recursive') assert.equal(server.watches, 0);
+    assert.equal(server.watches, 0);
   });
 
   test(`a cache finds changes made while it was disconnected (${watches})`, async () => {
@@ -298,5 +301,91 @@ for (const [name, value] of Object.entries(lowLimits)) {
     const cache = await TreeCache.start(zk, '/t', { watches: 'recursive' });
     assert.equal(cache.size, 41);
     assert.equal(cache.isInStep, true);
+  });
+}
+
+test('a cache does not repeat reads that take longer than requestTimeoutMs', async () => {
+  const [server, zk] = await serverAndClient({ requestTimeoutMs: 100 });
+  await makeTree(zk);
+  server.answerDelayMs = 500;
+  const cache = await server.run(ChildrenCache.start(zk, '/t', { timeoutMs: 2000 }), 2000);
+  assert.equal(server.handled.get(OpCode.getData), cache.size);
+});
+
+test('a cache repeats a refused read with a growing pause, and recovers', async (t) => {
+  const [server, zk] = await serverAndClient();
+  await zk.create('/n', 'old');
+  const cache = await NodeCache.start(zk, '/n');
+  const refusal = new SystemError();
+  const { mock } = t.mock.method(zk, 'getData', () => Promise.reject(refusal));
+  await zk.setData('/n', 'new');
+  await assert.rejects(server.run(cache.snapshot({ timeoutMs: 3000 }), 3000), { cause: refusal });
+  assert.ok(mock.callCount() <= 7, `${mock.callCount()} reads`);
+  assert.deepEqual([cache.current?.text, cache.isInStep, cache.problem], ['old', false, refusal]);
+  mock.restore();
+  await server.pass(5000);
+  assert.deepEqual([cache.current?.text, cache.isInStep, cache.problem], ['new', true, null]);
+});
+
+test('a cache is not in step after a blocked event loop, or after its client is closed', async () => {
+  const [server, zk, other] = await serverAndTwoClients();
+  const [blocked, ended] = [await NodeCache.start(zk, '/'), await NodeCache.start(other, '/')];
+  await server.run(other.close());
+  assert.deepEqual([blocked.isInStep, ended.isInStep], [true, false]);
+  server.clock.skipTo(server.clock.nowMs() + zk.sessionTimeoutMs);
+  assert.equal(blocked.isInStep, false);
+});
+
+for (const watches of methods) {
+  test(`a forbidden root is an error, and a running cache recovers from it (${watches})`, async () => {
+    const [server, zk, other] = await serverAndTwoClients();
+    await makeTree(other);
+    const cache = await TreeCache.start(zk, '/t', { watches });
+    await other.setAcl('/t', adminOnlyAcl);
+    assert.equal(await outcome(TreeCache.start(zk, '/t', { watches })), 'NoAuthError');
+    await server.disconnect(zk);
+    await server.pass(2000);
+    assert.deepEqual([cache.size, cache.isInStep, cache.problem?.name], [4, false, 'NoAuthError']);
+    assert.equal(await outcome(cache.snapshot()), 'NoAuthError');
+    server.setData('/t/b', 'new');
+    await other.setAcl('/t', openAcl);
+    await server.pass(5000);
+    assert.deepEqual([cache.get('/t/b')?.text, cache.isInStep, cache.problem], ['new', true, null]);
+  });
+
+  test(`a forbidden subtree is listed as unreadable until it may be read (${watches})`, async () => {
+    const [server, zk] = await serverAndClient();
+    await makeTree(zk);
+    await zk.setAcl('/t/a', adminOnlyAcl);
+    const cache = await TreeCache.start(zk, '/t', { watches });
+    const { seen } = follow(cache);
+    server.setData('/t/a/x', 'hidden');
+    await server.pass(1000);
+    assert.deepEqual(seen, ['added /t t', 'added /t/b b', 'inStep']);
+    assert.deepEqual([...cache.unreadable.keys(), cache.problem?.name], ['/t/a', 'NoAuthError']);
+    await zk.setAcl('/t/a', openAcl);
+    await server.pass(5000);
+    assert.deepEqual([cache.size, cache.problem], [4, null]);
+  });
+
+  test(`a cache leaves no watch, whenever its start times out (${watches})`, async () => {
+    const [server, zk] = await serverAndClient();
+    await makeTree(zk);
+    server.answerDelayMs = 10;
+    for (let timeoutMs = 5; timeoutMs < 50; timeoutMs += 10) {
+      const start = outcome(TreeCache.start(zk, '/t', { watches, timeoutMs }));
+      assert.equal(await server.run(start, 200), 'WaitTimeoutError');
+      assert.equal(server.watches, 0);
+    }
+  });
+
+  test(`a cache keeps its watches when others remove theirs, or all (${watches})`, async () => {
+    const [server, zk] = await serverAndClient();
+    await makeTree(zk);
+    const cache = await TreeCache.start(zk, '/t', { watches });
+    await (await TreeCache.start(zk, '/t', { watches })).close();
+    await server.run(zk.removeWatches('/t'));
+    await server.run(Promise.all([zk.create('/t/c'), zk.create('/t/a/y')]));
+    assert.equal((await cache.snapshot()).nodes.size, 6);
   });
 }

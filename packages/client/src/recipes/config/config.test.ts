@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import { openAcl } from '../../base/acl.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
+import { adminOnlyAcl } from '../../testing/acls.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { ConfigCenter } from './config-center.ts';
@@ -246,4 +248,32 @@ test('a configuration keeps its values after the session has ended', async () =>
   assert.equal(config.failed.aborted, true);
   assert.equal(config.values.limit, 1);
   await config.close();
+});
+
+test('a forbidden configuration does not read as its defaults, and recovers', async () => {
+  const [server, zk] = await serverAndClient();
+  const options = { keys: { limit: keys.limit } };
+  await zk.create('/c');
+  await zk.create('/c/limit', '7', { acl: adminOnlyAcl });
+  const config = await ConfigCenter.start(zk, '/c', options);
+  const state = (): unknown => [config.values.limit, config.current.problems.get('limit')?.name];
+  assert.deepEqual(state(), [1, 'NoAuthError']);
+  await server.run(zk.setAcl('/c/limit', openAcl), 5000);
+  assert.deepEqual(state(), [7, undefined]);
+
+  await zk.setAcl('/c', adminOnlyAcl);
+  assert.equal(await outcome(ConfigCenter.start(zk, '/c', options)), 'NoAuthError');
+  await server.run(server.disconnect(zk), 2000);
+  assert.deepEqual(state(), [7, 'NoAuthError']);
+  await server.run(zk.setAcl('/c', openAcl), 5000);
+  assert.deepEqual(state(), [7, undefined]);
+});
+
+test('the timeout of a rollback covers its reads and its write together', async () => {
+  const [server, zk] = await serverAndClient();
+  const config = await ConfigCenter.start(zk, '/c', { keys: { limit: keys.limit } });
+  await config.set({ limit: 2 });
+  server.answerDelayMs = 100;
+  const rollBack = outcome(config.rollBack('limit', 0, { timeoutMs: 250 }));
+  assert.equal(await server.run(rollBack, 1000), 'WaitTimeoutError');
 });

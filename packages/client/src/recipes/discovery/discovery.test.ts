@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { QuotaExceededError } from '../../base/errors.ts';
+import { adminOnlyAcl } from '../../testing/acls.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import {
@@ -266,4 +268,84 @@ test('a service cache yields only lists that the server had at one moment', asyn
   await server.pass(0);
   assert.equal(await list, 'b,c');
   await cache.close();
+});
+
+for (const staysHealthy of [true, false]) {
+  test(`a refused registration is repeated only while it is healthy (${staysHealthy})`, async (t) => {
+    const [server, zk] = await serverAndClient();
+    let isHealthy = false;
+    const health = { check: () => isHealthy, intervalMs: 500 };
+    const registration = await ServiceRegistration.start(zk, '/s', { name: 'web' }, { health });
+    const refusal = new QuotaExceededError();
+    const { mock } = t.mock.method(zk, 'create', () => Promise.reject(refusal));
+    isHealthy = true;
+    await server.pass(1000);
+    assert.deepEqual([registration.isRegistered, registration.problem], [false, refusal]);
+    isHealthy = staysHealthy;
+    await server.pass(500);
+    mock.restore();
+    await server.pass(5000);
+    assert.deepEqual([registration.isRegistered, registration.problem], [staysHealthy, null]);
+    assert.equal(server.exists('/s'), staysHealthy);
+  });
+}
+
+test('an unhealthy registration leaves no timer when its client is closed', async () => {
+  const [server, zk] = await serverAndClient();
+  const health = { check: () => false };
+  const registration = await ServiceRegistration.start(zk, '/s', { name: 'web' }, { health });
+  await server.run(zk.close());
+  assert.equal(registration.failed.aborted, true);
+  assert.equal(server.clock.fireNext(Number.MAX_SAFE_INTEGER), false);
+});
+
+test('isRegistered is false without a connection, and in a blocked event loop', async () => {
+  const [server, zk] = await serverAndClient();
+  const registration = await ServiceRegistration.start(zk, '/s', { name: 'web' });
+  await server.disconnect(zk);
+  assert.equal(registration.isRegistered, false);
+  await server.pass(2000);
+  assert.equal(registration.isRegistered, true);
+  server.clock.skipTo(server.clock.nowMs() + zk.sessionTimeoutMs);
+  assert.equal(registration.isRegistered, false);
+});
+
+test('a provider says why it has no instance if they are forbidden', async () => {
+  const [, zk] = await serverAndClient();
+  await zk.create('/web');
+  await zk.create('/web/a', '{}', { acl: adminOnlyAcl });
+  const provider = await ServiceProvider.start(zk, '/', 'web');
+  await assert.rejects(
+    provider.use(async () => {}),
+    /No instance .* \/web\/a/,
+  );
+});
+
+test('a pick does not visit all instances, with any strategy', async () => {
+  const [, zk] = await serverAndClient();
+  await zk.create('/web');
+  const ids = Array.from({ length: 100 }, (_, id) => `${id}`);
+  await Promise.all(ids.map((id) => zk.create(`/web/${id}`, JSON.stringify({ id }))));
+  for (const create of [roundRobin, randomInstance, weightedRandom, sticky, leastLoaded]) {
+    const provider = await ServiceProvider.start(zk, '/', 'web', { strategy: create() });
+    for (let pick = 0; pick < 2; pick++) provider.pick();
+    const visited = new Set<ServiceInstance>();
+    for (const instance of provider.candidates) {
+      for (const [name, value] of Object.entries<unknown>({ ...instance })) {
+        Object.defineProperty(instance, name, { get: () => visited.add(instance) && value });
+      }
+    }
+    assert.notEqual(provider.pick(), null);
+    assert.ok(visited.size <= 1, `${create.name} visits ${visited.size}`);
+  }
+});
+
+test('the filter of a provider may change its answer', async () => {
+  const [, zk] = await serverAndClient();
+  for (const id of ['a', 'b']) await ServiceRegistration.start(zk, '/s', { name: 'web', id });
+  let wanted = '';
+  const provider = await ServiceProvider.start(zk, '/s', 'web', {
+    filter: ({ id }) => id === wanted,
+  });
+  for (wanted of ['b', 'b', 'a']) assert.equal(provider.pick()?.id, wanted);
 });

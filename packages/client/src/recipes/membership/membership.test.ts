@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import { openAcl } from '../../base/acl.ts';
+import { adminOnlyAcl } from '../../testing/acls.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { serverAndTwoClients } from '../../testing/memory-server.ts';
 import { GroupMember } from './group-member.ts';
@@ -84,4 +86,35 @@ test("a repeated deletion of a persistent node spares another client's znode", a
   await closed;
   assert.equal((await two.exists('/here'))?.czxid, made?.czxid);
   await theirs.close();
+});
+
+test("setData() of a persistent node spares another session's znode", async () => {
+  const [server, zk, other] = await serverAndTwoClients();
+  const node = await PersistentNode.start(zk, '/me', 'old');
+  const theirs = { op: 'create', path: '/me', data: 'theirs', mode: 'ephemeral' } as const;
+  await server.run(other.multi([{ op: 'delete', path: '/me' }, theirs]));
+  await node.setData('new');
+  assert.equal(textOf(server.znode('/me').data), 'theirs');
+  await server.run(other.close(), 10);
+  assert.equal(textOf(server.znode('/me').data), 'new');
+});
+
+test('a persistent node reports a forbidden parent, and returns when it may', async () => {
+  const [server, zk, other] = await serverAndTwoClients();
+  const node = await PersistentNode.start(zk, '/here/me', '');
+  await server.run(Promise.all([other.delete('/here/me'), other.setAcl('/here', adminOnlyAcl)]));
+  assert.deepEqual([node.problem?.name, node.failed.aborted], ['NoAuthError', false]);
+  await server.run(other.setAcl('/here', openAcl), 5000);
+  assert.deepEqual([node.problem, server.exists('/here/me')], [null, true]);
+});
+
+test('the timeout of join() covers all its steps, and leaves nothing behind', async () => {
+  const [server, zk] = await serverAndTwoClients();
+  await zk.create('/g');
+  server.answerDelayMs = 10;
+  for (let timeoutMs = 5; timeoutMs < 50; timeoutMs += 10) {
+    const join = outcome(GroupMember.join(zk, '/g', 'me', { timeoutMs }));
+    assert.equal(await server.run(join, 200), 'WaitTimeoutError');
+    assert.deepEqual([server.children('/g'), server.watches], [[], 0]);
+  }
 });

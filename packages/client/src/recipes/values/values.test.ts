@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import { adminOnlyAcl } from '../../testing/acls.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { AtomicInteger, AtomicLong } from './atomic-numbers.ts';
@@ -101,4 +102,49 @@ test('compareAndSet() and an unchanged update keep a differing value', async () 
   await value.update(() => unchanged);
   assert.equal(server.handled.get(OpCode.setData), writes);
   assert.equal(textOf(await value.get()), 'b');
+});
+
+test('300 parallel additions of one object take one read and one write each', async () => {
+  const [server, zk] = await serverAndClient();
+  const counter = new AtomicLong(zk, '/c');
+  let requests = 0;
+  server.onRequest = () => requests++;
+  await Promise.all(Array.from({ length: 300 }, () => counter.add(1n)));
+  assert.deepEqual([requests, await counter.get()], [600, 300n]);
+});
+
+test('100 objects that add at once spread their attempts', async () => {
+  const [server, zk] = await serverAndClient();
+  server.answerDelayMs = 2;
+  const adding = Array.from({ length: 100 }, () => new AtomicLong(zk, '/c').add(1n));
+  const results = await server.run(Promise.all(adding), 5000);
+  assert.equal(new Set(results.map(({ after }) => after)).size, 100);
+  const attempts = server.handled.get(OpCode.getData) ?? 0;
+  assert.ok(attempts <= 600, `${attempts} attempts`);
+});
+
+test('the timeout of an addition says whether its write was sent', async () => {
+  const [server, zk] = await serverAndClient();
+  server.answerDelayMs = 100;
+  for (const mayHaveHappened of [false, true]) {
+    const adding = new AtomicLong(zk, '/c').add(1n, { timeoutMs: mayHaveHappened ? 150 : 50 });
+    await assert.rejects(server.run(adding, 500), { name: 'WaitTimeoutError', mayHaveHappened });
+    assert.equal(server.exists('/c'), mayHaveHappened);
+  }
+});
+
+test('additions to a znode with the version -1 each count once', async () => {
+  const [server, zk] = await serverAndClient();
+  await zk.create('/c');
+  server.setVersion('/c', -1);
+  await Promise.all([1n, 2n].map((delta) => new AtomicLong(zk, '/c').add(delta)));
+  assert.equal(await new AtomicLong(zk, '/c').get(), 3n);
+});
+
+test('a client that may not create a shared count follows one that exists', async () => {
+  const [, zk] = await serverAndClient();
+  await SharedCount.start(zk, '/shared/count', 5);
+  await zk.setAcl('/shared', adminOnlyAcl);
+  assert.equal((await SharedCount.start(zk, '/shared/count', 0)).current.value, 5);
+  assert.equal(await outcome(SharedCount.start(zk, '/shared/missing', 0)), 'NoAuthError');
 });
