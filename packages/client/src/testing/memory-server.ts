@@ -59,7 +59,12 @@ export class MemoryServer implements Transport {
 
   constructor(limits: Partial<InProcessServer['config']['limits']> = {}) {
     // As in ZooKeeper, persistent watches miss the events during a disconnection.
-    const config = { extendedTypesEnabled: true, watchReplay: false, minSessionTimeoutMs: 1000 };
+    const config = {
+      enforceQuota: true,
+      extendedTypesEnabled: true,
+      watchReplay: false,
+      minSessionTimeoutMs: 1000,
+    };
     this.#engine = new InProcessServer({ config, limits }).start();
     this.#writer = ScriptedClient.open(this.#engine);
   }

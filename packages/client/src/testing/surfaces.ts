@@ -48,8 +48,8 @@ const nothing: Arguments = () => [];
 const closing = { close: nothing, '[asyncDispose]': nothing };
 const changes = { changes: nothing };
 const anyLock = { acquire: nothing, tryAcquire: nothing, participants: nothing };
-const handlers = { prepare: () => true, commit: () => {}, abort: () => {} };
-const service = { name: 'web', address: '10.0.0.1', port: 80 };
+export const handlers = { prepare: () => true, commit: () => {}, abort: () => {} };
+export const service = { name: 'web', address: '10.0.0.1', port: 80 };
 const schema: client.StandardSchema<string> = {
   '~standard': {
     version: 1,
@@ -58,7 +58,7 @@ const schema: client.StandardSchema<string> = {
       typeof value === 'string' ? { value } : { issues: [{ message: 'no text' }] },
   },
 };
-const keys = { colour: { schema, default: 'green' } };
+export const keys = { colour: { schema, default: 'green' } };
 
 const cacheCalls = {
   'static start': ({ zk, own }: CallContext) => [zk, own],
