@@ -58,7 +58,7 @@ export function protectedCreate(
   const run = async (limited: WithSignal<CreateOptions>): Promise<string> => {
     const { signal } = limited;
     /** The error that has left the outcome of the last create unknown. */
-    let loss: unknown = null;
+    let loss = null as Error | null;
     const attempt = async (): Promise<string> => {
       const found = loss === null ? null : await findByPrefix(zk, parent, prefix, signal);
       if (found !== null) return found;
@@ -68,7 +68,7 @@ export function protectedCreate(
           zk.create(ownPath, value, { ...one, ...untimed }),
         );
       } catch (error) {
-        if (signal.aborted || (isUnanswered(error) && error.mayHaveHappened)) loss = error;
+        if (signal.aborted || (isUnanswered(error) && error.mayHaveHappened)) loss = error as Error;
         throw error;
       }
     };

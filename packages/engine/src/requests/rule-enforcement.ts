@@ -80,9 +80,10 @@ export class RuleEnforcement {
   }
 
   /**
-   * Whether the readable subtrees of a connection have changed, and it watches a path outside of the
-   * old or the new ones. Such events are dropped, and a client finds out only by connecting again.
-   * The answer depends on paths alone, so it does not show whether a hidden znode has changed.
+   * Whether the readable subtrees of a connection have changed, and it watches a path outside of
+   * the old or the new ones. Such events are dropped, and a client finds out only by connecting
+   * again. The answer depends on paths alone, so it does not show whether a hidden znode has
+   * changed.
    */
   #missesEvents(connection: ClientConnection, before: ClientRules | null): boolean {
     const { rules, slot, awaitsHiddenZnode } = connection;

@@ -133,8 +133,8 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'items are taken before they are due',
     detectedBy: { violation: 'no item is taken before it is due' },
     file: 'client/recipes/queues/queue-order.js',
-    find: 'this.#dueInMs <= 0',
-    replace: 'this.#dueInMs <= 1000',
+    find: 'dueInMs(name) <= 0',
+    replace: 'dueInMs(name) <= 1000',
     recipe: 'delay-queue',
   },
   {
@@ -270,8 +270,8 @@ export const recipeMutants: readonly Mutant[] = [
     fault: '`done` resolves although the answer was lost',
     detectedBy: { violation: 'finished work leaves the queue' },
     file: 'client/recipes/queues/queue-nodes.js',
-    find: 'await unlessMissing(retry(this.#zk, (request) => this.#zk.delete(path, request)));',
-    replace: 'await this.#zk.delete(path).catch(() => {});',
+    find: 'this.#zk.multi(both, untimed)',
+    replace: 'this.#zk.multi(both, untimed).catch(() => {})',
     recipe: 'work-queue',
   },
 ];

@@ -21,13 +21,15 @@ export interface LockNodeOptions {
   readonly prefix?: string;
   readonly data?: Data | undefined;
   readonly acl?: Acl | undefined;
+  /** False saves the watch on the znode itself, if no lease depends on it. Default true. */
+  readonly isWatched?: boolean;
 }
 
 /** Returns the child that the lock node `own` waits for; null if it waits for none. */
 export type FindPredecessor = (children: readonly string[], own: string) => string | null;
 
 /**
- * An ephemeral sequential znode: a client's position in the queue for a lock.
+ * The ephemeral znode behind a lease. A sequential one is a position in the queue for a lock.
  *
  * Waits with a watch on its predecessor only, so that a release wakes one client. The order of the
  * sequence numbers is the order of creation, and therefore that of the `czxid`.
@@ -38,6 +40,7 @@ export class LockNode {
   readonly #zk: ZooKeeper;
   readonly #parent: string;
   readonly #stopListening: () => void;
+  #isWatched = true;
   #lease: LeaseState | null = null;
   /** Why the znode does not count any more; null while it does. */
   #end: Error | null = null;
@@ -62,7 +65,7 @@ export class LockNode {
    */
   static async create(
     zk: ZooKeeper,
-    { parent, name, prefix, data, acl }: LockNodeOptions,
+    { parent, name, prefix, data, acl, isWatched = true }: LockNodeOptions,
     signal: AbortSignal,
   ): Promise<LockNode> {
     const path = await createProtected(zk, childPath(parent, name), data, {
@@ -72,6 +75,7 @@ export class LockNode {
       ...(acl === undefined ? {} : { acl }),
     });
     const node = new LockNode(zk, path);
+    node.#isWatched = isWatched;
     try {
       const number = sequenceOf(node.name, [name]) ?? '';
       validateSequenceNumber(number, parent, `Cannot join the queue for ${parent}`);
@@ -80,6 +84,11 @@ export class LockNode {
       throw error;
     }
     return node;
+  }
+
+  /** True once the znode is released or lost. */
+  get hasEnded(): boolean {
+    return this.#end !== null;
   }
 
   /**
@@ -103,7 +112,7 @@ export class LockNode {
     for (;;) {
       if (this.#end !== null) throw this.#end;
       // Pipelined.
-      const watching = this.token === 0n ? this.watch(signal) : null;
+      const watching = this.#isWatched && this.token === 0n ? this.watch(signal) : null;
       const [, children] = await Promise.all([
         watching,
         readChildren(this.#zk, this.#parent, signal),

@@ -8,8 +8,7 @@ import { type WaitOptions, waitForWatch, withTimeout } from '../primitives/waiti
 import { unlessMissing } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import { type FindPredecessor, LockNode } from './lock-node.ts';
-import { Mutex } from './mutex.ts';
-import type { LockOptions } from './ordered-lock.ts';
+import { directPredecessor, type LockOptions } from './ordered-lock.ts';
 
 /** Options of `Semaphore`. */
 export interface SemaphoreOptions extends LockOptions {
@@ -36,7 +35,6 @@ export class Semaphore implements Acquirable {
   readonly path: string;
   readonly #zk: ZooKeeper;
   readonly #options: SemaphoreOptions;
-  readonly #mutex: Mutex;
 
   /** Does not send a request. @throws BadArgumentsError if the path or `leasesMax` is invalid */
   constructor(zk: ZooKeeper, path: string, options: SemaphoreOptions) {
@@ -45,7 +43,6 @@ export class Semaphore implements Acquirable {
     this.path = path;
     this.#zk = zk;
     this.#options = options;
-    this.#mutex = new Mutex(zk, childPath(path, 'locks'), options);
   }
 
   /**
@@ -69,12 +66,21 @@ export class Semaphore implements Acquirable {
     const run = async (signal: AbortSignal): Promise<Lease[]> => {
       validateCount(`acquire leases of ${this.path}`, 'count', count, this.#options.leasesMax);
       // Only the holder of the mutex waits for free leases, so no client overtakes another.
-      const lock = await this.#mutex.acquire({ signal });
+      const { data, acl } = this.#options;
+      const node = {
+        parent: childPath(this.path, 'locks'),
+        name: 'lock-',
+        data,
+        acl,
+        isWatched: false,
+      };
+      const lock = await LockNode.create(this.#zk, node, signal);
       try {
+        await lock.waitForTurn(directPredecessor([node.name]), signal);
         return await this.#createLeases(count, signal);
       } finally {
         // A forbidden deletion goes on in the background, and must not cost the caller its leases.
-        await lock.release().catch(() => {});
+        await lock.delete().catch(() => {});
       }
     };
     return withTimeout(this.#zk, options, unfinished, run, {

@@ -8,13 +8,6 @@ import { cleanUp, retry, untimed } from '../../requests/retry.ts';
 import { type LateResult, waitForCallback, withTimeLimit } from '../../requests/waits.ts';
 import { WaitTimeoutError } from './errors.ts';
 
-export {
-  isSessionEnded,
-  isUnanswered,
-  untilAnswered,
-  untilWritable,
-} from '../../requests/retry.ts';
-
 export { sleep, waitForCallback } from '../../requests/waits.ts';
 
 /** Options of every call that waits. */
@@ -58,8 +51,7 @@ export const releaseIfLate: LateResult<{ release(): Promise<void> } | null> = {
 
 /** Arguments of `waitForWatch`. */
 export interface WatchedRead {
-  /** The znode or the znodes that `read` may watch. */
-  readonly path: string | readonly string[];
+  readonly path: string;
   /** The kind of watch that `read` sets. */
   readonly type: 'data' | 'children';
   readonly signal: AbortSignal;
@@ -81,10 +73,10 @@ export async function waitForWatch(
   watched: WatchedRead,
 ): Promise<WatchEvent | undefined> {
   const { path, type, signal, read } = watched;
-  const firedPaths = new Set<string | undefined>();
+  let hasFired = false;
   let onFired: (event?: WatchEvent) => void = () => {};
   const watcher = (event?: WatchEvent): void => {
-    firedPaths.add(event?.path);
+    hasFired ||= event !== undefined;
     onFired(event);
   };
   signal.throwIfAborted();
@@ -92,7 +84,7 @@ export async function waitForWatch(
     onFired = resolve;
   });
   const attempt = (): Promise<boolean> => {
-    firedPaths.clear();
+    hasFired = false;
     return read(watcher);
   };
   const reading = retry(zk, attempt, signal);
@@ -102,8 +94,7 @@ export async function waitForWatch(
   } finally {
     stopListening();
     const remove = (): void => {
-      for (const one of [path].flat())
-        if (!firedPaths.has(one)) void removeWatch(zk, one, type, watcher);
+      if (!hasFired) void removeWatch(zk, path, type, watcher);
     };
     reading.then(remove, remove);
   }

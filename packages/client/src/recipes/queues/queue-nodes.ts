@@ -2,10 +2,12 @@ import { childPath, znodeName } from '@meerkat/protocol';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import type { NodeData } from '../../operations/data.ts';
 import type { RequestOptions } from '../../requests/request.ts';
 import { cleanUp, isUnanswered, retry, untimed } from '../../requests/retry.ts';
-import { type Claim, releaseClaim, tryClaim } from '../primitives/claims.ts';
+import { LockNode } from '../locks/lock-node.ts';
+import { releaseClaim, tryClaim } from '../primitives/claims.ts';
+import { LeaseLostError } from '../primitives/errors.ts';
+import { isInContact } from '../primitives/lease-state.ts';
 import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren, readZnode, unlessMissing } from '../primitives/znodes.ts';
@@ -16,7 +18,7 @@ export interface TakenItem {
   readonly path: string;
   readonly data: Uint8Array | null;
   /** The lock znode of the item; null if the item was deleted when it was taken. */
-  readonly lock: Claim | null;
+  readonly lock: LockNode | null;
 }
 
 /**
@@ -82,22 +84,24 @@ export class QueueNodes {
   /** Takes the first item that is due and not locked; null if there is none. */
   tryTake(options: WaitOptions): Promise<TakenItem | null> {
     const unfinished = `Queue ${this.layout.path} was not read`;
-    return this.#takeNext(options, unfinished, (signal) => this.#order.tryReserve(signal));
+    return this.#takeNext(options, unfinished, false);
   }
 
   /** Waits for an item and takes it. @param unfinished as for `withTimeout` */
   async take(options: WaitOptions, unfinished: string): Promise<TakenItem> {
-    const item = await this.#takeNext(options, unfinished, (signal) => this.#order.reserve(signal));
+    const item = await this.#takeNext(options, unfinished, true);
     return item as TakenItem;
   }
 
   /**
-   * Deletes an item after its work is done, then its lock.
+   * Deletes an item after its work is done, and its lock.
    *
    * @throws SessionExpiredError if the session ended before the server confirmed the deletion
    */
   async remove({ path, lock }: TakenItem): Promise<void> {
     if (lock === null) return;
+    const both = [path, lock.path].map((one) => ({ op: 'delete', path: one }) as const);
+    if (await tryRelease(this.#zk, lock, () => this.#zk.multi(both, untimed))) return;
     try {
       await unlessMissing(retry(this.#zk, (request) => this.#zk.delete(path, request)));
     } finally {
@@ -106,30 +110,15 @@ export class QueueNodes {
   }
 
   /** Deletes the lock of an item, if it has one, so that another client can take it. */
-  async unlock(lock: Claim | null): Promise<void> {
+  async unlock(lock: LockNode | null): Promise<void> {
     if (lock === null) return;
-    // A deletion whose answer was lost may have made room for the lock of another client.
-    await this.#zk.delete(lock.path, untimed).catch(() => releaseClaim(this.#zk, lock));
+    if (await tryRelease(this.#zk, lock, () => this.#zk.delete(lock.path, untimed))) return;
+    await releaseClaim(this.#zk, lock);
   }
 
-  #takeNext(
-    options: WaitOptions,
-    unfinished: string,
-    reserve: (signal: AbortSignal) => Promise<string | null>,
-  ): Promise<TakenItem | null> {
-    const run = async (signal: AbortSignal): Promise<TakenItem | null> => {
-      for (let name = await reserve(signal); name !== null; name = await reserve(signal)) {
-        try {
-          const item = await this.#tryTakeItem(name, signal);
-          this.#order.finish(name, item === null ? 'missed' : 'taken');
-          if (item !== null) return item;
-        } catch (error) {
-          this.#order.finish(name, 'failed');
-          throw error;
-        }
-      }
-      return null;
-    };
+  #takeNext(options: WaitOptions, unfinished: string, waits: boolean): Promise<TakenItem | null> {
+    const run = (signal: AbortSignal): Promise<TakenItem | null> =>
+      this.#order.takeFirst((name) => this.#tryTakeItem(name, signal), waits, signal);
     return withTimeout(this.#zk, options, unfinished, run, {
       undo: (item) => (item === null ? undefined : this.#putBack(item)),
       graceMs: this.layout.lockPath === null ? deletionWaitMs : 0,
@@ -141,15 +130,22 @@ export class QueueNodes {
     const { lockPath, acl } = this.layout;
     const path = childPath(this.layout.path, name);
     if (lockPath === null) return this.#tryDeleteItem(path, signal);
-    const lock = await tryClaim(this.#zk, childPath(lockPath, name), acl, signal);
-    if (lock === null) return null;
-    let znode: NodeData | null = null;
+    const claim = await tryClaim(this.#zk, childPath(lockPath, name), acl, signal);
+    if (claim === null) return null;
+    const lock = new LockNode(this.#zk, claim.path, claim.token);
     try {
-      znode = await readZnode(this.#zk, path, signal);
-      return znode === null ? null : { path, data: znode.data?.slice() ?? null, lock };
-    } finally {
-      if (znode === null) await this.unlock(lock);
+      const znode = await readZnode(this.#zk, path, signal);
+      if (znode !== null) {
+        await lock.watch(signal);
+        return { path, data: znode.data?.slice() ?? null, lock };
+      }
+    } catch (error) {
+      await this.unlock(lock);
+      if (error instanceof LeaseLostError && !signal.aborted) return null;
+      throw error;
     }
+    await this.unlock(lock);
+    return null;
   }
 
   /** After a lost answer, a missing item counts as another client's, so none is taken twice. */
@@ -173,9 +169,23 @@ export class QueueNodes {
         if (!isUnanswered(error) || !error.mayHaveHappened) throw error;
       }
     };
-    this.#order.finish(znodeName(path), 'failed');
+    this.#order.reset();
     await (lock === null ? cleanUp(this.#zk, create) : this.unlock(lock));
   }
+}
+
+/**
+ * Deletes a lock with one request, if it is known to be this client's. After a failure that is not
+ * known any more: a deletion whose answer was lost may have made room for another client's lock.
+ */
+async function tryRelease(
+  zk: ZooKeeper,
+  lock: LockNode,
+  request: () => Promise<unknown>,
+): Promise<boolean> {
+  const isOwn = !lock.hasEnded && isInContact(zk);
+  lock.markReleased();
+  return isOwn && (await request().catch(() => null)) !== null;
 }
 
 /**

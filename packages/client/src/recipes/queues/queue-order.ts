@@ -1,14 +1,11 @@
-import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import type { TimerHandle } from '../../base/ports.ts';
 import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ChildrenAndStat } from '../../operations/children.ts';
-import type { WatchOptions } from '../../requests/call-options.ts';
 import { retry, untimed } from '../../requests/retry.ts';
-import { createParents } from '../../znodes/create-parents.ts';
-import { SerialExecutor, waitForWatch } from '../primitives/waiting.ts';
+import { abortable, SerialExecutor } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
+import { WatchedChildren } from './watched-children.ts';
 
 /** Location and order of a queue's znodes. */
 export interface QueueLayout {
@@ -18,7 +15,7 @@ export interface QueueLayout {
   readonly acl: Acl;
   /** The parent of the lock znodes of items in work; null: an item is deleted when it is taken. */
   readonly lockPath: string | null;
-  /** False if a new item can come before older ones. */
+  /** False if a new item can come before those that are due. */
   readonly isFifo: boolean;
   /** The time until an item is due, ms; 0 if it is due. */
   readonly dueInMs: (name: string) => number;
@@ -31,69 +28,96 @@ export interface QueueLayout {
 export class QueueOrder {
   readonly #zk: ZooKeeper;
   readonly #layout: QueueLayout;
+  readonly #items: WatchedChildren;
+  readonly #locks: WatchedChildren | null;
   readonly #waiters = new SerialExecutor();
   /** The names that consumers are trying to take. */
   readonly #reserved = new Set<string>();
-  /** The free items of the last list that have not been tried, the next one last. */
+  /** The items that were due and free in the last list and have not been tried, the next last. */
   #names: string[] = [];
+  #lastTried = '';
   #listedAtMs = 0;
   #listedParent: Stat | null = null;
   /** The number of items in a row that other clients had taken. */
   #misses = 0;
-  /** Whether the last consumer had to wait. The next one then sets its watch at once. */
-  #wasEmpty = false;
+  #consumers = 0;
   #wake: () => void = () => {};
 
   constructor(zk: ZooKeeper, layout: QueueLayout) {
     this.#zk = zk;
     this.#layout = layout;
+    const { path, lockPath, acl } = layout;
+    const wake = (): void => this.#wake();
+    this.#items = new WatchedChildren(zk, path, acl, wake);
+    this.#locks = lockPath === null ? null : new WatchedChildren(zk, lockPath, acl, wake);
   }
 
-  /** Reserves the first item that is due and free, until `finish`; null if there is none. */
-  async tryReserve(signal: AbortSignal): Promise<string | null> {
-    if (!this.#layout.isFifo && this.#isDue && (await this.#isOutdated(signal))) this.#names = [];
-    while (!this.#isDue) {
-      if (!(await retry(this.#zk, (request) => this.#list(request), signal))) return null;
-    }
-    return this.#reserveFirst();
-  }
-
-  /** As `tryReserve`, but waits for an item, behind the consumers that wait already. */
-  reserve(signal: AbortSignal): Promise<string> {
-    return this.#waiters.enqueue(signal, async () => {
-      let name = this.#wasEmpty && !this.#isDue ? null : await this.tryReserve(signal);
-      while (name === null) {
-        await this.#waitForChange(signal);
-        name =
-          !this.#wasEmpty && this.#isDue ? this.#reserveFirst() : await this.tryReserve(signal);
+  /**
+   * Calls `tryTake` with the items that are due and free, in order, until it succeeds.
+   *
+   * @param tryTake returns null if another client was faster
+   * @param waits whether to wait for an item, behind earlier consumers, instead of returning null
+   */
+  async takeFirst<T>(
+    tryTake: (name: string) => Promise<T | null>,
+    waits: boolean,
+    signal: AbortSignal,
+  ): Promise<T | null> {
+    const reserve = (): Promise<string | null> => this.#reserve(waits, signal);
+    this.#consumers++;
+    try {
+      for (;;) {
+        const name = await (waits ? this.#waiters.enqueue(signal, reserve) : reserve());
+        if (name === null) return null;
+        const item = await this.#try(name, tryTake);
+        if (item !== null) return item;
       }
-      return name;
-    });
+    } finally {
+      if (--this.#consumers === 0) this.#removeWatches();
+    }
   }
 
-  /** Ends a reservation. `missed`: another client was faster. `failed`: the item may be free. */
-  finish(name: string, outcome: 'taken' | 'missed' | 'failed'): void {
-    this.#reserved.delete(name);
-    this.#misses = outcome === 'missed' ? this.#misses + 1 : 0;
-    const isBehind = this.#misses > missesMin + this.#names.length / namesPerRequest;
-    if (outcome === 'failed' || isBehind) this.#names = [];
-    // A waiting consumer has left the item out of its list.
-    if (outcome !== 'taken') this.#wake();
+  /** Drops the list, so that the next consumer begins with the first item on the server. */
+  reset(): void {
+    this.#names = [];
+    this.#misses = 0;
+    this.#removeWatches();
+    this.#wake();
   }
 
-  get #dueInMs(): number {
-    const name = this.#names.at(-1);
-    return name === undefined ? Infinity : this.#layout.dueInMs(name);
+  #removeWatches(): void {
+    this.#items.forget();
+    this.#locks?.forget();
   }
 
-  get #isDue(): boolean {
-    return this.#dueInMs <= 0;
+  async #try<T>(name: string, tryTake: (name: string) => Promise<T | null>): Promise<T | null> {
+    try {
+      const item = await tryTake(name);
+      this.#misses = item === null ? this.#misses + 1 : 0;
+      if (this.#misses > missesMin + this.#names.length / namesPerRequest) this.reset();
+      return item;
+    } catch (error) {
+      this.reset();
+      throw error;
+    } finally {
+      this.#reserved.delete(name);
+      // A waiting consumer has left the item out of its list.
+      this.#wake();
+    }
   }
 
-  #reserveFirst(): string {
-    const name = this.#names.pop() as string;
-    this.#reserved.add(name);
-    return name;
+  async #reserve(waits: boolean, signal: AbortSignal): Promise<string | null> {
+    const mayBeOvertaken = !this.#layout.isFifo && this.#names.length > 0;
+    if (mayBeOvertaken && (await this.#isOutdated(signal))) this.#names = [];
+    const read = ({ path }: WatchedChildren): Promise<ChildrenAndStat | null> =>
+      unlessMissing(this.#zk.getChildrenWithStat(path, { ...untimed, signal }));
+    while (this.#names.length === 0) {
+      if (waits) await this.#listOrWait(signal);
+      else if ((await retry(this.#zk, () => this.#list(read), signal)) > 0) return null;
+    }
+    this.#lastTried = this.#names.pop() as string;
+    this.#reserved.add(this.#lastTried);
+    return this.#lastTried;
   }
 
   /** Whether an item may have come before the listed ones. A Stat is much smaller than a list. */
@@ -110,53 +134,36 @@ export class QueueOrder {
     return now.cversion + now.numChildren !== then.cversion + then.numChildren;
   }
 
-  /** Reads the names again. Returns whether an item is due and free. */
-  async #list(request: WatchOptions): Promise<boolean> {
-    const { path, prefix, lockPath } = this.#layout;
-    const parent = await this.#children(path, request);
+  /** Fills `#names`. Returns the time until the first free item is due, ms; Infinity for none. */
+  async #list(read: (parent: WatchedChildren) => Promise<ChildrenAndStat | null>): Promise<number> {
+    const { prefix, dueInMs } = this.#layout;
+    const parent = await read(this.#items);
     const items = parent?.children.filter((name) => name.startsWith(prefix)) ?? [];
-    const locks =
-      lockPath === null || items.length === 0 ? null : await this.#children(lockPath, request);
+    // To try a single new item costs no more than to ask whether it is locked.
+    const needsLocks = items.length > 1 || items[0] === this.#lastTried;
+    const locks = needsLocks && this.#locks !== null ? await read(this.#locks) : null;
     const taken = new Set([...(locks?.children ?? []), ...this.#reserved]);
-    this.#names = items
-      .filter((name) => !taken.has(name))
-      .sort()
-      .reverse();
+    const free = items.filter((name) => !taken.has(name)).sort();
+    this.#names = free.filter((name) => dueInMs(name) <= 0).reverse();
     this.#listedAtMs = this.#zk.ports.clock.nowMs();
     this.#listedParent = parent?.stat ?? null;
-    this.#misses = 0;
-    return this.#isDue;
+    const first = this.#names.at(-1) ?? free[0];
+    return first === undefined ? Infinity : dueInMs(first);
   }
 
-  /** Null if the znode is missing. For a watch, creates it instead. */
-  async #children(path: string, request: WatchOptions): Promise<ChildrenAndStat | null> {
-    for (;;) {
-      const read = await unlessMissing(this.#zk.getChildrenWithStat(path, request));
-      if (read !== null || request.watch === undefined) return read;
-      await createParents(this.#zk, childPath(path, 'item'), { acl: this.#layout.acl });
-    }
-  }
-
-  /** Reads the names, and unless an item is due and free, waits until that may have changed. */
-  async #waitForChange(signal: AbortSignal): Promise<void> {
-    const { path, lockPath } = this.#layout;
+  /** Fills `#names`, or waits until an item may have been added, unlocked, or become due. */
+  async #listOrWait(signal: AbortSignal): Promise<void> {
     const { clock } = this.#zk.ports;
-    let timer: TimerHandle | null = null;
-    const read = async (watch: () => void): Promise<boolean> => {
-      this.#wake = watch;
-      const isEmpty = !(await this.#list({ ...untimed, watch }));
-      signal.throwIfAborted();
-      this.#wasEmpty = isEmpty;
-      if (isEmpty && this.#names.length > 0)
-        timer = clock.startTimer(Math.min(this.#dueInMs, timerMsMax), watch);
-      return isEmpty;
-    };
-    try {
-      const paths = lockPath === null ? path : [path, lockPath];
-      await waitForWatch(this.#zk, { path: paths, type: 'children', signal, read });
-    } finally {
-      if (timer !== null) clock.cancelTimer(timer);
-    }
+    const woken = new Promise<void>((resolve) => {
+      this.#wake = resolve;
+    });
+    const list = (): Promise<number> => this.#list((parent) => abortable(parent.read(), signal));
+    const dueInMs = await retry(this.#zk, list, signal);
+    if (dueInMs <= 0) return;
+    this.#misses = 0;
+    if (dueInMs === Infinity) return abortable(woken, signal);
+    const timer = clock.startTimer(Math.min(dueInMs, timerMsMax), this.#wake);
+    await abortable(woken, signal).finally(() => clock.cancelTimer(timer));
   }
 }
 

@@ -221,3 +221,17 @@ test('an item wakes one of the consumers that wait at a queue object', async () 
   const requests = [...server.handled.values()].reduce((sum, count) => sum + count);
   assert.ok(requests <= 40 * 7, `${requests} requests`);
 });
+
+test('work is lost when its lock is deleted, and spares the lock of the next worker', async () => {
+  const [server, one, two] = await serverAndTwoClients();
+  const options = { lockPath: '/locks' };
+  await new WorkQueue(one, '/q', options).put('a');
+  const first = await new WorkQueue(one, '/q', options).take();
+  await server.remove('/locks/queue-0000000000');
+  const second = await new WorkQueue(two, '/q', options).take();
+  assert.equal(first.lost.aborted, true);
+  await server.run(first.release());
+  assert.equal(second.lost.aborted, false);
+  await server.run(second.done());
+  assert.equal(server.watches, 0);
+});

@@ -33,7 +33,7 @@ export interface Work extends AsyncDisposable {
   readonly token: bigint | null;
   /**
    * With a `lockPath`, aborts when another worker may take the items because the connection or the
-   * session was lost.
+   * session was lost, or another client has deleted their lock.
    */
   readonly lost: AbortSignal;
   /**
@@ -224,7 +224,7 @@ export class DelayQueue extends WorkSource {
   /** Does not send a request. @throws BadArgumentsError if a path is invalid */
   constructor(zk: ZooKeeper, path: string, options: DelayQueueOptions = {}) {
     const { nowMs = Date.now } = options;
-    super(zk, path, options, (name) => Math.max(0, dueTimeMs(name) - nowMs()));
+    super(zk, path, options, (name) => Math.max(0, dueTimeMs(name) - nowMs()), true);
     this.#nowMs = nowMs;
   }
 
@@ -274,6 +274,7 @@ class TakenWork implements Work {
     this.token = item.lock?.token ?? null;
     const isLocked = item.lock !== null;
     this.#lease = isLocked ? new LeaseState(zk, item.path, 'disconnected') : null;
+    if (this.#lease !== null) item.lock?.attach(this.#lease);
     this.#nodes = nodes;
     this.#item = item;
   }
@@ -283,13 +284,11 @@ class TakenWork implements Work {
   }
 
   done(): Promise<void> {
-    this.#lease?.release();
     this.#finishing ??= this.#nodes.remove(this.#item);
     return this.#finishing;
   }
 
   release(): Promise<void> {
-    this.#lease?.release();
     this.#finishing ??= this.#nodes.unlock(this.#item.lock);
     return this.#finishing;
   }

@@ -132,7 +132,7 @@ export class TransactionParticipant implements AsyncDisposable {
 
   /** Why this participant cannot go on at present; else null. It keeps trying. */
   get problem(): Error | null {
-    return [...this.#tasks.values()].find((problem) => problem !== null) ?? null;
+    return [...this.#tasks.values()].find((problem) => problem !== null) ?? this.#cache.problem;
   }
 
   /**

@@ -92,7 +92,9 @@ export abstract class RecipeScenario {
     await Promise.all(Array.from({ length: this.host.conditions.callers }, work));
   }
 
-  /** Repeats work that fails with a refusal. The session stays, and with it anything left behind. */
+  /**
+   * Repeats work that fails with a refusal. The session stays, and with it anything left behind.
+   */
   protected async untilAccepted<T>(process: RecipeProcess, work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
