@@ -47,6 +47,9 @@ export class CachedZnodes {
   readonly #requests: CacheRequests;
   readonly #stopped = new AbortController();
   readonly #stopListening: () => void;
+  /** For each znode that was refused once, the value of `#rootReads` at that time. */
+  readonly #refusedOnce = new Map<string, number>();
+  #rootReads = 0;
   #hasCaughtUp = false;
   /** False after an event, which may be only the first of its transaction. */
   #isAfterAnswer = false;
@@ -232,6 +235,8 @@ export class CachedZnodes {
 
   #onData({ path, isDeep }: Read, znode: NodeData): Read[] {
     const isNew = this.copy.get(path)?.stat.czxid !== znode.stat.czxid;
+    if (path === this.#options.root) this.#rootReads++;
+    this.#refusedOnce.delete(path);
     const wasForbidden = this.forbidden.delete(path);
     if (this.forbidden.hides(path)) return [];
     this.copy.put(path, znode);
@@ -257,8 +262,24 @@ export class CachedZnodes {
   #onMissing(path: string): Read[] {
     this.copy.remove(path);
     this.forbidden.delete(path);
+    this.#refusedOnce.delete(path);
     // The creation of any other znode shows in the list of its parent.
     return path === this.#options.root && !this.#isRecursive ? [readOf('exists', path)] : [];
+  }
+
+  /**
+   * The copy must stay if the whole tree is forbidden. So a znode is left out only after two
+   * refusals with a successful read of the root between them.
+   */
+  #onForbidden(path: string, error: Error): Read[] {
+    const isConfirmed = (this.#refusedOnce.get(path) ?? Infinity) < this.#rootReads;
+    if (!isConfirmed && !this.forbidden.errors.has(path)) {
+      this.#refusedOnce.set(path, this.#rootReads);
+      return [readOf('getData', this.#options.root), readOf('getData', path, true)];
+    }
+    this.copy.remove(path);
+    this.forbidden.add(path, error);
+    return [];
   }
 
   #onError(read: Read, error: Error): void {
@@ -267,11 +288,9 @@ export class CachedZnodes {
     if (error instanceof NoNodeError) {
       this.#reads.onAnswer(read, this.#onMissing(path));
     } else if (error instanceof NoAuthError && path !== root) {
-      this.copy.remove(path);
-      this.forbidden.add(path, error);
-      // If the whole tree is forbidden, the round must not end with an empty copy.
-      this.#reads.onAnswer(read, [readOf('getData', root)]);
+      this.#reads.onAnswer(read, this.#onForbidden(path, error));
     } else {
+      this.#refusedOnce.clear();
       this.#hasCaughtUp = false;
       this.#reads.onFailure(read, error);
       // A client gets no events of znodes that it may not read.
