@@ -33,8 +33,10 @@ const notInCurator = [
   'ConfigCenter',
   'TransactionParticipant',
 ];
-/** A row is not run with more participants once it has needed this many requests for each. */
-const requestsEachMax = 60;
+/**
+ * A row is quadratic, and ends, when the requests per participant grow by more than this factor.
+ */
+const growthMax = 3;
 
 /** @param {import('../run.mjs').BenchSettings} settings */
 export async function recipeRequests({ data, rows: names, only, participants }) {
@@ -75,13 +77,14 @@ export async function recipeRequests({ data, rows: names, only, participants }) 
 async function countRows(server, library, rows, sizes) {
   const results = new Map(rows.map((row) => [row, /** @type {number[]} */ ([])]));
   const growing = new Set(rows);
-  for (const count of sizes) {
+  for (const [at, count] of sizes.entries()) {
     for (const row of growing) {
       const trial = { recipe: row.recipe, path: `/${count}-${rows.indexOf(row)}`, count };
       const requests = await countTrial(server, library, row.load, trial);
       console.error(`${row.recipe}, ${row.load}, ${count}: ${requests}`);
       results.get(row)?.push(requests);
-      if (requests > requestsEachMax * count) growing.delete(row);
+      const eachBefore = (results.get(row)?.[at - 1] ?? Infinity) / (sizes[at - 1] ?? 1);
+      if (requests / count > growthMax * eachBefore) growing.delete(row);
     }
   }
   return results;
