@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OpCode } from '@meerkat/protocol';
+import { OpCode, Perms } from '@meerkat/protocol';
+import { openAcl } from '../base/acl.ts';
 import type { ZooKeeper } from '../client/zookeeper.ts';
 import { createProtected } from '../recipes/primitives/znodes.ts';
 import { connectedClient, outcome } from '../testing/fake-client.ts';
@@ -119,4 +120,19 @@ test('invalid arguments of a protected create are rejected before a request is s
   }
   await turn();
   assert.equal(stream.unseen, 0);
+});
+
+test('a protected create that may not list its parent reports an unknown outcome', async () => {
+  const [server, zk] = await serverAndClient();
+  await zk.create('/a', '', { acl: openAcl.map((entry) => ({ ...entry, perms: Perms.create })) });
+  server.loseNext(OpCode.create, 'reply');
+  const creating = zk.create('/a/b', '', { mode: 'ephemeral', protection: true });
+  await assert.rejects(server.run(creating, 2000), { mayHaveHappened: true });
+});
+
+test("a timeoutMs of Infinity lifts the client's time limit, also for several requests", async () => {
+  const [server, zk] = await serverAndClient({ requestTimeoutMs: 100 });
+  server.answerDelayMs = 200;
+  const creating = zk.create('/a/b', '', { parents: 'container', timeoutMs: Infinity });
+  assert.equal(await server.run(creating, 600), '/a/b');
 });

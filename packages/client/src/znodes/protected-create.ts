@@ -76,10 +76,12 @@ export function protectedCreate(
       return await repeat(zk, attempt, signal);
     } catch (error) {
       if (loss === null) throw error;
-      // An ephemeral znode that no caller knows would block others until the session ends.
-      if (signal.aborted || create.mode?.startsWith('ephemeral')) deleteOrphan().catch(() => {});
-      else if (error instanceof NoAuthError) throw loss;
-      throw error;
+      // A recipe's ephemeral znode without an owner would block others until the session ends.
+      const isDeleted =
+        signal.aborted || (repeat === retry && create.mode?.startsWith('ephemeral'));
+      if (isDeleted) deleteOrphan().catch(() => {});
+      // Without the permission to list the children, the outcome stays unknown.
+      throw !isDeleted && error instanceof NoAuthError ? loss : error;
     }
   };
   return inSteps(zk, `create ${path}`, create, run, { undo: deleteOrphan });
@@ -120,7 +122,9 @@ export function inSteps<T, Options extends RequestOptions>(
   const { signal: _, timeoutMs, ...others } = options;
   const message = `Cannot ${action}: timed out after ${timeoutMs} ms, the request may still take effect`;
   const timeoutError = (): Error => new RequestTimeoutError({ message });
-  return withTimeLimit(zk, options, timeoutError, (signal) => run({ ...others, signal }), late);
+  // The call's own time limit replaces the client's.
+  const request = timeoutMs === undefined ? others : { ...others, ...untimed };
+  return withTimeLimit(zk, options, timeoutError, (signal) => run({ ...request, signal }), late);
 }
 
 /**
