@@ -37,6 +37,8 @@ export interface Opened {
   readonly seen?: () => number;
   /** Its calls that only read. */
   readonly reads?: readonly ((limits: Limits) => Promise<unknown>)[];
+  /** Its other calls that need the server. */
+  readonly waits?: readonly ((limits: Limits) => Promise<unknown>)[];
   /** Data that it has returned. */
   readonly result?: unknown;
 }
@@ -85,6 +87,7 @@ function cache(
         ...running(cache),
         claims: () => cache.isInStep,
         seen: latest(cache.changes(), () => cache.get(path + znode)?.text),
+        waits: [(each) => cache.snapshot(each)],
         result: cache.get(path + znode)?.stat,
       };
     },
@@ -218,7 +221,7 @@ export const entries: Readonly<Record<string, Entry>> = {
     open: async (zk, path, limits) => {
       const barrier = new recipes.DoubleBarrier(zk, path, { membersMin: 1 });
       await barrier.enter(limits);
-      return { close: () => barrier.leave() };
+      return { close: () => barrier.leave(), waits: [(each) => barrier.leave(each)] };
     },
     crowd: async (zk, path, membersMin) => {
       const all = await times(
@@ -332,6 +335,10 @@ export const entries: Readonly<Record<string, Entry>> = {
         claims: () => config.isInStep,
         seen: latest(config.changesOf('colour'), Number),
         reads: [(each) => config.history('colour', each)],
+        waits: [
+          (each) => config.set({ colour: 'blue' }, each),
+          (each) => config.rollBack('colour', 0, each),
+        ],
         result: config.current,
       };
     },
@@ -350,6 +357,7 @@ export const entries: Readonly<Record<string, Entry>> = {
       return {
         ...running(member),
         seen: latest(member.changes(), (all) => textOf(all.get('one'))),
+        waits: [(each) => member.setData('x', each)],
         result: member.members,
       };
     },
@@ -362,6 +370,7 @@ export const entries: Readonly<Record<string, Entry>> = {
         ...running(registration),
         claims: () => registration.isRegistered,
         reads: [(each) => recipes.serviceNames(zk, path, each)],
+        waits: [(each) => registration.update({ weight: 2 }, each)],
         result: registration.instance,
       };
     },

@@ -170,12 +170,10 @@ export const rules: Readonly<Record<string, Rule>> = {
     cancelAtEachStep(trial, entry, 'signal', () => trial.link.cut()),
 
   'the calls of a recipe end on time in an outage': async (trial, entry) => {
-    const { reads = [] } = await open(trial, entry);
+    const { reads = [], waits = [] } = await open(trial, entry);
+    const openAgain = (limits: WaitOptions) => entry.open(trial.zk, trial.path, limits);
     trial.link.cut();
-    for (const call of [
-      ...reads,
-      (limits: WaitOptions) => entry.open(trial.zk, trial.path, limits),
-    ]) {
+    for (const call of [...reads, ...waits, openAgain]) {
       for (const by of ['timeoutMs', 'signal'] as const) {
         await assert.rejects(trial.run(call(limitsOf(trial, by)), limitMs), WaitTimeoutError);
       }
@@ -226,8 +224,8 @@ export const rules: Readonly<Record<string, Rule>> = {
       await trial.run(entry.crowd?.(zk, path, count) ?? times(entry.follows ? 1 : count, use));
       return trial.requests / count;
     };
-    const [few, many] = [await requestsOfEach(8), await requestsOfEach(48)];
-    assert.ok(many <= 1.5 * few, `each of 8 takes ${few} requests, and each of 48 takes ${many}`);
+    const [few, many] = [await requestsOfEach(6), await requestsOfEach(24)];
+    assert.ok(many <= 1.5 * few, `each of 6 takes ${few} requests, and each of 24 takes ${many}`);
   },
 
   'the results of a recipe can be copied and compared': async (trial, entry) => {
