@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Lease, Mutex } from '@meerkat/client/recipes';
+import { SeededRandom } from '@meerkat/world';
 import { recipeScenarios } from '../recipes/recipe-scenarios.ts';
-import { RecipeSimulation } from '../recipes/recipe-simulation.ts';
+import { drawRecipeSettings, RecipeSimulation } from '../recipes/recipe-simulation.ts';
 import { type Acquire, MutexScenario } from '../recipes/scenarios/lock-scenarios.ts';
 import type { ScenarioFactory } from '../recipes/world/recipe-scenario.ts';
+import { RecipeWorld } from '../recipes/world/recipe-world.ts';
 
 test('the same seed produces the same trace', async () => {
   const maker = recipeScenarios.mutex as ScenarioFactory;
@@ -14,9 +16,22 @@ test('the same seed produces the same trace', async () => {
 });
 
 test('the tree of a paused member is no reference for work that the others have finished', async () => {
-  const simulation = new RecipeSimulation(284283, recipeScenarios['work-queue'] as ScenarioFactory);
-  await simulation.run();
-  assert.match(simulation.trace.lines.join('\n'), /p2\.1 is expired\n.*p2\.1 is done with/);
+  const random = new SeededRandom(1);
+  const world = new RecipeWorld(drawRecipeSettings(random), random, (process) =>
+    process.ensure('/done'),
+  );
+  for (const member of world.members) member.start();
+  await world.runFor(3000);
+  const paused = world.members.find(({ role }) => role === 'following') ?? assert.fail();
+  paused.pause(60_000);
+  world.clients[0]?.start();
+  await world.runFor(5000);
+  for (const member of world.members) if (member !== paused) member.crash('kill');
+  assert.deepEqual(
+    world.members.filter(({ isServing }) => isServing),
+    [paused],
+  );
+  assert.notEqual(world.truth.get('/done'), null);
 });
 
 /** The first violation within a few seeds. */

@@ -6,7 +6,7 @@ import {
   type StandardSchema,
 } from '@meerkat/client/recipes';
 import type { Outstanding } from '../world/progress-checker.ts';
-import { isInterruption, type RecipeProcess } from '../world/recipe-process.ts';
+import { isInterruption, isRefusal, type RecipeProcess } from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { type Outcome, outcomeOf, TurnScenario } from './turn-scenario.ts';
 
@@ -198,11 +198,13 @@ export class ConfigScenario extends TurnScenario {
       const { source, versions, values } = snapshot;
       const text = `${source} a ${versions.a} ${values.a}, b ${versions.b} ${values.b}`;
       this.logEvent(`${process.alias} sees ${text}`);
-      const found = source === 'file' ? this.#findFallback(snapshot) : this.#find(snapshot, at);
+      // A reader that is forbidden says so, and keeps its last valid values.
+      const isKept = source === 'file' || [...snapshot.problems.values()].some(isRefusal);
+      const found = isKept ? this.#findFallback(snapshot) : this.#find(snapshot, at);
       this.demand(found !== -1, 'readers see states of the server, in order', () => {
         return `${process.alias}: ${text}`;
       });
-      if (source === 'service') at = found;
+      if (!isKept) at = found;
     }
   }
 
