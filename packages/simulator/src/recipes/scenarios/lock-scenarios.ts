@@ -231,6 +231,28 @@ export class ReadWriteLockScenario extends LockScenario {
   protected readonly ledger: LeaseLedger = new LeaseLedger(this, sharedByReaders, false);
   protected readonly queuePaths: readonly string[] = ['/locks/shared'];
 
+  /** Readers of one client share a watch. Often one gives up while the next is setting it. */
+  protected override async acquire<T>(
+    process: RecipeProcess,
+    acquire: (limits: WaitOptions) => Promise<T>,
+  ): Promise<T | null> {
+    const { cancelsCalls, distanceMs } = this.host.conditions;
+    if (cancelsCalls && !this.host.isCalm && process.random.percent(40)) {
+      const roundTripMs = 2 * distanceMs + 10;
+      process.inBackground(
+        this.#readWithin(process, 3 * roundTripMs + process.random.below(3 * roundTripMs)),
+      );
+      await process.sleep(2 * roundTripMs);
+    }
+    return super.acquire(process, acquire);
+  }
+
+  async #readWithin(process: RecipeProcess, timeoutMs: number): Promise<void> {
+    const { read } = new ReadWriteLock(process.zk, '/locks/shared');
+    const lease = await super.acquire(process, (limits) => read.acquire({ timeoutMs, ...limits }));
+    if (lease !== null) await this.work(process, { lease, kind: 'read' });
+  }
+
   protected createAcquire(process: RecipeProcess): Acquire {
     const lock = new ReadWriteLock(process.zk, '/locks/shared', { lostWhen: this.lostWhen });
     return async (limits) => {

@@ -1,7 +1,7 @@
 import { ZooKeeperError } from '@meerkat/client/browser';
 import { WaitTimeoutError } from '@meerkat/client/recipes';
 import { isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
-import { RecipeScenario } from '../world/recipe-scenario.ts';
+import { CancelledError, RecipeScenario } from '../world/recipe-scenario.ts';
 
 /** The outcome of a change: `done` once; `undone`; or `unknown`, which is at most once. */
 export type Outcome = 'done' | 'undone' | 'unknown';
@@ -45,8 +45,12 @@ export async function outcomeOf(change: () => Promise<boolean>): Promise<Outcome
   try {
     return (await change()) ? 'done' : 'undone';
   } catch (error) {
-    if (error instanceof WaitTimeoutError) return 'unknown';
-    if (!(error instanceof ZooKeeperError) || isSessionEnd(error)) throw error;
+    if (error instanceof CancelledError) return 'unknown';
+    if (
+      !(error instanceof ZooKeeperError || error instanceof WaitTimeoutError) ||
+      isSessionEnd(error)
+    )
+      throw error;
     return error.mayHaveHappened ? 'unknown' : 'undone';
   }
 }

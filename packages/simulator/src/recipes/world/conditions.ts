@@ -14,6 +14,8 @@ export interface Conditions {
   readonly hasFailures: boolean;
   /** Whether rules and full memory make the members refuse requests. */
   readonly hasRefusals: boolean;
+  /** Whether callers give up. Their writes then have unknown outcomes, which can hide a fault. */
+  readonly cancelsCalls: boolean;
   /** Whether holders of leases block their event loop. */
   readonly blocksLoops: boolean;
   /** Whether the znodes that recipes follow change all the time, once the faults are over. */
@@ -31,6 +33,7 @@ export function drawConditions(random: SeededRandom): Conditions {
     hasFailures: random.percent(75),
     hasRefusals: random.percent(40),
     blocksLoops: random.percent(40),
+    cancelsCalls: random.percent(65),
     isBusy,
   };
 }

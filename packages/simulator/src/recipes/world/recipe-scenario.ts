@@ -5,6 +5,9 @@ import type { Outstanding } from './progress-checker.ts';
 import { isRefusal, isSessionEnd, type RecipeProcess } from './recipe-process.ts';
 import type { ServerTruth } from './server-truth.ts';
 
+/** The reason of a signal. Unlike a timeout, it does not tell whether a write may have happened. */
+export class CancelledError extends WaitTimeoutError {}
+
 /** Creates a scenario of a run. */
 export type ScenarioFactory = (host: ScenarioHost) => RecipeScenario;
 
@@ -62,7 +65,7 @@ export abstract class RecipeScenario {
     const waiting = this.host.clients.filter((process) =>
       this.isEnding ? !this.idle.has(process.alias) : !this.#served.has(process),
     );
-    return `${waiting.map(({ alias }) => alias).join()} still wait`;
+    return `waiting: ${waiting.map(({ alias }) => alias).join() || 'no process'}`;
   }
 
   /** True if all processes have finished after `isEnding`. */
@@ -125,7 +128,7 @@ export abstract class RecipeScenario {
     const controller = new AbortController();
     const limits = random.percent(50) ? { timeoutMs } : { signal: controller.signal };
     let timer = clock.startTimer(timeoutMs, () => {
-      controller.abort(new WaitTimeoutError('cancelled by the caller'));
+      controller.abort(new CancelledError('cancelled by the caller'));
       timer = clock.startTimer(graceMs + 1, () => {
         const detail = `${alias} still waits after ${timeoutMs} ms, by ${Object.keys(limits).join()}`;
         this.host.fail(new Violation('a cancelled call ends on time', detail));
@@ -140,7 +143,7 @@ export abstract class RecipeScenario {
 
   /** Draws a timeout for a quarter of the calls during faults. Many end while a request is out. */
   protected drawTimeoutMs({ random }: RecipeProcess): number | null {
-    if (this.host.isCalm || random.percent(75)) return null;
+    if (!this.host.conditions.cancelsCalls || this.host.isCalm || random.percent(75)) return null;
     return 1 + random.below(random.percent(50) ? 1500 : 50 + 8 * this.host.conditions.distanceMs);
   }
 
