@@ -1,4 +1,10 @@
-import { BadVersionError, NodeExistsError, NoNodeError, NotEmptyError } from '../../base/errors.ts';
+import {
+  BadVersionError,
+  NodeExistsError,
+  NoNodeError,
+  NotEmptyError,
+  SessionExpiredError,
+} from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { errorKind, isUnanswered, mayPass, pauseAfter } from '../../requests/retry.ts';
 import { problemListeners, sleep } from '../../requests/waits.ts';
@@ -77,7 +83,9 @@ async function send(write: ConditionalWrite, signal: AbortSignal): Promise<Error
     if (!isUnanswered(error) || !error.mayHaveHappened) return error as Error;
     const wasApplied = await write.wasApplied().catch((failure: unknown) => {
       // The error of a read would suggest that the write has failed.
-      throw errorKind(failure) === 'ended' ? failure : error;
+      if (!(failure instanceof SessionExpiredError)) throw error;
+      const ended = new SessionExpiredError({ message: failure.message, cause: error });
+      throw Object.assign(ended, { mayHaveHappened: true });
     });
     if (wasApplied === 'unknown') throw error;
     return wasApplied ? null : error;

@@ -148,3 +148,11 @@ test('a client that may not create a shared count follows one that exists', asyn
   assert.equal((await SharedCount.start(zk, '/shared/count', 0)).current.value, 5);
   assert.equal(await outcome(SharedCount.start(zk, '/shared/missing', 0)), 'NoAuthError');
 });
+
+test('an addition may have happened if its answer is lost and the session expires', async () => {
+  const [server, zk] = await serverAndClient();
+  server.loseNext(OpCode.create, 'reply');
+  server.isDown = true;
+  const adding = server.run(new AtomicLong(zk, '/c').add(1n), 20_000);
+  await assert.rejects(adding, { name: 'SessionExpiredError', mayHaveHappened: true });
+});
