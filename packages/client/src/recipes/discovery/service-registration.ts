@@ -1,6 +1,7 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
+import { BadArgumentsError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { KeptZnode } from '../membership/kept-znode.ts';
 import { sleep, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -140,10 +141,17 @@ export class ServiceRegistration implements AsyncDisposable {
     options: WaitOptions = {},
   ): Promise<void> {
     const { id, registrationTimeMs } = this.#instance;
+    const before = [this.#description, this.#instance] as const;
     const description = { ...this.#description, ...changes };
     this.#instance = createInstance(description, { id, registrationTimeMs });
     this.#description = description;
-    await this.#znode.setData(encodeInstance(this.#instance), options);
+    try {
+      await this.#znode.setData(encodeInstance(this.#instance), options);
+    } catch (error) {
+      if (error instanceof BadArgumentsError && this.#description === description)
+        [this.#description, this.#instance] = before;
+      throw error;
+    }
   }
 
   /** Runs the health check now, and registers or unregisters the instance accordingly. */

@@ -1,5 +1,10 @@
 import type { Acl } from '../../base/acl.ts';
-import { BadVersionError, NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import {
+  BadArgumentsError,
+  BadVersionError,
+  NodeExistsError,
+  NoNodeError,
+} from '../../base/errors.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
@@ -115,12 +120,17 @@ export class KeptZnode {
       if (this.#cached === undefined || this.#isOwn(this.#cached))
         await unlessMissing(this.#zk.setData(this.#path, this.#data, request));
     };
+    const [before, bytes] = [this.#data, toBytes(data)];
     this.#writes++;
     try {
       await withTimeout(this.#zk, options, `The data of ${this.#path} was not set`, (signal) => {
-        this.#data = toBytes(data);
+        this.#data = bytes;
         return retry(this.#zk, write, signal);
       });
+    } catch (error) {
+      // The znode could never be created again with data that is too large.
+      if (error instanceof BadArgumentsError && this.#data === bytes) this.#data = before;
+      throw error;
     } finally {
       this.#writes--;
       this.#cache.condition.notify();

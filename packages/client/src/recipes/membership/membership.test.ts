@@ -118,3 +118,11 @@ test('the timeout of join() covers all its steps, and leaves nothing behind', as
     assert.deepEqual([server.children('/g'), server.watches], [[], 0]);
   }
 });
+
+test('a persistent node keeps its data if new data is too large', async () => {
+  const [server, zk] = await serverAndTwoClients({ requestBytesMax: 2000 });
+  const node = await PersistentNode.start(zk, '/me', 'old');
+  assert.equal(await outcome(node.setData('x'.repeat(2000))), 'BadArgumentsError');
+  await server.run(server.remove('/me'));
+  assert.equal(textOf(server.znode('/me').data), 'old');
+});

@@ -67,7 +67,7 @@ export class PersistentNode implements AsyncDisposable {
 
   /**
    * Replaces the data, now and for each time that the znode is created again. If the call fails,
-   * the attempts go on in the background.
+   * the attempts go on in the background, except after a `BadArgumentsError`.
    */
   setData(data: Data, options: WaitOptions = {}): Promise<void> {
     return this.#znode.setData(data, options);
