@@ -50,7 +50,7 @@ test('a busy group and a busy service report a departure within a few round trip
   await keepBusy(server);
   assert.deepEqual(sizes, [10, 9]);
   await server.remove('/t/x');
-  await server.pass(3 * roundTripMs);
+  await server.pass(4 * roundTripMs);
   assert.deepEqual(sizes, [9, 8]);
 });
 
@@ -58,7 +58,8 @@ test('a busy configuration makes progress, and never shows half of a change', as
   const [server, zk] = await smallTree();
   const validate = (value: unknown): { value: unknown } => ({ value });
   const key = { schema: { '~standard': { version: 1, vendor: 'test', validate } } } as const;
-  const config = await ConfigCenter.start(zk, '/t', { keys: { x: key, y: key } });
+  const keys = Object.fromEntries([...names, 'x', 'y'].map((name) => [name, key]));
+  const config = await ConfigCenter.start(zk, '/t', { keys });
   const differences: number[] = [];
   config.onChange(({ versions }) => differences.push(Number(versions.x) - Number(versions.y)));
   await keepBusy(server);
@@ -71,4 +72,14 @@ test('a busy configuration makes progress, and never shows half of a change', as
   await server.pass(30 * roundTripMs);
   assert.ok(differences.length >= 5, `${differences.length} snapshots`);
   assert.deepEqual(new Set(differences), new Set([0]));
+});
+
+test('a service whose only instance is replaced during the start is not empty', async () => {
+  const [server, zk, other] = await serverAndTwoClients();
+  for (const path of ['/t', '/t/old']) await other.create(path, '{}');
+  server.answerDelayMs = roundTripMs;
+  const count = ServiceCache.start(zk, '/', 't').then(({ instances }) => instances.length);
+  await server.pass(1.5 * roundTripMs);
+  await server.run(Promise.all([other.create('/t/new', '{}'), other.delete('/t/old')]), 1000);
+  assert.equal(await count, 1);
 });

@@ -23,6 +23,8 @@ export interface CachedZnodesOptions {
   readonly depthMax: number;
   /** Default `oneShot`. */
   readonly method?: WatchMethod;
+  /** Selects the znodes below the root, with one-shot watches. Default: all. */
+  readonly includes?: (path: string) => boolean;
   readonly onChange?: (change: CacheChange) => void;
   /** The cache was stopped, or the session ended with this error. */
   readonly onEnd?: (error: Error | null) => void;
@@ -53,6 +55,8 @@ export class CachedZnodes {
   #hasCaughtUp = false;
   /** False after an event, which may be only the first of its transaction. */
   #isAfterAnswer = false;
+  #hasRemoved = false;
+  #extensions = 0;
   #rounds = 0;
   #revision = 0;
   #revisionAtRoundEnd = -1;
@@ -69,6 +73,7 @@ export class CachedZnodes {
     this.#isRecursive = method === 'recursive';
     this.copy = new ZnodeCopy(root, (change) => {
       this.#revision++;
+      this.#hasRemoved ||= change.type === 'removed';
       onChange?.(change);
     });
     this.#requests = new CacheRequests(zk, method, {
@@ -187,7 +192,12 @@ export class CachedZnodes {
   /** Stops, and removes the watches. Never fails. */
   close(): Promise<void> {
     this.stop();
-    this.#closing ??= this.#hasFailed ? Promise.resolve() : this.#requests.removeWatches();
+    if (this.#hasFailed) return Promise.resolve();
+    const remove = (): Promise<void> => this.#requests.removeWatches();
+    const limit = { timeoutMs: closeMsMax };
+    this.#closing ??= withTimeout(this.#zk, limit, 'Watches were not removed', remove).catch(
+      () => {},
+    );
     return this.#closing;
   }
 
@@ -255,11 +265,12 @@ export class CachedZnodes {
       this.copy.get(child) === undefined && !this.forbidden.errors.has(child);
     return names
       .map((name) => childPath(path, name))
-      .filter((child) => isDeep || isUnknown(child))
+      .filter((child) => (isDeep || isUnknown(child)) && this.#options.includes?.(child) !== false)
       .map((child) => readOf('getData', child, true));
   }
 
   #onMissing(path: string): Read[] {
+    this.#hasRemoved = true;
     this.copy.remove(path);
     this.forbidden.delete(path);
     this.#refusedOnce.delete(path);
@@ -300,6 +311,11 @@ export class CachedZnodes {
   }
 
   #onRoundEnd(): void {
+    // A deletion needs no read, so it can overtake the creation of the znode's replacement.
+    const isExtended = this.#hasRemoved && !this.#reads.isEmpty && this.#extensions < extensionsMax;
+    this.#hasRemoved = false;
+    this.#extensions = isExtended ? this.#extensions + 1 : 0;
+    if (isExtended) return;
     const isNews = !this.#hasCaughtUp || this.#revision !== this.#revisionAtRoundEnd;
     this.#hasCaughtUp = true;
     this.#rounds++;
@@ -308,6 +324,12 @@ export class CachedZnodes {
     this.condition.notify();
   }
 }
+
+/** How often a round with a deletion also waits for the reads that were added meanwhile. */
+const extensionsMax = 2;
+
+/** After this, the watches of a closed cache are removed in the background. */
+const closeMsMax = 1000;
 
 function readOf(op: Read['op'], path: string, isDeep = false): Read {
   return { op, path, isDeep };

@@ -389,3 +389,10 @@ for (const watches of methods) {
     assert.equal((await cache.snapshot()).nodes.size, 6);
   });
 }
+
+test('close() of a cache waits at most a second for a silent server', async () => {
+  const [server, zk] = await serverAndClient();
+  const cache = await NodeCache.start(zk, '/');
+  server.isSilent = true;
+  assert.ok(await Promise.race([cache.close().then(() => true), server.pass(1000)]));
+});

@@ -60,4 +60,4 @@ export class ForbiddenZnodes {
   }
 }
 
-const readsPerPause = 100;
+const readsPerPause = 10;

@@ -93,6 +93,11 @@ export class ServiceProvider implements AsyncDisposable {
     return [...this.#candidates()];
   }
 
+  /** The error because of which instances may be old or missing; null if there is none. */
+  get problem(): Error | null {
+    return this.cache.problem;
+  }
+
   /**
    * Selects an instance for one call; null if none is available. Select again for the next call.
    */
