@@ -1,11 +1,15 @@
 import { childPath } from '@meerkat/protocol';
-import { DataInconsistencyError } from '../../base/errors.ts';
+import {
+  DataInconsistencyError,
+  NoAuthError,
+  NoNodeError,
+  UnimplementedError,
+} from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
-import { mayPass } from '../../requests/retry.ts';
+import { mayPass, untimed } from '../../requests/retry.ts';
 import { CachedZnodes } from '../caches/cached-znodes.ts';
 import { reportProblem } from '../caches/condition.ts';
-import { abortable } from '../primitives/waiting.ts';
 import type { ConfigFallback } from './config-fallback.ts';
 import {
   type ConfigKey,
@@ -15,7 +19,9 @@ import {
   type ValidConfig,
   validateConfig,
 } from './config-keys.ts';
-import { type Found, readAtOneMoment } from './one-moment.ts';
+
+/** A znode, the error if it is forbidden, or undefined if it is missing. */
+type Found = NodeData | Error | undefined;
 
 /** Options of `ConfigFollower`. */
 export interface ConfigFollowerOptions<K extends ConfigKeys> {
@@ -33,7 +39,7 @@ export interface ConfigFollowerOptions<K extends ConfigKeys> {
  *
  * Guarantee: each snapshot has the values of the server as of one moment; the last valid value
  * stands in for one that is invalid or forbidden. They come from the cache if that is exact at the
- * end of a round, and else from `readAtOneMoment`.
+ * end of a round, and else from one multiRead.
  */
 export class ConfigFollower<K extends ConfigKeys> {
   readonly #zk: ZooKeeper;
@@ -48,13 +54,18 @@ export class ConfigFollower<K extends ConfigKeys> {
   #current: ConfigSnapshot<K> | null = null;
   readonly #cache: CachedZnodes;
   readonly #paths: readonly string[];
+  /** The error of the last multiRead, until values are read in either way. */
+  #multiReadError: Error | null = null;
+  /** The answer of a server without multiRead, which is not asked again. */
+  #unimplemented: Error | null = null;
   #running: Promise<void> = Promise.resolve();
 
   constructor(zk: ZooKeeper, following: ConfigFollowerOptions<K>) {
     this.#zk = zk;
     this.#options = following;
-    this.#cache = new CachedZnodes(zk, { root: following.path, depthMax: 1 });
     this.#paths = Object.keys(following.keys).map((name) => childPath(following.path, name));
+    const includes = (path: string): boolean => this.#paths.includes(path);
+    this.#cache = new CachedZnodes(zk, { root: following.path, depthMax: 1, includes });
   }
 
   /** The latest snapshot; null before the first. */
@@ -64,13 +75,14 @@ export class ConfigFollower<K extends ConfigKeys> {
 
   /** True if the latest snapshot follows the server. */
   get isInStep(): boolean {
-    return this.#cache.isInStep && this.#current?.source === 'service';
+    return (
+      this.#cache.isInStep && this.#multiReadError === null && this.#current?.source === 'service'
+    );
   }
 
   /** See `ConfigCenter.problem`. */
   get problem(): Error | null {
-    const { failure, forbidden } = this.#cache;
-    return failure ?? this.#paths.flatMap((path) => forbidden.errors.get(path) ?? [])[0] ?? null;
+    return this.#cache.problem ?? this.#multiReadError;
   }
 
   /** Stops following, and waits until the fallback is saved. */
@@ -111,20 +123,38 @@ export class ConfigFollower<K extends ConfigKeys> {
   async #run(signal: AbortSignal): Promise<void> {
     const cache = this.#cache;
     cache.readRoot();
+    let inexactRounds = 0;
     for (let seen: Error | number = 0; ; ) {
       await cache.condition.until(signal, () => (cache.failure ?? cache.rounds) !== seen);
       seen = cache.failure ?? cache.rounds;
       if (seen instanceof Error) {
         this.#onReadFailure(seen);
       } else if (cache.isExact) {
+        inexactRounds = 0;
         const { copy, forbidden } = cache;
         await this.#update(this.#paths.map((path) => copy.get(path) ?? forbidden.errors.get(path)));
-      } else {
-        const reading = readAtOneMoment(this.#zk, this.#options.path, this.#paths);
-        const found = await abortable(reading, signal);
+      } else if (++inexactRounds > inexactRoundsMax) {
+        const found = await this.#readAllKeys(signal);
         // Otherwise the pending reads of the cache end a further round.
         if (found !== null) await this.#update(found);
       }
+    }
+  }
+
+  /** Reads all keys as of one moment; null if that fails. */
+  async #readAllKeys(signal: AbortSignal): Promise<Found[] | null> {
+    const reads = this.#paths.map((path) => ({ op: 'getData', path }) as const);
+    try {
+      if (this.#unimplemented !== null) throw this.#unimplemented;
+      return (await this.#zk.multiRead(reads, { ...untimed, signal })).map((one) => {
+        if (one.op !== 'error') return one as NodeData;
+        return one.error instanceof NoNodeError ? undefined : one.error;
+      });
+    } catch (error) {
+      signal.throwIfAborted();
+      if (error instanceof UnimplementedError) this.#unimplemented = error;
+      this.#multiReadError = error as Error;
+      return null;
     }
   }
 
@@ -147,12 +177,14 @@ export class ConfigFollower<K extends ConfigKeys> {
       if (!(result instanceof Error)) {
         good.set(name, result);
       } else if (node !== undefined || !('default' in key)) {
-        if (before === undefined && !('default' in key)) throw result;
+        const failsStart = this.#current === null && result instanceof NoAuthError;
+        if (failsStart || (before === undefined && !('default' in key))) throw result;
         problems.set(name, result);
         if (before !== undefined) good.set(name, before);
       }
     }
     this.#valid = good;
+    this.#multiReadError = null;
     this.#publish(good, 'service', problems);
     this.#options.fallback?.save(good);
   }
@@ -198,6 +230,9 @@ export class ConfigFollower<K extends ConfigKeys> {
     this.#cache.condition.notify();
   }
 }
+
+/** A multiRead is the last resort, because a server before 3.6 closes the connection after it. */
+const inexactRoundsMax = 2;
 
 function missingValue(path: string): Error {
   const message = `Cannot use the value of ${path}: there is none, and no default`;

@@ -254,8 +254,11 @@ test('a forbidden configuration does not read as its defaults, and recovers', as
   const [server, zk] = await serverAndClient();
   const options = { keys: { limit: keys.limit } };
   await zk.create('/c');
-  await zk.create('/c/limit', '7', { acl: adminOnlyAcl });
+  await zk.create('/c/foreign', '', { acl: adminOnlyAcl });
   const config = await ConfigCenter.start(zk, '/c', options);
+  assert.equal(config.problem, null);
+  await zk.create('/c/limit', '7', { acl: adminOnlyAcl });
+  assert.equal(await outcome(ConfigCenter.start(zk, '/c', options)), 'NoAuthError');
   const state = (): unknown => [config.values.limit, config.current.problems.get('limit')?.name];
   assert.deepEqual(state(), [1, 'NoAuthError']);
   await server.run(zk.setAcl('/c/limit', openAcl), 5000);
