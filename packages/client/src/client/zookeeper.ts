@@ -133,7 +133,7 @@ export class ZooKeeper implements AsyncDisposable {
   }
 
   /**
-   * The time since a server is known to have heard from the session, ms; Infinity before that.
+   * The time since a server has heard from the session, as far as its replies show, ms.
    * Unlike `state`, it also changes while the event loop is blocked.
    */
   get sinceContactMs(): number {

@@ -33,13 +33,17 @@ test('a reply that has waited in the socket does not confirm the session', async
   const old = zk.exists('/a');
   await turn();
   ports.clock.skipTo(ports.clock.nowMs() + 20_000);
+  const between = zk.exists('/a');
+  await turn();
+  ports.clock.skipTo(ports.clock.nowMs() + 2500);
   const recent = zk.exists('/a');
   await turn();
   stream.reply(1, ErrorCode.noNode);
   await old;
   assert.equal(isInContact(zk), false);
   stream.reply(2, ErrorCode.noNode);
-  await recent;
+  stream.reply(3, ErrorCode.noNode);
+  await Promise.all([between, recent]);
   assert.equal(isInContact(zk), true);
 });
 

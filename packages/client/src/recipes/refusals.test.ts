@@ -59,15 +59,15 @@ test('a slow request of a recipe is not repeated after requestTimeoutMs', async 
   );
 });
 
-test('a forbidden latch reports that, and leads when it is permitted', async () => {
+test('a forbidden latch leads when it is permitted, unless it has thrown the error', async () => {
   const [server, zk] = await serverAndClient();
   await zk.create('/e', '', { acl: readOnly });
-  const latch = new LeaderLatch(zk, '/e');
-  await assert.rejects(latch.whenLeader(), NoAuthError);
+  const [latch, abandoned] = [new LeaderLatch(zk, '/e'), new LeaderLatch(zk, '/e')];
+  await assert.rejects(abandoned.whenLeader(), NoAuthError);
   assert.ok(latch.problem instanceof NoAuthError);
   await zk.setAcl('/e', openAcl);
   await server.run(latch.whenLeader(), 5000);
-  assert.equal(latch.problem, null);
+  assert.deepEqual([latch.problem, server.children('/e').length], [null, 1]);
 });
 
 test('a forbidden release fails, and frees the lock when it is permitted', async () => {
@@ -81,7 +81,7 @@ test('a forbidden release fails, and frees the lock when it is permitted', async
   assert.deepEqual(server.children('/m'), []);
 });
 
-test('work that cannot be finished or decoded does not stay locked', async () => {
+test('work that cannot be finished is unlocked, and work that cannot be decoded is set aside', async () => {
   const [server, zk] = await serverAndClient();
   const queue = new WorkQueue(zk, '/q', { lockPath: '/locks' });
   await queue.put('a');
@@ -91,7 +91,7 @@ test('work that cannot be finished or decoded does not stay locked', async () =>
   assert.deepEqual(server.children('/locks'), []);
   server.setData(work.path, 'other bytes');
   assert.equal(await server.run(outcome(queue.take())), 'DataInconsistencyError');
-  assert.deepEqual(server.children('/locks'), []);
+  assert.equal(await queue.tryTake(), null);
 });
 
 test('runInTurns() joins again when its waiting znode is deleted', async () => {
@@ -107,4 +107,29 @@ test('runInTurns() joins again when its waiting znode is deleted', async () => {
   await lock.release();
   await running;
   assert.equal(stop.signal.aborted, true);
+});
+
+test('the waiters of a semaphore that fill its quota do not block each other', async (t) => {
+  const [server, zk] = await serverAndClient();
+  const create = zk.create.bind(zk);
+  t.mock.method(zk, 'create', (...args: Parameters<typeof create>) =>
+    args[0].includes('lease-') && server.children('/s/locks').length > 2
+      ? refuse()
+      : create(...args),
+  );
+  const semaphore = new Semaphore(zk, '/s', { leasesMax: 5 });
+  const calls = Array.from({ length: 5 }, () => semaphore.acquire({ timeoutMs: 9000 }));
+  await server.run(Promise.all(calls), 9000);
+  assert.equal(server.children('/s/leases').length, 5);
+});
+
+test('a forbidden item is reported, and does not hide the items behind it', async () => {
+  const [, zk] = await serverAndClient();
+  await zk.create('/q');
+  const acl = openAcl.map((entry) => ({ ...entry, perms: Perms.admin }));
+  const queue = new SimpleQueue(zk, '/q');
+  await new SimpleQueue(zk, '/q', { acl }).put('secret');
+  await queue.put('');
+  const take = (): Promise<unknown> => outcome(queue.take().then(({ length }) => length));
+  assert.deepEqual([await take(), await take(), await take()], ['NoAuthError', 'NoAuthError', 0]);
 });

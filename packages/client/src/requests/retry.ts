@@ -80,7 +80,11 @@ export function retry<T>(zk: Connection, attempt: Attempt<T>, signal?: AbortSign
   return hasPorts(zk) ? repeat(zk, attempt, signal, mayPass) : untilAnswered(zk, attempt, signal);
 }
 
-/** As `retry`, but throws a refusal, too. For calls of the client, which report every answer. */
+/**
+ * As `retry`, but throws a refusal, too. For calls of the client, which report every answer, and
+ * for a recipe that others wait for. Their znodes may be what fills a quota, so it gives up its
+ * place before it pauses.
+ */
 export function untilAnswered<T>(
   zk: Connection,
   attempt: Attempt<T>,

@@ -33,7 +33,7 @@ export class Contact {
    */
   onSent(nowMs: number, unanswered: number, idleMsMax: number): void {
     if (nowMs - this.#sentMs > idleMsMax) {
-      this.#sentBeforePauseMs = this.#sentMs;
+      if (this.#unansweredBeforePause === 0) this.#sentBeforePauseMs = this.#sentMs;
       this.#unansweredBeforePause = this.#unanswered;
     }
     this.#sentMs = nowMs;

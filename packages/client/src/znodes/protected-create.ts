@@ -37,7 +37,7 @@ export interface ProtectedOptions extends CreateOptions {
  * prefix of its name identifies it. When the caller aborts, the znode is deleted in the background
  * if it was created, or still will be.
  *
- * @param repeat decides after which errors the create is repeated
+ * @param repeat for a recipe: decides after which errors the create is repeated
  * @returns the path
  */
 export function protectedCreate(
@@ -45,7 +45,7 @@ export function protectedCreate(
   path: string,
   value: Data | undefined,
   options: ProtectedOptions,
-  repeat: typeof retry = untilAnswered,
+  repeat?: typeof retry,
 ): Promise<string> {
   const { prefix = protectionPrefix(zk), protection: _, ...create } = options;
   const parent = parentOf(path);
@@ -73,12 +73,12 @@ export function protectedCreate(
       }
     };
     try {
-      return await repeat(zk, attempt, signal);
+      return await (repeat ?? untilAnswered)(zk, attempt, signal);
     } catch (error) {
       if (loss === null) throw error;
       // A recipe's ephemeral znode without an owner would block others until the session ends.
       const isDeleted =
-        signal.aborted || (repeat === retry && create.mode?.startsWith('ephemeral'));
+        signal.aborted || (repeat !== undefined && create.mode?.startsWith('ephemeral'));
       if (isDeleted) deleteOrphan().catch(() => {});
       // Without the permission to list the children, the outcome stays unknown.
       throw !isDeleted && error instanceof NoAuthError ? loss : error;

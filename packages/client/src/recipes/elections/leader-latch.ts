@@ -79,7 +79,7 @@ export class LeaderLatch implements AsyncDisposable {
 
   /**
    * Why this latch cannot take part in the election at present; else null. It keeps trying until it
-   * is closed or its session ends.
+   * is closed, its session ends, or `changes` or `whenLeader` has thrown the error.
    */
   get problem(): Error | null {
     return this.#end?.error ?? this.#problem;
@@ -106,8 +106,8 @@ export class LeaderLatch implements AsyncDisposable {
   /**
    * Yields the current state and each change. Ends when the latch is closed or the signal aborts.
    *
-   * @throws SessionExpiredError; an error that needs a person, such as NoAuthError, after which the
-   *   latch keeps trying until it is closed
+   * @throws SessionExpiredError; an error that needs a person, such as NoAuthError, which also ends
+   * the latch
    */
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
@@ -144,7 +144,8 @@ export class LeaderLatch implements AsyncDisposable {
     const onProblem = (problem: Error | null): void => {
       this.#problem = problem;
       if (problem === null || mayPass(problem)) return;
-      for (const queue of this.#queues) queue.close(problem);
+      // A caller that gets the error takes the latch for ended, so it must never lead again.
+      if (this.#queues.size > 0) throw problem;
     };
     try {
       for (;;) await keepTrying(this.#zk, () => this.#campaign(signal), signal, onProblem);
@@ -162,8 +163,9 @@ export class LeaderLatch implements AsyncDisposable {
     const options = { parent, name: latchName, data: id, acl };
     const node = await LockNode.create(this.#zk, options, signal);
     this.#node = node;
-    this.#problem = null;
     try {
+      await node.watch(signal);
+      this.#problem = null;
       for (;;) {
         await node.waitForTurn(directPredecessor([latchName]), signal);
         const leadership = new LockLease(this.#zk, node, lostWhen);

@@ -3,7 +3,7 @@ import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
-import { untimed } from '../../requests/retry.ts';
+import { retry, untimed } from '../../requests/retry.ts';
 import { electionLock } from '../elections/election-lock.ts';
 import { LockNode } from '../locks/lock-node.ts';
 import { type Claim, releaseClaim, tryClaim } from '../primitives/claims.ts';
@@ -77,7 +77,7 @@ export class WorkerId implements Lease {
         'a positive integer',
       );
     }
-    const run = async (signal: AbortSignal): Promise<WorkerId> => {
+    const attempt = async (signal: AbortSignal): Promise<WorkerId> => {
       const claim = await claimSmallest(zk, path, { workersMax, acl, signal });
       const node = new LockNode(zk, claim.path, claim.token);
       try {
@@ -89,6 +89,8 @@ export class WorkerId implements Lease {
         throw error;
       }
     };
+    const run = (signal: AbortSignal): Promise<WorkerId> =>
+      retry(zk, () => attempt(signal), signal);
     return withTimeout(zk, options, `No worker id was free in ${path}`, run, releaseIfLate);
   }
 

@@ -4,12 +4,13 @@ import type { Stat } from '../../base/stat.ts';
 import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
-import { retry, untilWritable, untimed } from '../../requests/retry.ts';
+import { retry, untilAnswered, untilWritable, untimed } from '../../requests/retry.ts';
+import { protectedCreate } from '../../znodes/protected-create.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
 import { onWatchesLost, removeWatch, waitForChange } from '../primitives/waiting.ts';
-import { createProtected, deleteEphemeral, readChildren } from '../primitives/znodes.ts';
+import { deleteEphemeral, readChildren } from '../primitives/znodes.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -60,20 +61,28 @@ export class LockNode {
   }
 
   /**
-   * Creates the znode at the end of the queue; leaves none behind on failure. @throws
-   * NumbersUsedUpError
+   * Creates the znode at the end of the queue; leaves none behind on failure.
+   *
+   * @throws NumbersUsedUpError; like `untilAnswered`
    */
   static async create(
     zk: ZooKeeper,
     { parent, name, prefix, data, acl, isWatched = true }: LockNodeOptions,
     signal: AbortSignal,
   ): Promise<LockNode> {
-    const path = await createProtected(zk, childPath(parent, name), data, {
-      mode: 'ephemeralSequential',
-      signal,
-      ...(prefix === undefined ? {} : { prefix }),
-      ...(acl === undefined ? {} : { acl }),
-    });
+    const path = await protectedCreate(
+      zk,
+      childPath(parent, name),
+      data,
+      {
+        mode: 'ephemeralSequential',
+        parents: 'container',
+        signal,
+        ...(prefix === undefined ? {} : { prefix }),
+        ...(acl === undefined ? {} : { acl }),
+      },
+      untilAnswered,
+    );
     const node = new LockNode(zk, path);
     node.#isWatched = isWatched;
     try {
@@ -129,14 +138,18 @@ export class LockNode {
     if (!children.includes(this.name)) throw this.#onDeleted();
   }
 
-  /** Reads the token, and watches for a deletion by another client. @throws LeaseLostError */
+  /**
+   * Reads the token, and watches for a deletion by another client.
+   *
+   * @throws LeaseLostError; like `untilAnswered`
+   */
   async watch(signal?: AbortSignal): Promise<void> {
     const watch = this.#onEvent;
     const read = (): Promise<Stat | null> => {
       if (this.#end !== null) throw this.#end;
       return this.#zk.exists(this.path, { ...untimed, watch });
     };
-    const stat = await retry(this.#zk, read, signal);
+    const stat = await untilAnswered(this.#zk, read, signal);
     this.token ||= stat?.czxid ?? 0n;
     if (stat?.czxid === this.token) return;
     void removeWatch(this.#zk, this.path, 'data', watch);
@@ -178,7 +191,7 @@ export class LockNode {
   };
 
   #watchAgain(): void {
-    this.watch().catch((error: Error) => {
+    retry(this.#zk, () => this.watch()).catch((error: Error) => {
       this.#lease?.lose('its znode cannot be watched', error);
       this.#finish(error);
     });

@@ -3,6 +3,7 @@ import type { Acl } from '../../base/acl.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
+import { retry } from '../../requests/retry.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
 import type { LostWhen } from '../primitives/lease-state.ts';
 import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -103,7 +104,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
     unfinished: string,
     acquire: (node: LockNode, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const run = async (signal: AbortSignal): Promise<T> => {
+    const attempt = async (signal: AbortSignal): Promise<T> => {
       const node = await LockNode.create(this.#zk, this.#layout.node(this.#options), signal);
       try {
         return await acquire(node, signal);
@@ -112,6 +113,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
         throw error;
       }
     };
+    const run = (signal: AbortSignal): Promise<T> => retry(this.#zk, () => attempt(signal), signal);
     return withTimeout(this.#zk, options, unfinished, run, releaseIfLate);
   }
 }

@@ -1,7 +1,7 @@
 import { childPath } from '@meerkat/protocol';
 import { NodeExistsError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { retry } from '../../requests/retry.ts';
+import { untilAnswered } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import type { Lease } from '../primitives/lease.ts';
 import { deleteEphemeral, protectionPrefix } from '../primitives/znodes.ts';
@@ -15,7 +15,8 @@ export interface WriteLease extends Lease {
    * Exchanges the write lock for the read lock. No other writer gets the lock in between; waiting
    * readers do. This lease is released.
    *
-   * @throws LeaseLostError if this lease is not held any more
+   * @throws LeaseLostError if this lease is not held any more; ZooKeeperError, also for a refusal,
+   *   after which the client holds neither lock
    */
   downgrade(): Promise<Lease>;
 }
@@ -132,7 +133,7 @@ class WriteLockLease extends LockLease implements WriteLease {
       ...(acl === undefined ? {} : { acl }),
     } as const;
     try {
-      await retry(this.#zk, (request) =>
+      await untilAnswered(this.#zk, (request) =>
         this.#zk.multi([create, { op: 'delete', path: this.path }], request),
       );
     } catch (error) {

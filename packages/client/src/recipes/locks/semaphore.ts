@@ -2,7 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import { badArgument } from '../../base/arguments.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { untimed } from '../../requests/retry.ts';
+import { retry, untimed } from '../../requests/retry.ts';
 import type { Acquirable, Lease } from '../primitives/lease.ts';
 import { type WaitOptions, waitForWatch, withTimeout } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
@@ -63,7 +63,7 @@ export class Semaphore implements Acquirable {
    */
   acquireMany(count: number, options: WaitOptions = {}): Promise<Lease[]> {
     const unfinished = `No lease of semaphore ${this.path} was acquired`;
-    const run = async (signal: AbortSignal): Promise<Lease[]> => {
+    const attempt = async (signal: AbortSignal): Promise<Lease[]> => {
       validateCount(`acquire leases of ${this.path}`, 'count', count, this.#options.leasesMax);
       // Only the holder of the mutex waits for free leases, so no client overtakes another.
       const { data, acl } = this.#options;
@@ -83,6 +83,8 @@ export class Semaphore implements Acquirable {
         await lock.delete().catch(() => {});
       }
     };
+    const run = (signal: AbortSignal): Promise<Lease[]> =>
+      retry(this.#zk, () => attempt(signal), signal);
     return withTimeout(this.#zk, options, unfinished, run, {
       undo: (leases) => Promise.all(leases.map((lease) => lease.release())),
     });

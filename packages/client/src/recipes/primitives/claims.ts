@@ -1,7 +1,7 @@
 import type { Acl } from '../../base/acl.ts';
 import { NodeExistsError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { isUnanswered, untilAnswered, untimed } from '../../requests/retry.ts';
 import { createWithParents } from '../../znodes/protected-create.ts';
 import { deleteOwn, syncAndRead, unlessMissing, uuid } from './znodes.ts';
 
@@ -17,6 +17,8 @@ export interface Claim {
  * the same session. Leaves no znode on failure.
  *
  * The data is a random id, by which the znode is recognised after a lost answer.
+ *
+ * @throws like `untilAnswered`
  */
 export async function tryClaim(
   zk: ZooKeeper,
@@ -43,7 +45,7 @@ export async function tryClaim(
     return znode?.text === id ? { path, token: znode.stat.czxid } : null;
   };
   try {
-    return await retry(zk, attempt, signal);
+    return await untilAnswered(zk, attempt, signal);
   } catch (error) {
     if (mayExist) deleteOwn(zk, path, ({ text }) => text === id).catch(() => {});
     throw error;

@@ -22,7 +22,7 @@ function leaseOf(lostWhen: LostWhen, first: ConnectionState = serving) {
   };
   const zk = { state: first, sessionTimeoutMs: 9000, sinceContactMs: 0, ports: { clock }, onState };
   const lease = new LeaseState(zk as unknown as ZooKeeper, '/m', lostWhen);
-  return { lease, clock, setState: (state: ConnectionState) => setState(state) };
+  return { zk, lease, clock, setState: (state: ConnectionState) => setState(state) };
 }
 
 test('a lease counts a read-only server as disconnected', () => {
@@ -41,7 +41,7 @@ test('a lease survives a reconnection in time', () => {
   const { lease, setState, clock } = leaseOf('expired');
   setState(lost);
   setState(serving);
-  assert.equal(clock.pending, 0);
+  clock.fireNext(clock.nowMs() + 9000);
   assert.equal(lease.isHeld, true);
   setState({ status: 'expired', by: 'server' });
   assert.equal(lease.isHeld, false);
@@ -57,4 +57,12 @@ test('a lease without a connection is lost at once, and a released one never', a
   setState({ status: 'closed' });
   lease.lose('anything');
   assert.equal(lease.lost.aborted, false);
+});
+
+test('a stored signal aborts when a connected server stops answering', () => {
+  const { zk, lease, clock } = leaseOf('disconnected');
+  const signal = lease.lost;
+  zk.sinceContactMs = 6000;
+  clock.fireNext(clock.nowMs() + 6000);
+  assert.deepEqual([signal.aborted, clock.pending], [true, 0]);
 });

@@ -1,6 +1,6 @@
-import type { TimerHandle } from '../../base/ports.ts';
 import { type ConnectionState, isFinal } from '../../base/states.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import { DeadlineTimer } from '../../session/deadline-timer.ts';
 import { LeaseLostError } from './errors.ts';
 
 /**
@@ -34,7 +34,9 @@ export class LeaseState {
   readonly #path: string;
   readonly #controller = new AbortController();
   #stopListening: () => void;
-  #timer: TimerHandle | null = null;
+  readonly #timer: DeadlineTimer;
+  /** Infinity while the client is connected. */
+  #disconnectedAtMs = Infinity;
   #isOver = false;
   #resolveEnded: () => void = () => {};
   /** Resolves when the lease is released or lost. */
@@ -47,19 +49,25 @@ export class LeaseState {
     this.#zk = zk;
     this.#path = path;
     this.#lostWhen = lostWhen;
+    const { clock } = zk.ports;
+    this.#timer = new DeadlineTimer(clock, {
+      deadlineMs: () => clock.nowMs() + Math.ceil(this.#leftMs),
+      onDeadline: () => this.#checkClock(),
+      onPause: () => {},
+    });
     this.#stopListening = zk.onState((state) => this.#onState(state));
     this.#onState(zk.state);
   }
 
   /** See `Lease.lost`. */
   get lost(): AbortSignal {
-    this.#checkContact();
+    this.#checkClock();
     return this.#controller.signal;
   }
 
   /** See `Lease.isHeld`. */
   get isHeld(): boolean {
-    this.#checkContact();
+    this.#checkClock();
     return !this.#isOver;
   }
 
@@ -75,41 +83,48 @@ export class LeaseState {
   release(): void {
     this.#isOver = true;
     this.#stopListening();
-    this.#stopTimer();
+    this.#timer.close();
     this.#resolveEnded();
   }
 
-  /** No timer fires and no state arrives while the event loop is blocked. */
-  #checkContact(): void {
-    if (this.#isOver || isInContact(this.#zk)) return;
-    const { state, sinceContactMs, sessionTimeoutMs } = this.#zk;
-    this.#onState(state);
-    if (this.#lostWhen === 'expired' && sinceContactMs < sessionTimeoutMs) return;
-    this.lose(
-      `no server has confirmed the session for ${Math.round(sinceContactMs)} ms. Check whether the event loop was blocked`,
+  /** The time until the lease is lost, unless a server answers before. */
+  get #leftMs(): number {
+    const { sinceContactMs, sessionTimeoutMs, ports } = this.#zk;
+    if (this.#lostWhen === 'disconnected') return (sessionTimeoutMs * 2) / 3 - sinceContactMs;
+    const disconnectedMs = ports.clock.nowMs() - this.#disconnectedAtMs;
+    return Math.min(
+      sessionTimeoutMs - sinceContactMs,
+      Math.floor(sessionTimeoutMs / 3) - disconnectedMs,
     );
+  }
+
+  /** The getters call it, too: no timer fires while the event loop is blocked. */
+  #checkClock(): void {
+    if (this.#isOver) return;
+    const { state, sinceContactMs, ports } = this.#zk;
+    // Listeners get a new state only in a later microtask.
+    if (state.status !== 'connected') this.#onState(state);
+    if (this.#leftMs > 0) return;
+    const disconnectedMs = Math.round(ports.clock.nowMs() - this.#disconnectedAtMs);
+    if (disconnectedMs >= 0) this.lose(`the client was disconnected for ${disconnectedMs} ms`);
+    else
+      this.lose(
+        `no server has confirmed the session for ${Math.round(sinceContactMs)} ms. Check the network, and whether the event loop was blocked`,
+      );
   }
 
   #onState(state: ConnectionState): void {
     // A read-only server has lost its ensemble, which may expire the session: same as disconnected.
     if (state.status === 'connected') {
-      this.#stopTimer();
+      this.#disconnectedAtMs = Infinity;
     } else if (isFinal(state)) {
       this.lose(`the session is over (${state.status})`);
     } else if (this.#lostWhen === 'disconnected') {
       const cause = state.status === 'disconnected' ? state.cause : undefined;
       this.lose('the client is disconnected', cause);
-    } else if (this.#timer === null && !this.#isOver) {
-      const { sinceContactMs, sessionTimeoutMs } = this.#zk;
-      const leftMs = Math.max(0, sessionTimeoutMs - sinceContactMs);
-      const waitMs = Math.floor(Math.min(sessionTimeoutMs / 3, leftMs));
-      const onTime = (): void => this.lose(`the client was disconnected for ${waitMs} ms`);
-      this.#timer = this.#zk.ports.clock.startTimer(waitMs, onTime);
+    } else {
+      this.#disconnectedAtMs = Math.min(this.#disconnectedAtMs, this.#zk.ports.clock.nowMs());
     }
-  }
-
-  #stopTimer(): void {
-    if (this.#timer !== null) this.#zk.ports.clock.cancelTimer(this.#timer);
-    this.#timer = null;
+    if (!this.#isOver) this.#timer.arm();
   }
 }

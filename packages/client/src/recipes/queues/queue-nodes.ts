@@ -10,13 +10,15 @@ import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact } from '../primitives/lease-state.ts';
 import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
-import { readChildren, readZnode, unlessMissing } from '../primitives/znodes.ts';
+import { readChildren, readZnode, syncAndRead, unlessMissing } from '../primitives/znodes.ts';
 import { type QueueLayout, QueueOrder } from './queue-order.ts';
 
 /** An item that was taken from a queue. */
 export interface TakenItem {
   readonly path: string;
   readonly data: Uint8Array | null;
+  /** Tells the item from a later one of its name: a new parent counts from 0 again. */
+  readonly czxid: bigint;
   /** The lock znode of the item; null if the item was deleted when it was taken. */
   readonly lock: LockNode | null;
 }
@@ -98,12 +100,16 @@ export class QueueNodes {
    *
    * @throws SessionExpiredError if the session ended before the server confirmed the deletion
    */
-  async remove({ path, lock }: TakenItem): Promise<void> {
+  async remove({ path, czxid, lock }: TakenItem): Promise<void> {
     if (lock === null) return;
     const both = [path, lock.path].map((one) => ({ op: 'delete', path: one }) as const);
     if (await tryRelease(this.#zk, lock, () => this.#zk.multi(both, untimed))) return;
+    const attempt = async (request: RequestOptions): Promise<void> => {
+      const { stat } = await syncAndRead(this.#zk, path);
+      if (stat.czxid === czxid) await this.#zk.delete(path, request);
+    };
     try {
-      await unlessMissing(retry(this.#zk, (request) => this.#zk.delete(path, request)));
+      await unlessMissing(retry(this.#zk, attempt));
     } finally {
       await this.unlock(lock);
     }
@@ -118,7 +124,11 @@ export class QueueNodes {
 
   #takeNext(options: WaitOptions, unfinished: string, waits: boolean): Promise<TakenItem | null> {
     const run = (signal: AbortSignal): Promise<TakenItem | null> =>
-      this.#order.takeFirst((name) => this.#tryTakeItem(name, signal), waits, signal);
+      this.#order.takeFirst(
+        (name) => retry(this.#zk, () => this.#tryTakeItem(name, signal), signal),
+        waits,
+        signal,
+      );
     return withTimeout(this.#zk, options, unfinished, run, {
       undo: (item) => (item === null ? undefined : this.#putBack(item)),
       graceMs: this.layout.lockPath === null ? deletionWaitMs : 0,
@@ -129,7 +139,7 @@ export class QueueNodes {
   async #tryTakeItem(name: string, signal: AbortSignal): Promise<TakenItem | null> {
     const { lockPath, acl } = this.layout;
     const path = childPath(this.layout.path, name);
-    if (lockPath === null) return this.#tryDeleteItem(path, signal);
+    if (lockPath === null) return unlessMissing(this.#deleteItem(path, signal));
     const claim = await tryClaim(this.#zk, childPath(lockPath, name), acl, signal);
     if (claim === null) return null;
     const lock = new LockNode(this.#zk, claim.path, claim.token);
@@ -137,7 +147,7 @@ export class QueueNodes {
       const znode = await readZnode(this.#zk, path, signal);
       if (znode !== null) {
         await lock.watch(signal);
-        return { path, data: znode.data?.slice() ?? null, lock };
+        return { path, data: znode.data?.slice() ?? null, czxid: znode.stat.czxid, lock };
       }
     } catch (error) {
       await this.unlock(lock);
@@ -149,13 +159,10 @@ export class QueueNodes {
   }
 
   /** After a lost answer, a missing item counts as another client's, so none is taken twice. */
-  #tryDeleteItem(path: string, signal: AbortSignal): Promise<TakenItem | null> {
-    const attempt = async (request: RequestOptions): Promise<TakenItem> => {
-      const { data } = await this.#zk.getData(path, request);
-      await this.#zk.delete(path, untimed);
-      return { path, data: data?.slice() ?? null, lock: null };
-    };
-    return unlessMissing(retry(this.#zk, attempt, signal));
+  async #deleteItem(path: string, signal: AbortSignal): Promise<TakenItem> {
+    const { data, stat } = await this.#zk.getData(path, { ...untimed, signal });
+    await this.#zk.delete(path, untimed);
+    return { path, data: data?.slice() ?? null, czxid: stat.czxid, lock: null };
   }
 
   /** Returns an item that no caller has received to its place in the queue. */

@@ -1,4 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
+import { NoAuthError } from '../../base/errors.ts';
 import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ChildrenAndStat } from '../../operations/children.ts';
@@ -23,7 +24,7 @@ export interface QueueLayout {
 
 /**
  * Tells the consumers of one queue object which item to try next. They share one list of names and
- * one watch, and no two of them try the same item, so their number adds no requests.
+ * one watch, and no two of them try the same item, so waiting ones add no requests.
  */
 export class QueueOrder {
   readonly #zk: ZooKeeper;
@@ -35,6 +36,11 @@ export class QueueOrder {
   readonly #reserved = new Set<string>();
   /** The items that were due and free in the last list and have not been tried, the next last. */
   #names: string[] = [];
+  /** The listed items whose last attempt was forbidden. */
+  #forbidden = new Set<string>();
+  /** The number of calls so far, and of those that began before the last look at the server. */
+  #calls = 0;
+  #checkedCalls = 0;
   #lastTried = '';
   #listedAtMs = 0;
   #listedParent: Stat | null = null;
@@ -63,7 +69,8 @@ export class QueueOrder {
     waits: boolean,
     signal: AbortSignal,
   ): Promise<T | null> {
-    const reserve = (): Promise<string | null> => this.#reserve(waits, signal);
+    const call = ++this.#calls;
+    const reserve = (): Promise<string | null> => this.#reserve(call, waits, signal);
     this.#consumers++;
     try {
       for (;;) {
@@ -97,7 +104,9 @@ export class QueueOrder {
       if (this.#misses > missesMin + this.#names.length / namesPerRequest) this.reset();
       return item;
     } catch (error) {
-      this.reset();
+      // The item stays first, unless it is forbidden again although the queue can be listed.
+      if (!this.#forbidden.has(name)) this.reset();
+      if (error instanceof NoAuthError) this.#forbidden.add(name);
       throw error;
     } finally {
       this.#reserved.delete(name);
@@ -106,9 +115,14 @@ export class QueueOrder {
     }
   }
 
-  async #reserve(waits: boolean, signal: AbortSignal): Promise<string | null> {
-    const mayBeOvertaken = !this.#layout.isFifo && this.#names.length > 0;
-    if (mayBeOvertaken && (await this.#isOutdated(signal))) this.#names = [];
+  async #reserve(call: number, waits: boolean, signal: AbortSignal): Promise<string | null> {
+    const mayBeOvertaken =
+      !this.#layout.isFifo && this.#names.length > 0 && call > this.#checkedCalls;
+    if (mayBeOvertaken) {
+      const calls = this.#calls;
+      if (await this.#isOutdated(signal)) this.#names = [];
+      this.#checkedCalls = calls;
+    }
     const read = ({ path }: WatchedChildren): Promise<ChildrenAndStat | null> =>
       unlessMissing(this.#zk.getChildrenWithStat(path, { ...untimed, signal }));
     while (this.#names.length === 0) {
@@ -145,6 +159,7 @@ export class QueueOrder {
     const taken = new Set([...(locks?.children ?? []), ...this.#reserved]);
     const free = items.filter((name) => !taken.has(name)).sort();
     this.#names = free.filter((name) => dueInMs(name) <= 0).reverse();
+    this.#forbidden = new Set(items.filter((name) => this.#forbidden.has(name)));
     this.#listedAtMs = this.#zk.ports.clock.nowMs();
     this.#listedParent = parent?.stat ?? null;
     const first = this.#names.at(-1) ?? free[0];

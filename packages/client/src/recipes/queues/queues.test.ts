@@ -235,3 +235,25 @@ test('work is lost when its lock is deleted, and spares the lock of the next wor
   await server.run(second.done());
   assert.equal(server.watches, 0);
 });
+
+test('a repeated done() spares a new item of the same name', async () => {
+  const [server, one, two] = await serverAndTwoClients();
+  const producer = new WorkQueue(two, '/q');
+  await producer.put('old');
+  const work = await new WorkQueue(one, '/q', { lockPath: '/locks' }).take();
+  server.loseNext(OpCode.multi, 'reply');
+  const finishing = work.done();
+  await server.pass(0);
+  await server.remove('/q');
+  await producer.put('new');
+  await server.run(finishing, 2000);
+  assert.deepEqual(server.children('/q'), ['queue-0000000000']);
+});
+
+test('parallel consumers of a priority queue share one check for urgent items', async () => {
+  const [server, zk] = await serverAndClient();
+  const queue = new PriorityQueue(zk, '/q');
+  for (let count = 0; count < 10; count++) await queue.put(0, 'x');
+  await Promise.all(Array.from({ length: 10 }, () => queue.take()));
+  assert.equal(server.handled.get(OpCode.exists), 1);
+});

@@ -121,13 +121,9 @@ export abstract class WorkSource {
     return this.putItems(order, items);
   }
 
+  /** An item that cannot be decoded stays locked by this session, or it would stop every worker. */
   #work(item: TakenItem): Work {
-    try {
-      return new TakenWork(this.#zk, this.#nodes, item, decodeItems(item.data, item.path));
-    } catch (error) {
-      this.#nodes.unlock(item.lock).catch(() => {});
-      throw error;
-    }
+    return new TakenWork(this.#zk, this.#nodes, item, decodeItems(item.data, item.path));
   }
 }
 

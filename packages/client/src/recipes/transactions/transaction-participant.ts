@@ -175,22 +175,30 @@ export class TransactionParticipant implements AsyncDisposable {
       if (this.#active.size >= atOnceMax || this.#closing.signal.aborted) return;
       if (this.#active.has(path)) continue;
       this.#waiting.delete(path);
-      const processing = this.#runTask((signal) => this.#process(path, signal)).finally(() => {
-        this.#active.delete(path);
-        this.#startNext();
-      });
+      const progress = { isCarriedOut: false };
+      const processing = this.#runTask((signal) => this.#process(path, progress, signal)).finally(
+        () => {
+          this.#active.delete(path);
+          this.#startNext();
+        },
+      );
       this.#active.set(path, processing);
     }
   }
 
   /** Takes a transaction from its current state to its end. */
-  async #process(path: string, signal: AbortSignal): Promise<void> {
+  async #process(
+    path: string,
+    progress: { isCarriedOut: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
     const read = await this.#read(path, signal);
     if (read?.transaction.participants.includes(this.name) !== true) return;
     const { transaction, children } = read;
     if (!children.has(doneName(this.name))) {
       const outcome = read.state === 'voting' ? await this.#vote(path, read, signal) : read.state;
-      await this.#carryOut(outcome, transaction, signal);
+      if (!progress.isCarriedOut) await this.#carryOut(outcome, transaction, signal);
+      progress.isCarriedOut = true;
       await markDone(this.#zk, path, this.name, { acl: this.#acl, signal });
     }
     if ((await deleteIfFinished(this.#zk, path)) === 'unacknowledged')
