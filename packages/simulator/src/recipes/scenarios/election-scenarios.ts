@@ -14,11 +14,16 @@ export class LatchScenario extends LockScenario {
   override async live(process: RecipeProcess): Promise<void> {
     await this.untilAccepted(process, () => process.ensure('/resource'));
     const { lostWhen } = this;
-    const latch = new LeaderLatch(process.zk, latchPath, { id: process.alias, lostWhen });
-    const leading = this.untilAccepted(process, () => this.#lead(process, latch));
+    let latch: LeaderLatch | undefined;
+    const leading = this.untilAccepted(process, async () => {
+      if (this.isEnding) return;
+      // A latch that has thrown an error has ended.
+      latch = new LeaderLatch(process.zk, latchPath, { id: process.alias, lostWhen });
+      await this.#lead(process, latch);
+    });
     await Promise.all([
       this.during(process, 'waits', leading),
-      this.#closeInTheEnd(process, latch),
+      this.#closeInTheEnd(process, async () => latch?.close()),
     ]);
   }
 
@@ -52,10 +57,10 @@ export class LatchScenario extends LockScenario {
     throw new Error('a latch has no acquire');
   }
 
-  async #closeInTheEnd(process: RecipeProcess, latch: LeaderLatch): Promise<void> {
+  async #closeInTheEnd(process: RecipeProcess, close: () => Promise<void>): Promise<void> {
     while (!this.isEnding) await process.sleep(100);
     this.ledger.releasingAll(process);
-    await latch.close();
+    await close();
     this.idle.add(process.alias);
   }
 }
