@@ -134,7 +134,8 @@ export class ZooKeeper implements AsyncDisposable {
 
   /**
    * The time since a server has heard from the session, as far as its replies show, ms.
-   * Unlike `state`, it also changes while the event loop is blocked.
+   * Unlike `state`, it also changes while the event loop is blocked. Infinity before the first
+   * connection, and from the call of `close` or the end of the session on.
    */
   get sinceContactMs(): number {
     return this.#session.sinceContactMs;

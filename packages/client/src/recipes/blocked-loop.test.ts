@@ -69,3 +69,11 @@ test('short blocks and slow answers cost an idle holder nothing', async () => {
     assert.equal(lock.isHeld, true);
   }
 });
+
+test('a lease is not claimed while its client waits for the answer to close()', async () => {
+  const [server, zk] = await serverAndClient();
+  const worker = await WorkerId.claim(zk, '/w');
+  const closing = zk.close();
+  assert.equal(worker.isHeld, false);
+  await server.run(closing);
+});

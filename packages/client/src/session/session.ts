@@ -110,6 +110,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
 
   /** See `ZooKeeper.sinceContactMs`. */
   get sinceContactMs(): number {
+    if (this.#isEnding) return Infinity;
     return this.#ports.clock.nowMs() - this.#requests.contact.confirmedMs;
   }
 

@@ -106,7 +106,8 @@ export class LeaseState {
     if (state.status !== 'connected') this.#onState(state);
     if (this.#leftMs > 0) return;
     const disconnectedMs = Math.round(ports.clock.nowMs() - this.#disconnectedAtMs);
-    if (disconnectedMs >= 0) this.lose(`the client was disconnected for ${disconnectedMs} ms`);
+    if (sinceContactMs === Infinity) this.lose('the client is closing');
+    else if (disconnectedMs >= 0) this.lose(`the client was disconnected for ${disconnectedMs} ms`);
     else
       this.lose(
         `no server has confirmed the session for ${Math.round(sinceContactMs)} ms. Check the network, and whether the event loop was blocked`,
