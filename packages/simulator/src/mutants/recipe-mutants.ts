@@ -288,8 +288,8 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'a lease is held until the event loop turns',
     detectedBy: { violation: 'a lost lease is not claimed' },
     file: 'client/recipes/primitives/lease-state.js',
-    find: 'this.#isOver || isInContact(this.#zk)',
-    replace: 'true',
+    find: 'this.#checkClock();\n        return !this.#isOver;',
+    replace: 'return !this.#isOver;',
     recipe: 'mutex',
   },
   {
