@@ -80,10 +80,9 @@ export class RuleEnforcement {
   }
 
   /**
-   * Whether the readable subtrees of a connection have changed, and it watches a path outside of
-   * the old or the new ones. Such events are dropped, and a client finds out only by connecting
-   * again. The answer depends on paths alone, so it does not show whether a hidden znode has
-   * changed.
+   * Whether a change of the rules has hidden or revealed a path that a connection watches. Events
+   * of hidden paths are dropped, and a client finds out only by connecting again. The answer
+   * depends on paths alone, so it does not show whether a hidden znode has changed.
    */
   #missesEvents(connection: ClientConnection, before: ClientRules | null): boolean {
     const { rules, slot, awaitsHiddenZnode } = connection;
@@ -92,8 +91,7 @@ export class RuleEnforcement {
     for (const table of ['data', 'children'] as const) {
       for (const path of this.#state.watches.table(table).pathsOf(slot)) {
         const bytes = utf8(path);
-        if ([before, rules].some((each) => each?.mayRead(bytes, 0, bytes.length) === false))
-          return true;
+        if (accessTo(bytes, before) !== accessTo(bytes, rules)) return true;
       }
     }
     return false;
@@ -104,6 +102,11 @@ export class RuleEnforcement {
     connection.rules = this.#applied.of(connection.authIds);
     return connection.rules?.isBlocked === true;
   }
+}
+
+function accessTo(path: Uint8Array, rules: ClientRules | null): 'read' | 'see' | 'none' {
+  if (rules === null || rules.mayRead(path, 0, path.length)) return 'read';
+  return rules.maySee(path, 0, path.length) ? 'see' : 'none';
 }
 
 const detail = 'a rule blocks the client: see meerkat rules';

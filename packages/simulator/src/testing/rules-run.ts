@@ -220,11 +220,11 @@ export class RulesRun {
 }
 
 function missesEvents(user: User, before: ModelConfinement, after: ModelConfinement): boolean {
-  const isHidden = (path: string): boolean =>
-    [before, after].some((one) => !one.mayGet(`3 ${path}`));
+  const isChanged = (path: string): boolean =>
+    [`1 ${path}`, `3 ${path}`].some((event) => before.mayGet(event) !== after.mayGet(event));
   return (
     before.readable !== after.readable &&
-    (user.awaitsHiddenZnode || user.watches.paths.some(isHidden))
+    (user.awaitsHiddenZnode || user.watches.paths.some(isChanged))
   );
 }
 
