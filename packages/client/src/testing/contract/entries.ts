@@ -260,6 +260,11 @@ export const entries: Readonly<Record<string, Entry>> = {
     (value, limits) => value.add(1n, limits),
     (value, limits) => value.get(limits),
   ),
+  'AtomicLong (an object for each caller)': {
+    open: async (zk, path, limits) => ({
+      result: await new recipes.AtomicLong(zk, path).add(1n, limits),
+    }),
+  },
   AtomicInteger: calls(
     recipes.AtomicInteger,
     (value, limits) => value.add(1, limits),
@@ -344,9 +349,10 @@ export const entries: Readonly<Record<string, Entry>> = {
     },
   },
   PersistentNode: {
-    ...exclusive(async (zk, path, limits) =>
-      running(await recipes.PersistentNode.start(zk, path, 'x', limits)),
-    ),
+    ...exclusive(async (zk, path, limits) => {
+      const node = await recipes.PersistentNode.start(zk, path, 'x', limits);
+      return { ...running(node), waits: [(each) => node.setData('y', each)] };
+    }),
     crowd: (zk, path, count) =>
       times(count, (index) => recipes.PersistentNode.start(zk, `${path}/${index}`, 'x')),
   },
@@ -394,8 +400,8 @@ export const entries: Readonly<Record<string, Entry>> = {
     open: async (zk, path, limits) => {
       const provider = await recipes.ServiceProvider.start(zk, path, 'web', limits);
       return {
-        running: provider.cache,
-        close: () => provider.close(),
+        ...running(provider),
+        claims: () => provider.cache.isInStep,
         seen: () => Number(provider.pick()?.port),
         result: provider.pick(),
       };

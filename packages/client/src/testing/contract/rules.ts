@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { NoAuthError, QuotaExceededError } from '../../base/errors.ts';
+import * as recipes from '../../recipes/index.ts';
 import { type WaitOptions, WaitTimeoutError } from '../../recipes/index.ts';
 import { type Entry, entries, type Opened, times } from './entries.ts';
 import { type ContractServer, hasEnded, observe, sessionTimeoutMs, Trial } from './trial.ts';
 
 /** Checks one recipe. Returns early if it has nothing to which the rule applies. */
-type Rule = (trial: Trial, entry: Entry) => Promise<void>;
+type Rule = (trial: Trial, entry: Entry, name: string) => Promise<void>;
 
 /** Runs a rule over all recipes, and reports every one that breaks it. */
 export async function assertRule(rule: Rule, server: ContractServer): Promise<void> {
@@ -16,7 +17,7 @@ export async function assertRule(rule: Rule, server: ContractServer): Promise<vo
       await trial.start();
       await trial.run(entry.supply?.(trial.other, trial.path));
       await createFollowed(trial, entry, '');
-      await rule(trial, entry);
+      await rule(trial, entry, name);
     } catch (error) {
       failures.push(`${name}: ${(error as Error).message}`);
     } finally {
@@ -31,6 +32,18 @@ const recoveryMs = 8000;
 
 /** What every recipe promises: see `docs/reference/recipes.md`. */
 export const rules: Readonly<Record<string, Rule>> = {
+  'the entry of a recipe leaves out nothing that its class has': async (trial, entry, name) => {
+    const { prototype } = Reflect.get(recipes, name.replace(/ .*/, '')) as { prototype: object };
+    const has = (...members: string[]): boolean => members.some((member) => member in prototype);
+    const { close, claims, running, seen } = await open(trial, entry);
+    if (has('close', 'acquire') || (await trial.ephemerals()).length > 0)
+      assert.ok(close, 'no close');
+    if (has('acquire', 'isHeld', 'isLeader', 'isRegistered', 'isInStep'))
+      assert.ok(claims, 'no claims');
+    if (has('problem', 'failed', 'changes')) assert.ok(running, 'no running');
+    if (has('changes') && !has('isLeader')) assert.ok(seen && entry.follows, 'no seen or follows');
+  },
+
   'a recipe keeps its claim while nothing fails': async (trial, entry) => {
     const { claims } = await open(trial, entry);
     if (claims === undefined) return;
