@@ -313,7 +313,7 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'refusal-ends-recipe',
     fault: 'work in the background ends at a refusal',
-    detectedBy: { violation: 'a recipe runs as long as its session' },
+    detectedBy: { violation: 'exactly the running instances are registered' },
     file: 'client/requests/retry.js',
     find: '(error) => !isSessionEnded(error)',
     replace: 'isUnanswered',

@@ -11,7 +11,7 @@ import {
 } from '@meerkat/client/recipes';
 import { CacheChecker, type CheckedCache } from '../world/cache-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
-import { isRefusal, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
+import { isForbidden, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 import type { TreeHistory } from '../world/tree-history.ts';
 
@@ -39,7 +39,7 @@ export class CacheScenario extends RecipeScenario {
   }
 
   async live(process: RecipeProcess): Promise<void> {
-    await this.untilAccepted(process, () => process.ensure('/cached'));
+    await this.ensure(process, '/cached');
     const { cache, depthMax } = await this.untilAccepted(process, () => this.start(process));
     const isSlow = process.random.percent(25);
     const checked = { process, cache, depthMax, isSlow };
@@ -146,7 +146,7 @@ export class CacheScenario extends RecipeScenario {
       );
       await cache.close();
     } catch (error) {
-      if (!(error instanceof WaitTimeoutError) && !isRefusal(error)) throw error;
+      if (!(error instanceof WaitTimeoutError) && !isForbidden(error)) throw error;
     }
   }
 

@@ -68,7 +68,7 @@ export class ConfigScenario extends TurnScenario {
       historyMax: this.#historyMax,
     });
     this.#configs.set(alias, config);
-    process.inBackground(this.untilAccepted(process, () => this.#follow(process, config)));
+    process.inBackground(this.#follow(process, config));
     let number = 0;
     return async () => {
       this.checkRunning(config.failed);
@@ -186,7 +186,7 @@ export class ConfigScenario extends TurnScenario {
       this.count('invalid values');
     } catch (error) {
       const isAbsent = error instanceof Error && error.name === 'NoNodeError';
-      if (!isInterruption(error) && !isAbsent) throw error;
+      if (!isInterruption(error) && !isRefusal(error) && !isAbsent) throw error;
     }
   }
 

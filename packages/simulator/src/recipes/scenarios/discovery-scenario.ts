@@ -41,11 +41,12 @@ export class DiscoveryScenario extends TurnScenario {
       health: { check: isFit, intervalMs: 200 },
       nowMs: () => this.host.nowMs(),
     });
+    const first = this.#history.indexAt(Number(zk.lastZxid));
     const provider = await this.untilAccepted(process, () =>
       ServiceProvider.start(zk, basePath, name),
     );
     this.#lives.set(alias, { registration, provider });
-    process.inBackground(this.untilAccepted(process, () => this.#follow(process, provider)));
+    process.inBackground(this.#follow(process, provider, first));
     return async () => {
       this.checkRunning(registration.failed);
       if (random.percent(20)) await this.#update(registration, random.below(5));
@@ -66,8 +67,8 @@ export class DiscoveryScenario extends TurnScenario {
     }
   }
 
-  async #follow(process: RecipeProcess, provider: ServiceProvider): Promise<void> {
-    const checker = new ListChecker(this, this.#lists);
+  async #follow(process: RecipeProcess, provider: ServiceProvider, first: number): Promise<void> {
+    const checker = new ListChecker(this, this.#lists, first);
     for await (const instances of provider.cache.changes()) {
       this.count('lists');
       const list = listOf(instances);

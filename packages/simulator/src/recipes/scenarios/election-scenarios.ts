@@ -12,7 +12,7 @@ export class LatchScenario extends LockScenario {
   protected readonly queuePaths: readonly string[] = [latchPath];
 
   override async live(process: RecipeProcess): Promise<void> {
-    await this.untilAccepted(process, () => process.ensure('/resource'));
+    await this.ensure(process, '/resource');
     const { lostWhen } = this;
     let latch: LeaderLatch | undefined;
     const leading = this.untilAccepted(process, async () => {
@@ -71,7 +71,7 @@ export class SelectorScenario extends LockScenario {
   protected readonly queuePaths: readonly string[] = [selectorPath];
 
   override async live(process: RecipeProcess): Promise<void> {
-    await this.untilAccepted(process, () => process.ensure('/resource'));
+    await this.ensure(process, '/resource');
     const { lostWhen } = this;
     const selector = new LeaderSelector(process.zk, selectorPath, { id: process.alias, lostWhen });
     const ending = new AbortController();

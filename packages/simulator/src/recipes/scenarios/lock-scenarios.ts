@@ -44,7 +44,7 @@ export abstract class LockScenario extends RecipeScenario {
   }
 
   async live(process: RecipeProcess): Promise<void> {
-    await this.untilAccepted(process, () => process.ensure('/resource'));
+    await this.ensure(process, '/resource');
     const acquire = this.createAcquire(process);
     await this.asCallers(async () => {
       while (!this.isEnding) {

@@ -3,7 +3,12 @@ import { GroupMember, PersistentNode } from '@meerkat/client/recipes';
 import { textOf } from '@meerkat/world';
 import { describeList, type List, ListChecker } from '../world/list-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
-import { isInterruption, isRefused, type RecipeProcess } from '../world/recipe-process.ts';
+import {
+  isInterruption,
+  isRefusal,
+  isRefused,
+  type RecipeProcess,
+} from '../world/recipe-process.ts';
 import type { TreeState } from '../world/tree-history.ts';
 import { TurnScenario } from './turn-scenario.ts';
 
@@ -11,8 +16,9 @@ const groupPath = '/group';
 
 /** Processes are members of a group. Their data contains the number of their life. */
 export class GroupScenario extends TurnScenario {
+  readonly #history = this.host.truth.historyOf(groupPath);
   /** The members in each state of the server. */
-  readonly #groups = this.host.truth.historyOf(groupPath).each(membersIn);
+  readonly #groups = this.#history.each(membersIn);
   readonly #members = new Map<string, GroupMember>();
   /** The last list that each life has got from `changes`. */
   readonly #reports = new Map<string, string>();
@@ -32,9 +38,10 @@ export class GroupScenario extends TurnScenario {
     const { zk, name, alias, random } = process;
     let number = 0;
     const join = async (): Promise<GroupMember> => {
+      const first = this.#history.indexAt(Number(zk.lastZxid));
       const member = await GroupMember.join(zk, groupPath, name, { data: `${alias}-${number++}` });
       this.#members.set(alias, member);
-      process.inBackground(this.untilAccepted(process, () => this.#follow(process, member)));
+      process.inBackground(this.#follow(process, member, first));
       return member;
     };
     let member = await join();
@@ -51,8 +58,8 @@ export class GroupScenario extends TurnScenario {
     };
   }
 
-  async #follow(process: RecipeProcess, member: GroupMember): Promise<void> {
-    const checker = new ListChecker(this, this.#groups);
+  async #follow(process: RecipeProcess, member: GroupMember, first: number): Promise<void> {
+    const checker = new ListChecker(this, this.#groups, first);
     for await (const members of member.changes()) {
       this.count('groups');
       const group = new Map([...members].map(([id, data]) => [id, textOf(data)]));
@@ -132,7 +139,8 @@ export class PersistentNodeScenario extends TurnScenario {
       else await zk.setData(path, 'changed by another process');
       this.count('interferences');
     } catch (error) {
-      if (!(error instanceof NoNodeError) && !isInterruption(error)) throw error;
+      if (!(error instanceof NoNodeError) && !isInterruption(error) && !isRefusal(error))
+        throw error;
     }
   }
 

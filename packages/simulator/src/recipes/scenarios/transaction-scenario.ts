@@ -26,7 +26,7 @@ export class TransactionScenario extends TurnScenario {
 
   protected async begin(process: RecipeProcess): Promise<() => Promise<void>> {
     const { random, name, zk } = process;
-    await process.ensure(path);
+    await this.ensure(process, path);
     const handlers = {
       prepare: (transaction: Transaction) => this.#prepare(process, transaction),
       commit: (transaction: Transaction) => this.#carryOut(process, transaction, 'committed'),

@@ -90,7 +90,7 @@ export class SharedValueScenario extends TextScenario {
     const value = await SharedValue.start(process.zk, this.path, '');
     const known = { value, last: '' };
     this.#shared.set(process.alias, known);
-    process.inBackground(this.untilAccepted(process, () => this.#follow(process, value)));
+    process.inBackground(this.#follow(process, value));
     const see = (): SharedValue['current'] => {
       const { current } = value;
       const text = decoder.decode(current.value);

@@ -206,13 +206,18 @@ export function isRefusal(error: unknown): boolean {
   return error instanceof ZooKeeperError && names.includes(error.name);
 }
 
+/** True for the only refusal that a recipe passes on to its caller. It repeats the others. */
+export function isForbidden(error: unknown): boolean {
+  return error instanceof ZooKeeperError && error.name === 'NoAuthError';
+}
+
 /** Awaits a call that gives something up. If it is refused, the recipe must complete it later. */
 export async function isRefused(call: Promise<void>): Promise<boolean> {
   try {
     await call;
     return false;
   } catch (error) {
-    if (isRefusal(error)) return true;
+    if (isForbidden(error)) return true;
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import { type WaitOptions, WaitTimeoutError } from '@meerkat/client/recipes';
 import { demand, type SeededRandom, Violation } from '@meerkat/world';
 import type { Conditions } from './conditions.ts';
 import type { Outstanding } from './progress-checker.ts';
-import { isRefusal, isSessionEnd, type RecipeProcess } from './recipe-process.ts';
+import { isForbidden, isRefusal, isSessionEnd, type RecipeProcess } from './recipe-process.ts';
 import type { ServerTruth } from './server-truth.ts';
 
 /** The reason of a signal. Unlike a timeout, it does not tell whether a write may have happened. */
@@ -98,17 +98,26 @@ export abstract class RecipeScenario {
   /**
    * Repeats work that fails with a refusal. The session stays, and with it anything left behind.
    */
-  protected async untilAccepted<T>(process: RecipeProcess, work: () => Promise<T>): Promise<T> {
+  protected async untilAccepted<T>(
+    process: RecipeProcess,
+    work: () => Promise<T>,
+    isExpected: (error: unknown) => boolean = isForbidden,
+  ): Promise<T> {
     for (;;) {
       try {
         return await work();
       } catch (error) {
-        if (!this.host.conditions.hasRefusals || !isRefusal(error)) throw error;
+        if (!this.host.conditions.hasRefusals || !isExpected(error)) throw error;
         this.logEvent(`${process.alias} is refused: ${String(error)}`);
         this.count('refused');
       }
       await process.sleep(200);
     }
+  }
+
+  /** Creates a znode with plain requests, which fail at any refusal. */
+  protected ensure(process: RecipeProcess, path: string): Promise<void> {
+    return this.untilAccepted(process, () => process.ensure(path), isRefusal);
   }
 
   /**

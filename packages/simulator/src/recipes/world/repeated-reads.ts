@@ -3,22 +3,19 @@ import { Violation } from '@meerkat/world';
 import type { ScenarioHost } from './recipe-scenario.ts';
 
 /**
- * Returns hooks for one client. They fail the run if a recipe sends a read again at the moment at
- * which it has timed out: the server still has the first one to answer.
+ * Returns hooks that fail the run if a read of a recipe times out. The recipe would have to send it
+ * again, while the server still has the first one to answer.
  */
-export function forbidRepeatedReads(host: Pick<ScenarioHost, 'nowMs' | 'fail'>): ClientHooks {
-  const timedOutMs = new Map<string, number>();
+export function forbidRepeatedReads(host: Pick<ScenarioHost, 'fail'>): ClientHooks {
   return {
-    onCall: ({ operation, path }) => {
-      if (!readsOfRecipes.has(operation)) return undefined;
-      const read = `${operation} ${path}`;
-      if (timedOutMs.get(read) === host.nowMs()) {
-        host.fail(new Violation('no request is repeated while it is in flight', read));
-      }
-      return ({ error, wasSent }) => {
-        if (wasSent && error instanceof RequestTimeoutError) timedOutMs.set(read, host.nowMs());
-      };
-    },
+    onCall:
+      ({ operation, path }) =>
+      ({ error }) => {
+        if (!(error instanceof RequestTimeoutError) || !readsOfRecipes.has(operation)) return;
+        host.fail(
+          new Violation('no request is repeated while it is in flight', `${operation} ${path}`),
+        );
+      },
   };
 }
 

@@ -59,6 +59,11 @@ export class TreeHistory {
     };
   }
 
+  /** The place of the state after a transaction in the results of `each`. */
+  indexAt(zxid: number): number {
+    return this.#states.findLastIndex(({ fromZxid }) => fromZxid <= zxid) + 1;
+  }
+
   /** The znode that a path had since a transaction; undefined if there was none. */
   was(path: string, mzxid: number): TrueZnode | undefined {
     return this.#znodes.get(`${path} ${mzxid}`);
