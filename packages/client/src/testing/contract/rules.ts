@@ -30,7 +30,7 @@ export async function assertRule(rule: Rule, server: ContractServer): Promise<vo
 /** Longer than a reconnection, and than the longest pause before a request is repeated. */
 const recoveryMs = 8000;
 
-/** What every recipe promises: see `docs/reference/recipes.md`. */
+/** The promises of every recipe: see `docs/reference/recipes.md`. */
 export const rules: Readonly<Record<string, Rule>> = {
   'the entry of a recipe leaves out nothing that its class has': async (trial, entry, name) => {
     const { prototype } = Reflect.get(recipes, name.replace(/ .*/, '')) as { prototype: object };

@@ -25,7 +25,7 @@ let trialCount = 0;
 
 /**
  * Two clients and a subtree, for one rule and one recipe. The time of the clients is virtual. It
- * stands still while the server works, so the speed of a real server does not change a result.
+ * is paused while the server works, so the speed of a real server does not change a result.
  */
 export class Trial {
   readonly root = `/trial-${++trialCount}`;

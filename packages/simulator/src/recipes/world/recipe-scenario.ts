@@ -73,7 +73,7 @@ export abstract class RecipeScenario {
     return this.host.clients.every((process) => this.idle.has(process.alias));
   }
 
-  /** Lists what the recipe owes its callers now, judging by the trees of the members. */
+  /** Lists what the recipe owes its callers now, according to the trees of the members. */
   outstanding(): Outstanding[] {
     return [];
   }
