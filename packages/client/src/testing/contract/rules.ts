@@ -228,6 +228,8 @@ export const rules: Readonly<Record<string, Rule>> = {
 
   'the requests of a recipe grow no faster than its participants': async (trial, entry) => {
     const { zk, other, path } = trial;
+    // The pause after a lost race is measured in round trips.
+    trial.link.delayMs = 5;
     const use = async (): Promise<unknown> => (await entry.open(zk, path, {})).close?.();
     const requestsOfEach = async (count: number): Promise<number> => {
       await trial.run(times(count, () => entry.supply?.(other, path)));
