@@ -40,12 +40,12 @@ export const recipeMutants: readonly Mutant[] = [
   },
   {
     name: 'count-again',
-    fault: 'an addition is repeated although it may have happened',
-    detectedBy: { violation: 'an acknowledged addition counts once' },
+    fault: 'an update is repeated although it may have happened',
+    detectedBy: { violation: 'an acknowledged word occurs once' },
     file: 'client/recipes/values/atomic-value.js',
     find: "? false : 'unknown'",
     replace: '? false : false',
-    recipe: 'counter',
+    recipe: 'atomic-value',
   },
   {
     name: 'update-unchecked',
