@@ -89,7 +89,11 @@ function withClient({ data }, use) {
     { config: { forceSync: 'no' } },
     async ({ connectString: address }) => {
       const zk = await connect(address);
-      await use(zk, address).finally(() => zk.close());
+      try {
+      await use(zk, address);
+    } finally {
+      await zk.close();
+    }
     },
   );
 }

@@ -49,7 +49,11 @@ export async function recipeRequests({ data, rows: names, only, participants }) 
   const count = (start, some) =>
     withEmptyServer(data, { config }, async (server) => {
       const library = await start(server.connectString);
-      return countRows(server, library, some, participants).finally(library.close);
+      try {
+        return await countRows(server, library, some, participants);
+      } finally {
+        await library.close();
+      }
     });
   const shared = rows.filter(({ recipe }) => !notInCurator.includes(recipe));
   const ours = only === 'java' ? null : await count(startMeerkat, rows);

@@ -44,7 +44,7 @@ test('a busy group and a busy service report a departure within a few round trip
   const group = await GroupMember.join(zk, '/t', 'me');
   const service = await ServiceCache.start(zk, '/', 't');
   const sizes = [0, 0];
-  [group, service].forEach(async (recipe, index) => {
+  void [group, service].map(async (recipe, index) => {
     for await (const list of recipe.changes()) sizes[index] = [...list].length;
   });
   await keepBusy(server);

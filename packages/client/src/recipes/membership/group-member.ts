@@ -99,10 +99,14 @@ export class GroupMember implements AsyncDisposable {
   }
 
   /** Leaves the group. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
     // The deletion does not wait behind the removal of many watches.
     this.#cache.stop();
-    return this.#node.close().finally(() => this.#cache.close());
+    try {
+      await this.#node.close();
+    } finally {
+      await this.#cache.close();
+    }
   }
 
   /** `await using me = …` leaves the group at the end of the block. */
