@@ -90,10 +90,10 @@ function withClient({ data }, use) {
     async ({ connectString: address }) => {
       const zk = await connect(address);
       try {
-      await use(zk, address);
-    } finally {
-      await zk.close();
-    }
+        await use(zk, address);
+      } finally {
+        await zk.close();
+      }
     },
   );
 }
