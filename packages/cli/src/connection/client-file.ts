@@ -24,7 +24,7 @@ export function findClientFile(environment: Environment, memberFile?: string): s
   const own = XDG_CONFIG_HOME || (home && join(home, '.config'));
   const directories =
     memberFile === undefined
-      ? [isOwn(fileName) && '.', own && join(own, 'meerkat'), '/etc/meerkat', '/var/lib/meerkat']
+      ? [isOwn(fileName) && '.', own && join(own, 'meerkat'), '/etc/meerkat', memberFolder]
       : [dirname(memberFile)];
   return directories.flatMap((each) => (each ? resolve(each, fileName) : [])).find(namesServers);
 }
@@ -113,3 +113,6 @@ function isOwn(file: string): boolean {
     existsSync(file) && (process.getuid === undefined || statSync(file).uid === process.getuid())
   );
 }
+
+/** The folder in which `set-up` installs a member. */
+export const memberFolder = '/var/lib/meerkat';

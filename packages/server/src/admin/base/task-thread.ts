@@ -43,8 +43,9 @@ export class TaskThread {
       }, taskIntervalMs);
     });
     try {
-      const [message] = await Promise.race([once(this.#worker, 'message', { signal }), full]);
-      return message as Message;
+      const received = once(this.#worker, 'message', { signal }) as Promise<[Message]>;
+      const [message] = await Promise.race([received, full]);
+      return message;
     } catch (error) {
       const isHeapFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
       throw isHeapFull ? new TaskMemoryError() : error;
