@@ -7,7 +7,7 @@ import {
 } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
-import { mayPass, untimed } from '../../requests/retry.ts';
+import { errorKind, untimed } from '../../requests/retry.ts';
 import { CachedZnodes } from '../caches/cached-znodes.ts';
 import { reportProblem } from '../caches/condition.ts';
 import type { ConfigFallback } from './config-fallback.ts';
@@ -160,7 +160,7 @@ export class ConfigFollower<K extends ConfigKeys> {
 
   /** A failure that needs a person is a problem of each key. */
   #onReadFailure(error: Error): void {
-    if (this.#current === null || mayPass(error)) return;
+    if (this.#current === null || errorKind(error) !== 'lasting') return;
     const problems = new Map(Object.keys(this.#options.keys).map((name) => [name, error]));
     this.#publish(this.#valid, this.#current.source, problems);
   }

@@ -280,3 +280,11 @@ test('the timeout of a rollback covers its reads and its write together', async 
   const rollBack = outcome(config.rollBack('limit', 0, { timeoutMs: 250 }));
   assert.equal(await server.run(rollBack, 1000), 'WaitTimeoutError');
 });
+
+test('a change that arrives while the client closes is no problem of the keys', async () => {
+  const [server, zk] = await serverAndClient();
+  const config = await server.run(ConfigCenter.start(zk, '/app', { keys: { limit: keys.limit } }));
+  await server.run(config.set({ limit: 2 }), 100);
+  await server.run(Promise.all([zk.setData('/app/limit', '3'), zk.close()]), 100);
+  assert.deepEqual([config.current.values, config.current.problems], [{ limit: 2 }, new Map()]);
+});
