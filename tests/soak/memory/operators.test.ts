@@ -85,8 +85,9 @@ peerTest(
     assert.equal(leader, small);
     const client = await WireClient.open(ensemble.member(1).port);
     t.after(() => client.connection.destroy());
-    const data = new Uint8Array(500_000);
-    await fill(client, small, 4, (n) => create(`/${n}`, { data }));
+    // Java keeps its last 500 transactions in its heap, beside the tree.
+    const data = new Uint8Array(20_000);
+    await fill(client, small, 100, (n) => create(`/${n}`, { data }));
     await assertOthersContinue(t, ensemble.member(1));
     await client.succeed(remove('/0'));
     assertWithinCap(t, small);

@@ -295,6 +295,8 @@ const memory = {
     urgent: 0.85,
     /** The reserve ends here. The rest is for queues and garbage. */
     reserve: 0.92,
+    /** The thread of a second tree ends here. On a small member, any undo needs the reserve. */
+    task: 0.94,
     /** Less garbage is not worth a forced collection. */
     garbage: 0.02,
     /** The queues are sized as if at least this much were free. */

@@ -49,9 +49,9 @@ export class MemoryWatch implements TimerListener {
     this.#process.readLimits();
     this.#trimWatches();
     this.#update();
+    if (this.#process.share() >= shares.warning) void this.#trimmer.trimIfDue();
     const { usedShare } = this.#budget;
     if (usedShare < shares.warning) return;
-    if (this.#process.share() >= shares.warning) void this.#trimmer.trimIfDue();
     const { othersBytes = 0 } = this.#process.limits;
     this.#log.warnRateLimited(
       'memory',

@@ -39,7 +39,7 @@ export class TaskThread {
     let timer: NodeJS.Timeout | undefined;
     const full = new Promise<never>((_, reject) => {
       timer = setInterval(() => {
-        if (this.#memory.share() >= shares.reserve) reject(new TaskMemoryError());
+        if (this.#memory.share() >= shares.task) reject(new TaskMemoryError());
       }, taskIntervalMs);
     });
     try {
