@@ -6,6 +6,7 @@ import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { keepTrying } from '../../requests/retry.ts';
 import { sleep } from '../../requests/waits.ts';
 import { ChildrenCache } from '../caches/children-cache.ts';
+import { Condition } from '../caches/condition.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import {
   decide,
@@ -44,7 +45,10 @@ export interface ParticipantOptions extends WaitOptions {
   readonly onError?: (error: unknown, transaction: Transaction) => void;
   /** The delay before `commit` or `abort` is called again after an error, ms. Default 1000. */
   readonly retryAfterMs?: number;
-  /** The number of concurrent transactions; further ones wait. Default 100. */
+  /**
+   * The number of concurrent transactions; further ones wait. One that pauses after an error which
+   * needs a person does not count. Default 100.
+   */
   readonly atOnceMax?: number;
   /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
@@ -81,7 +85,10 @@ export class TransactionParticipant implements AsyncDisposable {
   readonly #failed = new AbortController();
   /** The active transactions, by path. */
   readonly #active = new Map<string, Promise<void>>();
-  readonly #waiting = new Set<string>();
+  /** The active transactions that have changed since they were started. */
+  readonly #changed = new Set<string>();
+  readonly #slotFreed = new Condition();
+  #slotsUsed = 0;
   /** Finished transactions whose coordinator does not know the outcome yet. */
   readonly #cleanups = new Set<Promise<unknown>>();
   readonly #running: Promise<void>;
@@ -155,12 +162,9 @@ export class TransactionParticipant implements AsyncDisposable {
     const { signal } = this.#closing;
     try {
       for await (const change of this.#cache.changes({ signal })) {
-        if (change.type === 'added' || change.type === 'changed')
-          this.#waiting.add(change.node.path);
+        if (change.type === 'added' || change.type === 'changed') this.#start(change.node.path);
         else if (change.type === 'missed')
-          for (const { path } of this.#cache.nodes()) this.#waiting.add(path);
-        this.#waiting.delete(this.path);
-        this.#startNext();
+          for (const { path } of this.#cache.nodes()) this.#start(path);
       }
     } catch (error) {
       this.#failed.abort(error);
@@ -169,20 +173,34 @@ export class TransactionParticipant implements AsyncDisposable {
     }
   }
 
-  #startNext(): void {
+  #start(path: string): void {
+    if (path === this.path || this.#closing.signal.aborted) return;
+    if (this.#active.has(path)) {
+      this.#changed.add(path);
+      return;
+    }
+    const progress = { isCarriedOut: false };
+    const attempt = (signal: AbortSignal): Promise<void> =>
+      this.#inSlot(signal, () => {
+        this.#changed.delete(path);
+        return this.#process(path, progress, signal);
+      });
+    const processing = this.#runTask(attempt).finally(() => {
+      this.#active.delete(path);
+      if (this.#changed.delete(path)) this.#start(path);
+    });
+    this.#active.set(path, processing);
+  }
+
+  /** A slot is held for one attempt, so that forbidden transactions do not block the others. */
+  async #inSlot(signal: AbortSignal, attempt: () => Promise<void>): Promise<void> {
     const { atOnceMax = 100 } = this.#options;
-    for (const path of this.#waiting) {
-      if (this.#active.size >= atOnceMax || this.#closing.signal.aborted) return;
-      if (this.#active.has(path)) continue;
-      this.#waiting.delete(path);
-      const progress = { isCarriedOut: false };
-      const processing = this.#runTask((signal) => this.#process(path, progress, signal)).finally(
-        () => {
-          this.#active.delete(path);
-          this.#startNext();
-        },
-      );
-      this.#active.set(path, processing);
+    await this.#slotFreed.until(signal, () => this.#slotsUsed < atOnceMax && ++this.#slotsUsed);
+    try {
+      await attempt();
+    } finally {
+      this.#slotsUsed--;
+      this.#slotFreed.notify();
     }
   }
 

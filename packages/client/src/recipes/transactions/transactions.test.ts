@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OpCode } from '@meerkat/protocol';
+import { OpCode, Perms } from '@meerkat/protocol';
+import { openAcl } from '../../base/acl.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { serverAndClient } from '../../testing/memory-server.ts';
@@ -210,6 +211,25 @@ test('a participant handles at most atOnceMax transactions at a time', async () 
   assert.deepEqual([await slow, await alone], ['aborted', 'committed']);
   await server.pass(0);
   assert.deepEqual(ledgers[0].calls, ['prepare', 'abort', 'prepare', 'commit']);
+  await first.close();
+});
+
+test('a forbidden transaction leaves its slot to others, and goes on when it is allowed', async () => {
+  const { server, coordinator, coordinatorClient, clients, ledgers } = await cast();
+  const forbidden = coordinator.run({ participants: ['a'], voteWithinMs: 60_000 });
+  await server.pass(0);
+  const path = `/t/${server.children('/t')[0]}`;
+  const readOnly = openAcl.map((entry) => ({ ...entry, perms: Perms.read | Perms.admin }));
+  await coordinatorClient.setAcl(path, readOnly);
+  const options = { atOnceMax: 1 };
+  const first = await TransactionParticipant.start(clients[0], '/t', 'a', ledgers[0], options);
+  await server.pass(0);
+  const other = coordinator.run({ participants: ['a'], voteWithinMs: 1000 });
+  assert.equal(await server.run(other, 1000), 'committed');
+  assert.equal(first.problem?.name, 'NoAuthError');
+  await coordinatorClient.setAcl(path, openAcl);
+  assert.equal(await server.run(forbidden, 5000), 'committed');
+  assert.deepEqual([first.problem, server.children('/t')], [null, []]);
   await first.close();
 });
 
