@@ -48,6 +48,15 @@ export const recipeMutants: readonly Mutant[] = [
     recipe: 'atomic-value',
   },
   {
+    name: 'lost-race-counts',
+    fault: 'an addition that has lost to another one is reported as done',
+    detectedBy: { violation: 'results are unique' },
+    file: 'client/recipes/primitives/conditional-writer.js',
+    find: 'await pauseAfterRace(zk, startMs, attempts, signal);',
+    replace: 'return result;',
+    recipe: 'counter',
+  },
+  {
     name: 'update-unchecked',
     fault: 'an update replaces the value unconditionally',
     detectedBy: { violation: 'an acknowledged word occurs once' },
