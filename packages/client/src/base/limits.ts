@@ -58,3 +58,23 @@ export const defaultLimits: ClientLimits = {
 
 /** Number of watch events that are remembered to recognise them in a replay. */
 export const rememberedEventsMax = 100_000;
+
+/** The pauses and waits of recipes, ms. docs/reference/recipes.md states them. */
+export const recipeLimits = {
+  /** The pause before a failed request is repeated. It doubles up to `retryPauseMsMax`. */
+  firstRetryPauseMs: 100,
+  retryPauseMsMax: 5000,
+  /** The pause of an update that has lost to another writer. */
+  updatePauseMsMax: 5000,
+  /** The pause of a consumer that has lost an item to another one. */
+  consumerPauseMsMax: 1000,
+  /** The age of a priority queue's list. Only a new list shows an item that was released. */
+  queueListAgeMsMax: 1000,
+  /**
+   * How long a `take` that has timed out or was aborted still waits for a deletion in flight. A
+   * program that stops closes its client next, and the item could not be put back.
+   */
+  deletionWaitMsMax: 1000,
+  /** How long `close` of a cache waits for the removal of its watches. */
+  cacheCloseMsMax: 1000,
+} as const;

@@ -21,7 +21,7 @@ const readOnly = openAcl.map((entry) => ({ ...entry, perms: Perms.read | Perms.a
 
 test('a latch repeats a refused request with growing pauses, and leads when there is room', async (t) => {
   const [server, zk] = await serverAndClient();
-  const { mock } = t.mock.method(zk, 'create', refuse);
+  const { mock } = t.mock.method(zk, 'createWithStat', refuse);
   const latch = new LeaderLatch(zk, '/e');
   await server.pass(20_000);
   assert.ok(mock.callCount() >= 8 && mock.callCount() <= 14, `${mock.callCount()} attempts`);
@@ -34,6 +34,7 @@ test('a latch repeats a refused request with growing pauses, and leads when ther
 test('a timeout names the refusal, and no pause outlives the client', async (t) => {
   const [server, zk] = await serverAndClient();
   t.mock.method(zk, 'create', refuse);
+  t.mock.method(zk, 'createWithStat', refuse);
   const options = { timeoutMs: 500, owner: {} };
   const calls = [
     new Semaphore(zk, '/s', { leasesMax: 1 }).acquire(options),
@@ -55,7 +56,7 @@ test('a slow request of a recipe is not repeated after requestTimeoutMs', async 
   await server.run(new Mutex(zk, '/m').acquire(), 1000);
   assert.deepEqual(
     [...server.handled],
-    [OpCode.create, OpCode.exists, OpCode.getChildren].map((code) => [code, 1]),
+    [OpCode.create2, OpCode.exists].map((code) => [code, 1]),
   );
 });
 
@@ -111,8 +112,8 @@ test('runInTurns() joins again when its waiting znode is deleted', async () => {
 
 test('the waiters of a semaphore that fill its quota do not block each other', async (t) => {
   const [server, zk] = await serverAndClient();
-  const create = zk.create.bind(zk);
-  t.mock.method(zk, 'create', (...args: Parameters<typeof create>) =>
+  const create = zk.createWithStat.bind(zk);
+  t.mock.method(zk, 'createWithStat', (...args: Parameters<typeof create>) =>
     args[0].includes('lease-') && server.children('/s/locks').length > 2
       ? refuse()
       : create(...args),

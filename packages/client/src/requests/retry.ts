@@ -5,6 +5,7 @@
 
 import { ErrorCode } from '@meerkat/protocol';
 import { NoAuthError, RequestQueueFullError, ZooKeeperError } from '../base/errors.ts';
+import { recipeLimits } from '../base/limits.ts';
 import type { RequestOptions } from './request.ts';
 import {
   type Connection,
@@ -145,7 +146,8 @@ export async function pauseAfter(
   const kind = errorKind(error);
   // The client has its own pause before it connects again.
   if (hasPorts(zk) && (failures > 1 || !needsConnection(kind))) {
-    const halfMs = Math.min(firstPauseMs * 2 ** (failures - 1), pauseMsMax) / 2;
+    const { firstRetryPauseMs, retryPauseMsMax } = recipeLimits;
+    const halfMs = Math.min(firstRetryPauseMs * 2 ** (failures - 1), retryPauseMsMax) / 2;
     await sleep(zk, halfMs + zk.ports.random.below(halfMs + 1), signal);
   }
   if (kind === 'readOnly') await untilWritable(zk, signal);
@@ -193,6 +195,3 @@ function hasPorts(zk: Connection): zk is Connection & HasPorts {
 function needsConnection(kind: ErrorKind): boolean {
   return kind === 'unanswered' || kind === 'readOnly';
 }
-
-const firstPauseMs = 100;
-const pauseMsMax = 5000;

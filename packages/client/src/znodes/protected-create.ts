@@ -38,6 +38,7 @@ export interface ProtectedOptions extends CreateOptions {
  * if it was created, or still will be.
  *
  * @param repeat for a recipe: decides after which errors the create is repeated
+ * @param send sends one create request
  * @returns the path
  */
 export function protectedCreate(
@@ -46,6 +47,7 @@ export function protectedCreate(
   value: Data | undefined,
   options: ProtectedOptions,
   repeat?: typeof retry,
+  send: CreateAccess['create'] = (...request) => zk.create(...request),
 ): Promise<string> {
   const { prefix = protectionPrefix(zk), protection: _, ...create } = options;
   const parent = parentOf(path);
@@ -65,7 +67,7 @@ export function protectedCreate(
       loss = null;
       try {
         return await createWithParents(zk, ownPath, limited, (one) =>
-          zk.create(ownPath, value, { ...one, ...untimed }),
+          send(ownPath, value, { ...one, ...untimed }),
         );
       } catch (error) {
         if (signal.aborted || (isUnanswered(error) && error.mayHaveHappened)) loss = error as Error;

@@ -63,7 +63,7 @@ export class Barrier {
   wait(options: WaitOptions = {}): Promise<void> {
     const { path } = this;
     return withTimeout(this.#zk, options, `Barrier ${path} was not removed`, async (signal) => {
-      while (await waitForChange(this.#zk, path, signal)) {
+      while ((await waitForChange(this.#zk, path, signal)) !== 'missing') {
         // The barrier may have been set again.
       }
     });

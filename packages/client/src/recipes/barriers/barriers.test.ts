@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { OpCode } from '@meerkat/protocol';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { Barrier } from './barrier.ts';
@@ -92,4 +93,19 @@ test('leave() waits for a process that enters while the last one leaves', async 
   assert.equal(isOut, false);
   await late.leave();
   await leaving;
+});
+
+test('the last process to enter a double barrier sets no watch, and a deleted one fails', async () => {
+  const [server, zk] = await serverAndClient();
+  const enter = (): Promise<unknown> =>
+    outcome(new DoubleBarrier(zk, '/d', { membersMin: 2 }).enter().then(() => 'entered'));
+  const deleted = enter();
+  await server.pass(0);
+  await server.remove(`/d/${server.children('/d')[0]}`);
+  const first = enter();
+  await server.pass(0);
+  server.handled.clear();
+  const ends = await server.run(Promise.all([deleted, first, enter()]));
+  assert.deepEqual(ends, ['LeaseLostError', 'entered', 'entered']);
+  assert.equal(server.handled.get(OpCode.exists), undefined);
 });

@@ -128,7 +128,6 @@ export class DoubleBarrier {
         while (await this.#waitForOthers(signal)) {
           // A process has left, possibly this one: read the members again.
         }
-        await deleteGuaranteed(this.#zk, this.#readyPath);
       });
     } finally {
       this.#deleteOwn().catch(() => {});
@@ -143,17 +142,18 @@ export class DoubleBarrier {
     const path = this.#readyPath;
     let isReady = false;
     const read = async (watch: () => void): Promise<boolean> => {
-      const stat = await this.#zk.exists(path, { ...untimed, watch });
-      const names = await this.#members(signal);
-      if (!names.includes(name)) throw this.#deletedError(name);
-      isReady = stat !== null || names.length >= this.#options.membersMin;
-      // The last process to enter notifies the others.
-      if (isReady && stat === null) await createIfMissing(this.#zk, path, { acl, signal });
+      isReady = (await this.#zk.exists(path, { ...untimed, watch })) !== null;
       return !isReady;
     };
     while (!isReady) {
+      const names = await readChildren(this.#zk, this.path, signal);
+      if (!names.includes(name)) throw this.#deletedError(name);
+      if (names.includes(readyName)) return;
+      // The last process to enter notifies the others.
+      if (names.length >= this.#options.membersMin)
+        return await createIfMissing(this.#zk, path, { acl, signal });
       const event = await waitForWatch(this.#zk, { path, type: 'data', signal, read });
-      if (event?.type !== 'nodeCreated' || isReady) continue;
+      if (event?.type !== 'nodeCreated') continue;
       const own = await readZnode(this.#zk, childPath(this.path, name), signal);
       if (own === null) throw this.#deletedError(name);
       return;
@@ -162,11 +162,15 @@ export class DoubleBarrier {
 
   /**
    * The process with the first name leaves last: it waits for the last name. The others leave at
-   * once and wait for the first name. Returns false if no process is left to wait for.
+   * once and wait for the first name. Returns false, and deletes `ready`, if no process is left.
    */
   async #waitForOthers(signal: AbortSignal): Promise<boolean> {
-    const names = (await this.#members(signal)).sort();
-    if (names.length === 0) return false;
+    const children = await readChildren(this.#zk, this.path, signal);
+    const names = children.filter((name) => name !== readyName).sort();
+    if (names.length === 0) {
+      if (children.length > 0) await deleteGuaranteed(this.#zk, this.#readyPath);
+      return false;
+    }
     const isFirst = names[0] === this.#name;
     const awaited = (isFirst ? names.at(-1) : names[0]) as string;
     const isAlone = awaited === this.#name;
@@ -180,10 +184,6 @@ export class DoubleBarrier {
     const name = this.#name;
     this.#name = null;
     if (name !== null) await deleteEphemeral(this.#zk, childPath(this.path, name));
-  }
-
-  async #members(signal: AbortSignal): Promise<string[]> {
-    return (await readChildren(this.#zk, this.path, signal)).filter((name) => name !== readyName);
   }
 
   #deletedError(name: string): LeaseLostError {

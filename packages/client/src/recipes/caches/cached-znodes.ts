@@ -1,5 +1,6 @@
 import { childPath } from '@meerkat/protocol';
 import { NoAuthError, NoNodeError, SessionExpiredError } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import { validatePath } from '../../base/paths.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
 import type { WatchEvent } from '../../base/watch-events.ts';
@@ -194,7 +195,7 @@ export class CachedZnodes {
     this.stop();
     if (this.#hasFailed) return Promise.resolve();
     const remove = (): Promise<void> => this.#requests.removeWatches();
-    const limit = { timeoutMs: closeMsMax };
+    const limit = { timeoutMs: recipeLimits.cacheCloseMsMax };
     this.#closing ??= withTimeout(this.#zk, limit, 'Watches were not removed', remove).catch(
       () => {},
     );
@@ -327,9 +328,6 @@ export class CachedZnodes {
 
 /** How often a round with a deletion also waits for the reads that were added meanwhile. */
 const extensionsMax = 2;
-
-/** After this, the watches of a closed cache are removed in the background. */
-const closeMsMax = 1000;
 
 function readOf(op: Read['op'], path: string, isDeep = false): Read {
   return { op, path, isDeep };

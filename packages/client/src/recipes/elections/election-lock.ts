@@ -43,7 +43,7 @@ export function electionLock(
       findPredecessor: directPredecessor([name]),
       lease: (node) => new LockLease(zk, node, lostWhen),
     },
-    {},
+    options,
   );
 }
 

@@ -1,16 +1,16 @@
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import type { Stat } from '../../base/stat.ts';
-import type { WatchEvent } from '../../base/watch-events.ts';
+import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
-import { retry, untilAnswered, untilWritable, untimed } from '../../requests/retry.ts';
+import { errorKind, retry, untilAnswered, untilWritable, untimed } from '../../requests/retry.ts';
 import { protectedCreate } from '../../znodes/protected-create.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
-import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
+import { isInContact, type LeaseState, type LostWhen } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
 import { onWatchesLost, removeWatch, waitForChange } from '../primitives/waiting.ts';
-import { deleteEphemeral, readChildren } from '../primitives/znodes.ts';
+import { deleteEphemeral, unlessMissing } from '../primitives/znodes.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -22,8 +22,10 @@ export interface LockNodeOptions {
   readonly prefix?: string;
   readonly data?: Data | undefined;
   readonly acl?: Acl | undefined;
-  /** False saves the watch on the znode itself, if no lease depends on it. Default true. */
-  readonly isWatched?: boolean;
+  /** True if a predecessor can pass its place to a new znode, as in a downgrade. Default false. */
+  readonly isPlaceKept?: boolean;
+  /** That of the lease. */
+  readonly lostWhen?: LostWhen | undefined;
 }
 
 /** Returns the child that the lock node `own` waits for; null if it waits for none. */
@@ -34,6 +36,11 @@ export type FindPredecessor = (children: readonly string[], own: string) => stri
  *
  * Waits with a watch on its predecessor only, so that a release wakes one client. The order of the
  * sequence numbers is the order of creation, and therefore that of the `czxid`.
+ *
+ * A lease must notice the deletion of its znode. The watch of the list that has granted it does so
+ * without a further request, and the release uses that watch up. The znode itself is watched only
+ * if the children change before, or if that replaces a list. A lease that outlives its connection
+ * watches it from the start: it could not ask what the last event of that connection has meant.
  */
 export class LockNode {
   readonly path: string;
@@ -41,13 +48,18 @@ export class LockNode {
   readonly #zk: ZooKeeper;
   readonly #parent: string;
   readonly #stopListening: () => void;
-  #isWatched = true;
+  #isPlaceKept = false;
+  #needsOwnWatch = false;
+  /** Whether the znode itself is watched. */
+  #isWatched = false;
+  /** The watcher of the last list, until the children change. */
+  #listWatcher: Watcher | null = null;
   #lease: LeaseState | null = null;
   /** Why the znode does not count any more; null while it does. */
   #end: Error | null = null;
   #deleting: Promise<void> | null = null;
   #wake: () => void = () => {};
-  /** The czxid of the znode; 0n until `watch` has resolved. */
+  /** The czxid of the znode. If no reply has told it, 0n until `watch` has resolved. */
   token: bigint;
 
   /** For a znode that exists. */
@@ -67,9 +79,10 @@ export class LockNode {
    */
   static async create(
     zk: ZooKeeper,
-    { parent, name, prefix, data, acl, isWatched = true }: LockNodeOptions,
+    { parent, name, prefix, data, acl, isPlaceKept = false, lostWhen }: LockNodeOptions,
     signal: AbortSignal,
   ): Promise<LockNode> {
+    let token = 0n;
     const path = await protectedCreate(
       zk,
       childPath(parent, name),
@@ -82,9 +95,15 @@ export class LockNode {
         ...(acl === undefined ? {} : { acl }),
       },
       untilAnswered,
+      async (...request) => {
+        const created = await zk.createWithStat(...request);
+        token = created.stat.czxid;
+        return created.path;
+      },
     );
-    const node = new LockNode(zk, path);
-    node.#isWatched = isWatched;
+    const node = new LockNode(zk, path, token);
+    node.#isPlaceKept = isPlaceKept;
+    node.#needsOwnWatch = token === 0n || lostWhen === 'expired';
     try {
       const number = sequenceOf(node.name, [name]) ?? '';
       validateSequenceNumber(number, parent, `Cannot join the queue for ${parent}`);
@@ -106,31 +125,33 @@ export class LockNode {
    * @throws LeaseLostError if the znode is deleted or released in the meantime
    */
   async waitForTurn(find: FindPredecessor, signal: AbortSignal): Promise<void> {
+    const zk = this.#zk;
+    const onWatch = (wake: () => void): void => {
+      this.#wake = wake;
+    };
+    if (this.name.endsWith(firstNumber)) {
+      await this.watch(signal);
+      if (this.#end === null && isInContact(zk)) return;
+    }
     for (;;) {
-      const predecessor = await this.findPredecessor(find, signal);
-      if (this.#end !== null) throw this.#end;
+      const { state } = zk;
+      const { children, predecessor } = await this.#findPlace(find, signal);
       if (predecessor === null) return;
-      await waitForChange(this.#zk, childPath(this.#parent, predecessor), signal, (wake) => {
-        this.#wake = wake;
-      });
+      const others = children.filter((child) => child !== predecessor);
+      const isNext = find(others, this.name) === null;
+      if (isNext && !this.#isWatched) await this.watch(signal);
+      if (this.#end !== null) throw this.#end;
+      const change = await waitForChange(zk, childPath(this.#parent, predecessor), signal, onWatch);
+      // No client can join ahead, so the next in line needs no new list. Its own deletion would
+      // have come before this event, unless the connection has changed.
+      const isFirst = isNext && change !== 'unknown' && !this.#isPlaceKept && !this.hasEnded;
+      if (isFirst && this.#isWatched && zk.state === state && isInContact(zk)) return;
     }
   }
 
   /** The node that this one waits for at present; null if none. @throws LeaseLostError */
   async findPredecessor(find: FindPredecessor, signal: AbortSignal): Promise<string | null> {
-    for (;;) {
-      if (this.#end !== null) throw this.#end;
-      // Pipelined.
-      const watching = this.#isWatched && this.token === 0n ? this.watch(signal) : null;
-      const [, children] = await Promise.all([
-        watching,
-        readChildren(this.#zk, this.#parent, signal),
-      ]);
-      this.expectAmong(children);
-      const predecessor = find(children, this.name);
-      if (predecessor !== null || isInContact(this.#zk)) return predecessor;
-      await untilWritable(this.#zk, signal);
-    }
+    return (await this.#findPlace(find, signal)).predecessor;
   }
 
   /** @throws LeaseLostError if the children of the parent lack this node */
@@ -151,7 +172,8 @@ export class LockNode {
     };
     const stat = await untilAnswered(this.#zk, read, signal);
     this.token ||= stat?.czxid ?? 0n;
-    if (stat?.czxid === this.token) return;
+    this.#isWatched = stat?.czxid === this.token;
+    if (this.#isWatched) return;
     void removeWatch(this.#zk, this.path, 'data', watch);
     throw this.#onDeleted();
   }
@@ -160,6 +182,7 @@ export class LockNode {
   attach(lease: LeaseState): void {
     this.#lease = lease;
     if (this.#end !== null) lease.lose('its znode was deleted', this.#end);
+    else if (!this.#isWatched && this.#listWatcher === null) this.#watchAgain();
   }
 
   /**
@@ -184,6 +207,42 @@ export class LockNode {
     this.delete().catch(() => {});
   }
 
+  async #findPlace(
+    find: FindPredecessor,
+    signal: AbortSignal,
+  ): Promise<{ readonly children: readonly string[]; readonly predecessor: string | null }> {
+    for (;;) {
+      // Pipelined.
+      const watching = this.#needsOwnWatch && !this.#isWatched ? this.watch(signal) : null;
+      const [, children] = await Promise.all([watching, this.#list(signal)]);
+      if (this.#end !== null) throw this.#end;
+      const predecessor = find(children, this.name);
+      if (predecessor !== null || isInContact(this.#zk)) return { children, predecessor };
+      await untilWritable(this.#zk, signal);
+    }
+  }
+
+  /** Lists the queue, with a watch unless the znode has its own. @throws like `watch` */
+  async #list(signal: AbortSignal): Promise<string[]> {
+    const watch: Watcher = ({ type }) => {
+      if (this.#listWatcher !== watch) return;
+      this.#listWatcher = null;
+      if (this.#lease !== null && !this.#isWatched && type !== 'sessionEnded') this.#watchAgain();
+    };
+    const read = (): Promise<string[] | null> => {
+      if (this.#end !== null) throw this.#end;
+      this.#listWatcher = watch;
+      const options = this.#isWatched ? untimed : { ...untimed, watch };
+      return unlessMissing(this.#zk.getChildren(this.#parent, options));
+    };
+    // Those behind it may hold the watches that fill a limit, so it must not pause in its place.
+    const repeat = this.#isWatched ? retry : untilAnswered;
+    const children = (await repeat(this.#zk, read, signal)) ?? [];
+    if (!children.includes(this.name)) void removeWatch(this.#zk, this.#parent, 'children', watch);
+    this.expectAmong(children);
+    return children;
+  }
+
   readonly #onEvent = ({ type }: WatchEvent): void => {
     if (this.#end !== null || type === 'sessionEnded') return;
     if (type === 'nodeDeleted') this.#onDeleted();
@@ -191,7 +250,17 @@ export class LockNode {
   };
 
   #watchAgain(): void {
-    retry(this.#zk, () => this.watch()).catch((error: Error) => {
+    if (this.#end !== null) return;
+    this.#isWatched = false;
+    const attempt = (): Promise<void> =>
+      this.watch().catch(async (error: unknown) => {
+        // While the server has no room for the watch, each attempt looks without one.
+        const isRefused = errorKind(error) === 'refused';
+        if (isRefused && (await this.#zk.exists(this.path, untimed)) === null)
+          throw this.#onDeleted();
+        throw error;
+      });
+    retry(this.#zk, attempt).catch((error: Error) => {
       this.#lease?.lose('its znode cannot be watched', error);
       this.#finish(error);
     });
@@ -239,6 +308,9 @@ export function sequenceOf(child: string, names: readonly string[]): string | nu
   }
   return null;
 }
+
+/** The sequence number of the first child that a znode has ever had. */
+const firstNumber = '0000000000';
 
 /** Ten digits; after an overflow of the counter a minus sign replaces the first. */
 const sequenceNumber = /^(?:\d|-)\d{9,}$/;

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import { QuotaExceededError } from '../../base/errors.ts';
+import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import {
   type Loss,
@@ -45,12 +47,96 @@ test('a release wakes one waiting client only', async () => {
   const [first, ...waiting] = mutexes.map((mutex) => mutex.acquire());
   await server.pass(0);
   const lock = await first;
-  assert.equal(server.watches, 4 + 3); // its own znode each, and the one before
-  const lists = server.handled.get(OpCode.getChildren) ?? 0;
-  await lock?.release();
-  await (await waiting[0])?.release();
-  assert.equal(server.handled.get(OpCode.getChildren), lists + 1);
+  assert.equal(server.watches, 2 + 3 + 3); // the first two on their znodes, the waiters on two each
+  server.handled.clear();
+  await server.run(Promise.resolve(lock?.release()));
+  assert.deepEqual([...server.handled], [[OpCode.delete, 1]]);
+  await server.run(Promise.resolve((await waiting[0])?.release()));
+  assert.deepEqual(
+    [...server.handled],
+    [
+      [OpCode.delete, 2],
+      [OpCode.getChildren, 1],
+    ],
+  );
   for (const next of waiting) await (await next).release();
+});
+
+test('a free lock takes three requests, and one with a wait five', async () => {
+  const [server, zk] = await serverAndClient();
+  const mutex = new Mutex(zk, '/m');
+  await zk.create('/m');
+  const requestsOf = async (callers: number): Promise<number> => {
+    server.handled.clear();
+    const use = async (): Promise<void> => (await mutex.acquire()).release();
+    await server.run(Promise.all(Array.from({ length: callers }, use)));
+    return [...server.handled.values()].reduce((sum, count) => sum + count);
+  };
+  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 3, 28]);
+  assert.equal(server.watches, 0);
+});
+
+for (const [when, before] of Object.entries({
+  'as the first change': async () => {},
+  'after another client has tried': (zk: ZooKeeper) => new Mutex(zk, '/m').tryAcquire(),
+  'after a change of its data': (zk: ZooKeeper, path: string) => zk.setData(path, 'x'),
+})) {
+  test(`a holder that has only listed the queue notices a deletion ${when}`, async () => {
+    const [server, one, two] = await serverAndTwoClients();
+    await (await new Mutex(one, '/m').acquire()).release();
+    const lock = await new Mutex(one, '/m').acquire();
+    await server.run<unknown>(before(two, lock.path));
+    assert.equal(lock.isHeld, true);
+    await server.remove(lock.path);
+    await server.pass(0);
+    assert.deepEqual([lock.lost.aborted, server.watches], [true, 0]);
+  });
+}
+
+test('with lostWhen "expired" the event of a deletion ends the lease without a request', async () => {
+  const [server, zk] = await serverAndClient();
+  const mutex = new Mutex(zk, '/m', { lostWhen: 'expired' });
+  await (await mutex.acquire()).release();
+  const lock = await mutex.acquire();
+  server.isSilent = true;
+  await server.remove(lock.path);
+  assert.equal(lock.isHeld, false);
+});
+
+test('a holder whose watch is refused keeps the lock, and still notices a deletion', async (t) => {
+  const [server, one, two] = await serverAndTwoClients();
+  await (await new Mutex(one, '/m').acquire()).release();
+  const lock = await new Mutex(one, '/m').acquire();
+  const exists = one.exists.bind(one);
+  t.mock.method(one, 'exists', (...args: Parameters<typeof exists>) =>
+    args[1]?.watch ? Promise.reject(new QuotaExceededError()) : exists(...args),
+  );
+  await server.run(new Mutex(two, '/m').tryAcquire(), 20_000);
+  assert.equal(lock.isHeld, true);
+  await server.remove(lock.path);
+  await server.pass(5000);
+  assert.equal(lock.lost.aborted, true);
+});
+
+test('a waiter further back whose lock node is deleted fails when its predecessor leaves', async () => {
+  const [server, zk] = await serverAndClient();
+  const mutex = new Mutex(zk, '/m');
+  const lock = await mutex.acquire();
+  const [second, third] = [mutex.acquire(), outcome(mutex.acquire())];
+  await server.pass(0);
+  await server.remove((await mutex.participants())[2]?.path ?? '');
+  await lock.release();
+  await server.run((await second).release());
+  assert.deepEqual([await third, server.watches], ['LeaseLostError', 0]);
+});
+
+test('a waiter whose predecessor gives up does not pass the holder', async () => {
+  const [server, zk] = await serverAndClient();
+  const mutex = new Mutex(zk, '/m');
+  await mutex.acquire();
+  const calls = [100, 200].map((timeoutMs) => outcome(mutex.acquire({ timeoutMs })));
+  const ends = await server.run(Promise.all(calls), 200);
+  assert.deepEqual(ends, ['WaitTimeoutError', 'WaitTimeoutError']);
 });
 
 test("the lock nodes are named like Curator's", async () => {
@@ -164,7 +250,7 @@ test('a write with the check of a lease fails once the lock is lost', async () =
 
 for (const loss of ['request', 'reply'] satisfies Loss[]) {
   for (const opcode of [
-    OpCode.create,
+    OpCode.create2,
     OpCode.getChildren,
     OpCode.exists,
     OpCode.getData,

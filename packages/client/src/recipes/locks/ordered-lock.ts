@@ -105,7 +105,8 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
     acquire: (node: LockNode, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const attempt = async (signal: AbortSignal): Promise<T> => {
-      const node = await LockNode.create(this.#zk, this.#layout.node(this.#options), signal);
+      const layout = { ...this.#layout.node(this.#options), lostWhen: this.#options.lostWhen };
+      const node = await LockNode.create(this.#zk, layout, signal);
       try {
         return await acquire(node, signal);
       } catch (error) {

@@ -67,7 +67,7 @@ export class ReadWriteLock {
       path,
       {
         names: nodeNames,
-        node: ({ data, acl }) => ({ parent: path, name: writeName, data, acl }),
+        node: ({ data, acl }) => ({ parent: path, name: writeName, data, acl, isPlaceKept: true }),
         findPredecessor: directPredecessor(nodeNames),
         lease: (node) => new WriteLockLease(zk, path, options, node),
       },

@@ -67,13 +67,7 @@ export class Semaphore implements Acquirable {
       validateCount(`acquire leases of ${this.path}`, 'count', count, this.#options.leasesMax);
       // Only the holder of the mutex waits for free leases, so no client overtakes another.
       const { data, acl } = this.#options;
-      const node = {
-        parent: childPath(this.path, 'locks'),
-        name: 'lock-',
-        data,
-        acl,
-        isWatched: false,
-      };
+      const node = { parent: childPath(this.path, 'locks'), name: 'lock-', data, acl };
       const lock = await LockNode.create(this.#zk, node, signal);
       try {
         await lock.waitForTurn(directPredecessor([node.name]), signal);
@@ -92,7 +86,7 @@ export class Semaphore implements Acquirable {
 
   async #createLeases(count: number, signal: AbortSignal): Promise<Lease[]> {
     const { data, acl, lostWhen } = this.#options;
-    const node = { parent: this.#leases, name: 'lease-', data, acl };
+    const node = { parent: this.#leases, name: 'lease-', data, acl, lostWhen };
     const creating = Array.from({ length: count }, () => LockNode.create(this.#zk, node, signal));
     const settled = await Promise.allSettled(creating);
     const nodes = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));

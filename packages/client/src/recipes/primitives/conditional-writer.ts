@@ -5,6 +5,7 @@ import {
   NotEmptyError,
   SessionExpiredError,
 } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { errorKind, isUnanswered, mayPass, pauseAfter } from '../../requests/retry.ts';
 import { problemListeners, sleep } from '../../requests/waits.ts';
@@ -103,8 +104,9 @@ async function pauseAfterRace(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, random } = zk.ports;
-  const spanMs = Math.min((clock.nowMs() - startMs) * 2 ** (attempts + 1), racePauseMsMax);
+  const spanMs = Math.min(
+    (clock.nowMs() - startMs) * 2 ** (attempts + 1),
+    recipeLimits.updatePauseMsMax,
+  );
   if (spanMs >= 1) await sleep(zk, random.below(Math.ceil(spanMs)), signal);
 }
-
-const racePauseMsMax = 5000;

@@ -100,13 +100,13 @@ export async function waitForWatch(
   }
 }
 
-/** Waits until a znode may have changed. Returns false at once if it does not exist. */
+/** Waits until a znode may have changed. Returns `missing` at once if it does not exist. */
 export async function waitForChange(
   zk: ZooKeeper,
   path: string,
   signal: AbortSignal,
   onWatch?: (wake: () => void) => void,
-): Promise<boolean> {
+): Promise<'missing' | 'deleted' | 'unknown'> {
   const read = async (watch: () => void): Promise<boolean> => {
     onWatch?.(watch);
     // Unlike `exists`, it sets no watch on a missing znode.
@@ -114,10 +114,10 @@ export async function waitForChange(
     return true;
   };
   try {
-    await waitForWatch(zk, { path, type: 'data', signal, read });
-    return true;
+    const event = await waitForWatch(zk, { path, type: 'data', signal, read });
+    return event?.type === 'nodeDeleted' ? 'deleted' : 'unknown';
   } catch (error) {
-    if (error instanceof NoNodeError) return false;
+    if (error instanceof NoNodeError) return 'missing';
     throw error;
   }
 }

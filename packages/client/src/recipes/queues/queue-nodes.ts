@@ -1,5 +1,6 @@
 import { childPath, znodeName } from '@meerkat/protocol';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { RequestOptions } from '../../requests/request.ts';
@@ -131,7 +132,7 @@ export class QueueNodes {
       );
     return withTimeout(this.#zk, options, unfinished, run, {
       undo: (item) => (item === null ? undefined : this.#putBack(item)),
-      graceMs: this.layout.lockPath === null ? deletionWaitMs : 0,
+      graceMs: this.layout.lockPath === null ? recipeLimits.deletionWaitMsMax : 0,
     });
   }
 
@@ -194,9 +195,3 @@ async function tryRelease(
   lock.markReleased();
   return isOwn && (await request().catch(() => null)) !== null;
 }
-
-/**
- * How long a call that has timed out or was aborted still waits for a deletion in flight, ms. A
- * program that stops closes its client next, and the item could not be put back.
- */
-const deletionWaitMs = 1000;

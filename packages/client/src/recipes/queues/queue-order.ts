@@ -1,10 +1,11 @@
 import type { Acl } from '../../base/acl.ts';
 import { NoAuthError } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ChildrenAndStat } from '../../operations/children.ts';
 import { retry, untimed } from '../../requests/retry.ts';
-import { abortable, SerialExecutor } from '../primitives/waiting.ts';
+import { abortable, SerialExecutor, sleep } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
 import { WatchedChildren } from './watched-children.ts';
 
@@ -46,6 +47,8 @@ export class QueueOrder {
   #listedParent: Stat | null = null;
   /** The number of items in a row that other clients had taken. */
   #misses = 0;
+  /** The time of the last attempt if another client had taken its item, ms; else 0. */
+  #missMs = 0;
   #consumers = 0;
   #wake: () => void = () => {};
 
@@ -80,7 +83,10 @@ export class QueueOrder {
         if (item !== null) return item;
       }
     } finally {
-      if (--this.#consumers === 0) this.#removeWatches();
+      if (--this.#consumers === 0) {
+        this.#missMs = 0;
+        this.#removeWatches();
+      }
     }
   }
 
@@ -98,8 +104,11 @@ export class QueueOrder {
   }
 
   async #try<T>(name: string, tryTake: (name: string) => Promise<T | null>): Promise<T | null> {
+    const { clock } = this.#zk.ports;
+    const startMs = clock.nowMs();
     try {
       const item = await tryTake(name);
+      this.#missMs = item === null ? clock.nowMs() - startMs : 0;
       this.#misses = item === null ? this.#misses + 1 : 0;
       if (this.#misses > missesMin + this.#names.length / namesPerRequest) this.reset();
       return item;
@@ -136,7 +145,8 @@ export class QueueOrder {
 
   /** Whether an item may have come before the listed ones. A Stat is much smaller than a list. */
   async #isOutdated(signal: AbortSignal): Promise<boolean> {
-    if (this.#zk.ports.clock.nowMs() - this.#listedAtMs > listAgeMsMax) return true;
+    const ageMs = this.#zk.ports.clock.nowMs() - this.#listedAtMs;
+    if (ageMs > recipeLimits.queueListAgeMsMax) return true;
     const now = await retry(
       this.#zk,
       (request) => this.#zk.exists(this.#layout.path, request),
@@ -153,8 +163,9 @@ export class QueueOrder {
     const { prefix, dueInMs } = this.#layout;
     const parent = await read(this.#items);
     const items = parent?.children.filter((name) => name.startsWith(prefix)) ?? [];
-    // To try a single new item costs no more than to ask whether it is locked.
-    const needsLocks = items.length > 1 || items[0] === this.#lastTried;
+    // To try a single new item costs no more than to ask whether it is locked, unless it is.
+    const mayBeLocked = (name: string): boolean => this.#missMs > 0 || name === this.#lastTried;
+    const needsLocks = items.length > 1 || items.some(mayBeLocked);
     const locks = needsLocks && this.#locks !== null ? await read(this.#locks) : null;
     const taken = new Set([...(locks?.children ?? []), ...this.#reserved]);
     const free = items.filter((name) => !taken.has(name)).sort();
@@ -169,6 +180,7 @@ export class QueueOrder {
   /** Fills `#names`, or waits until an item may have been added, unlocked, or become due. */
   async #listOrWait(signal: AbortSignal): Promise<void> {
     const { clock } = this.#zk.ports;
+    if (this.#missMs > 0) await this.#letOthersGoFirst(signal);
     const woken = new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
@@ -180,14 +192,24 @@ export class QueueOrder {
     const timer = clock.startTimer(Math.min(dueInMs, timerMsMax), this.#wake);
     await abortable(woken, signal).finally(() => clock.cancelTimer(timer));
   }
+
+  /**
+   * A new item wakes the consumers of all clients, and one gets it. Until they win again, those
+   * that have lost look at a random time, so most find it taken with one request. The more they
+   * are, the longer their attempts took, and the sooner the first of them looks.
+   */
+  #letOthersGoFirst(signal: AbortSignal): Promise<void> {
+    const spanMs = Math.min(this.#missMs * missesPerPause, recipeLimits.consumerPauseMsMax);
+    return sleep(this.#zk, this.#zk.ports.random.below(Math.ceil(spanMs)), signal);
+  }
 }
 
 /** After more misses in a row, plus one for `namesPerRequest` names, a new list is cheaper. */
 const missesMin = 3;
 const namesPerRequest = 200;
 
-/** An item that a worker releases does not change the Stat of the queue; a new list shows it. */
-const listAgeMsMax = 1000;
+/** The longest pause of a consumer, in attempts. Taking and finishing an item lasts about five. */
+const missesPerPause = 20;
 
 /** The longest delay of a timer in Node. */
 const timerMsMax = 0x7fffffff;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OpCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
+import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { outcome } from '../../testing/fake-client.ts';
 import { MemoryServer, serverAndClient, serverAndTwoClients } from '../../testing/memory-server.ts';
 import { decodeItems, encodeItems } from './item-codec.ts';
@@ -256,4 +257,31 @@ test('parallel consumers of a priority queue share one check for urgent items', 
   for (let count = 0; count < 10; count++) await queue.put(0, 'x');
   await Promise.all(Array.from({ length: 10 }, () => queue.take()));
   assert.equal(server.handled.get(OpCode.exists), 1);
+});
+
+test('consumers that have lost an item let the winner go first, and replace it when it is busy', async () => {
+  const [server, zk] = await serverAndClient();
+  const open = (client: ZooKeeper): WorkQueue =>
+    new WorkQueue(client, '/q', { lockPath: '/locks' });
+  const taken: string[] = [];
+  const consume = async (queue: WorkQueue): Promise<void> => {
+    for await (const work of queue.work()) {
+      taken.push(texts(work));
+      if (texts(work) === 'endless') await new Promise(() => {});
+      await work.done();
+    }
+  };
+  for (let count = 0; count < 5; count++) void consume(open(await server.client()));
+  await zk.create('/locks');
+  server.answerDelayMs = 2;
+  const claimsOf = async (item: string): Promise<number | undefined> => {
+    server.handled.clear();
+    await server.run(open(zk).put(item), 200);
+    return server.handled.get(OpCode.create2);
+  };
+  await server.pass(200);
+  assert.equal(await claimsOf('a'), 5);
+  assert.deepEqual([await claimsOf('b'), await claimsOf('endless')], [1, 1]);
+  await claimsOf('c');
+  assert.deepEqual(taken, ['a', 'b', 'endless', 'c']);
 });

@@ -222,7 +222,7 @@ export async function waitForCoordinator(
   path: string,
   signal: AbortSignal,
 ): Promise<void> {
-  while (await waitForChange(zk, childPath(path, coordinatorName), signal)) {
+  while ((await waitForChange(zk, childPath(path, coordinatorName), signal)) !== 'missing') {
     // Only a missing znode ends the wait.
   }
 }
