@@ -77,19 +77,18 @@ describe('the results of lessons', () => {
   it('the end of a holder wakes one client, and a paused holder still claims the lock', async () => {
     const step = await open(11);
     const queue = await step(2);
+    const isOnLockNode = ({ path }: Watch) => path !== '/lock';
     const ownerOf = ({ path }: Watch) => queue.trees.get(3)?.get(path)?.data;
     assert.deepEqual(
-      queue.clients.slice(1).map(({ watches }) => watches.map(ownerOf)),
-      [
-        ['bob', 'alice'],
-        ['carol', 'bob'],
-      ],
+      queue.clients.slice(1).map(({ watches }) => watches.filter(isOnLockNode).map(ownerOf)),
+      [['bob', 'alice'], ['bob']],
     );
     const events = (await step(3)).messages.filter(({ channel }) => channel === 'watch');
-    assert.deepEqual(
-      events.map(({ to }) => to),
-      ['bob'],
-    );
+    // The watch of carol's list fires once, and she sends no request for it.
+    assert.deepEqual(events.map(({ to, type }) => `${to} ${type}`).sort(), [
+      'bob NodeDeleted',
+      'carol NodeChildrenChanged',
+    ]);
     const { clients } = await step(4);
     assert.deepEqual(
       clients.slice(1).map(({ report }) => report?.code),

@@ -44,8 +44,8 @@ export const lockLesson: Lesson = {
       actions: [{ type: 'start', node: 'carol' }],
       until: [watches('carol', '/lock/')],
       result: {
-        en: 'Besides her own znode, carol watches only the one before it, that of bob. A release therefore wakes one client, not the whole queue.',
-        zh: '除了自己的节点，carol 只监听排在她前面的 bob。这样释放锁时只会唤醒一个客户端，避免了羊群效应。',
+        en: 'carol waits only for the znode before hers, that of bob. A release therefore wakes one client, not the whole queue.',
+        zh: 'carol 只等待排在她前面的 bob 的节点。这样释放锁时只会唤醒一个客户端，避免了羊群效应。',
       },
     },
     {
