@@ -66,7 +66,7 @@ export async function busy(settings) {
  */
 function measureBuild(build, load, { data, connections, seconds }) {
   return withDirectory(data, async (directory) => {
-    const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, build);
+    const ensemble = await startEnsemble('meerkat', directory, undefined, { executable: build });
     const address = ensemble.members.map(({ connectString }) => connectString).join();
     /** @type {import('./failures/holders.mjs').Holder[]} */
     let holders = [];

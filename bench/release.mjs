@@ -156,7 +156,7 @@ await compareThroughput('standalone', async (dataDirectory, executable) => {
   return { ports: [server.port], kill: () => server.kill() };
 });
 await compareThroughput('three members', async (directory, executable) => {
-  const ensemble = await startEnsemble('meerkat', directory, undefined, undefined, executable);
+  const ensemble = await startEnsemble('meerkat', directory, undefined, { executable });
   return { ports: ensemble.members.map(({ port }) => port), kill: () => ensemble.kill() };
 });
 await compareThroughput('secure ensemble', async (directory, executable = meerkatPath) => {

@@ -60,13 +60,15 @@ Scenarios (default: throughput):
   busy        speed and closed connections of three saturated members, beside the newest release
   recipes     requests of each recipe, beside Curator
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
+  zones       writes, locks and missed writes of members that are 1 and 10 ms apart and have network
+              disks, beside Java; writes its figures (Linux)
   secure      the ensemble of meerkat init beside Java and etcd; writes its figures (Linux, Go)
   report      writes docs/internals/performance.md: ensembles, throughput, floor, costs, tail, footprint (Linux)
 
 Options:
   --rounds <n>         rounds of each measurement (3; failures: 1)
-  --seconds <s>        measured in each (8; secure: 11; client: 1; pick: 0.1)
-  --warm-up <s>        before that (3; secure: 20); repeated in comparisons while Java compiles
+  --seconds <s>        measured in each (8; secure: 11; zones: 2; client: 1; pick: 0.1)
+  --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
@@ -76,10 +78,12 @@ Options:
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
-                       docs/internals/benchmarks.md; of recipes, such as Mutex (all)
+                       docs/internals/benchmarks.md; of recipes, such as Mutex;
+                       of zones: plain, secure, one, many, lock, missed (all)
   --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
-                       of secure: meerkat, java, etcd, plain, floor (all)
+                       of secure: meerkat, java, etcd, plain, floor (all);
+                       of zones: java, meerkat, early (all)
   --results <directory> where failures saves its trials (.build/failures)
   --parallel <n>       trials of failures at a time (four for each core)
   --logs <directory>   keeps the logs of all rounds of failures and busy
@@ -122,6 +126,7 @@ const { values, positionals } = parseArgs({
 /** @type {Record<string, Partial<BenchSettings>>} */
 const shortTimes = {
   failures: { rounds: 1 },
+  zones: { seconds: 2, warmUpSeconds: 5 },
   client: { seconds: 1, warmUpSeconds: 1 },
   pick: { seconds: 0.1, warmUpSeconds: 0.1 },
 };
@@ -151,6 +156,7 @@ async function runScenarios(names) {
   const { busy } = await import('./busy.mjs');
   const { linearizable } = await import('./linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
+  const { zones } = await import('./zones/zones.mjs');
   const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { flood } = await import('./flood.mjs');
@@ -193,6 +199,7 @@ async function runScenarios(names) {
     recipes: recipeRequests,
     linearizable,
     secure,
+    zones,
     report,
   };
   for (const name of names.includes('all') ? Object.keys(scenarios) : chosen) {

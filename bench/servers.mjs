@@ -57,16 +57,9 @@ export async function startServer(options) {
  * @param {Target} target
  * @param {string} directory gets a data directory for each member, named by its id
  * @param {(id: number) => Config} [configOf] further keys of zoo.cfg
- * @param {string} [heap] for Java
- * @param {string} [executable] to run instead of this clone
+ * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'>} [options] of each member
  */
-export async function startEnsemble(
-  target,
-  directory,
-  configOf = () => ({}),
-  heap = '1g',
-  executable = '',
-) {
+export async function startEnsemble(target, directory, configOf = () => ({}), options = {}) {
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({
     voters: [target, target, target],
@@ -74,13 +67,8 @@ export async function startEnsemble(
     hasClientAddresses: configOf(1)['admin.enableServer'] === 'true',
     memberOptions: (id) => {
       const config = { ...limits, ...configOf(id) };
-      return asInProduction({
-        target,
-        dataDirectory: join(directory, `${id}`),
-        config,
-        heap,
-        executable,
-      });
+      const dataDirectory = join(directory, `${id}`);
+      return asInProduction({ target, dataDirectory, config, ...options });
     },
   });
   for (const member of ensemble.members) member.start();

@@ -148,7 +148,7 @@ async function withManySessions(dataDirectory, round) {
  */
 async function withFollower(directory, round) {
   for (const id of ['1', '2', '3']) copyData(round.original, join(directory, id));
-  const members = await startEnsemble(round.target, directory, () => ({ initLimit: 60 }), heap);
+  const members = await startEnsemble(round.target, directory, () => ({ initLimit: 60 }), { heap });
   const leader = await members.leader();
   const follower = await members.follower();
   await follower.kill();

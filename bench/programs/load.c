@@ -5,7 +5,8 @@
  *   load <PEM file with key and certificate, or -> <get|set> <connections> <warm-up ms> <ms> <port>...
  *
  * The znodes are those of `meerkat bench --root /bench --keys 1000`. Prints an empty line at the
- * start of the measurement, and the requests per second at its end.
+ * start of the measurement, and at its end the requests per second, and the median and the 99th
+ * percentile of their times in ms.
  */
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -16,17 +17,20 @@
 
 #include "transport.h"
 
-enum { keys = 1000, value_bytes = 100, buffer_bytes = 4096, events_max = 256 };
+enum { keys = 1000, value_bytes = 100, buffer_bytes = 4096, events_max = 256, times_max = 1 << 20 };
 enum { get_data = 4, set_data = 5, close_session = -11, error_at = 16 };
 
 struct session {
   struct transport transport;
   int xid;
+  double sent_ms;
   size_t length;
   unsigned char input[buffer_bytes];
 };
 
 static int operation;
+/* The times of the newest replies, ms. */
+static float times[times_max];
 
 static void fail(const char *reason) {
   fprintf(stderr, "Cannot measure: %s\n", reason);
@@ -63,6 +67,7 @@ static void send_request(struct session *session, int type) {
     /* No watch, or a value of zeros for any version. */
     at = type == get_data ? at + 1 : put_int(put_int(at, value_bytes) + value_bytes, -1);
   }
+  session->sent_ms = now_ms();
   send_frame(session, frame, at);
 }
 
@@ -99,11 +104,16 @@ static long run_until(int poller, double end_ms) {
       struct session *session = events[i].data.ptr;
       if (!receive(session)) continue;
       if (int_at(session->input + error_at) != 0) fail("a request has failed");
-      replies++;
+      times[replies++ % times_max] = now_ms() - session->sent_ms;
       send_request(session, operation);
     }
   }
   return replies;
+}
+
+static int compare_times(const void *one, const void *other) {
+  float difference = *(const float *)one - *(const float *)other;
+  return (difference > 0) - (difference < 0);
 }
 
 int main(int argc, char **argv) {
@@ -124,7 +134,10 @@ int main(int argc, char **argv) {
   puts("");
   double start_ms = now_ms();
   long replies = run_until(poller, start_ms + atoi(argv[5]));
-  printf("%.0f\n", replies * 1e3 / (now_ms() - start_ms));
+  double per_second = replies * 1e3 / (now_ms() - start_ms);
+  long kept = replies < times_max ? replies : times_max;
+  qsort(times, kept, sizeof *times, compare_times);
+  printf("%.0f %.3f %.3f\n", per_second, times[kept / 2], times[kept * 99 / 100]);
   /* Otherwise the sessions would expire in the round of another system. */
   for (int i = 0; i < count; i++) {
     while (!receive(&sessions[i])) continue;

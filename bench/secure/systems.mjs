@@ -1,9 +1,8 @@
 // Three members of each system on loopback, with the certificates of one `meerkat init`.
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { dialOf, parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
 import { javaServerArguments } from '../../tests/dist/harness/peers.js';
@@ -11,7 +10,7 @@ import { freePort } from '../../tests/dist/harness/ports.js';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
 import { measureEtcd, withEtcd } from '../etcd.mjs';
-import { withCannedServer } from '../programs.mjs';
+import { runSteadyLoad, withCannedServer } from '../programs.mjs';
 import { startEnsemble } from '../servers.mjs';
 
 /**
@@ -37,7 +36,7 @@ import { startEnsemble } from '../servers.mjs';
  */
 /** @typedef {Record<'client' | 'quorum' | 'election' | 'admin', number>} Ports */
 
-const user = 'application';
+export const user = 'application';
 const ids = [1, 2, 3];
 /** The default of `backup.interval`. An upload has the writes of that long a time. */
 const backupIntervalMs = 10_000;
@@ -88,31 +87,8 @@ export const systems = {
   },
 
   async java(folder, use) {
-    const ports = await choosePorts();
-    // The time of a compiler's thread that has ended could not be left out.
-    const options = [
-      '-Xmx1g',
-      '-XX:-UseDynamicNumberOfCompilerThreads',
-      '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
-    ];
-    const members = ports.map(({ client }, index) => {
-      const config = configOf(`${folder}-java`, index + 1);
-      const lines = [
-        ...readFileSync(config, 'utf8')
-          .split('\n')
-          .filter((line) => sharedLines.test(line)),
-        ...ports.map((own, at) => `server.${at + 1}=127.0.0.1:${own.quorum}:${own.election}`),
-        `secureClientPort=${client}`,
-        'secureClientPortAddress=127.0.0.1',
-        'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
-        'admin.enableServer=false',
-      ];
-      writeFileSync(config, lines.join('\n'));
-      const args = [...javaServerArguments(options), config];
-      return new RunningProgram(args, join(config, '..'), ['java']);
-    });
-    const clientPorts = ports.map(({ client }) => client);
-    return withMembers(members, { folder, ports: clientPorts, writeMarginMs: 1000 }, use);
+    const { members, ports } = await startJavaMembers(folder);
+    return withMembers(members, { folder, ports, writeMarginMs: 1000 }, use);
   },
 
   etcd(folder, use) {
@@ -154,16 +130,51 @@ async function withMembers(members, target, use) {
  * Starts the members of a folder.
  * @param {string} folder
  * @param {string} executable
+ * @param {Record<string, string>} environment additional variables
  */
-export function startMembers(folder, executable) {
+export function startMembers(folder, executable, environment = {}) {
   const files = ids.map((id) => configOf(folder, id));
   const portIn = (/** @type {string} */ file) =>
     Number(/^secureClientPort=(\d+)/m.exec(readFileSync(file, 'utf8'))?.[1]);
   const command = /** @type {const} */ ([process.execPath, executable]);
   return {
     ports: files.map(portIn),
-    members: files.map((file) => new RunningProgram(['server', file], folder, command)),
+    members: files.map(
+      (file) => new RunningProgram(['server', file], folder, command, environment),
+    ),
   };
+}
+
+/**
+ * Starts three members of ZooKeeper with the certificates and the settings of a folder.
+ * @param {string} folder
+ * @param {Record<string, string>} environment additional variables
+ */
+export async function startJavaMembers(folder, environment = {}) {
+  const ports = await choosePorts();
+  // The time of a compiler's thread that has ended could not be left out.
+  const options = [
+    '-Xmx1g',
+    '-XX:-UseDynamicNumberOfCompilerThreads',
+    '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
+  ];
+  const members = ports.map(({ client }, index) => {
+    const config = configOf(`${folder}-java`, index + 1);
+    const lines = [
+      ...readFileSync(config, 'utf8')
+        .split('\n')
+        .filter((line) => sharedLines.test(line)),
+      ...ports.map((own, at) => `server.${at + 1}=127.0.0.1:${own.quorum}:${own.election}`),
+      `secureClientPort=${client}`,
+      'secureClientPortAddress=127.0.0.1',
+      'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+      'admin.enableServer=false',
+    ];
+    writeFileSync(config, lines.join('\n'));
+    const args = [...javaServerArguments(options), config];
+    return new RunningProgram(args, join(config, '..'), ['java'], environment);
+  });
+  return { members, ports: ports.map(({ client }) => client) };
 }
 
 /**
@@ -183,7 +194,7 @@ export async function untilServing(members, { folder, ports }) {
  * Returns a load that only creates the znodes.
  * @param {number[]} ports
  */
-function probeOf(ports) {
+export function probeOf(ports) {
   const hosts = ports.map((port) => ({ host: '127.0.0.1', port }));
   const znodes = { root: '/bench', keys: 1000, payloadBytes: 100, keep: true };
   const shared = { ...znodes, hosts, depth: 1, multiOperations: 1, sessionTimeoutMs: 30_000 };
@@ -200,14 +211,12 @@ function measurer(
   identity = join(folder, 'clients', user, 'client.pem'),
 ) {
   return async ({ mix, connections, seconds }, onMeasuring) => {
-    const times = [Math.max(1000, mix === 'set' ? writeMarginMs : 0), 1000 * seconds];
-    const args = [identity, mix, connections, ...times, ...ports].map(String);
-    const running = promisify(execFile)(join(folder, '../load'), args);
-    running.child.stdout?.on('data', onMeasuring);
-    const { stdout } = await running;
+    const warmUpMs = Math.max(1000, mix === 'set' ? writeMarginMs : 0);
+    const load = { identity, mix, connections, warmUpMs, seconds, ports };
+    const { perSecond } = await runSteadyLoad(join(folder, '..'), load, onMeasuring);
     // That work must not fall into the round of another system.
     if (mix === 'set') await delay(writeMarginMs);
-    return Number(stdout);
+    return perSecond;
   };
 }
 
@@ -215,7 +224,7 @@ function measurer(
  * @param {string} folder
  * @param {number} id
  */
-function configOf(folder, id) {
+export function configOf(folder, id) {
   return join(folder, `zk${id}`, 'zoo.cfg');
 }
 

@@ -1,0 +1,213 @@
+// Compares Meerkat, with and without `earlyCommits`, with ZooKeeper where users run them: in three
+// zones, on network disks. Writes the figures into docs/internals/performance.md and the READMEs.
+import { writeBlocks } from '../report/page.mjs';
+import { describeMachine } from '../report/report.mjs';
+import { withDirectory } from '../servers.mjs';
+import { alternateRounds } from '../side-by-side.mjs';
+import { fixed, formatTable, median, whole } from '../table.mjs';
+import { startPlain, startSecure, startZones, syncMs } from './ensembles.mjs';
+import { measureHandovers, measureMisses, measureWrites } from './loads.mjs';
+
+/** @import { BenchSettings } from '../run.mjs' */
+/** @import { SystemName, ZonedEnsemble, Zones } from './ensembles.mjs' */
+/** @import { Turn } from './loads.mjs' */
+/** @typedef {Awaited<ReturnType<typeof measureWrites>>} Writes */
+/** @typedef {<Result>(measure: (turn: Turn) => Promise<Result>) => Promise<Result[][]>} Compare */
+
+/** @type {Record<SystemName, string>} */
+const titles = { java: 'ZooKeeper', meerkat: 'Meerkat', early: 'with `earlyCommits`' };
+const kinds = { plain: startPlain, secure: startSecure };
+const loads = ['one', 'many', 'lock', 'missed'];
+const roundTripsMs = [1, 10];
+/** A file system in memory, so that a sync takes only the time that is added to it. */
+const dataParent = '/dev/shm';
+
+/** @param {BenchSettings} settings */
+export async function zones(settings) {
+  const names = /** @type {SystemName[]} */ (chosen(Object.keys(titles), settings.systems));
+  const tables = new Tables(names, settings);
+  await withDirectory(dataParent, async (directory) => {
+    const network = await startZones(directory);
+    try {
+      for (const [kind, start] of Object.entries(kinds)) {
+        if (!chosen(Object.keys(kinds), settings.rows).includes(kind)) continue;
+        /** @type {ZonedEnsemble[]} */
+        const ensembles = [];
+        try {
+          for (const name of names) ensembles.push(await start(name, network));
+          await measureKind(kind, ensembles, network, tables);
+        } finally {
+          for (const ensemble of ensembles) await ensemble.close();
+        }
+      }
+    } finally {
+      network.close();
+    }
+  });
+  const method = `Measured on ${new Date().toISOString().slice(0, 10)}, on ${describeMachine()}:
+
+\`\`\`sh
+npm run bench -- ${process.argv.slice(2).join(' ')}
+\`\`\``;
+  const text = `${method}\n\n${tables.format()}`;
+  console.log(`\n${text}\n`);
+  if (settings.systems !== undefined || settings.rows !== undefined) return;
+  writeBlocks('docs/internals/performance.md', { zones: text });
+  writeHeadlines(tables.headline);
+}
+
+/**
+ * Returns those of `all` that an option names, or all if it names none of them.
+ * @param {string[]} all
+ * @param {string[] | undefined} named
+ */
+function chosen(all, named) {
+  const some = all.filter((name) => named?.includes(name));
+  return some.length > 0 ? some : all;
+}
+
+/**
+ * @param {string} kind
+ * @param {ZonedEnsemble[]} ensembles
+ * @param {Zones} zones
+ * @param {Tables} tables
+ */
+async function measureKind(kind, ensembles, zones, tables) {
+  const { settings } = tables;
+  const { connections } = settings;
+  const wanted = chosen(loads, settings.rows);
+  /** @type {(measure: (turn: Turn) => Promise<unknown>) => Promise<unknown>} */
+  const warmUp = (measure) =>
+    alternateRounds(ensembles, { ...settings, rounds: 0 }, (ensemble, { seconds }) =>
+      measure({ zones, ensemble, seconds }),
+    );
+  /** @type {Compare} */
+  const compare = (measure) =>
+    alternateRounds(ensembles, { ...settings, warmUpSeconds: 0 }, (ensemble, { seconds }) =>
+      measure({ zones, ensemble, seconds }),
+    );
+  const writeMany = (/** @type {Turn} */ turn) => measureWrites(turn, connections);
+  // Without a delay, the members compile soonest.
+  zones.setRoundTrip(0);
+  await warmUp(writeMany);
+  if (wanted.includes('lock') || wanted.includes('missed')) await warmUp(measureHandovers);
+  for (const roundTripMs of roundTripsMs) {
+    zones.setRoundTrip(roundTripMs);
+    const where = [kind, `${roundTripMs} ms`];
+    console.error(`Measuring ${where.join(', ')} ...`);
+    if (wanted.includes('one')) {
+      tables.addWrites([...where, '1'], await compare((turn) => measureWrites(turn, 1)));
+    }
+    if (wanted.includes('many')) {
+      tables.addWrites([...where, `${connections}`], await compare(writeMany));
+    }
+    if (wanted.includes('lock')) tables.addHandovers(where, await compare(measureHandovers));
+    if (!wanted.includes('missed') || kind !== 'plain') continue;
+    tables.addMisses([`${roundTripMs} ms`, '0'], await compare(measureMisses));
+    const besideWrites = async (/** @type {Turn} */ turn) =>
+      (await Promise.all([measureMisses(turn), writeMany(turn)]))[0];
+    tables.addMisses([`${roundTripMs} ms`, `${connections}`], await compare(besideWrites));
+  }
+}
+
+/** Collects the rows. Each method takes the results of all rounds, by system. */
+class Tables {
+  /** @type {Record<'rates' | 'times' | 'handovers' | 'misses', string[][]>} */
+  #rows = { rates: [], times: [], handovers: [], misses: [] };
+  /** The writes per second of one client on the secure ensemble, at the shortest round trip. */
+  headline = /** @type {number[]} */ ([]);
+
+  /**
+   * @param {SystemName[]} names
+   * @param {BenchSettings} settings
+   */
+  constructor(names, settings) {
+    this.names = names;
+    this.settings = settings;
+  }
+
+  /**
+   * @param {string[]} labels
+   * @param {Writes[][]} results
+   */
+  addWrites(labels, results) {
+    const mediansOf = (/** @type {keyof Writes} */ key) =>
+      results.map((rounds) => median(rounds.map((round) => round[key])));
+    const [rates, p99s, costs] = [
+      mediansOf('perSecond'),
+      mediansOf('p99Ms'),
+      mediansOf('processorUs'),
+    ];
+    const times = mediansOf('medianMs').map(
+      (ms, at) => `${fixed(ms, 1)} / ${fixed(p99s[at] ?? 0, 1)} / ${whole(costs[at] ?? 0)}`,
+    );
+    this.#rows.rates.push([...labels, ...this.#withRatios(rates)]);
+    this.#rows.times.push([...labels, ...times]);
+    if (labels[0] === 'secure' && this.headline.length === 0) this.headline = rates;
+  }
+
+  /**
+   * @param {string[]} labels
+   * @param {number[][]} results
+   */
+  addHandovers(labels, results) {
+    this.#rows.handovers.push([...labels, ...this.#withRatios(results.map(median))]);
+  }
+
+  /**
+   * @param {string[]} labels
+   * @param {{ reads: number, misses: number }[][]} results
+   */
+  addMisses(labels, results) {
+    const cells = results.map((rounds) => {
+      const [misses, reads] = /** @type {const} */ (['misses', 'reads']).map((key) =>
+        rounds.reduce((sum, round) => sum + round[key], 0),
+      );
+      return `${fixed((100 * (misses ?? 0)) / (reads ?? 0), 1)} % of ${whole(reads ?? 0)}`;
+    });
+    this.#rows.misses.push([...labels, ...cells]);
+  }
+
+  format() {
+    const { rates, times, handovers, misses } = this.#rows;
+    const systems = this.names.map((name) => titles[name]);
+    const head = ['Ensemble', 'Round trip', 'Clients'];
+    /** @type {[string, string[], string[][]][]} */
+    const tables = [
+      ['Writes per second, and their ratio to ZooKeeper:', head, rates],
+      ['The median and the p99 of a write in ms, and its processor time in µs:', head, times],
+      ['Handovers of a lock per second:', head.slice(0, 2), handovers],
+      [
+        'Reads that miss a write of which their client was told:',
+        ['Round trip', 'Other writers'],
+        misses,
+      ],
+    ];
+    return tables
+      .filter(([, , rows]) => rows.length > 0)
+      .map(([title, labels, rows]) => `${title}\n\n${formatTable([...labels, ...systems], rows)}`)
+      .join('\n\n');
+  }
+
+  /** @param {number[]} rates */
+  #withRatios(rates) {
+    const base = this.names[0] === 'java' ? rates[0] : undefined;
+    return rates.map((rate, at) =>
+      base === undefined || at === 0 ? whole(rate) : `${whole(rate)} (${fixed(rate / base, 2)})`,
+    );
+  }
+}
+
+/** @param {number[]} rates */
+function writeHeadlines(rates) {
+  const [java, meerkat, early] = rates.map(whole);
+  const link = '[`earlyCommits`](docs/reference/guarantees.md#early-commits)';
+  const [roundTripMs] = roundTripsMs;
+  writeBlocks('README.md', {
+    zones: `With a simulated round trip of ${roundTripMs} ms between the members and ${syncMs} ms for a sync, one client of a follower makes ${java} writes per second on ZooKeeper,
+${meerkat} on Meerkat, and ${early} with ${link}.`,
+  });
+  writeBlocks('README.zh-CN.md', {
+    zones: `模拟成员之间 ${roundTripMs} ms 的往返时间和 ${syncMs} ms 的磁盘同步时间时，连接 follower 的单个客户端每秒写入次数为：ZooKeeper ${java}，Meerkat ${meerkat}，启用 ${link} 后 ${early}。`,
+  });
+}
