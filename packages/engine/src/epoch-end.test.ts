@@ -42,7 +42,7 @@ test('writes beyond the last zxid of an epoch stay pending, and are not logged o
     onPrepared: (_bytes, _start, _end, zxid) => proposed.push(zxid) > 0,
     beforeStep: () => {},
     requestRound: () => 0,
-    confirmQuorum() {},
+    confirmReads() {},
     logMove() {},
     outstandingBytes: 0,
     reconfigure: () => '',

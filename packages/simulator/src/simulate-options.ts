@@ -9,6 +9,7 @@ export const simulateOptions = {
   spares: { type: 'string' },
   plain: { type: 'boolean', default: false },
   linearizable: { type: 'boolean', default: false },
+  'early-commits': { type: 'boolean', default: false },
   keeper: { type: 'boolean', default: false },
   fault: { type: 'string' },
   backup: { type: 'boolean', default: false },

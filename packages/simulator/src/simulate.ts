@@ -33,6 +33,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
   --plain                                  three voters and three clients with the usual settings
+  --early-commits                          every seed with early commits
   --linearizable                           every seed with linearizable reads
   --keeper                                 every seed with the operations of ClickHouse Keeper
   --fault NAME                             with a deliberate fault of packages/simulator/src/mutants/`;
@@ -51,7 +52,7 @@ function runWithFault(name: string): number {
   const mutant = mutantNamed(name, '--fault');
   const { kind, recipe } = simulationOf(mutant);
   const options = { recipe, ...values, [kind]: kind !== 'ensemble', fault: undefined };
-  const args = Object.entries(options).flatMap(([key, value]) => {
+  const args = Object.entries({ ...options, ...mutant.choices }).flatMap(([key, value]) => {
     if (typeof value === 'string') return `--${key}=${value}`;
     return value === true ? `--${key}` : [];
   });

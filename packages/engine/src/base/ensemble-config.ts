@@ -93,6 +93,8 @@ export interface EnsembleConfig {
   readonly eagerAclCheck: boolean;
   /** Whether each read of a client waits for a round with a quorum. Default: false. */
   readonly linearizableReads?: boolean;
+  /** Whether a follower commits before its leader's COMMIT (`EarlyCommits`). Default: false. */
+  readonly earlyCommits?: boolean;
   /** Whether the leader serves clients. `leaderServes`. */
   readonly leaderServes: boolean;
   /**
@@ -172,6 +174,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   standaloneEnabled: true,
   eagerAclCheck: false,
   linearizableReads: false,
+  earlyCommits: false,
   leaderServes: true,
   repairJavaFollowers: true,
   commitLogCount: 500,

@@ -243,7 +243,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     else {
       this.context.attempt(() => trust.forget());
       joinTimeout.onLeaderLost(Math.min(elapsedMs, lease.unheardMs));
-      backoff.onServed(state.lastProcessedZxid, running instanceof Leader);
+      const offeredZxid =
+        running instanceof Leader ? running.broadcast.earlyCommits.newestZxid : null;
+      backoff.onServed(state.lastProcessedZxid, offeredZxid);
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
     this.#elector.election.forgetOutcome();

@@ -16,7 +16,7 @@ export interface CheckerHost {
   readonly isPredicted?: boolean;
   /** The zxid of the newest write that was acknowledged to any client. */
   acknowledgedZxid: number;
-  /** The newest zxid that the answer to a linearizable read has shown. */
+  /** The newest zxid that a linearizable read has shown, or that a serving member has applied. */
   readZxid?: number;
   /** Whether all reads of a member are linearizable. */
   hasLinearizableReads?(host: string): boolean;

@@ -35,7 +35,7 @@ interface Expected {
   readonly sentMs: number;
   /** Writes that were acknowledged to any client before it was sent. */
   readonly acknowledgedZxid: number;
-  /** Transactions that linearizable reads had shown to any client before it was sent. */
+  /** Transactions that any client can have seen before it was sent. */
   readonly readZxid: number;
   /** For a setWatches to a known member. */
   restored?: RestoredWatches;

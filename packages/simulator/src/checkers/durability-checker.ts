@@ -18,10 +18,13 @@ export class DurabilityChecker {
     this.#configurations = configurations;
   }
 
-  /** @throws Violation when a transaction that is committed now would not outlive a power cut */
-  onCommitted(zxid: number): void {
+  /**
+   * @param cut a member that has to remove the transaction from its log, and so does not count
+   * @throws Violation when a transaction that is committed now would not outlive a power cut
+   */
+  onCommitted(zxid: number, cut?: EnsembleMember): void {
     for (const voters of this.#configurations.neededFor(zxid)) {
-      const members = this.#members.filter(({ id }) => voters.has(id));
+      const members = this.#members.filter((each) => voters.has(each.id) && each !== cut);
       const having = members.filter((member) => this.#hadIt(member, zxid)).map(({ id }) => id);
       // Most members have it in the log that was read last. Continuing there is cheaper than
       // finding another log.
@@ -32,7 +35,8 @@ export class DurabilityChecker {
         }
       }
       demand(voters.isQuorum(having), 'committed transactions are durable on a quorum', () => {
-        return `${formatZxid(zxid)} is on the disks of [${having.join()}], the voters are [${[...voters.ids].join()}]`;
+        const after = cut === undefined ? '' : ` after the cut of ${cut.id}`;
+        return `${formatZxid(zxid)} is on the disks of [${having.join()}]${after}, the voters are [${[...voters.ids].join()}]`;
       });
     }
   }

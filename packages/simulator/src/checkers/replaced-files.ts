@@ -13,9 +13,11 @@ import type { LinkListener } from './promise-checker.ts';
 export class ReplacedFiles {
   readonly #distrusted = new Map<EnsembleMember, readonly HistoryFile[]>();
   readonly #lastBefore: (zxid: number) => number;
+  readonly #onCut: CutListener;
 
   /** @param lastBefore see `LeadershipChecker.lastBefore` */
-  constructor(lastBefore: (zxid: number) => number) {
+  constructor(lastBefore: (zxid: number) => number, onCut: CutListener) {
+    this.#onCut = onCut;
     this.#lastBefore = lastBefore;
   }
 
@@ -28,12 +30,15 @@ export class ReplacedFiles {
   onLink(learner: EnsembleMember): LinkListener {
     let before: readonly HistoryFile[] | null = null;
     let cut: Cut | null = null;
+    let lastZxid = -1;
     return {
       fromLeader: ({ type, zxid }: ReceivedPacket) => {
-        if (type === PacketType.trunc || type === PacketType.snap) cut = { type, zxid };
+        if (type !== PacketType.trunc && type !== PacketType.snap) return;
+        cut = { type, zxid };
+        this.#onCut(learner, zxid, lastZxid);
       },
-      fromLearner: ({ type }: ReceivedPacket) => {
-        if (type === PacketType.ackEpoch) before = historyFiles(learner);
+      fromLearner: ({ type, zxid }: ReceivedPacket) => {
+        if (type === PacketType.ackEpoch) [before, lastZxid] = [historyFiles(learner), zxid];
         if (type !== PacketType.ack || before === null) return;
         this.#check(learner, before, cut);
         before = null;
@@ -60,6 +65,11 @@ export class ReplacedFiles {
     }
   }
 }
+
+/**
+ * Called when a learner, whose history ends at `lastZxid`, is told to keep none after `keptZxid`.
+ */
+type CutListener = (learner: EnsembleMember, keptZxid: number, lastZxid: number) => void;
 
 /** A TRUNC or SNAP. */
 type Cut = Pick<ReceivedPacket, 'type' | 'zxid'>;

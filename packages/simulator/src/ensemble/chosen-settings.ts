@@ -10,22 +10,26 @@ export function chosenSettings({
   spares,
   keeper,
   linearizable,
+  'early-commits': earlyCommits,
 }: Choices): Partial<EnsembleSettings> {
   return {
     ...(plain === true ? plainEnsemble : {}),
     ...(voters === undefined ? {} : { voters: Number(voters), observers: 0 }),
     ...(spares === undefined ? {} : { spares: Number(spares) }),
     ...(linearizable === true ? { linearizableReads: true } : {}),
+    ...(earlyCommits === true ? { earlyCommits } : {}),
     ...(keeper === true ? { keeperExtensions: true } : {}),
   };
 }
 
-interface Choices {
+/** The options of `simulate` that choose settings. */
+export interface Choices {
   /** Whether the ensemble is small and has the usual settings, so that a run is easy to read. */
   readonly plain?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly spares?: string | undefined;
   readonly linearizable?: boolean | undefined;
+  readonly 'early-commits'?: boolean | undefined;
   readonly keeper?: boolean | undefined;
 }
 

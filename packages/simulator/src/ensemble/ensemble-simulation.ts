@@ -11,6 +11,7 @@ import { KeeperWorkload } from '../clients/keeper-workload.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { Workload } from '../clients/workload.ts';
 import { checkNothingLeft } from '../deadlines/leftovers.ts';
+import { earlyCommitFaults } from '../faults/early-commit-faults.ts';
 import { electionFaults } from '../faults/election-faults.ts';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { javaFaults } from '../faults/java-faults.ts';
@@ -23,6 +24,7 @@ import { drawStorage, plainStorage } from '../members/drawn-storage.ts';
 import { drawTuning } from '../members/drawn-tuning.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import {
+  drawEarlyCommits,
   drawHoldMs,
   drawJavaIds,
   drawPair,
@@ -70,10 +72,8 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   };
   readonly #seed: number;
   readonly #actionRandom: SeededRandom;
-  readonly #faults: FaultSchedule;
-  readonly #javaFaults: FaultSchedule;
-  readonly #electionFaults: FaultSchedule;
-  readonly #slowFaults: FaultSchedule;
+  /** Each has a random sequence of its own. The first has the faults of every ensemble. */
+  readonly #schedules: readonly FaultSchedule[];
   readonly #workload: Workload;
   readonly #keeperWorkload: KeeperWorkload;
   /** Draws client actions other than requests. */
@@ -107,16 +107,17 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       hasEphemerals,
     );
     this.#variety = new SeededRandom(random.below(2 ** 32));
-    this.#faults = new FaultSchedule(new SeededRandom(random.below(2 ** 32)), this);
-    this.#javaFaults = new FaultSchedule(new SeededRandom(seed + javaSeed + 1), this, javaFaults);
+    const faults = new FaultSchedule(new SeededRandom(random.below(2 ** 32)), this);
     const ofElections = (this.settings.electionHoldMs ?? 0) > 0 ? electionFaults : {};
-    this.#electionFaults = new FaultSchedule(
-      new SeededRandom(seed + holdSeed + 1),
-      this,
-      ofElections,
-    );
+    const ofEarlyCommits = this.settings.earlyCommits === true ? earlyCommitFaults : {};
     const slow = new SeededRandom(seed + slowSeed);
-    this.#slowFaults = new FaultSchedule(slow, this, slow.percent(33) ? slowFaults : {});
+    this.#schedules = [
+      faults,
+      new FaultSchedule(new SeededRandom(seed + javaSeed + 1), this, javaFaults),
+      new FaultSchedule(new SeededRandom(seed + holdSeed + 1), this, ofElections),
+      new FaultSchedule(slow, this, slow.percent(33) ? slowFaults : {}),
+      new FaultSchedule(new SeededRandom(seed + earlySeed), this, ofEarlyCommits),
+    ];
     const changes = new SeededRandom(seed + changesSeed);
     this.#changes = new MembershipChanges(changes, this, (member) => {
       this.#startLater(member, 4 * this.tickTimeMs);
@@ -133,7 +134,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
     if (this.settings.beginsWithOldCounters === true) this.#raiser = this.clients[0] ?? null;
     if (admin !== undefined) this.#admin = admin;
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
-    this.logEvent(`faults: ${this.#faults.kinds.join(', ')}`);
+    this.logEvent(`faults: ${faults.kinds.join(', ')}`);
   }
 
   /**
@@ -158,10 +159,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       events: this.counts.events,
       epochs: this.leadership.epochs,
       faults: new Map([
-        ...this.#faults.counts,
-        ...this.#javaFaults.counts,
-        ...this.#electionFaults.counts,
-        ...this.#slowFaults.counts,
+        ...this.#schedules.flatMap(({ counts }) => [...counts]),
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
         ...this.#operator.counts,
@@ -186,10 +184,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       this.inject(() => this.#aimed.aim());
       yield 1 + this.#actionRandom.below(this.settings.faultGapMs);
       this.#aimed.cancel();
-      this.inject(() => this.#faults.injectFault());
-      this.inject(() => this.#javaFaults.injectFault());
-      this.inject(() => this.#electionFaults.injectFault());
-      this.inject(() => this.#slowFaults.injectFault());
+      for (const schedule of this.#schedules) this.inject(() => schedule.injectFault());
       this.inject(() => this.#replacedDisks.act());
       this.inject(() => this.#operator.act());
       moveOracle(this, this.#variety, () => !this.#isStorm);
@@ -294,10 +289,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   /** Ends the faults and starts all members. Every client must be served soon. */
   protected heal(): number {
     this.#isStorm = false;
-    this.#faults.stop();
-    this.#javaFaults.stop();
-    this.#electionFaults.stop();
-    this.#slowFaults.stop();
+    for (const schedule of this.#schedules) schedule.stop();
     this.#changes.stop();
     this.#replacedDisks.stop();
     this.#operator.stop();
@@ -478,7 +470,8 @@ export function drawnSettings(
   const linearizableReads = new SeededRandom(seed + readsSeed).percent(12);
   const keeperExtensions = new SeededRandom(seed + keeperSeed).percent(20);
   const beginsWithOldCounters = new SeededRandom(seed + countersSeed).percent(10);
-  const modes = { linearizableReads, keeperExtensions, beginsWithOldCounters };
+  const earlyCommits = drawEarlyCommits(seed);
+  const modes = { linearizableReads, earlyCommits, keeperExtensions, beginsWithOldCounters };
   const room = (overrides.keeperExtensions ?? keeperExtensions) ? withRoomForLists(limits) : {};
   const settings = { ...drawnOnes, tuning, rare, ...modes, ...room, ...overrides };
   const drawn = drawSpares(new SeededRandom(seed + changesSeed), settings.voters);
@@ -512,6 +505,7 @@ const operatorSeed = 47_000_003;
 const readsSeed = 53_055_003;
 const keeperSeed = 59_918_966;
 const countersSeed = 61_000_003;
+const earlySeed = 71_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

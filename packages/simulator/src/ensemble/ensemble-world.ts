@@ -133,7 +133,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#recovery = new RecoveryChecker(this.history);
     this.#durability = new DurabilityChecker(this.members, this.configurations);
     this.#heard = new TouchedSessions(this.members, tickTimeMs);
-    const files = new ReplacedFiles((zxid) => this.leadership.lastBefore(zxid));
+    const files = new ReplacedFiles(
+      (zxid) => this.leadership.lastBefore(zxid),
+      (learner, keptZxid, lastZxid) => this.#checkCut(learner, keptZxid, lastZxid),
+    );
     this.#wire = new WireRules(this.members, configurations, files, (member, pledge) => {
       this.onMoment(member, pledge);
     });
@@ -345,6 +348,13 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#observe();
   }
 
+  /** A committed transaction that a learner has to cut must stay on the disks of a quorum. */
+  #checkCut(learner: EnsembleMember, keptZxid: number, lastZxid: number): void {
+    const zxid = Math.min(lastZxid, this.agreed.lastZxid);
+    if (learner.isDamaged || zxid <= Math.max(0, keptZxid) || !this.agreed.has(zxid)) return;
+    this.#durability.onCommitted(zxid, learner);
+  }
+
   #appendToModel(transaction: KnownTransaction): void {
     this.history.append(transaction);
     const inForce = this.#membership.onCommitted(this.nowMs());
@@ -471,7 +481,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     }
     const stood = member.role === 'leading' ? member.historyZxid : before;
     this.#saw(member, zxid, bytes, stood);
-    if (member.isServing && !member.isStarting) this.#serves(member, zxid);
+    if (!member.isServing || member.isStarting) return;
+    this.#serves(member, zxid);
+    // Any client of that member may see it from now on, by a read or an event.
+    this.readZxid = Math.max(this.readZxid, zxid);
   }
 
   #seeReread(): void {

@@ -18,7 +18,11 @@ import { drawLibrary } from '../liveness/client-libraries.ts';
 import { LockHolder } from '../liveness/lock-holder.ts';
 import { Writer } from '../liveness/writer.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
+import {
+  drawEarlyCommits,
+  type EnsembleSettings,
+  quietSettings,
+} from '../members/ensemble-settings.ts';
 import { superCredentials, superDigest } from '../model/model-reconfig.ts';
 import { HarmRecord } from './harm-record.ts';
 import {
@@ -44,7 +48,8 @@ export class HarmSimulation extends EnsembleWorld {
   /** @param overrides settings that are not drawn */
   constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
     const random = new SeededRandom(seed);
-    super({ ...drawSettings(random), ...overrides }, random, { backsOff: true, resetMs: 20 });
+    const drawn = { ...drawSettings(random), earlyCommits: drawEarlyCommits(seed) };
+    super({ ...drawn, ...overrides }, random, { backsOff: true, resetMs: 20 });
     // Seeds take the faults in turn, so that a short series has them all.
     const faults = Object.entries(singleFaults);
     [this.faultName, this.#fault] = faults[seed % faults.length] as [string, SingleFault];

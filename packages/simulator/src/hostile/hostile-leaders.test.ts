@@ -123,6 +123,12 @@ test('a learner refuses packets that violate the protocol, in every phase', () =
       [...serving, proposal(zxidOf(1, 1)), packet(PacketType.commit, zxidOf(1, 2))],
       /commitUnexpected 4294967298 4294967297$/,
     ],
+    // EARLYCOMMIT before it serves, and of an unknown proposal.
+    [
+      [...begun, proposal(zxidOf(1, 1)), packet(PacketType.earlyCommit, zxidOf(1, 1))],
+      /packetUnexpected 109 syncing$/,
+    ],
+    [[...serving, packet(PacketType.earlyCommit, zxidOf(1, 1))], /packetUnexpected 109 serving$/],
     // A question about the epoch before it is proposed, and after the history has begun.
     [[packet(PacketType.confirmEpoch, 1)], /packetUnexpected 104 registering$/],
     [[...begun, packet(PacketType.confirmEpoch, 1)], /packetUnexpected 104 syncing$/],

@@ -16,7 +16,11 @@ import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { OtherLists } from '../ensemble/other-lists.ts';
 import { healthyBytesPerMs, healthySyncMs, slowSeed } from '../faults/slowdowns.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
-import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
+import {
+  drawEarlyCommits,
+  type EnsembleSettings,
+  quietSettings,
+} from '../members/ensemble-settings.ts';
 import { Electorate } from '../model/electorate.ts';
 import { drawLibrary, persistentClient } from './client-libraries.ts';
 import { LockHolder } from './lock-holder.ts';
@@ -41,7 +45,8 @@ export class LivenessSimulation extends EnsembleWorld {
   /** @param overrides settings that are not drawn */
   constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
     const random = new SeededRandom(seed);
-    super({ ...drawSettings(random), ...overrides }, random, { backsOff: true, resetMs: 20 });
+    const drawn = { ...drawSettings(random), earlyCommits: drawEarlyCommits(seed) };
+    super({ ...drawn, ...overrides }, random, { backsOff: true, resetMs: 20 });
     this.#random = random;
     this.#slow = new SeededRandom(seed + slowSeed);
     this.#isSlow = this.#slow.percent(50);

@@ -47,6 +47,8 @@ export interface EnsembleSettings extends DrawnRoles, DrawnStorage, DrawnLimits 
   readonly linearizableReads?: boolean;
   /** The same applies. */
   readonly keeperExtensions?: boolean;
+  /** The same applies. */
+  readonly earlyCommits?: boolean;
   /** Whether the first client brings the counters of busy znodes close to their ends. */
   readonly beginsWithOldCounters?: boolean;
   /** How often leaders look for unused containers and TTL znodes, ms. */
@@ -110,6 +112,11 @@ export function drawSpares(random: SeededRandom, voters: number): number {
 export function drawHoldMs(random: SeededRandom): number {
   if (random.percent(40)) return 0;
   return random.percent(70) ? (defaultEnsembleConfig.electionHoldMs ?? 0) : 1 + random.below(600);
+}
+
+/** Draws `earlyCommits` from a random sequence of its own, for every kind of simulation. */
+export function drawEarlyCommits(seed: number): boolean {
+  return new SeededRandom(seed + 67_000_003).percent(40);
 }
 
 /** Makes one ensemble in twelve a pair of voters, most of them with an oracle. */
@@ -243,6 +250,7 @@ function ensembleConfig(
     repairJavaFollowers: settings.repairJavaFollowers ?? true,
     electionHoldMs: settings.javaIds?.includes(id) ? 0 : (settings.electionHoldMs ?? 0),
     linearizableReads: settings.linearizableReads === true && !settings.javaIds?.includes(id),
+    earlyCommits: settings.earlyCommits === true && !settings.javaIds?.includes(id),
     epochTransactionsMax: settings.epochTransactionsMax,
     limits: { ...defaultEnsembleLimits, ...settings.ensembleLimits },
     dynamicFile: settings.spares > 0 ? new ConfigurationFiles(dataDirOf(id)).dynamicFile : null,

@@ -66,7 +66,7 @@ export const livenessMutants: readonly Mutant[] = [
       test: 'a failed leader votes for a candidate that lacks only its uncommitted proposals',
     },
     file: 'engine/replication/liveness/backoff.js',
-    find: 'return Math.min(lastZxid, zxid);',
+    find: 'return Math.min(lastZxid, Math.max(zxid, offeredZxid));',
     replace: 'return lastZxid;',
     isOfLiveness,
   },

@@ -1,3 +1,4 @@
+import { type Choices, chosenSettings } from '../ensemble/chosen-settings.ts';
 import type { SimulationOptions } from '../series/seed-job.ts';
 
 /** One text replacement in a compiled package. */
@@ -31,15 +32,18 @@ export interface Mutant extends Mutation {
   readonly isOfLiveness?: true;
   /** Whether the simulation of needless harm must detect it instead. */
   readonly isOfHarm?: true;
+  /** Options of `simulate` for its seeds, if few would draw the settings that the fault needs. */
+  readonly choices?: Choices;
 }
 
 /** Returns the simulation whose seeds must detect a mutant. */
-export function simulationOf({ file, recipe, isOfLiveness, isOfHarm }: Mutant): SimulationOptions {
+export function simulationOf(mutant: Mutant): SimulationOptions {
+  const { file, recipe, isOfLiveness, isOfHarm, choices = {} } = mutant;
   if (file.startsWith('archive/subtree/')) return { kind: 'subtree' };
   if (file.startsWith('archive/')) return { kind: 'backup' };
   if (recipe !== undefined) return { kind: 'recipes', recipe };
   if (isOfHarm) return { kind: 'harm' };
-  return { kind: isOfLiveness ? 'liveness' : 'ensemble' };
+  return { kind: isOfLiveness ? 'liveness' : 'ensemble', overrides: chosenSettings(choices) };
 }
 
 /** The path of a mutant's compiled file in the folder of the packages. */

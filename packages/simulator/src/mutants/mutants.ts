@@ -1,6 +1,7 @@
 import { backupMutants } from './backup-mutants.ts';
 import { boundMutants } from './bound-mutants.ts';
 import { deadlineMutants } from './deadline-mutants.ts';
+import { earlyCommitMutants } from './early-commit-mutants.ts';
 import { endlessMutants } from './endless-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { holdMutants } from './hold-mutants.ts';
@@ -320,6 +321,7 @@ export const mutants: readonly Mutant[] = [
   ...standingMutants,
   ...holdMutants,
   ...readMutants,
+  ...earlyCommitMutants,
   ...keeperMutants,
   ...livenessMutants,
   ...slowMutants,

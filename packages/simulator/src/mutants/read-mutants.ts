@@ -23,7 +23,7 @@ export const readMutants: readonly Mutant[] = [
     fault: 'a leader that may be deposed answers linearizable reads without asking a quorum',
     detectedBy: { violation: 'a quorum confirms every sync' },
     file: 'engine/requests/writes/write-pipeline.js',
-    find: 'this.#proposals.confirmQuorum(onConfirmed);',
+    find: 'this.#proposals.confirmReads(onConfirmed);',
     replace: 'onConfirmed();',
   },
   {

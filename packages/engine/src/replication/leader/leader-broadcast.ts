@@ -38,6 +38,7 @@ import { writeCommitAndActivate, writeInform } from '../wire/broadcast-packets.t
 import { PacketType } from '../wire/packet-types.ts';
 import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
+import { EarlyCommits } from './early-commits.ts';
 import type { FollowerWait } from './follower-wait.ts';
 import { LeaderLog } from './leader-log.ts';
 import { LeaderMembership } from './leader-membership.ts';
@@ -46,6 +47,7 @@ import { QuorumRounds } from './quorum-rounds.ts';
 
 export class LeaderBroadcast implements ProposalListener {
   readonly log: LeaderLog;
+  readonly earlyCommits: EarlyCommits;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
   readonly #membership: LeaderMembership;
@@ -56,6 +58,8 @@ export class LeaderBroadcast implements ProposalListener {
   #requests: LearnerRequests | null = null;
   /** Callbacks that wait until a quorum has answered the given round. */
   readonly #confirmations: { readonly round: number; readonly onConfirmed: () => void }[] = [];
+  /** Linearizable reads whose round is confirmed, and the offer that each still waits for. */
+  readonly #reads: { readonly zxid: Zxid; readonly onConfirmed: () => void }[] = [];
   #hasResigned = false;
   #nextLeader: number | null = null;
   #isExhausted = false;
@@ -73,6 +77,7 @@ export class LeaderBroadcast implements ProposalListener {
     this.#followers = followers;
     this.#context = context;
     this.log = new LeaderLog(context, this);
+    this.earlyCommits = new EarlyCommits(context);
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
     this.#membership = new LeaderMembership(context);
   }
@@ -203,13 +208,21 @@ export class LeaderBroadcast implements ProposalListener {
     return this.#membership.reconfigure(request, version, ids);
   }
 
-  /** Commits, in order, all transactions that a quorum has acknowledged. */
-  commitAgreed(): void {
+  get #mayCommit(): boolean {
     const { recent, storage } = this.#context;
     // A voter counts only when the leader has stored that it has joined (`LeaderHistory`).
-    if (recent.outstandingCount === 0 || this.#hasResigned || storage.files.isBusy) return;
-    const { view, membership } = this.#context;
-    const agreed = agreedZxid(this.#ackedZxids(), view, this.#membership.zxid);
+    return recent.outstandingCount > 0 && !this.#hasResigned && !storage.files.isBusy;
+  }
+
+  /** Commits, in order, all transactions that a quorum has acknowledged. */
+  commitAgreed(): void {
+    if (!this.#mayCommit) return;
+    this.commitUpTo(agreedZxid(this.#ackedZxids(), this.#context.view, this.#membership.zxid));
+  }
+
+  /** Commits, in order, all transactions up to `agreed`, which a quorum has in its logs. */
+  commitUpTo(agreed: Zxid): void {
+    const { recent, storage, membership } = this.#context;
     let count = 0;
     let bytes = 0;
     if (agreed < recent.zxidOf(recent.committedEnd)) return;
@@ -232,6 +245,30 @@ export class LeaderBroadcast implements ProposalListener {
     }
     this.committedBytes += bytes;
     storage.onCommitted(count, bytes);
+    this.#answerReads();
+  }
+
+  /** Offers early commits to the followers (`EarlyCommits`). */
+  offerCommits(): void {
+    if (!this.#mayCommit) return;
+    const reconfigZxid = this.#membership.zxid;
+    const zxidMax = Math.min(this.#requests?.awaitedZxid ?? 0, (reconfigZxid ?? Infinity) - 1);
+    for (const link of this.#master.learners) this.earlyCommits.offer(link, zxidMax, reconfigZxid);
+  }
+
+  /** See `ProposalListener`. */
+  confirmReads(onConfirmed: () => void): void {
+    const zxid = this.earlyCommits.newestZxid;
+    this.confirmQuorum(() => {
+      this.#reads.push({ zxid, onConfirmed });
+      this.#answerReads();
+    });
+  }
+
+  #answerReads(): void {
+    while ((this.#reads[0]?.zxid ?? Infinity) <= this.#context.state.lastProcessedZxid) {
+      this.#reads.shift()?.onConfirmed();
+    }
   }
 
   /** Calls `onConfirmed` when a quorum has answered a PING that was sent after this call. */

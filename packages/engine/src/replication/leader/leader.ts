@@ -189,6 +189,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#isActive) this.#history.followView();
     if (this.#followers.wait.state !== 'idle') this.broadcast.commitAgreed();
     this.broadcast.flush();
+    if (this.#isActive) this.broadcast.offerCommits();
     if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
@@ -304,6 +305,18 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     }
     if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();
     else this.#admission.admit(link);
+  }
+
+  /** See `AdmittingLeader`. */
+  commitTakenBy(link: LearnerHandler): boolean {
+    const { earlyCommits } = this.broadcast;
+    const zxid = earlyCommits.takenBy(link);
+    if (zxid > this.#context.state.lastProcessedZxid) {
+      if (!this.#isActive) return false;
+      this.broadcast.commitUpTo(zxid);
+    }
+    earlyCommits.withdraw(link.sid);
+    return true;
   }
 
   onEpochConfirmed(): void {

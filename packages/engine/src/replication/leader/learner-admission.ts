@@ -21,6 +21,11 @@ export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'e
   readonly epochZxid: Zxid;
   /** Whether a quorum has got the history, and the role has not ended. */
   readonly isEstablished: boolean;
+  /**
+   * Commits the transactions that a learner may have committed early (`EarlyCommits`).
+   * @returns false if there are some, but this leader commits no more
+   */
+  commitTakenBy(link: LearnerHandler): boolean;
 }
 
 export class LearnerAdmission {
@@ -82,7 +87,8 @@ export class LearnerAdmission {
   }
 
   #synchronise(link: LearnerHandler): void {
-    if (link.stage === LearnerStage.closed) return;
+    // A learner that is ahead of a finishing leader waits for the end of that role.
+    if (link.stage === LearnerStage.closed || !this.#leader.commitTakenBy(link)) return;
     this.#history.takeFinalId(link);
     // A proposed configuration comes with its proposal: it must not be in force anywhere before it
     // is committed.

@@ -74,6 +74,11 @@ export class LearnerRequests {
     this.#request = newWriteRequest();
   }
 
+  /** The last proposal whose COMMIT precedes the oldest waiting answer; infinite without one. */
+  get awaitedZxid(): number {
+    return this.#waiting.first?.zxid ?? Number.POSITIVE_INFINITY;
+  }
+
   /**
    * Touches a session that was active at a learner.
    *

@@ -1,7 +1,8 @@
 /**
  * The learner's side of the broadcast (`Follower.processPacket`, `Observer.processPacket`).
  * Proposals go into the log, commits are applied, and durable proposals are acknowledged, each in
- * the leader's order.
+ * the leader's order. A proposal that the leader has offered is applied when it is acknowledged
+ * (`EarlyCommits`).
  *
  * Disconnects from a leader that leaves out a transaction, commits another one than the oldest
  * proposal, or lets too many proposals wait for their commit.
@@ -64,6 +65,9 @@ export class LearnerBroadcast {
   #loggedZxid = 0;
   /** The first proposal that is acknowledged. */
   #ackFrom: Zxid = asZxid(0);
+  /** The leader's last offer, and the last proposal that was committed early. */
+  #offeredZxid = 0;
+  #earlyZxid = Number.NEGATIVE_INFINITY;
   /** Whether an observer that serves writes no log (`syncEnabled=false`). */
   isWithoutLog = false;
   /** Transactions committed in this turn, for the snapshot schedule. */
@@ -141,10 +145,36 @@ export class LearnerBroadcast {
     this.#context.countAge(this.#context.counters.proposalLatency, bytes, start);
   }
 
-  /** Applies the oldest proposal, which the leader has committed. */
+  /** Handles EARLYCOMMIT. */
+  takeOffer(packet: ReceivedPacket): void {
+    if (packet.zxid > this.#lastZxid) return this.#follower.refuse(packet);
+    this.#offeredZxid = packet.zxid;
+    this.commitEarly();
+  }
+
+  /** Whether the oldest proposal is both offered and acknowledged. */
+  get canCommitEarly(): boolean {
+    const { recent } = this.#context;
+    if (recent.outstandingCount === 0 || this.#follower.isOver) return false;
+    const zxid = recent.zxidOf(recent.committedEnd);
+    return zxid <= this.#offeredZxid && zxid < this.#ackFrom;
+  }
+
+  /** Applies all such proposals. */
+  commitEarly(): void {
+    const { recent } = this.#context;
+    while (this.canCommitEarly) {
+      const zxid = recent.zxidOf(recent.committedEnd);
+      assert(zxid <= this.#context.durableZxid, 'an early commit is durable here', zxid);
+      this.commit(zxid);
+      this.#earlyZxid = zxid;
+    }
+  }
+
+  /** Applies the oldest proposal, which is committed. Skips one that was committed early. */
   commit(zxid: Zxid, leader: number | null = null): void {
     const { recent } = this.#context;
-    if (this.#follower.isOver) return;
+    if (this.#follower.isOver || zxid <= this.#earlyZxid) return;
     const number = recent.committedEnd;
     if (number === recent.end || recent.zxidOf(number) !== zxid) {
       const oldestZxid = number === recent.end ? -1 : recent.zxidOf(number);

@@ -186,11 +186,14 @@ export class Learner
     peers.send(this.#stream, bytes, 0, bytes.length);
   }
 
-  /** Acknowledges proposals that are durable. */
+  /** Acknowledges proposals that are durable, and commits those that the leader has offered. */
   onDurable(zxid: Zxid): void {
     this.#reports.onProgress();
     if (this.#phase !== 'serving' || this.#isObserver) return;
     this.#broadcast.acknowledge(zxid);
+    if (!this.#broadcast.canCommitEarly) return;
+    this.#context.intake.beginCommit();
+    this.#guard(() => this.#broadcast.commitEarly());
   }
 
   /** Handles a connection that was closed by the leader or the network. */
@@ -390,6 +393,9 @@ export class Learner
       case PacketType.commit:
         if (this.#phase === 'serving') this.#context.counters.commitsReceived++;
         return this.#broadcast.commit(packet.zxid);
+      case PacketType.earlyCommit:
+        if (this.#phase !== 'serving' || this.#isObserver) return this.refuse(packet);
+        return this.#broadcast.takeOffer(packet);
       case PacketType.commitAndActivate:
         return this.#broadcast.activate(packet);
       case PacketType.informAndActivate:

@@ -24,6 +24,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
         takesKeeperWrites,
         renewsLease: true,
         leavesEarly: true,
+        commitsEarly: ensemble.earlyCommits === true,
       },
       priority: ensemble.leaderPriority ?? 0,
       neededZxid: backoff.isActive ? backoff.neededZxid(state.lastProcessedZxid) : undefined,

@@ -2,8 +2,8 @@
  * Lets a member back off after its leadership has failed. Votes compare only histories and ids, so
  * a member with a closed port or a wrong MTU would win each election again.
  *
- * It votes as a reserve: for any candidate with at least its history, and else for none. Only it
- * has committed in its epoch, so its uncommitted proposals need not count as its history. The
+ * It votes as a reserve: for any candidate with at least its history, and else for none. Its
+ * proposals count as its history only if it has committed or offered them (`EarlyCommits`). The
  * others can elect without its vote only as a quorum, and then they have every committed write.
  *
  * The others get a *grace period* for that. If they have not elected by its end, they need this
@@ -26,8 +26,8 @@ export class Backoff {
   #isNeeded = false;
   /** The last leader that has gone first, its round, and whether its turn has been counted. */
   #lastTurn = { leader: -1, round: -1, isCounted: true };
-  /** The last commit of the last role that has served, and whether that was the leader's. */
-  #committed = { zxid: 0, isOwn: false };
+  /** The end of the last role that has served: see `onServed`. */
+  #committed: { zxid: number; offeredZxid: number | null } = { zxid: 0, offeredZxid: null };
   /** The number of the last vote before the election, and its timer; null between elections. */
   #election: { readonly voteCount: number; timer: number } | null = null;
 
@@ -47,17 +47,22 @@ export class Backoff {
    * @param lastZxid the end of its history
    */
   neededZxid(lastZxid: number): number {
-    const { zxid, isOwn } = this.#committed;
+    const { zxid, offeredZxid } = this.#committed;
+    const isOwn = offeredZxid !== null;
     const isOwnEpoch = isOwn && lastZxid > 0 && epochOf(asZxid(zxid)) === epochOf(asZxid(lastZxid));
     // A leader that runs ZooKeeper refuses a follower with a longer log.
     if (!this.isActive || !isOwnEpoch || this.#member.voters.isMixed) return lastZxid;
-    return Math.min(lastZxid, zxid);
+    return Math.min(lastZxid, Math.max(zxid, offeredZxid));
   }
 
-  /** Records the last commit of a role that has served. */
-  onServed(zxid: number, wasLeader: boolean): void {
+  /**
+   * Records the last commit of a role that has served.
+   *
+   * @param offeredZxid the last offer of a leader, or 0; null for a learner
+   */
+  onServed(zxid: number, offeredZxid: number | null): void {
     assert(this.#election === null, 'a member serves between two elections');
-    this.#committed = { zxid, isOwn: wasLeader };
+    this.#committed = { zxid, offeredZxid };
   }
 
   /** Records the end of this member's role as a leader, whether it has served or not. */

@@ -17,6 +17,8 @@ export interface LearnerCapabilities {
   readonly renewsLease: boolean;
   /** It leaves a silent leader together with a quorum (`LearnerWatch`). */
   readonly leavesEarly: boolean;
+  /** It takes offers of early commits (`EarlyCommits`). */
+  readonly commitsEarly: boolean;
 }
 
 /** The extensions that a leader supports. */
@@ -76,6 +78,7 @@ export function readLearnerAddition(reader: JuteReader): LearnerAddition | null 
       takesKeeperWrites: fields.takesKeeperWrites === true,
       renewsLease: fields.renewsLease === true,
       leavesEarly: fields.leavesEarly === true,
+      commitsEarly: fields.commitsEarly === true,
     },
     priority: typeof priority === 'number' ? priority : 0,
     neededZxid: typeof neededZxid === 'number' ? neededZxid : undefined,

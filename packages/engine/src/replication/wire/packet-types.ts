@@ -83,6 +83,8 @@ const toLearner = {
   proposal: 2,
   /** Zxid: the oldest proposal. No data. */
   commit: 4,
+  /** The proposals up to the zxid are committed once this follower has logged them. No data. */
+  earlyCommit: 109,
   /** PROPOSAL and COMMIT in one, to observers. */
   inform: 8,
   /** The COMMIT of a reconfiguration. Data: id of the next leader. */

@@ -65,8 +65,8 @@ export interface ProposalListener {
    * @returns its number
    */
   requestRound(): number;
-  /** Calls back when a round that begins after this call is confirmed. */
-  confirmQuorum(onConfirmed: () => void): void;
+  /** See `WriteRoute`. */
+  confirmReads(onConfirmed: () => void): void;
   /** Proposes a transaction which says that a session has a new connection (`ElectionHold`). */
   logMove(sessionHi: number, sessionLo: number): void;
   /** Size of the uncommitted proposals, bytes. */
@@ -329,10 +329,10 @@ export class WritePipeline implements WriteRoute {
     if (round === 0) this.#answerSyncs(0);
   }
 
-  /** See `WriteRoute`. A leader applies each transaction when it commits it. */
+  /** See `WriteRoute`. */
   confirmReads(onConfirmed: () => void): void {
     assert(this.#proposals !== null, 'a standalone server begins no round');
-    this.#proposals.confirmQuorum(onConfirmed);
+    this.#proposals.confirmReads(onConfirmed);
   }
 
   /**

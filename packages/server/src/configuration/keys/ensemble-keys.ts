@@ -109,6 +109,13 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'ensemble.linearizableReads',
   ),
   supported(
+    'earlyCommits',
+    strictBoolean,
+    'false',
+    'as a follower, this member answers a write [one round trip earlier](guarantees.md#early-commits); only in Meerkat',
+    'ensemble.earlyCommits',
+  ),
+  supported(
     'leaderPriority',
     integer({ min: 0 }),
     '0',

@@ -25,13 +25,14 @@ export class ScenarioRun {
     const pairs = settings.map((setting) => setting.split('=') as [string, string]);
     const given = Object.fromEntries(pairs.map(([key, value]) => [key, Number(value)]));
     for (const [key] of pairs) expect(settingNames.includes(key), key, settingNames.join(', '));
-    const { oracle, linearizableReads, checkers, ...rest } = given;
+    const { oracle, linearizableReads, earlyCommits, checkers, ...rest } = given;
     this.#cluster = new ScriptedCluster({
       resetMs: 1,
       dbAutocreate: true,
       ...rest,
       ...(oracle !== undefined && { chosenId: oracle }),
       linearizableReads: linearizableReads === 1,
+      earlyCommits: earlyCommits === 1,
       checkers: checkers !== 0,
     });
     this.#transcript = new Transcript(this.#cluster);
@@ -208,6 +209,7 @@ const settingNames = [
   'oracle',
   'electionHoldMs',
   'linearizableReads',
+  'earlyCommits',
   'checkers',
   'commitLogCount',
   'snapshotSizeFactor',

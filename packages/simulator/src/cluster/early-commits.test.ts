@@ -1,0 +1,162 @@
+/** One test for each rule of `early-commits.ts`. The seeds with `earlyCommits` combine them. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ErrorCode, OpCode } from '@meerkat/protocol';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create, exists, onPath } from '../model/operations.ts';
+import { served } from '../testing/wrong-disks.ts';
+
+const oneWayMs = 10;
+
+function running(options: ScriptedClusterOptions = {}) {
+  const settings = { earlyCommits: true, electionHoldMs: 2000, resetMs: 1, ...options };
+  const cluster = new ScriptedCluster(settings).start();
+  const [near, far] = cluster.followers;
+  const open = (member: EnsembleMember) => {
+    const client = cluster.open(member, { timeOut: 30_000 });
+    cluster.advance(200);
+    client.takeSummary();
+    return client;
+  };
+  return { cluster, leader: cluster.leader, near, far, open };
+}
+
+/** Lets `near` commit /a, while the leader gets no acknowledgement. */
+function withFollowerAhead(options: ScriptedClusterOptions = {}) {
+  const world = running(options);
+  const { cluster, leader, near, far, open } = world;
+  const [writer, reader] = [open(leader), open(leader)];
+  far.syncMs = 5000;
+  cluster.fabric.setBlocked(near.host, leader.host, true);
+  writer.send(...create('/a'));
+  cluster.advance(50);
+  assert.equal(near.lastProcessedZxid, leader.lastProcessedZxid + 1);
+  return { ...world, writer, reader };
+}
+
+/** Returns the packets between members that a write of a follower's client waits for in a row. */
+function tripsOfWrite(options: ScriptedClusterOptions): number {
+  const { cluster, near, open } = running(options);
+  const client = open(near);
+  for (const { host: from } of cluster.members) {
+    for (const { host: to } of cluster.members) cluster.fabric.setSlow(from, to, oneWayMs);
+  }
+  client.send(...create('/a'));
+  const tookMs = cluster.until(() => client.received.length > 0);
+  assert.deepEqual(client.takeSummary(), ['#1']);
+  return Math.floor(tookMs / oneWayMs);
+}
+
+test("a follower's write takes one round trip with earlyCommits, and two without", () => {
+  assert.equal(tripsOfWrite({}), 2);
+  assert.equal(tripsOfWrite({ earlyCommits: false }), 4);
+});
+
+test('a follower without the key, or of five voters, waits for the COMMIT', () => {
+  assert.equal(tripsOfWrite({ ensemble: (id) => ({ earlyCommits: id !== 1 }) }), 4);
+  assert.equal(tripsOfWrite({ voters: 5 }), 4);
+});
+
+test("a slow disk of the leader delays no write of a follower's client", () => {
+  const { cluster, leader, near, open } = running();
+  const client = open(near);
+  leader.syncMs = 5000;
+  client.send(...create('/a'));
+  cluster.advance(50);
+  assert.deepEqual(client.takeSummary(), ['#1']);
+});
+
+test('a voter gets no offer until the leader has stored that it has joined', () => {
+  const cluster = new ScriptedCluster({ earlyCommits: true, dbAutocreate: true }).start(2, 3);
+  const [{ leader }, late] = [cluster, cluster.member(1)];
+  const client = cluster.open(leader);
+  client.takeSummary();
+  cluster.member(2).syncMs = 5000;
+  client.send(...create('/a'));
+  cluster.advance(50);
+  leader.syncMs = 1000;
+  cluster.start(late);
+  cluster.advance(100);
+  assert.equal(late.lastProcessedZxid, leader.lastProcessedZxid);
+  assert.deepEqual(client.takeSummary(), []);
+  cluster.until(() => client.received.length > 0, 4000);
+});
+
+test('a write behind a sync is answered behind it, also if the first write is committed early', () => {
+  const { cluster, near, open } = running();
+  const client = open(near);
+  client.send(...create('/a'));
+  client.send(...onPath(OpCode.sync, '/'));
+  client.send(...create('/b'));
+  cluster.advance(100);
+  assert.deepEqual(client.takeSummary(), ['#1', '#2', '#3']);
+});
+
+test('an ordinary read on the leader misses an early commit, and one after a sync sees it', () => {
+  const { cluster, leader, near, reader } = withFollowerAhead();
+  reader.send(...exists('/a'));
+  reader.send(...onPath(OpCode.sync, '/'));
+  reader.send(...exists('/a'));
+  cluster.advance(50);
+  assert.deepEqual(reader.takeSummary(), [`#1!${ErrorCode.noNode}`]);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  cluster.advance(50);
+  assert.deepEqual(reader.takeSummary(), ['#2', '#3']);
+});
+
+test('a linearizable read on the leader waits for a write that a follower has committed early', () => {
+  const { cluster, leader, near, reader } = withFollowerAhead({ linearizableReads: true });
+  reader.send(...exists('/a'));
+  cluster.advance(50);
+  assert.deepEqual(reader.takeSummary(), []);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  cluster.advance(50);
+  assert.deepEqual(reader.takeSummary(), ['#1']);
+});
+
+test('a follower that restarts keeps its early commit, and the leader commits it', () => {
+  const { cluster, leader, near, writer } = withFollowerAhead();
+  const { epoch } = leader;
+  cluster.crash([near]);
+  cluster.fabric.endFor(leader.host, near.host);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  cluster.takeNotices();
+  cluster.start(near);
+  assert.match(cluster.takeNotices().join('\n'), /follower 1 at \S+ gets a DIFF/);
+  assert.deepEqual([writer.takeSummary(), leader.epoch], [['#1'], epoch]);
+});
+
+test('a failed leader supports no candidate that lacks a write which it has offered', () => {
+  const { cluster, leader, near, far, open } = running();
+  const client = open(near);
+  cluster.fabric.setBlocked(leader.host, far.host, true);
+  client.send(...create('/a'));
+  cluster.until(() => leader.replica?.member?.context.recent.outstandingCount === 1);
+  cluster.fabric.setBlocked(near.host, leader.host, true);
+  cluster.advance(50);
+  assert.deepEqual(client.takeSummary(), ['#1']);
+  cluster.crash([near]);
+  cluster.until(() => leader.role === 'looking');
+  cluster.fabric.heal();
+  cluster.untilServing([leader, far]);
+  assert.deepEqual(served(cluster, '/a'), [far.id, leader.id]);
+});
+
+test('an observer gets early commits from its master, and they survive the leader', () => {
+  const { cluster, leader } = running({ observers: 1, observerMasters: true });
+  const observer = cluster.first('observing');
+  const master = cluster.member(observer.replica?.member?.learnerMasterId ?? 0);
+  const [other] = cluster.followers.filter((each) => each !== master);
+  const client = cluster.open(leader);
+  cluster.advance(200);
+  cluster.fabric.setBlocked(leader.host, other?.host ?? '', true);
+  cluster.fabric.setBlocked(master.host, leader.host, true);
+  client.send(...create('/a'));
+  cluster.advance(50);
+  assert.equal(observer.lastProcessedZxid, leader.lastProcessedZxid + 1);
+  cluster.crash([leader]);
+  cluster.until(() => cluster.world.leader !== undefined && observer.epoch > 1);
+  cluster.untilServing([...cluster.others(leader), observer]);
+  assert.deepEqual(served(cluster, '/a'), [1, 2, 4]);
+});

@@ -1,0 +1,109 @@
+import type { Mutant } from './mutant.ts';
+
+const choices = { 'early-commits': true, voters: '3' };
+const offers = 'engine/replication/leader/early-commits.js';
+const broadcast = 'engine/replication/leader/leader-broadcast.js';
+
+/** Faults of early commits, in the order of the rules in `early-commits.ts`. */
+export const earlyCommitMutants: readonly Mutant[] = [
+  {
+    name: 'offer-before-fsync',
+    fault: 'a leader offers proposals that are not durable in its own log',
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
+    file: offers,
+    find: 'const { ensemble, durableZxid, view, state } = this.#context;',
+    replace:
+      'const { ensemble, view, state, recent } = this.#context, durableZxid = recent.newestZxid;',
+    choices,
+  },
+  {
+    name: 'offer-without-quorum',
+    fault: 'a leader makes offers to a follower with which it is no quorum',
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
+    file: offers,
+    find: 'agreedZxid(acked, view, reconfigZxid)',
+    replace: 'durableZxid',
+    choices: { ...choices, voters: '5' },
+  },
+  {
+    name: 'early-commit-before-fsync',
+    fault: 'a follower commits an offer that is not durable in its own log',
+    detectedBy: { violation: 'an early commit is durable here' },
+    file: 'engine/replication/learner/learner-broadcast.js',
+    find: ' && zxid < this.#ackFrom',
+    replace: '',
+    choices,
+  },
+  {
+    name: 'offer-to-joining-follower',
+    fault: 'a leader makes offers to a follower that has not entered the epoch',
+    detectedBy: { violation: 'members accept the packets of other members' },
+    file: offers,
+    find: '!link.isFollowing',
+    replace: '!link.isForwarding',
+    choices,
+  },
+  {
+    name: 'offer-before-join-is-stored',
+    fault: 'an offer counts a voter before the leader has stored that it has joined',
+    detectedBy: { violation: 'an offer counts only stored voters' },
+    file: broadcast,
+    find: 'offerCommits() {\n        if (!this.#mayCommit)',
+    replace: 'offerCommits() {\n        if (this.#hasResigned)',
+    choices,
+  },
+  {
+    name: 'offer-of-reconfiguration',
+    fault: 'a follower commits a reconfiguration without putting it in force',
+    detectedBy: { violation: 'no reconfiguration is offered' },
+    file: broadcast,
+    find: '(reconfigZxid ?? Infinity) - 1',
+    replace: 'Infinity',
+    choices: { ...choices, spares: '1' },
+  },
+  {
+    name: 'offer-overtakes-sync',
+    fault: 'a follower commits a write before the answer to the sync in front of it',
+    detectedBy: { violation: 'everything is answered' },
+    file: broadcast,
+    find: 'this.#requests?.awaitedZxid ?? 0',
+    replace: 'Infinity',
+    choices,
+  },
+  {
+    name: 'early-commit-is-cut',
+    fault: 'a follower that joins again has to cut what it has committed early',
+    detectedBy: { violation: 'after the cut' },
+    file: offers,
+    find: 'return asZxid(Math.min(offer, peerLastZxid));',
+    replace: 'return -1;',
+    choices,
+  },
+  {
+    name: 'ending-leader-cuts-early-commit',
+    fault: 'a leader that hands over lets a follower cut what it has committed early',
+    detectedBy: { violation: 'after the cut' },
+    file: 'engine/replication/leader/learner-admission.js',
+    find: '!this.#leader.commitTakenBy(link)',
+    replace: '(!this.#leader.commitTakenBy(link) && false)',
+    choices,
+  },
+  {
+    name: 'read-misses-early-commit',
+    fault: 'a linearizable read on the leader does not wait for its offers',
+    detectedBy: { violation: 'reads are linearizable' },
+    file: broadcast,
+    find: 'const zxid = this.earlyCommits.newestZxid;',
+    replace: 'const zxid = 0;',
+    choices: { ...choices, linearizable: true },
+  },
+  {
+    name: 'failed-leader-forgets-offers',
+    fault: 'a failed leader votes for a candidate that lacks what a follower has committed early',
+    detectedBy: { violation: 'committed transactions are durable on a quorum' },
+    file: 'engine/replication/liveness/backoff.js',
+    find: 'Math.max(zxid, offeredZxid)',
+    replace: 'zxid',
+    choices,
+  },
+];
