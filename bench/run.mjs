@@ -79,7 +79,7 @@ Options:
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
                        docs/internals/benchmarks.md; of recipes, such as Mutex;
-                       of zones: plain, secure, one, many, lock, missed (all)
+                       of zones: plain, observer, secure, one, many, lock, missed (all)
   --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
                        of secure: meerkat, java, etcd, plain, floor (all);

@@ -53,22 +53,24 @@ export async function startServer(options) {
 }
 
 /**
- * Starts three members and waits until all of them serve.
+ * Starts three voters and the observers, and waits until all of them serve.
  * @param {Target} target
  * @param {string} directory gets a data directory for each member, named by its id
  * @param {(id: number) => Config} [configOf] further keys of zoo.cfg
- * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'>} [options] of each member
+ * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'> & { observers?: number }} [options]
  */
 export async function startEnsemble(target, directory, configOf = () => ({}), options = {}) {
+  const { observers = 0, ...ofMembers } = options;
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({
     voters: [target, target, target],
+    observers: Array.from({ length: observers }, () => target),
     // An admin server asks the other members at these.
     hasClientAddresses: configOf(1)['admin.enableServer'] === 'true',
     memberOptions: (id) => {
       const config = { ...limits, ...configOf(id) };
       const dataDirectory = join(directory, `${id}`);
-      return asInProduction({ target, dataDirectory, config, ...options });
+      return asInProduction({ target, dataDirectory, config, ...ofMembers });
     },
   });
   for (const member of ensemble.members) member.start();

@@ -65,15 +65,16 @@ export async function startZones(directory) {
  * Starts members without TLS.
  * @param {SystemName} name
  * @param {Zones} zones
+ * @param {number} observers
  * @returns {Promise<ZonedEnsemble>}
  */
-export async function startPlain(name, { directory, environment }) {
+export async function startPlain(name, { directory, environment }, observers = 0) {
   const config = name === 'early' ? { earlyCommits: 'true' } : {};
   const ensemble = await startEnsemble(
     name === 'java' ? 'java' : 'meerkat',
-    join(directory, `plain-${name}`),
+    join(directory, `plain-${observers}-${name}`),
     () => config,
-    { environment },
+    { environment, observers },
   );
   const close = () => ensemble.kill();
   return closeOnError(close, async () => {

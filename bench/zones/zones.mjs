@@ -14,9 +14,20 @@ import { measureHandovers, measureMisses, measureWrites } from './loads.mjs';
 /** @typedef {Awaited<ReturnType<typeof measureWrites>>} Writes */
 /** @typedef {<Result>(measure: (turn: Turn) => Promise<Result>) => Promise<Result[][]>} Compare */
 
+/**
+ * @typedef {object} Kind
+ * @property {(name: SystemName, zones: Zones) => Promise<ZonedEnsemble>} start
+ * @property {string[]} loads
+ */
+
 /** @type {Record<SystemName, string>} */
 const titles = { java: 'ZooKeeper', meerkat: 'Meerkat', early: 'with `earlyCommits`' };
-const kinds = { plain: startPlain, secure: startSecure };
+/** @type {Record<string, Kind>} */
+const kinds = {
+  plain: { start: startPlain, loads: ['one', 'many', 'lock', 'missed'] },
+  observer: { start: (name, zones) => startPlain(name, zones, 1), loads: ['missed'] },
+  secure: { start: startSecure, loads: ['one', 'many', 'lock'] },
+};
 const loads = ['one', 'many', 'lock', 'missed'];
 const roundTripsMs = [1, 10];
 /** A file system in memory, so that a sync takes only the time that is added to it. */
@@ -29,13 +40,15 @@ export async function zones(settings) {
   await withDirectory(dataParent, async (directory) => {
     const network = await startZones(directory);
     try {
-      for (const [kind, start] of Object.entries(kinds)) {
-        if (!chosen(Object.keys(kinds), settings.rows).includes(kind)) continue;
+      for (const [kind, { start, loads: offered }] of Object.entries(kinds)) {
+        const wanted = chosen(loads, settings.rows).filter((load) => offered.includes(load));
+        const isChosen = chosen(Object.keys(kinds), settings.rows).includes(kind);
+        if (!isChosen || wanted.length === 0) continue;
         /** @type {ZonedEnsemble[]} */
         const ensembles = [];
         try {
           for (const name of names) ensembles.push(await start(name, network));
-          await measureKind(kind, ensembles, network, tables);
+          await measureKind(kind, wanted, ensembles, network, tables);
         } finally {
           for (const ensemble of ensembles) await ensemble.close();
         }
@@ -68,14 +81,14 @@ function chosen(all, named) {
 
 /**
  * @param {string} kind
+ * @param {string[]} wanted its loads
  * @param {ZonedEnsemble[]} ensembles
  * @param {Zones} zones
  * @param {Tables} tables
  */
-async function measureKind(kind, ensembles, zones, tables) {
+async function measureKind(kind, wanted, ensembles, zones, tables) {
   const { settings } = tables;
   const { connections } = settings;
-  const wanted = chosen(loads, settings.rows);
   /** @type {(measure: (turn: Turn) => Promise<unknown>) => Promise<unknown>} */
   const warmUp = (measure) =>
     alternateRounds(ensembles, { ...settings, rounds: 0 }, (ensemble, { seconds }) =>
@@ -102,11 +115,11 @@ async function measureKind(kind, ensembles, zones, tables) {
       tables.addWrites([...where, `${connections}`], await compare(writeMany));
     }
     if (wanted.includes('lock')) tables.addHandovers(where, await compare(measureHandovers));
-    if (!wanted.includes('missed') || kind !== 'plain') continue;
-    tables.addMisses([`${roundTripMs} ms`, '0'], await compare(measureMisses));
+    if (!wanted.includes('missed')) continue;
+    tables.addMisses([...where, '0'], await compare(measureMisses));
     const besideWrites = async (/** @type {Turn} */ turn) =>
       (await Promise.all([measureMisses(turn), writeMany(turn)]))[0];
-    tables.addMisses([`${roundTripMs} ms`, `${connections}`], await compare(besideWrites));
+    tables.addMisses([...where, `${connections}`], await compare(besideWrites));
   }
 }
 
@@ -179,7 +192,7 @@ class Tables {
       ['Handovers of a lock per second:', head.slice(0, 2), handovers],
       [
         'Reads that miss a write of which their client was told:',
-        ['Round trip', 'Other writers'],
+        ['Ensemble', 'Round trip', 'Other writers'],
         misses,
       ],
     ];

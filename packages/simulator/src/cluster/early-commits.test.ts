@@ -1,4 +1,4 @@
-/** One test for each rule of `early-commits.ts`. The seeds with `earlyCommits` combine them. */
+/** The rules of `early-commits.ts`, one at a time. The seeds with `earlyCommits` combine them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
@@ -125,6 +125,34 @@ test('a follower that restarts keeps its early commit, and the leader commits it
   cluster.start(near);
   assert.match(cluster.takeNotices().join('\n'), /follower 1 at \S+ gets a DIFF/);
   assert.deepEqual([writer.takeSummary(), leader.epoch], [['#1'], epoch]);
+});
+
+test('a follower that has lost its disk gets its early commit back with its snapshot', () => {
+  const { cluster, leader, near, far } = withFollowerAhead();
+  cluster.wipe(near);
+  cluster.fabric.endFor(leader.host, near.host);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  cluster.world.start(near);
+  cluster.until(() => near.lastProcessedZxid > 0);
+  cluster.until(() => near.epoch === leader.epoch);
+  cluster.crash(cluster.members);
+  far.syncMs = 0;
+  cluster.start(near, far);
+  assert.deepEqual(served(cluster, '/a'), [near.id, far.id]);
+});
+
+test('a leader that steps down lets no follower cut its early commit', () => {
+  const { cluster, leader, near, far } = withFollowerAhead();
+  cluster.fabric.endFor(leader.host, near.host);
+  cluster.fabric.endFor(near.host, leader.host);
+  assert.equal(leader.replica?.member?.stepDown(null), null);
+  cluster.fabric.setBlocked(near.host, leader.host, false);
+  cluster.takeNotices();
+  cluster.until(() => leader.role === 'looking');
+  assert.doesNotMatch(cluster.takeNotices().join('\n'), /gets a/);
+  far.syncMs = 0;
+  cluster.untilServing();
+  assert.deepEqual(served(cluster, '/a'), [1, 2, 3]);
 });
 
 test('a failed leader supports no candidate that lacks a write which it has offered', () => {

@@ -348,10 +348,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#observe();
   }
 
-  /** A committed transaction that a learner has to cut must stay on the disks of a quorum. */
+  /** A committed transaction that a learner cuts, or does not get back, must stay on a quorum. */
   #checkCut(learner: EnsembleMember, keptZxid: number, lastZxid: number): void {
-    const zxid = Math.min(lastZxid, this.agreed.lastZxid);
-    if (learner.isDamaged || zxid <= Math.max(0, keptZxid) || !this.agreed.has(zxid)) return;
+    const zxid = Math.min(learner.isDamaged ? Infinity : lastZxid, this.agreed.lastZxid);
+    if (zxid <= Math.max(0, keptZxid) || !this.agreed.has(zxid)) return;
     this.#durability.onCommitted(zxid, learner);
   }
 

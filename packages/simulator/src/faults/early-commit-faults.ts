@@ -29,6 +29,10 @@ export const earlyCommitFaults: Readonly<Record<string, Fault>> = {
       lead.leader.replica?.member?.stepDown(null);
     },
   ),
+  'a follower that is ahead loses its disk': whileAhead('slow disks', (host, lead) => {
+    rejoin(host, lead);
+    if (host.loseDisk(lead.ahead, (member) => member.wipe())) host.restart?.(lead.ahead);
+  }),
   // The others return too late for the leader, and without its last proposals.
   'a follower that is ahead crashes': whileAhead('no packets', (host, lead) => {
     const { leader, ahead, others } = lead;
@@ -59,7 +63,7 @@ function whileAhead(
     const setHeld = (isHeld: boolean): void => {
       host.fabric.setBlocked(ahead.host, leader.host, isHeld);
       for (const other of others) {
-        if (othersHave === 'slow disks') other.syncMs = isHeld ? host.tickTimeMs : 0;
+        if (othersHave === 'slow disks') other.syncMs = isHeld ? 3 * host.tickTimeMs : 0;
         else host.fabric.setBlocked(leader.host, other.host, isHeld);
       }
     };

@@ -33,6 +33,8 @@ export interface FaultHost {
   loseDisk(member: EnsembleMember, damage: (member: EnsembleMember) => void): boolean;
   /** For a while clients write, sync and read shared znodes, many times a second. */
   rush?(ms: number): void;
+  /** Starts a member that is down within a few moments, if it should run. */
+  restart?(member: EnsembleMember): void;
   /** Stops a member gracefully. */
   stop(member: EnsembleMember): void;
 }

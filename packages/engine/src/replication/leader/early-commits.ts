@@ -12,8 +12,9 @@
  *    stored that it has joined (`LeaderHistory`).
  * 3. **It overtakes no other packet.** It ends before a reconfiguration, and before the proposals
  *    that follow an unanswered sync or revalidation.
- * 4. **No log is cut below it.** A follower that joins again may have applied the offers that its
- *    log has, so the leader commits these first.
+ * 4. **A voter that joins again gets a history with all that it may have committed.** So it waits
+ *    until the leader has committed that. If it has kept its files, its log acknowledges the offers
+ *    that it has, and voids the others.
  * 5. **A linearizable read on the leader waits** until the earlier offers are committed. A sync
  *    waits for all earlier proposals anyway.
  * 6. **A failed leader counts its offers as committed** when it votes (`Backoff`).
@@ -31,6 +32,8 @@ export class EarlyCommits {
   readonly #context: MemberContext;
   /** The last offer to each voter. It outlives the link, until the voter joins again. */
   readonly #offers = new Map<number, Zxid>();
+  /** The last proposal that `offer` has considered. */
+  #consideredZxid = 0;
   /** The newest offer to any voter; 0 before the first. */
   newestZxid: Zxid = asZxid(0);
 
@@ -39,39 +42,54 @@ export class EarlyCommits {
   }
 
   /**
-   * Offers a follower the proposals that lack only its acknowledgement, if it takes offers.
+   * Offers each follower the proposals that lack only its acknowledgement, if it takes offers.
    *
    * @param zxidMax the last proposal whose COMMIT no other packet has to precede
    * @param reconfigZxid see `agreedZxid`
    */
-  offer(link: LearnerHandler, zxidMax: number, reconfigZxid: Zxid | null): void {
-    const { ensemble, durableZxid, view, state } = this.#context;
-    if (!link.isFollowing || link.addition?.capabilities.commitsEarly !== true) return;
-    const knownZxid = Math.max(state.lastProcessedZxid, this.#offers.get(link.sid) ?? 0);
-    if (Math.min(durableZxid, zxidMax) <= knownZxid) return;
-    // The other voters count as connected, so that no oracle stands in for them.
-    const acked = new Map(view.voters.map((sid) => [sid, asZxid(-1)]));
-    acked.set(ensemble.myId, durableZxid).set(link.sid, durableZxid);
-    const zxid = asZxid(Math.min(agreedZxid(acked, view, reconfigZxid), zxidMax));
-    if (zxid <= knownZxid) return;
-    assert(!this.#context.storage.files.isBusy, 'an offer counts only stored voters', link.sid);
-    assert(reconfigZxid === null || zxid < reconfigZxid, 'no reconfiguration is offered', zxid);
-    this.#offers.set(link.sid, zxid);
-    this.newestZxid = asZxid(Math.max(this.newestZxid, zxid));
-    writeBarePacket(link.outbox, PacketType.earlyCommit, zxid);
+  offer(links: readonly LearnerHandler[], zxidMax: number, reconfigZxid: Zxid | null): void {
+    const { ensemble, durableZxid, view, state, storage } = this.#context;
+    const zxid = asZxid(Math.min(durableZxid, zxidMax));
+    if (zxid <= Math.max(state.lastProcessedZxid, this.#consideredZxid)) return;
+    this.#consideredZxid = zxid;
+    for (const link of links) {
+      if (!link.isFollowing || link.addition?.capabilities.commitsEarly !== true) continue;
+      // The other voters count as connected, so that no oracle stands in for them.
+      const acked = new Map(view.voters.map((sid) => [sid, asZxid(-1)]));
+      acked.set(ensemble.myId, zxid).set(link.sid, zxid);
+      if (agreedZxid(acked, view, reconfigZxid) < zxid) continue;
+      assert(!storage.files.isBusy, 'an offer counts only stored voters', link.sid);
+      assert(reconfigZxid === null || zxid < reconfigZxid, 'no reconfiguration is offered', zxid);
+      this.#offers.set(link.sid, zxid);
+      this.newestZxid = zxid;
+      writeBarePacket(link.outbox, PacketType.earlyCommit, zxid);
+    }
   }
 
-  /** Returns the last transaction that a joining voter may have committed early; else -1. */
-  takenBy({ sid, claim, peerLastZxid }: LearnerHandler): Zxid {
-    const offer = this.#offers.get(sid);
-    if (offer === undefined || this.#context.trust.needsWholeHistory(sid, claim, peerLastZxid)) {
-      return asZxid(-1);
-    }
-    return asZxid(Math.min(offer, peerLastZxid));
+  /**
+   * Returns the last transaction that a joining voter may have committed early, and whether its log
+   * proves that. Returns null if it has had no offer.
+   */
+  takenBy({ sid, claim, peerLastZxid }: LearnerHandler): Taken | null {
+    const { trust } = this.#context;
+    const zxid = this.#offers.get(sid);
+    if (zxid === undefined) return null;
+    const hasKeptFiles =
+      claim !== null &&
+      !trust.mayHaveForgotten(sid, claim, peerLastZxid) &&
+      !trust.needsWholeHistory(sid, claim, peerLastZxid);
+    if (!hasKeptFiles) return { zxid, isLogged: false };
+    return { zxid: asZxid(Math.min(zxid, peerLastZxid)), isLogged: true };
   }
 
   /** Withdraws the offers to a voter whose log is about to be replaced or cut. */
   withdraw(sid: number): void {
     this.#offers.delete(sid);
   }
+}
+
+interface Taken {
+  readonly zxid: Zxid;
+  /** Whether the voter's log has it, so that it is committed. */
+  readonly isLogged: boolean;
 }

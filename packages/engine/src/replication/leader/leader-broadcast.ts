@@ -217,11 +217,11 @@ export class LeaderBroadcast implements ProposalListener {
   /** Commits, in order, all transactions that a quorum has acknowledged. */
   commitAgreed(): void {
     if (!this.#mayCommit) return;
-    this.commitUpTo(agreedZxid(this.#ackedZxids(), this.#context.view, this.#membership.zxid));
+    this.#commitUpTo(agreedZxid(this.#ackedZxids(), this.#context.view, this.#membership.zxid));
   }
 
   /** Commits, in order, all transactions up to `agreed`, which a quorum has in its logs. */
-  commitUpTo(agreed: Zxid): void {
+  #commitUpTo(agreed: Zxid): void {
     const { recent, storage, membership } = this.#context;
     let count = 0;
     let bytes = 0;
@@ -253,7 +253,25 @@ export class LeaderBroadcast implements ProposalListener {
     if (!this.#mayCommit) return;
     const reconfigZxid = this.#membership.zxid;
     const zxidMax = Math.min(this.#requests?.awaitedZxid ?? 0, (reconfigZxid ?? Infinity) - 1);
-    for (const link of this.#master.learners) this.earlyCommits.offer(link, zxidMax, reconfigZxid);
+    this.earlyCommits.offer(this.#master.learners, zxidMax, reconfigZxid);
+  }
+
+  /**
+   * Ends the offers to a voter that joins again. Returns false, and keeps them, while it may have
+   * committed more than this leader.
+   *
+   * @param isActive whether this leader still commits
+   */
+  settleOffers(link: LearnerHandler, isActive: boolean): boolean {
+    const { state } = this.#context;
+    const taken = this.earlyCommits.takenBy(link);
+    if (taken === null) return true;
+    const isAhead = (): boolean => taken.zxid > state.lastProcessedZxid;
+    // The conditions of a commit were met at the time of the offer.
+    if (isAhead() && taken.isLogged && isActive) this.#commitUpTo(taken.zxid);
+    if (isAhead()) return false;
+    this.earlyCommits.withdraw(link.sid);
+    return true;
   }
 
   /** See `ProposalListener`. */

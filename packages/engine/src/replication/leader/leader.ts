@@ -190,6 +190,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     if (this.#followers.wait.state !== 'idle') this.broadcast.commitAgreed();
     this.broadcast.flush();
     if (this.#isActive) this.broadcast.offerCommits();
+    this.#admission.onTurnEnd();
     if (this.#isActive) this.ackTimes.update(this.learners, this.epochZxid);
     // A reconfiguration leaves once its file is written. A failure could end all followers too.
     if (this.#context.storage.log?.isPaused !== true) this.#master.flush();
@@ -308,15 +309,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   }
 
   /** See `AdmittingLeader`. */
-  commitTakenBy(link: LearnerHandler): boolean {
-    const { earlyCommits } = this.broadcast;
-    const zxid = earlyCommits.takenBy(link);
-    if (zxid > this.#context.state.lastProcessedZxid) {
-      if (!this.#isActive) return false;
-      this.broadcast.commitUpTo(zxid);
-    }
-    earlyCommits.withdraw(link.sid);
-    return true;
+  settleOffers(link: LearnerHandler): boolean {
+    return this.broadcast.settleOffers(link, this.#isActive);
   }
 
   onEpochConfirmed(): void {

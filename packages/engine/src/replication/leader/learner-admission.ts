@@ -21,11 +21,8 @@ export interface AdmittingLeader extends Pick<RunningEpoch, 'confirmQuorum' | 'e
   readonly epochZxid: Zxid;
   /** Whether a quorum has got the history, and the role has not ended. */
   readonly isEstablished: boolean;
-  /**
-   * Commits the transactions that a learner may have committed early (`EarlyCommits`).
-   * @returns false if there are some, but this leader commits no more
-   */
-  commitTakenBy(link: LearnerHandler): boolean;
+  /** See `LeaderBroadcast`. */
+  settleOffers(link: LearnerHandler): boolean;
 }
 
 export class LearnerAdmission {
@@ -36,6 +33,8 @@ export class LearnerAdmission {
   readonly #beforeProposal = new WeakSet<LearnerHandler>();
   /** By voter: the link that waits until the leader is established. */
   readonly #early = new Map<number, LearnerHandler>();
+  /** The voters that wait until the leader has committed its offers to them (`EarlyCommits`). */
+  readonly #ahead = new Set<LearnerHandler>();
 
   constructor(
     context: MemberContext,
@@ -82,13 +81,24 @@ export class LearnerAdmission {
     this.#early.clear();
   }
 
+  /** Admits the voters whose offers are committed by now. */
+  onTurnEnd(): void {
+    if (this.#ahead.size === 0) return;
+    const links = [...this.#ahead];
+    this.#ahead.clear();
+    for (const link of links) this.#context.attempt(() => this.#synchronise(link));
+  }
+
   #mayHaveForgotten({ sid, claim, peerLastZxid }: LearnerHandler): boolean {
     return this.#context.trust.mayHaveForgotten(sid, claim, peerLastZxid);
   }
 
   #synchronise(link: LearnerHandler): void {
-    // A learner that is ahead of a finishing leader waits for the end of that role.
-    if (link.stage === LearnerStage.closed || !this.#leader.commitTakenBy(link)) return;
+    if (link.stage === LearnerStage.closed) return;
+    if (!this.#leader.settleOffers(link)) {
+      this.#ahead.add(link);
+      return;
+    }
     this.#history.takeFinalId(link);
     // A proposed configuration comes with its proposal: it must not be in force anywhere before it
     // is committed.
