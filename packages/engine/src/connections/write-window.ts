@@ -49,7 +49,8 @@ export class WriteWindow {
     const bytes = Math.floor(connection.pendingBytes / count);
     connection.pendingBytes -= bytes;
     this.#pendingBytes -= bytes;
-    this.#answeredBytes += bytes * Math.min(1, this.#periodMs / latencyMs);
+    this.#answeredBytes +=
+      latencyMs > this.#periodMs ? bytes * (this.#periodMs / latencyMs) : bytes;
   }
 
   /** Whether a connection has used its share, with the request that arrives, and has to wait. */

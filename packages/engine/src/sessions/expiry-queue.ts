@@ -47,8 +47,9 @@ export class ExpiryQueue {
 
   /** Extends a session to `timeoutMs` after `nowMs`. Never shortens it. */
   touch(session: Session, nowMs: number, timeoutMs: number): void {
-    const bucketMs = this.#roundUp(this.#time.withinStep(nowMs) + timeoutMs);
-    if (bucketMs <= session.bucketMs) return;
+    const dueMs = this.#time.withinStep(nowMs) + timeoutMs;
+    if (dueMs < session.bucketMs) return;
+    const bucketMs = this.#roundUp(dueMs);
     this.remove(session);
     let bucket = this.#buckets.get(bucketMs);
     if (bucket === undefined) {

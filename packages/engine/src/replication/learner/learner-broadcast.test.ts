@@ -119,6 +119,16 @@ test('durable proposals are acknowledged one by one, and once', () => {
   assert.throws(() => world.broadcast.acknowledge(10 as Zxid), /a durable proposal/);
 });
 
+test('a leader that runs Meerkat gets one ACK for all proposals that are durable', () => {
+  const world = new World();
+  for (let zxid = 1; zxid <= 4; zxid++) world.propose(zxid);
+  world.broadcast.needsEachAck = false;
+  world.broadcast.beginAcknowledging();
+  world.broadcast.acknowledge(3 as Zxid);
+  world.broadcast.acknowledge(3 as Zxid);
+  assert.deepEqual([world.outbox.length, world.outbox.view.getInt32(8)], [20, 3]);
+});
+
 test('a learner disconnects after a gap, a repetition or a commit in the wrong order', () => {
   const world = new World();
   world.propose(1);

@@ -70,6 +70,8 @@ export class LearnerBroadcast {
   #earlyZxid = Number.NEGATIVE_INFINITY;
   /** Whether an observer that serves writes no log (`syncEnabled=false`). */
   isWithoutLog = false;
+  /** Whether the leader may run ZooKeeper. For Meerkat, an ACK covers all earlier proposals. */
+  needsEachAck = true;
   /** Transactions committed in this turn, for the snapshot schedule. */
   #committedCount = 0;
   #committedBytes = 0;
@@ -216,17 +218,20 @@ export class LearnerBroadcast {
     });
   }
 
-  /** Sends one ACK for each durable proposal: a Java leader counts them one by one. */
+  /** Acknowledges the durable proposals. */
   acknowledge(durable: Zxid): void {
     const { recent, durableZxid } = this.#context;
+    const fromZxid = this.#ackFrom;
     assert(durable <= durableZxid, 'an ACK names a durable proposal', durable, durableZxid);
     assert(!this.isWithoutLog, 'a member without a log acknowledges nothing');
     for (let number = recent.numberFrom(this.#ackFrom); number < recent.end; number++) {
       const zxid = recent.zxidOf(number);
       if (zxid > durable) break;
-      writeBarePacket(this.#outbox, PacketType.ack, zxid);
+      if (this.needsEachAck) writeBarePacket(this.#outbox, PacketType.ack, zxid);
       this.#ackFrom = asZxid(zxid + 1);
     }
+    if (this.needsEachAck || this.#ackFrom === fromZxid) return;
+    writeBarePacket(this.#outbox, PacketType.ack, this.#ackFrom - 1);
   }
 
   /** Reports the commits of this turn to the snapshot schedule. */

@@ -322,6 +322,7 @@ export class Learner
     // An observer's claim may come from a follower of ZooKeeper, but then no moves are logged.
     this.#forwardedWrites.doesLeaderConfirmSyncs = !this.#isObserver || capabilities.logsMoves;
     this.#reports.isAllowed = capabilities.takesProgress;
+    this.#broadcast.needsEachAck = false;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];
     if (key) this.#renewal ??= new LeaseRenewal(this.#context, target, key, this.watch);
