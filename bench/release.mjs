@@ -1,7 +1,8 @@
-// Compares the restart and the throughput with another build. Exits with 1 if this one has lost
-// more than 10 %. Each round starts new servers of both builds, and loads them in short turns.
+// Compares the restart and the throughput with the fastest other build, so that small losses cannot
+// add up. Exits with 1 if this one has lost more than 10 %. Each round starts new servers of all
+// builds, and loads them in short turns.
 //
-//   node bench/release.mjs [rounds] [built checkout]     default: the newest release
+//   node bench/release.mjs [rounds] [built checkout...]     default: the releases from 0.4.0 on
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -15,19 +16,23 @@ import { fixed, median, printTable, whole } from './table.mjs';
 import { turnsOf } from './turns.mjs';
 
 /** @typedef {Awaited<ReturnType<typeof untilServing>>} Dial */
-/** @typedef {[own: number, other: number]} Pair */
+/** @typedef {number[]} Round a figure for each build */
 /** @typedef {{ ports: number[], dial?: Dial, kill(): Promise<unknown> }} Servers */
 
-const [rounds = '12', checkout] = process.argv.slice(2);
+const [rounds = '12', ...checkouts] = process.argv.slice(2);
 if (!/^[1-9]\d*$/.test(rounds)) {
   throw new Error(`Cannot compare: the rounds are ${rounds}, expected a whole number from 1`);
 }
-const builds = [
-  meerkatPath,
-  checkout === undefined ? await newestRelease() : resolve(checkout, 'packages/cli/bin/meerkat.js'),
-];
-/** The indexes of `builds`, and of a `Pair`. */
-const both = /** @type {const} */ ([0, 1]);
+/** The first release whose `init` writes the ensemble that is measured. */
+const firstRelease = '0.4.0';
+const names = checkouts.length > 0 ? checkouts : releases.slice(releases.indexOf(firstRelease));
+/** The command of this build, and then those of `names`. */
+const builds = [meerkatPath];
+for (const name of names) {
+  const path = checkouts.length > 0 ? resolve(name, 'packages/cli/bin/meerkat.js') : null;
+  builds.push(path ?? (await buildRelease(name)).at(-1) ?? '');
+}
+const indexes = [...builds.keys()];
 const znodes = 500_000;
 const speedMin = 0.9;
 const loads = [
@@ -51,26 +56,29 @@ const turnOptions = {
 /** @type {string[][]} */
 const rows = [];
 
-async function newestRelease() {
-  const newest = releases.at(-1) ?? '';
-  console.log(`The other build is the release ${newest}.`);
-  return (await buildRelease(newest)).at(-1);
-}
-
 /**
  * @param {string} name
  * @param {'ms' | '1/s'} unit
- * @param {Pair[]} pairs one for each round
+ * @param {Round[]} results
  */
-function addRow(name, unit, pairs) {
-  const speeds = pairs.map(([own, other]) => (unit === 'ms' ? other / own : own / other));
+function addRow(name, unit, results) {
+  const speedsBeside = (/** @type {number} */ build) =>
+    results.map(([own = 0, ...others]) => {
+      const other = others[build - 1] ?? 0;
+      return unit === 'ms' ? other / own : own / other;
+    });
+  const [fastest = 1] = indexes
+    .slice(1)
+    .sort((a, b) => median(speedsBeside(a)) - median(speedsBeside(b)));
+  const speeds = speedsBeside(fastest);
   const range = `${fixed(Math.min(...speeds), 2)} to ${fixed(Math.max(...speeds), 2)}`;
   const isKept = median(speeds) >= speedMin;
   if (!isKept) process.exitCode = 1;
-  const figures = both.map((build) => whole(median(pairs.map((pair) => pair[build]))));
+  const figures = [0, fastest].map((build) => whole(median(results.map((all) => all[build] ?? 0))));
   rows.push([
     `${name}, ${unit}`,
     ...figures,
+    names[fastest - 1] ?? '',
     fixed(median(speeds), 2),
     range,
     isKept ? '' : 'lost',
@@ -85,10 +93,9 @@ function addRow(name, unit, pairs) {
  * @param {number} round
  */
 async function measureRound(started, { name, mix, depth }, round) {
-  /** @type {Pair} */
-  const rates = [0, 0];
+  const rates = builds.map(() => 0);
   // The turns are numbered from the round, so that the build which begins changes with it.
-  const turns = turnsOf(both, round - warmUpTurns, round + measuredTurns);
+  const turns = turnsOf(indexes, round - warmUpTurns, round + measuredTurns);
   for (const { subject: build, round: turn } of turns) {
     const hosts = (started[build]?.ports ?? []).map((port) => ({ host: '127.0.0.1', port }));
     const { dial } = started[build] ?? {};
@@ -98,7 +105,8 @@ async function measureRound(started, { name, mix, depth }, round) {
       const cause = result.lastLoss || JSON.stringify(result.errors);
       throw new Error(`Cannot measure ${name} of ${builds[build]}: requests failed: ${cause}`);
     }
-    if (turn >= round) rates[build] += result.operationsPerSecond / measuredTurns;
+    if (turn >= round)
+      rates[build] = (rates[build] ?? 0) + result.operationsPerSecond / measuredTurns;
   }
   if (!rates.includes(0)) return rates;
   throw new Error(`Cannot measure ${name} of ${builds[rates.indexOf(0)]}: no reply has arrived`);
@@ -111,22 +119,23 @@ async function measureRound(started, { name, mix, depth }, round) {
  * @param {(directory: string, executable: string | undefined) => Promise<Servers>} start
  */
 async function compareThroughput(subject, start) {
-  const series = loads.map((load) => ({ load, pairs: /** @type {Pair[]} */ ([]) }));
+  const series = loads.map((load) => ({ load, results: /** @type {Round[]} */ ([]) }));
   for (let round = 0; round < Number(rounds); round++) {
     await withDirectory(tmpdir(), async (directory) => {
       /** @type {Servers[]} */
       const started = [];
       try {
-        for (const { subject: build } of turnsOf(both, round, round + 1)) {
+        for (const { subject: build } of turnsOf(indexes, round, round + 1)) {
           started[build] = await start(join(directory, `${build}`), builds[build]);
         }
-        for (const { load, pairs } of series) pairs.push(await measureRound(started, load, round));
+        for (const { load, results } of series)
+          results.push(await measureRound(started, load, round));
       } finally {
         for (const servers of Object.values(started)) await servers.kill();
       }
     });
   }
-  for (const { load, pairs } of series) addRow(`${subject}, ${load.name}`, '1/s', pairs);
+  for (const { load, results } of series) addRow(`${subject}, ${load.name}`, '1/s', results);
 }
 
 await withDirectory(tmpdir(), async (directory) => {
@@ -134,22 +143,24 @@ await withDirectory(tmpdir(), async (directory) => {
     const dataDirectory = join(directory, `${build}`);
     return startServer({ target: 'meerkat', executable: builds[build], dataDirectory });
   };
-  // The other build writes the files, so that both can read them.
+  // The first other build writes the files, so that all can read them.
   const writer = await start(1);
   await createZnodes(writer, znodes);
   await writer.stop();
-  cpSync(join(directory, '1'), join(directory, '0'), { recursive: true });
-  /** @type {Pair[]} */
-  const pairs = [];
+  for (const build of indexes.filter((index) => index !== 1)) {
+    cpSync(join(directory, '1'), join(directory, `${build}`), { recursive: true });
+  }
+  /** @type {Round[]} */
+  const results = [];
   // The first two rounds warm up, and do not count.
-  for (const { subject: build, round } of turnsOf(both, -2, Number(rounds))) {
+  for (const { subject: build, round } of turnsOf(indexes, -2, Number(rounds))) {
     const server = await start(build);
     await server.kill();
     if (round < 0) continue;
-    pairs[round] ??= [0, 0];
-    pairs[round][build] = server.startMs;
+    results[round] ??= [];
+    results[round][build] = server.startMs;
   }
-  addRow(`restart with ${whole(znodes)} znodes`, 'ms', pairs);
+  addRow(`restart with ${whole(znodes)} znodes`, 'ms', results);
 });
 await compareThroughput('standalone', async (dataDirectory, executable) => {
   const server = await startServer({ target: 'meerkat', executable, dataDirectory });
@@ -170,4 +181,5 @@ await compareThroughput('secure ensemble', async (directory, executable = meerka
     throw error;
   }
 });
-printTable(`Median of ${rounds} rounds`, ['work', 'this', 'other', 'speed', 'range', ''], rows);
+const head = ['work', 'this', 'fastest other', 'which is', 'speed', 'range', ''];
+printTable(`Median of ${rounds} rounds`, head, rows);

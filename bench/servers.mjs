@@ -57,7 +57,8 @@ export async function startServer(options) {
  * @param {Target} target
  * @param {string} directory gets a data directory for each member, named by its id
  * @param {(id: number) => Config} [configOf] further keys of zoo.cfg
- * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'> & { observers?: number }} [options]
+ * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'> & { observers?: number }}
+ * [options]
  */
 export async function startEnsemble(target, directory, configOf = () => ({}), options = {}) {
   const { observers = 0, ...ofMembers } = options;
