@@ -173,6 +173,10 @@ function explainBroadcast({ from, to, type, zxid = 0 }: Message): string {
       'A client has reconnected. The leader checks that its session is still alive.',
       '客户端重新连接，由 Leader 确认其会话仍然有效。',
     ),
+    EARLYCOMMIT: t(
+      `${from} has logged change ${change}, so ${to} may apply it as soon as it has logged it too. Only Meerkat sends this.`,
+      `${from} 已记录变更 ${change}，${to} 记录之后即可应用它。只有 Meerkat 会发送这条消息。`,
+    ),
     HANDOVER: t(
       `${from} gives up its leadership and names its successor, so ${to} needs no election. Only Meerkat sends this.`,
       `${from} 交出领导权并指定继任者，${to} 无需再选举。只有 Meerkat 会发送这条消息。`,
