@@ -138,6 +138,17 @@ function releaseAreas(seed) {
       minutesMax: 180,
     },
     branches: { program: ['packages/simulator/dist/branches/simulate-branches.js'] },
+    'chaos-of-three': {
+      program: [
+        'tests/dist/chaos/chaos.js',
+        '--members',
+        '3',
+        '--minutes',
+        '3',
+        '--seed',
+        `${seed}`,
+      ],
+    },
     speed: { program: ['bench/release.mjs'] },
   };
 }

@@ -33,6 +33,8 @@ const config: Config = {
   'autopurge.purgeInterval': '1s',
   'autopurge.snapRetainCount': 30,
   extendedTypesEnabled: 'true',
+  // Has an effect only with three members.
+  earlyCommits: 'true',
   // Znodes are not deleted by the server, so that every change in the history has a request.
   'znode.container.checkIntervalMs': 1_000_000_000,
   // The default: the admin server runs where its port is free.
