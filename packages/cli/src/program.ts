@@ -2,10 +2,12 @@ import { shellWord } from '@meerkat/protocol';
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
 import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
+import { addAliases } from './aliases.ts';
 import { backupCommand } from './backup/backup-command.ts';
 import { keyValue } from './base/argument-parsers.ts';
 import { commandName, launcherArguments } from './base/invocation.ts';
 import { manualFolder } from './base/manual-folder.ts';
+import { guardOutput } from './base/output.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
@@ -22,17 +24,23 @@ import { adminCommands } from './status/admin-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 import { undoCommand } from './undo/undo-command.ts';
 
+/** The commands in the order of the help, with an operator's daily ones first. */
+const groups = {
+  'Watch an ensemble:': 'status doctor top sessions locks',
+  'Read and repair data:': 'shell history undo',
+  'Change an ensemble:': 'restart member user rules certificates folder',
+  'Back up and recover:': 'backup restore accept-loss',
+  'Set up:': 'init adopt set-up server completion',
+  'Develop and test:': 'ensemble test-server playground bench',
+  'Inspect data files:': 'log snapshot',
+};
+
 const examples = `
 Examples:
-  meerkat server zoo.cfg                   run a server with a zoo.cfg
-  meerkat ensemble                         run three servers on this machine
-  meerkat init --user orders               create a secure ensemble with certificates
-  meerkat shell                            open a shell on localhost:2181
-  meerkat shell -server zoo1:2181 ls /     run one command
-  meerkat status                           show the health of the ensemble
-  meerkat playground                       learn ZooKeeper in your browser
-  meerkat bench --mix set --depth 50       measure durable writes per second
-  meerkat test-server                      run a server for tests in any language
+  meerkat status                         show the health of the ensemble
+  meerkat shell get /app/config          read a znode
+  meerkat history -r /billing            see who has changed a subtree
+  meerkat member --help                  list the verbs of a command
 `;
 
 const serverHelp = `
@@ -58,20 +66,24 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .addHelpText('after', () => `${examples}\n${manualHelp()}`)
     .showHelpAfterError('See: meerkat --help')
-    .enablePositionalOptions()
-    .addCommand(serverCommand())
-    .addCommand(ensembleCommand())
-    .addCommand(initCommand())
-    .addCommand(setUpCommand())
-    .addCommand(memberCommand())
-    .addCommand(shellCommand())
-    .addCommand(playgroundCommand())
-    .addCommand(benchCommand())
-    .addCommand(testServerCommand());
-  for (const command of [...adminCommands(), ...operationCommands()]) program.addCommand(command);
-  program.addCommand(completionCommand(program));
+    .enablePositionalOptions();
+  addInGroups(program, [...allCommands(), completionCommand(program)]);
+  addAliases(program);
+  // The server writes its log to the descriptors, whose mode the streams of Node.js would change.
+  if (argv[2] !== 'server') guardOutput();
   await refuseShellCommand(program, argv.slice(2));
   await program.parseAsync([...argv]);
+}
+
+function addInGroups(program: Command, commands: readonly Command[]): void {
+  for (const [heading, names] of Object.entries(groups)) {
+    for (const name of names.split(' ')) {
+      const command = commands.find((each) => each.name() === name);
+      if (command !== undefined) program.addCommand(command.helpGroup(heading));
+    }
+  }
+  for (const command of commands) if (command.parent === null) program.addCommand(command);
+  program.commandsGroup('Help:').helpCommand('help [command]', 'Print the help of a command');
 }
 
 function manualHelp(): string {
@@ -113,6 +125,7 @@ function serverCommand(): Command {
     )
     .addOption(new Option('--print-client-ports').hideHelp())
     .addHelpText('after', serverHelp)
+    .on('beforeHelp', guardOutput)
     .action(async (args: string[], options: RunServerOptions & { printClientPorts?: true }) => {
       if (options.printClientPorts) {
         const { printClientPorts } = await import('./base/print-client-ports.ts');
@@ -141,9 +154,19 @@ function shellCommand(): Command {
     });
 }
 
-/** Returns the commands for backups, history and data files. Each loads its code when it runs. */
-function operationCommands(): Command[] {
+/** Each command loads its code when it runs. */
+function allCommands(): Command[] {
   return [
+    serverCommand(),
+    ensembleCommand(),
+    initCommand(),
+    setUpCommand(),
+    memberCommand(),
+    shellCommand(),
+    playgroundCommand(),
+    benchCommand(),
+    testServerCommand(),
+    ...adminCommands(),
     doctorCommand(),
     ...historyCommands(),
     backupCommand(),

@@ -1,36 +1,36 @@
 import { printable } from '../terminal/printable.ts';
 import { clearStatus } from '../terminal/status-line.ts';
 import { completeCommands, type KnownArguments } from './command-line.ts';
+import { ExitCode, exitCodeOf } from './exit-codes.ts';
+
+/** The options that decide how a command fails. */
+export interface OperationOptions extends KnownArguments {
+  readonly json?: boolean;
+  /** Set by `withExitCodes`. */
+  readonly hasExitCodes?: boolean;
+}
 
 /**
- * Runs the action of a command, which may return an exit status. A failure is printed to stderr and
- * gives the status 1; with `--json`, stdout also gets `{"error": ...}`. Programming errors keep
- * their stack trace.
+ * Runs the action of a command, which may return an exit code. A failure is printed to stderr; with
+ * `--json`, stdout also gets `{"error": ...}`. Programming errors keep their stack trace.
+ *
+ * @param failureFields returns further fields of that object
  */
 export async function runOperation(
-  options: KnownArguments & { readonly json?: boolean },
+  options: OperationOptions,
   action: () => Promise<number> | Promise<void>,
+  failureFields?: () => object,
 ): Promise<void> {
-  let hasLostOutput = false;
-  // Neither a full disk nor a reader that leaves, as `head` does, interrupts an operation.
-  process.stderr.on('error', () => {});
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE' || hasLostOutput) return;
-    hasLostOutput = true;
-    process.exitCode = 1;
-    printNote(`Cannot write the output: ${error.message}. Free some space, or send it elsewhere.`);
-  });
   try {
-    const status = (await action()) ?? 0;
+    process.exitCode = (await action()) ?? ExitCode.ok;
     clearStatus();
-    process.exitCode = hasLostOutput ? 1 : status;
   } catch (error) {
     clearStatus();
     if (!(error instanceof Error) || programmingErrors.has(error.name)) throw error;
     const message = completeCommands(error.message, options);
-    if (options.json) printJson({ error: message });
+    if (options.json) printJson({ error: message, ...failureFields?.() });
     process.stderr.write(`${message.split('\n').map(printable).join('\n')}\n`);
-    process.exitCode = 1;
+    process.exitCode = options.hasExitCodes ? exitCodeOf(error) : ExitCode.failed;
   }
 }
 

@@ -54,7 +54,7 @@ export function candidatesFor(placeholder: string): Candidates {
 
 function outlineOfOption(option: Option): OptionOutline {
   return {
-    flags: [option.short, option.long].filter((flag) => flag !== undefined),
+    flags: option.flags.split(/[ ,]+/).filter((word) => word.startsWith('-')),
     description: option.description,
     value: option.required ? (option.argChoices ?? candidatesFor(option.flags)) : null,
   };

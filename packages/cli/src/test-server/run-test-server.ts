@@ -90,8 +90,6 @@ function printConnectionInfo(ensemble: TestEnsemble, controlPort: number): void 
   const members = ensemble.members.map(({ index, address }) => ({ index, address }));
   const { connectString } = ensemble;
   const controlUrl = `http://127.0.0.1:${controlPort}`;
-  // The reader may have exited, which `watchParent` detects.
-  process.stdout.on('error', () => {});
   process.stdout.write(
     `${JSON.stringify({ connectString, controlUrl, pid: process.pid, members })}\n`,
   );

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { repositoryRoot } from '../../../harness/paths.ts';
-import { helpOf, programOf } from './commands.ts';
+import { helpOf, programOf, visibleCommands } from './commands.ts';
 import { internalExport } from './internal-export.ts';
 
 interface ShellCommand {
@@ -14,13 +14,13 @@ interface ShellCommand {
  * writes.
  */
 export async function renderCommandsPage(): Promise<string> {
-  const { commands } = await programOf(repositoryRoot);
+  const commands = visibleCommands(await programOf(repositoryRoot));
   const shell = await shellHelp();
   const sections = (command: Command, level: string, parent: string): string[] => {
     const name = `${parent} ${command.name()}`;
     // The shell parses its own arguments, and has its own help.
     const help = name === 'meerkat shell' ? shell : block(helpOf(command));
-    const inner = command.commands.flatMap((each) => sections(each, `${level}#`, name));
+    const inner = visibleCommands(command).flatMap((each) => sections(each, `${level}#`, name));
     return [`${level} ${name}`, help, ...inner];
   };
   const rows = commands.map(

@@ -88,6 +88,12 @@ function programFacts(command: Command, place: string): string[] {
   ];
 }
 
+/** The commands that the help of a command lists, without `help`. */
+export function visibleCommands(command: Command): Command[] {
+  const listed = command.createHelp().visibleCommands(command);
+  return command.commands.filter((each) => listed.includes(each));
+}
+
 /** The output of `--help`, whatever the terminal. */
 export function helpOf(command: Command): string {
   const help: string[] = [];
