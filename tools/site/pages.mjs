@@ -57,9 +57,8 @@ function convert(file, files) {
     (match, _ticks, target) => (target === undefined ? match : addressOf(match, file, files)),
   );
   const language = file.endsWith('.zh-CN.md') ? 'zh-CN' : 'en';
-  const head = text.includes(' (moved)\n') ? '---\nsearch: false\n---\n' : '';
   // With v-pre, Vue does not evaluate {{ }}.
-  return `${head}<div v-pre lang="${language}">\n\n${text}\n\n</div>\n`;
+  return `<div v-pre lang="${language}">\n\n${text}\n\n</div>\n`;
 }
 
 /**
