@@ -337,7 +337,7 @@ export class LivenessSimulation extends EnsembleWorld {
    * has been steady for as long. A wrong MTU shows only at a large write, so each faulty member may
    * delay that one once. A slow link or processor shows only under load, so the time begins again
    * once for each such member that begins to lead. It may stay while it answers each request in
-   * time, also those for a session or a linearizable read (`guarantees.md`).
+   * time, also those for a session or a linearizable read (`elections.md`).
    */
   #demandWrites(healthy: readonly EnsembleMember[]): void {
     const writers = this.#writers.filter(({ member }) => healthy.includes(member));
@@ -383,7 +383,7 @@ export class LivenessSimulation extends EnsembleWorld {
 
   /**
    * A leader that is cut off from a part of the quorum stays, even if it is slow or needs a slow
-   * follower (`guarantees.md`).
+   * follower (`elections.md`).
    */
   #isSlowMemberNeeded(healthy: readonly EnsembleMember[]): boolean {
     const { leader, fabric } = this;
