@@ -20,10 +20,7 @@ test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
   const next = (): string => blocks.shift() ?? assert.fail('the page has ended');
 
   // The runner has installed and built this clone. The test's folder stands for its root.
-  const readme = readFileSync(join(repositoryRoot, 'README.md'), 'utf8');
-  const [clone = '', ...build] = next().trim().split('\n');
-  assert.ok(readme.includes(clone), clone);
-  assert.deepEqual(build, ['npm ci && npm run build']);
+  assert.equal(next(), 'npm ci && npm run build\n');
   const cwd = mkdtempSync(join(repositoryRoot, '.build', 'tutorial-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   symlinkSync(join(repositoryRoot, 'node_modules'), join(cwd, 'node_modules'));

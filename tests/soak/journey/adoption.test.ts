@@ -13,6 +13,7 @@ peerTest(
     await journey.step('adopt', () => journey.setUpAtOnce());
     await journey.operate();
     await journey.step('complete the lines for Curator', () => journey.completeLines());
+    await journey.step('go back to ZooKeeper, and return', () => journey.goBack(3));
     await journey.loseAndRestore();
   },
   { timeoutMs: 900_000 },

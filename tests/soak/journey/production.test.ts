@@ -21,6 +21,7 @@ peerTest(
     await step('back up', 1, () => journey.backUp([1, 2, 3]));
     await step('undo a deletion', 1, () => journey.undo());
     await step('repeat the set-up', 1, () => journey.repeatSetUp());
+    await step('set up in a loop', 1, () => journey.setUpInLoop());
     await step('share the folder', 1, () => journey.shareFolder());
     await step('restart all at once', 1, () => journey.restartAtOnce([1, 2, 3]));
     const leader = Number((await journey.untilHealthy([1, 2, 3])).leaderId);
@@ -41,6 +42,8 @@ peerTest(
     const ofMigration = [
       'Keep your own zoo.cfg',
       'Adopt the ensemble',
+      'Go back to ZooKeeper',
+      'Monitor an ensemble from ZooKeeper',
       'Curator knows only some members',
     ];
     assert.deepEqual(journey.unusedHeadings.sort(), [...onCallHeadings, ...ofMigration].sort());

@@ -159,6 +159,20 @@ export class Journey {
       await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
   }
 
+  /** Runs the loop over the machines. Its `scp` and `ssh` print their arguments, and this acts. */
+  async setUpInLoop(): Promise<void> {
+    const standIns = 'scp() { echo "$*"; }; ssh() { echo "$*"; }';
+    const calls = await this.run(operator, `${standIns}\n${this.script('Set up each machine', 1)}`);
+    const pairs = [...calls.matchAll(/^-r cluster\/zk(\d) (root@zk\1\.example):\n\2 (.*)$/gm)];
+    assert.equal(pairs.length, 3, calls);
+    for (const [, digit, , command = ''] of pairs) {
+      const id = Number(digit);
+      this.copy(id, id);
+      assert.match(await this.run(id, command), /needs no restart/);
+      assert.ok(!existsSync(this.machines.path(id, `home/zk${id}`)));
+    }
+  }
+
   /** One operator changes a setting on all machines at once. The other one has an older folder. */
   async shareFolder(): Promise<void> {
     const ids = [1, 2, 3];

@@ -97,6 +97,7 @@ export class Migration extends Journey {
   /** Gives the adopted ensemble a backup, member 4 in place of member 1, and an undo. */
   async operate(): Promise<void> {
     await this.step('back up', () => this.backUp([], 2));
+    assert.match(await this.follow(2, 'Monitor an ensemble from ZooKeeper'), /^meerkat_state/m);
     await this.step('replace a member', async () => {
       await this.provision(4);
       const script = this.script('Replace a machine').replace('zk5', 'zk4');
@@ -130,6 +131,20 @@ export class Migration extends Journey {
     assert.equal(await ports(), 3);
   }
 
+  /** Gives an adopted member back to ZooKeeper, with the present members, and migrates it again. */
+  async goBack(id: number): Promise<void> {
+    const heading = 'Go back to ZooKeeper';
+    const membersIn = async (script: string) => (await this.run(id, script)).match(/^server.*/gm);
+    const print = `cat ${this.#layout.zooCfg}`;
+    await this.follow(id, heading);
+    assert.deepEqual(await membersIn(print), await membersIn('meerkat shell config'));
+    await this.follow(id, heading, 1);
+    await this.untilServing(/Zookeeper version: 3[\d.]+-(?!meerkat).*Mode:/s, [id]);
+    assert.doesNotMatch(await this.run(id, print), /var.lib.meerkat/);
+    await this.#startMeerkat(id);
+    await this.untilServing(/meerkat.*Mode:/s, [id]);
+  }
+
   /**
    * Loses all machines while member 5 is being added, and restores them.
    *
@@ -159,10 +174,10 @@ export class Migration extends Journey {
     assert.match(await this.join('meerkat member add zk5.example', 5), /Member 5 .* is a voter/);
   }
 
-  /** Waits until the first members answer `srvr` like this. */
-  async untilServing(expected = /Mode:/): Promise<void> {
+  /** Waits until members answer `srvr` like this. */
+  async untilServing(expected = /Mode:/, ids = firstIds): Promise<void> {
     const script = 'sleep 0.3; exec 3<>/dev/tcp/127.0.0.1/2181; echo srvr >&3; cat <&3';
-    for (const id of firstIds) {
+    for (const id of ids) {
       const serves = async () => expected.test(await this.try(id, script));
       await until(`member ${id} serves`, serves, { deadlineMs: 120_000 });
     }
@@ -225,11 +240,15 @@ export class Migration extends Journey {
       await this.write(id, `${unit}.d/override.conf`, ['[Service]', ...lines]);
       assert.equal(await advice(), null);
     }
+    await this.#startMeerkat(id);
+    await this.untilServing();
+    return lines;
+  }
+
+  async #startMeerkat(id: number): Promise<void> {
     await this.run(
       id,
       'systemctl disable zookeeper; systemctl stop zookeeper; systemctl enable --now meerkat',
     );
-    await this.untilServing();
-    return lines;
   }
 }
