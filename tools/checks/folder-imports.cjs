@@ -193,8 +193,8 @@ const layers = {
     admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   cli: `
-    terminal base connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench service init member ensemble source subtree backup restore
+    terminal base service connection status test-server playground shell/friendly/base shell/friendly/commands
+    shell/friendly shell completion bench init member ensemble source subtree backup restore
     set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness harm

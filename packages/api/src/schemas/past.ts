@@ -40,6 +40,7 @@ export const FormerZnode = Type.Object({
   ...ZnodeData.properties,
   stat: ZnodeStat,
   kind: Znode.properties.kind,
+  ttlMs: Type.Optional(Type.Number({ description: 'Of the kind ttl' })),
   acl: Type.Array(AclEntry),
   zxid: HexId,
   unverifiedElection,

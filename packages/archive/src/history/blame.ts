@@ -2,7 +2,7 @@ import type { PastZnode } from '../base/znode.ts';
 import { keptParts, partsOf, type ValuePart } from '../values/value-parts.ts';
 import type { Value } from '../values/value-text.ts';
 import { selectPaths } from './index/path-selection.ts';
-import { isGap, type LogSearch } from './log-search.ts';
+import { type Gap, isGap, type LogSearch } from './log-search.ts';
 import { type Revision, revisions } from './revisions.ts';
 
 /**
@@ -11,18 +11,27 @@ import { type Revision, revisions } from './revisions.ts';
  *
  * @param decode is applied to each value before it is compared
  */
-export async function blame(
+export function blame(
   search: LogSearch,
   znode: Pick<PastZnode, 'path' | 'data' | 'mzxid'>,
   decode: (value: Value) => Value = (value) => value,
 ): Promise<BlamedPart[]> {
-  let newer = partsOf(decode(znode.data));
+  const paths = selectPaths(new Set([znode.path]));
+  const query = { paths, throughZxid: znode.mzxid, newestFirst: true };
+  return blameRevisions(revisions(search, query, ['set']), znode.data, decode);
+}
+
+/** Like `blame`, with the revisions that have led to the data, newest first. */
+export async function blameRevisions(
+  all: AsyncIterable<Revision | Gap>,
+  data: Value,
+  decode: (value: Value) => Value,
+): Promise<BlamedPart[]> {
+  let newer = partsOf(decode(data));
   const blamed = newer.parts.map((part): BlamedPart => ({ ...part, transaction: null }));
   // The parts that have no transaction yet, with their keys in `newer`.
   const open = new Map(blamed.map((part) => [part, part.key]));
-  const paths = selectPaths(new Set([znode.path]));
-  const query = { paths, throughZxid: znode.mzxid, newestFirst: true };
-  for await (const revision of revisions(search, query, ['set'])) {
+  for await (const revision of all) {
     if (isGap(revision)) break;
     const { change, transaction, before } = revision;
     if (change.type === 'setAcl') continue;

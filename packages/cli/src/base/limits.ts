@@ -6,6 +6,12 @@ export const cliLimits = {
   decisionTimeoutMs: 10_000,
   /** Time for an answer about the past: a little more than a server grants an undo. */
   pastTimeoutMs: 660_000,
+  /** Time for the other members to answer, if the first one does not serve. */
+  otherMembersTimeoutMs: 3000,
+  /** Znodes of a past subtree that an admin server is asked for. It reads a snapshot for each. */
+  askedZnodesMax: 100,
+  /** Size of the changes that `history diff` collects from an admin server, to reverse them. */
+  askedChangesBytesMax: 268_435_456,
   /** Length of an answer of the admin server. */
   adminAnswerBytesMax: 67_108_864,
   /** Time in which a restore or undo must reach a server. */

@@ -7,14 +7,28 @@ export interface ConnectionOptions {
   readonly clientConfiguration?: string | undefined;
 }
 
+/**
+ * Adds the options of every command that talks to an ensemble.
+ *
+ * @param short the short flags that a release has given to the command
+ */
+export function withConnectionOptions(
+  command: Command,
+  short: { readonly server?: string; readonly url?: string } = {},
+): Command {
+  const flags = (...names: (string | undefined)[]): string => names.filter(Boolean).join(', ');
+  const options = [
+    new Option(flags(short.server, '--server <host:port,...>'), 'client addresses of members'),
+    new Option(flags(short.url, '--url <url>'), 'their admin servers, with commas; asked in turn'),
+    clientConfigurationOption(),
+  ];
+  for (const option of options) command.addOption(option.helpGroup('Connection:'));
+  return command.addHelpText('after', `\n${signInHelp}`);
+}
+
 /** Returns the option for the file. */
 export function clientConfigurationOption(): Option {
   return new Option('--client-configuration <file>', 'addresses and identity: a client.properties');
-}
-
-/** Returns `--url`, for the commands that read files or ask an admin server. */
-export function adminUrlOption(): Option {
-  return new Option('--url <url>', 'without a source: admin servers of members, with commas');
 }
 
 /** A hook that removes what commander has filled in for the help: `Connection` has the order. */
@@ -25,8 +39,8 @@ export function dropUntypedAddresses(command: Command): void {
 }
 
 /** Explains the defaults, for the help of a command. */
-export const connectionHelp: string = `Without options, the ensemble is that of MEERKAT_SERVER, MEERKAT_CLIENT_CONFIGURATION or a default
-client.properties: see docs/reference/shell.md#name-an-ensemble-and-an-identity.`;
+export const connectionHelp: string = `Without options, the ensemble is that of MEERKAT_SERVER, of a client.properties, or of the member on
+this machine: see docs/reference/shell.md#name-an-ensemble-and-an-identity.`;
 
 /** Explains the defaults and how to sign in, for the help of a command. */
 export const signInHelp: string = `${connectionHelp}

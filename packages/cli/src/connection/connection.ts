@@ -16,6 +16,7 @@ import { clientOptionsOf } from './client-properties.ts';
 import type { ConnectionOptions } from './connection-options.ts';
 import { withKafkaKeys } from './kafka-properties.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
+import { addressesOfService } from './this-member.ts';
 import { checkUnknownProperties } from './unknown-properties.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -31,13 +32,22 @@ export interface ConnectionContext {
   readonly javaFlags?: readonly string[];
 }
 
+/** Returns the ensemble and the identity of a command. @throws CliError with exit code 2 */
+export function findEnsemble(
+  options: ConnectionOptions,
+  context?: ConnectionContext,
+): Promise<Connection> {
+  return new Connection(options, context).withThisMember();
+}
+
 /**
  * The ensemble and the identity of a command. Addresses come from the first of these that has some:
  *
  * 1. the options `--server` and `--url`;
  * 2. the file of `--client-configuration`;
  * 3. `MEERKAT_SERVER` and `MEERKAT_ADMIN_URL`;
- * 4. the file of `findClientFile`.
+ * 4. the file of `findClientFile`;
+ * 5. after `withThisMember`, the zoo.cfg of the service on this machine.
  *
  * A source that only seems to have some, such as a misspelt variable, ends the search with an
  * error.
@@ -53,7 +63,8 @@ export class Connection {
   readonly #inFile: AddressSource;
   readonly #isFileEmpty: boolean;
   readonly #isFileNamed: boolean;
-  readonly #sources: readonly AddressSource[];
+  readonly #sources: AddressSource[];
+  #ofMember: AddressSource | undefined;
 
   constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
     const { environment = process.env, memberFile, javaFlags } = context;
@@ -77,6 +88,22 @@ export class Connection {
     ];
     this.#isFileNamed = named !== undefined;
     this.#isFileEmpty = configured?.size === 0;
+  }
+
+  /** Adds the last source, for a member that has no `client.properties`. */
+  async withThisMember(): Promise<this> {
+    if (this.namedBy !== 'nothing') return this;
+    const addresses = await addressesOfService(this.tls !== undefined);
+    this.#ofMember = { ...addresses, mistakes: {} };
+    this.#sources.push(this.#ofMember);
+    return this;
+  }
+
+  /** Whether the addresses are those of the file, of an option or variable, or the defaults. */
+  get namedBy(): 'file' | 'other' | 'nothing' {
+    const source = this.#sources.find(({ server, url }) => server || url);
+    if (source === undefined || source === this.#ofMember) return 'nothing';
+    return source === this.#inFile ? 'file' : 'other';
   }
 
   /** The client addresses, with commas; undefined if nothing names some. */

@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import { completeReplicaConfig } from '@meerkat/engine';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { printJson, printLine } from '../base/run-operation.ts';
-import { Connection } from '../connection/connection.ts';
+import { type Connection, findEnsemble } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
-import { dialOf, type HostAndPort, parseHosts } from '../connection/dial.ts';
+import { dialOf, parseHosts } from '../connection/dial.ts';
 import { asService } from '../service/as-service.ts';
 import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 import { checkAgreement } from './checks/agreement.ts';
@@ -25,12 +25,11 @@ import { checkSizes } from './checks/sizes.ts';
 import { probeBackup } from './probes/backup.ts';
 import { probeDataFiles } from './probes/data-files.ts';
 import { probeRoom, probeSyncs } from './probes/disks.ts';
-import { probeExpiries } from './probes/expiries.ts';
+import { type NamedServers, probeExpiries } from './probes/expiries.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
 
 /** The options of `meerkat doctor`. */
-export interface DoctorOptions extends Pick<ConnectionOptions, 'clientConfiguration'> {
-  readonly server?: readonly HostAndPort[];
+export interface DoctorOptions extends ConnectionOptions {
   readonly json?: true;
 }
 
@@ -51,7 +50,7 @@ export async function runDoctor(
   return status;
 }
 
-type Identity = Pick<Connection, 'tls' | 'file'>;
+type Identity = Pick<Connection, 'tls' | 'file'> & { readonly named: NamedServers | null };
 
 type Check = () => Finding[] | Promise<Finding[]>;
 
@@ -61,7 +60,7 @@ async function prepareChecks(
   target: string | undefined,
   options: DoctorOptions,
 ): Promise<Record<string, Check>> {
-  const { clientConfiguration, server } = options;
+  const given = options.server === undefined ? undefined : parseHosts(options.server);
   let local: LoadedConfiguration | null;
   let survey: Survey;
   let identity: Identity;
@@ -69,14 +68,15 @@ async function prepareChecks(
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationInForce(target) : null;
     const memberFile = isFile ? target : undefined;
-    const connection = new Connection({ clientConfiguration }, { memberFile });
-    identity = { tls: connection.tls, file: connection.file };
-    const seeds = () =>
-      (target ? null : server) ?? parseHosts(target ?? connection.server ?? 'localhost');
+    const connection = await findEnsemble(options, { memberFile });
+    // With an argument, a variable or a default file may name another ensemble.
+    const isNamed = (target === undefined || options.url !== undefined) && connection.hasAdminUrls;
+    const named = isNamed ? { urls: connection.adminUrls(), auth: connection.auth } : null;
+    identity = { tls: connection.tls, file: connection.file, named };
     survey = await surveyEnsemble(
-      local?.config ?? [...seeds()],
+      local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
       await dialOf(connection.file),
-      server,
+      given,
     );
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
@@ -87,7 +87,7 @@ async function prepareChecks(
 function allChecks(
   local: LoadedConfiguration | null,
   survey: Survey,
-  { tls, file }: Identity,
+  { tls, file, named }: Identity,
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
@@ -114,7 +114,7 @@ function allChecks(
     numbers: () => checkNumbers(survey, tree, Date.now()),
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
     sessions: async () =>
-      checkSessions(await probeExpiries(members, hasMembers, tls), Date.now(), {
+      checkSessions(await probeExpiries(members, hasMembers, tls, named), Date.now(), {
         url: own.adminUrl,
         'client-configuration': file,
       }),

@@ -9,13 +9,8 @@ import {
   storeAsSource,
 } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
-import {
-  adminUrlOption,
-  clientConfigurationOption,
-  signInHelp,
-} from '../connection/connection-options.ts';
-import type { ChangesOptions } from './print-changes.ts';
-import type { StateOptions } from './print-state.ts';
+import { withConnectionOptions } from '../connection/connection-options.ts';
+import type { PastOptions } from './open-past.ts';
 
 /** Returns `meerkat history`, `diff`, `blame` and `show`. */
 export function historyCommands(): Command[] {
@@ -27,43 +22,19 @@ function historyCommand(): Command {
     .description('List the changes of a znode with their authors, newest first')
     .option('--only <type,...>', `only these changes: ${changeTypes.join(', ')}`, typesArgument)
     .option('--no-fold', 'list each znode of a recursive delete')
-    .option('--server <host:port,...>', 'without a source: members by their client addresses')
-    .addOption(adminUrlOption())
-    .addOption(clientConfigurationOption())
-    .addHelpText(
-      'after',
-      `Without a source, an admin server is asked, as a superuser.\n${signInHelp}`,
-    )
-    .action((path: string, options: ChangesOptions, command: Command) => {
-      const isAsked = asksMember(
-        command,
-        (options.server ?? options.clientConfiguration) !== undefined,
-      );
-      return runOperation(options, async () => {
-        const { printAskedHistory, printHistory } = await import('./print-changes.ts');
-        await (isAsked ? printAskedHistory : printHistory)(path, options);
-      });
-    });
+    .action(pastAction(async () => (await import('./print-changes.ts')).printHistory));
 }
 
 function diffCommand(): Command {
   return changesCommand('diff', '/app/config --from -2h')
     .description('Print how the data of a znode has changed, oldest first')
-    .action((path: string, options: ChangesOptions) =>
-      runOperation(options, async () => {
-        await (await import('./print-changes.ts')).printDiff(path, options);
-      }),
-    );
+    .action(pastAction(async () => (await import('./print-changes.ts')).printDiff));
 }
 
 function blameCommand(): Command {
   return stateCommand('blame', '/app/config')
     .description('Print the last change of each JSON key or line of a znode')
-    .action((path: string, options: StateOptions) =>
-      runOperation(options, async () => {
-        await (await import('./print-state.ts')).printBlame(path, options);
-      }),
-    );
+    .action(pastAction(async () => (await import('./print-state.ts')).printBlame));
 }
 
 function showCommand(): Command {
@@ -73,11 +44,18 @@ function showCommand(): Command {
     .addOption(
       new Option('--raw', 'print only the data, byte for byte').conflicts(['json', 'recursive']),
     )
-    .action((path: string, options: StateOptions) =>
-      runOperation(options, async () => {
-        await (await import('./print-state.ts')).printZnodes(path, options);
-      }),
-    );
+    .action(pastAction(async () => (await import('./print-state.ts')).printZnodes));
+}
+
+function pastAction(load: () => Promise<(path: string, options: PastOptions) => Promise<void>>) {
+  return (path: string, options: PastOptions, command: Command): Promise<void> => {
+    const isNamed = (options.server ?? options.clientConfiguration) !== undefined;
+    const asksMembers = asksMember(command, isNamed);
+    return runOperation(options, async () => {
+      const { failWithAdvice } = await import('../status/past-client.ts');
+      await (await load())(path, { ...options, asksMembers }).catch(failWithAdvice);
+    });
+  };
 }
 
 function changesCommand(name: string, example: string): Command {
@@ -102,7 +80,7 @@ function stateCommand(name: string, example: string): Command {
 
 function pastCommand(name: string, example: string): Command {
   const store = "a backup store; with a member's files as --source, it adds older logs and authors";
-  return new Command(name)
+  return withConnectionOptions(new Command(name))
     .argument('<path>', 'a znode, which need not exist any more', znodePath)
     .addOption(sourceOption())
     .addOption(new Option('--store <address>', store).env('MEERKAT_STORE'))

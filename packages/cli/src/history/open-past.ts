@@ -12,18 +12,35 @@ import {
 import { historyDirectory } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../base/run-operation.ts';
+import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { openIndexes } from '../source/open-indexes.ts';
 import { isStore, namedSource, openLine } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
+import { ownSourceAfter } from '../source/own-files.ts';
 import { notingUnverified } from '../source/unverified.ts';
+import { PastMembers } from '../status/past-client.ts';
 import { type AuthorLookup, withMemberAuthors } from './member-authors.ts';
+
+/** Gets a result from the admin servers, or else from files. */
+export async function fromPast<Result>(
+  options: PastOptions,
+  ask: (members: PastMembers) => Promise<Result>,
+  read: (past: Past) => Promise<Result>,
+): Promise<Result> {
+  if (!options.asksMembers) return read(await openPast(options));
+  try {
+    return await ask(await PastMembers.find(options));
+  } catch (error) {
+    return read(await openPast({ source: await ownSourceAfter(error, options) }));
+  }
+}
 
 /**
  * Opens `--source`. The files of a member are continued by `--store`, if it has the same history.
  *
  * @throws ArchiveError
  */
-export async function openPast(options: PastOptions): Promise<Past> {
+async function openPast(options: PastOptions): Promise<Past> {
   const place = options.source ?? options.store;
   const { source: files, notes } =
     place && isStore(place)
@@ -36,7 +53,9 @@ export async function openPast(options: PastOptions): Promise<Past> {
 }
 
 /** The options that all commands about the past have. */
-export interface PastOptions {
+export interface PastOptions extends ConnectionOptions {
+  /** Whether admin servers are asked, since no source is named. */
+  readonly asksMembers?: boolean;
   readonly source?: string;
   readonly store?: string;
   readonly json?: boolean;

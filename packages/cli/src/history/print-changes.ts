@@ -14,11 +14,9 @@ import {
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { printNote } from '../base/run-operation.ts';
-import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { ToolTerminal } from '../files/tool-terminal.ts';
-import { withMembers } from '../status/past-client.ts';
 import { printable } from '../terminal/printable.ts';
-import { askHistory } from './ask-history.ts';
+import { askDiff, askHistory, type Changes } from './ask-history.ts';
 import { authorshipOf } from './authorship.ts';
 import {
   changeJson,
@@ -29,44 +27,62 @@ import {
 } from './change-lines.ts';
 import { dataDiff } from './data-diff.ts';
 import { DeletionNote } from './deletion-note.ts';
-import { openPast, type Past, type PastOptions } from './open-past.ts';
+import { fromPast, type Past, type PastOptions } from './open-past.ts';
 
-/** Runs `meerkat history` with a source. */
+/** Runs `meerkat history`. */
 export async function printHistory(path: string, options: ChangesOptions): Promise<void> {
-  const past = await openPast(options);
-  const query = { ...(await historyQuery(past.source, path, options)), newestFirst: true };
-  const all = revisions(past.search, query, options.only?.includes('set') === false ? [] : ['set']);
-  const fold = options.recursive ? foldDeletions : countDeletions;
-  const results = isFolded(options) ? fold(all, past.search, query) : all;
-  await printHistoryLines(described(past, results, options), past.source, options);
-}
-
-/** Runs `meerkat history` without a source. */
-export function printAskedHistory(path: string, options: ChangesOptions): Promise<void> {
-  return withMembers(options, (client) => {
-    const changes = askHistory(client, path, { ...options, fold: isFolded(options) });
-    return printHistoryLines(changes, { name: client.url }, options);
+  const { changes, origin } = await fromPast<Listing>(
+    options,
+    async (members) => ({
+      changes: await askHistory(members, path, { ...options, fold: isFolded(options) }),
+      origin: { name: members.client.url },
+    }),
+    async (past) => {
+      const query = { ...(await historyQuery(past.source, path, options)), newestFirst: true };
+      const compared = options.only?.includes('set') === false ? [] : (['set'] as const);
+      const all = revisions(past.search, query, compared);
+      const fold = options.recursive ? foldDeletions : countDeletions;
+      const results = isFolded(options) ? fold(all, past.search, query) : all;
+      return { changes: described(past, results, options), origin: past.source };
+    },
+  );
+  const note = new DeletionNote();
+  await print({ changes, origin }, options, (change) => {
+    if (options.recursive && 'first' in change) note.add(change);
+    return [historyLine(change, options.full)];
   });
+  if (note.text !== undefined) printNote(note.text);
 }
 
-/** Runs `meerkat diff`. */
+/** Runs `meerkat history diff`. */
 export async function printDiff(path: string, options: ChangesOptions): Promise<void> {
-  const past = await openPast(options);
-  const query = await historyQuery(past.source, path, options);
-  const results = revisions(past.search, query, ['set', 'delete']);
-  const changes = described(past, results, { ...options, only: ['create', 'set', 'delete'] });
-  await print(changes, past.source, options, (change) => diffLines(change, options.recursive));
+  const listing = await fromPast<Listing>(
+    options,
+    async (members) => ({
+      changes: await askDiff(members, path, options),
+      origin: { name: members.client.url },
+    }),
+    async (past) => {
+      const query = await historyQuery(past.source, path, options);
+      const results = revisions(past.search, query, ['set', 'delete']);
+      const changes = described(past, results, { ...options, only: ['create', 'set', 'delete'] });
+      return { changes, origin: past.source };
+    },
+  );
+  await print(listing, options, (change) => diffLines(change, options.recursive));
 }
 
-/** The options of `meerkat history` and `meerkat diff`. */
-export interface ChangesOptions extends PastOptions, ChangeFilter, ConnectionOptions {
+/** The options of `meerkat history` and `meerkat history diff`. */
+export interface ChangesOptions extends PastOptions, ChangeFilter {
   readonly limit?: number;
   readonly full?: boolean;
   readonly fold?: boolean;
 }
 
-type Changes = AsyncIterable<DescribedChange | ExplainedGap>;
-type Origin = Pick<Source, 'name' | 'earlierName'>;
+interface Listing {
+  readonly changes: Changes | Iterable<DescribedChange | ExplainedGap>;
+  readonly origin: Pick<Source, 'name' | 'earlierName'>;
+}
 
 function isFolded({ fold, json }: ChangesOptions): boolean {
   return fold === true && !json;
@@ -88,22 +104,8 @@ async function* described(
   }
 }
 
-async function printHistoryLines(
-  changes: Changes,
-  origin: Origin,
-  options: ChangesOptions,
-): Promise<void> {
-  const note = new DeletionNote();
-  await print(changes, origin, options, (change) => {
-    if (options.recursive && 'first' in change) note.add(change);
-    return [historyLine(change, options.full)];
-  });
-  if (note.text !== undefined) printNote(note.text);
-}
-
 function print(
-  changes: Changes,
-  origin: Origin,
+  { changes, origin }: Listing,
   options: ChangesOptions,
   linesOf: (change: DescribedChange) => string[],
 ): Promise<void> {

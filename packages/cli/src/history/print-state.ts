@@ -2,6 +2,8 @@ import { readableData } from '@meerkat/api/text';
 import {
   ArchiveError,
   blame,
+  blameRevisions,
+  isGap,
   linesOf,
   type PastZnode,
   type Point,
@@ -19,40 +21,59 @@ import { ToolTerminal } from '../files/tool-terminal.ts';
 import { historyCommand } from '../source/store-commands.ts';
 import { printable } from '../terminal/printable.ts';
 import { type Column, displayOf, tableLines } from '../terminal/table.ts';
+import { askHistory, type Changes } from './ask-history.ts';
+import { askState, type PastState } from './ask-state.ts';
 import { type Authorship, authorshipOf, authorText } from './authorship.ts';
 import { aclTexts } from './change-lines.ts';
 import { unpacked } from './data-diff.ts';
-import { openPast, type PastOptions } from './open-past.ts';
+import { fromPast, type PastOptions } from './open-past.ts';
 
-/** Runs `meerkat show`. */
+/** Runs `meerkat history show`. */
 export async function printZnodes(path: string, options: StateOptions): Promise<void> {
-  const { source } = await openPast(options);
-  const { zxid, when, root, subtree } = await stateOf(source, path, options);
+  const state = await fromPast(
+    options,
+    ({ client }) => askState(client, path, pointOf(options), options.recursive === true),
+    ({ source }) => readState(source, path, options),
+  );
+  const root = rootOf(state, path, options);
   if (options.raw) {
     process.stdout.write(root.data ?? '');
     return;
   }
+  const at = formatZxid(state.zxid);
   await ToolTerminal.run(async (terminal) => {
-    if (!options.json) await terminal.line(`the state at ${when}`);
-    for (const znode of subtree.list()) {
+    if (!options.json) await terminal.line(`the state at ${whenText(state)}`);
+    for (const znode of state.znodes) {
       const lines = options.json
-        ? [JSON.stringify({ at: formatZxid(zxid), ...znodeJson(znode), acl: aclTexts(znode.acl) })]
+        ? [JSON.stringify({ at, ...znodeJson(znode), acl: aclTexts(znode.acl) })]
         : ['', ...znodeLines(znode)];
       await terminal.line(lines.map(printable).join('\n'));
     }
   });
 }
 
-/** Runs `meerkat blame`. */
+/** Runs `meerkat history blame`. */
 export async function printBlame(path: string, options: StateOptions): Promise<void> {
-  const { source, search, authors } = await openPast(options);
-  const parts = await blame(search, (await stateOf(source, path, options)).root, unpacked);
-  // In the order of zxids, each file of authors is read once.
-  const transactions = [...new Set(parts.flatMap(({ transaction }) => transaction ?? []))];
   const changes = new Map<number | undefined, Authorship>();
-  for (const transaction of transactions.sort((a, b) => a.zxid - b.zxid)) {
-    changes.set(transaction.zxid, await authorshipOf(authors, transaction));
-  }
+  const parts = await fromPast(
+    options,
+    async (members) => {
+      const state = await askState(members.client, path, pointOf(options), false);
+      const { data, mzxid } = rootOf(state, path, options);
+      const all = await askHistory(members, path, { to: { kind: 'zxid', zxid: mzxid } });
+      return blameRevisions(notingAuthors(all, changes), data, unpacked);
+    },
+    async ({ source, search, authors }) => {
+      const root = rootOf(await readState(source, path, options), path, options);
+      const blamed = await blame(search, root, unpacked);
+      // In the order of zxids, each file of authors is read once.
+      const transactions = [...new Set(blamed.flatMap(({ transaction }) => transaction ?? []))];
+      for (const transaction of transactions.sort((a, b) => a.zxid - b.zxid)) {
+        changes.set(transaction.zxid, await authorshipOf(authors, transaction));
+      }
+      return blamed;
+    },
+  );
   const rows = parts.map(({ key, text, transaction }) => ({
     key,
     value: text,
@@ -62,7 +83,7 @@ export async function printBlame(path: string, options: StateOptions): Promise<v
   else process.stdout.write(`${tableLines(columns, rows, displayOf(process.stdout)).join('\n')}\n`);
 }
 
-/** The options of `meerkat show` and `meerkat blame`. */
+/** The options of `meerkat history show` and `blame`. */
 export interface StateOptions extends PastOptions {
   readonly at?: Point;
   readonly before?: Point;
@@ -70,18 +91,35 @@ export interface StateOptions extends PastOptions {
   readonly raw?: boolean;
 }
 
-async function stateOf(source: Source, path: string, options: StateOptions) {
-  const { at, before, recursive } = options;
-  const point = before ? pointBefore(before) : at;
-  const { zxid, lastIn } = await resolvePoint(source, point ?? { kind: 'latest' });
-  const when = lastIn === null ? formatZxid(zxid) : stampText(lastIn);
-  const subtree = await subtreeAt(source, path, zxid, recursive ? {} : { depth: 0 });
-  const root = subtree.get(path);
-  if (root !== undefined) return { zxid, when, root, subtree };
+async function* notingAuthors(all: Changes, authors: Map<number | undefined, Authorship>): Changes {
+  for await (const each of all) {
+    if (!isGap(each)) authors.set(each.transaction.zxid, each.authorship);
+    yield each;
+  }
+}
+
+function pointOf({ at, before }: StateOptions): Point {
+  return before ? pointBefore(before) : (at ?? { kind: 'latest' });
+}
+
+async function readState(source: Source, path: string, options: StateOptions): Promise<PastState> {
+  const { zxid, lastIn } = await resolvePoint(source, pointOf(options));
+  const subtree = await subtreeAt(source, path, zxid, options.recursive ? {} : { depth: 0 });
+  return { zxid, lastIn, znodes: subtree.get(path) === undefined ? [] : subtree.list() };
+}
+
+/** @throws ArchiveError if it did not exist */
+function rootOf(state: PastState, path: string, options: StateOptions): PastZnode {
+  const [root] = state.znodes;
+  if (root !== undefined) return root;
   throw new ArchiveError(
-    `${path} does not exist at ${when}. Find its deletion with \`${historyCommand(path, options)}\`, ` +
+    `${path} does not exist at ${whenText(state)}. Find its deletion with \`${historyCommand(path, options)}\`, ` +
       'and pass that zxid as --before.',
   );
+}
+
+function whenText({ zxid, lastIn }: PastState): string {
+  return lastIn === null ? formatZxid(zxid) : stampText(lastIn);
 }
 
 function znodeLines(znode: PastZnode): string[] {

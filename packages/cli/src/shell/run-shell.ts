@@ -1,13 +1,14 @@
 import { type ConnectOptions, open } from '@meerkat/client';
 import { FileContentError, readLines } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
+import { commandLine } from '../base/command-line.ts';
 import { displayOf } from '../terminal/table.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
 import { scriptDialect } from './friendly/script-dialect.ts';
 import { nodePlatform } from './node-platform.ts';
-import { shellHelp } from './shell-help.ts';
+import { shellHelp, startOptionTable } from './shell-help.ts';
 import { parseStartOptions, type StartOptions } from './start-options.ts';
 import { Terminal } from './terminal.ts';
 
@@ -21,7 +22,8 @@ export async function runShell(args: readonly string[]): Promise<number> {
       process.stdout.write(shellHelp());
       return 0;
     }
-    return await start(options);
+    const { server = options.connectString } = await options.connection.withThisMember();
+    return await start({ ...options, connectString: server });
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     process.stderr.write(`${error.message}\n`);
@@ -49,7 +51,9 @@ async function start(options: StartOptions): Promise<number> {
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
     writeError: (text) =>
-      void errorOutput.write(withTlsHint(text, client, options.connection.file)),
+      void errorOutput.write(
+        misplacedOption(text, options) ?? withTlsHint(text, client, options.connection.file),
+      ),
   };
   const shell = new Shell(connectString, ports, dialect);
   if (dialect === zkCliDialect) write(`Connecting to ${connectString}\n`);
@@ -70,6 +74,18 @@ async function start(options: StartOptions): Promise<number> {
   }
   await closeSession(shell, terminal !== undefined && words.length === 0);
   return shell.exitCode;
+}
+
+/** Explains an option of the shell that follows the command. No script for zkCli has one there. */
+function misplacedOption(error: string, { words, isZkCli }: StartOptions): string | undefined {
+  const word = /Unrecognized option: (--[\w-]+)/.exec(error)?.[1] ?? '';
+  const option = startOptionTable.find(({ flags }) =>
+    flags.some((flag) => flag.replace(/^-+/, '--') === word),
+  );
+  if (option === undefined || isZkCli || !words.includes(word)) return undefined;
+  const rest = [...words];
+  const moved = rest.splice(words.indexOf(word), option.value === undefined ? 1 : 2);
+  return `${word} is an option of the shell. Put it before the command: ${commandLine(['shell', ...moved, ...rest])}\n`;
 }
 
 /** A port with TLS closes the connection of a plain client without a word. */

@@ -5,6 +5,7 @@ import { type TlsOptions, tlsDialerOf } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
+import { ExitCode } from '../base/exit-codes.ts';
 import { cliLimits } from '../base/limits.ts';
 
 /** The admin servers of an ensemble. */
@@ -69,21 +70,27 @@ export class AdminClient {
 
   async #request(call: Call, path: string, query: Query): Promise<Answer> {
     const failures: AdminError[] = [];
+    const answered = new Set<string>();
     for (const origin of new Set([this.url, ...this.#target.urls])) {
       const url = new URL(`/api/v1${path}`, origin);
+      // The same port may be listed with both schemes.
+      if (answered.has(url.host)) continue;
       for (const [name, value] of Object.entries(query)) {
         if (value !== undefined) url.searchParams.set(name, String(value));
       }
       try {
         return await this.#requestWithCertificate(call, url);
       } catch (error) {
-        if (!isAbsence(error)) throw error;
+        if (!isAbsence(error) && !isOwnLack(error, call)) throw error;
+        const isSchemeSuspect = ['CONNECTIONLOSS', 'MARSHALLINGERROR'].includes(error.code);
+        if (!isSchemeSuspect || error.message.includes('ECONNREFUSED')) answered.add(url.host);
         failures.push(error);
       }
     }
+    const lack = failures.find(({ code }) => !absences.includes(code));
+    if (lack !== undefined) throw lack;
     const [{ code, hint }] = failures as [AdminError];
-    const message = [...new Set(failures.map((failure) => failure.message))].join(' ');
-    throw new AdminError({ code, message, hint });
+    throw new AdminError({ code, message: joinedMessages(failures), hint });
   }
 
   /** A port that has both HTTP and HTTPS sees the certificate only with the latter. */
@@ -159,23 +166,71 @@ export class AdminError extends Error {
   readonly code: string;
   readonly hint: string;
 
-  constructor({ code, message, hint }: ErrorBody) {
-    super(message);
+  constructor({ code, message, hint }: ErrorBody, cause?: unknown) {
+    super(message, { cause });
     this.code = code;
     this.hint = hint;
   }
+
+  /** See `exitCodeOf`. A mistake in the client's configuration is the cause, with its own code. */
+  get exitCode(): number | undefined {
+    return absences.includes(this.code) ? ExitCode.noAnswer : undefined;
+  }
+
+  /** The hint, with the advice that only a command has. */
+  get advice(): string {
+    if (this.code === 'CONNECTIONLOSS') return `${this.hint} Use --url to ask another member.`;
+    if (this.code !== 'NOTSIGNEDIN') return this.hint;
+    if (this.message.endsWith(' with sasl.'))
+      return `${this.hint} On a member, history and undo also work with --source <zoo.cfg>.`;
+    return /certificate|x509/.test(this.message)
+      ? `${this.hint} For this command, pass --client-configuration with a user's client.properties.`
+      : `${this.hint} For this command, set MEERKAT_AUTH='digest user:password'.`;
+  }
+}
+
+/** Returns an `AdminError` as an error whose message has the advice. Others stay as they are. */
+export function explained(error: unknown): unknown {
+  if (!(error instanceof AdminError)) return error;
+  return new Error(`${error.message}\n${error.advice}`, { cause: error });
 }
 
 /** Throws the failure to read the settings of a connection as an `AdminError`. */
 export function unusableSettings(error: unknown): never {
   const hint = 'See docs/reference/shell.md#name-an-ensemble-and-an-identity.';
-  throw new AdminError({ code: 'BADARGUMENTS', message: errorText(error), hint });
+  throw new AdminError({ code: 'BADARGUMENTS', message: errorText(error), hint }, error);
 }
 
-/** Whether another member may have an answer. A Java member has a foreign one. */
-function isAbsence(error: unknown): error is AdminError {
-  const codes = ['CONNECTIONLOSS', 'NOTSERVING', 'MARSHALLINGERROR'];
+/** Whether no member of Meerkat serves at an address. A Java member has a foreign answer. */
+export function isAbsence(error: unknown): error is AdminError {
+  return error instanceof AdminError && absences.includes(error.code);
+}
+
+const absences = ['CONNECTIONLOSS', 'NOTSERVING', 'MARSHALLINGERROR'];
+
+/**
+ * Whether a member has done nothing, and lacks the access, files or memory that another may have.
+ */
+function isOwnLack(error: unknown, { method }: Call): error is AdminError {
+  const codes = [
+    'FORBIDDEN',
+    'UNKNOWNSESSION',
+    ...(method === 'GET' ? ['TOOOLD', 'TOOLARGE'] : []),
+  ];
   return error instanceof AdminError && codes.includes(error.code);
+}
+
+/** Members that fail for the same reason share a sentence. */
+function joinedMessages(failures: readonly AdminError[]): string {
+  const sentences = new Map<string, string[]>();
+  for (const { message } of failures) {
+    const origin = /(?<= at )http\S+(?=: )/.exec(message)?.[0] ?? '';
+    const sentence = origin === '' ? message : message.replace(origin, '\0');
+    sentences.set(sentence, [...(sentences.get(sentence) ?? []), origin]);
+  }
+  return [...sentences]
+    .map(([text, origins]) => text.replace('\0', origins.join(' or ')))
+    .join(' ');
 }
 
 function foreignAnswer(origin: string, detail: string): AdminError {

@@ -1,11 +1,6 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { adminOrigin } from '../connection/admin-origin.ts';
-import {
-  clientConfigurationOption,
-  dropUntypedAddresses,
-  signInHelp,
-} from '../connection/connection-options.ts';
+import { withConnectionOptions } from '../connection/connection-options.ts';
 import {
   costGroups,
   ExitStatus,
@@ -23,18 +18,7 @@ import { rulesCommand } from './rules-command.ts';
 export function adminCommands(): Command[] {
   const views = [statusCommand(), locksCommand(), sessionsCommand(), topCommand()];
   return [...views, rulesCommand(), stepDownCommand()].map((command) =>
-    command
-      .addOption(
-        new Option(
-          '-u, --url <url>',
-          'admin servers of Meerkat members, with commas; asked in turn',
-        )
-          .env('MEERKAT_ADMIN_URL')
-          .argParser(adminUrl)
-          .default('http://127.0.0.1:8080'),
-      )
-      .option('--server <host:port,...>', 'members by their client addresses')
-      .addOption(clientConfigurationOption())
+    withConnectionOptions(command, { url: '-u' })
       .option('--json', 'print the answer of the API')
       // A change includes the wait for other members.
       .option(
@@ -43,8 +27,6 @@ export function adminCommands(): Command[] {
         wholeNumber(1, 3600),
         views.includes(command) ? 10 : 30,
       )
-      .addHelpText('after', signInHelp)
-      .hook('preAction', dropUntypedAddresses)
       // A script must not take a wrong option for the answer "no".
       .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : ExitStatus.noAnswer)),
   );
@@ -82,8 +64,8 @@ function statusCommand(): Command {
       if (options.canStop === undefined && (options.force || !options.permit)) {
         command.error('error: --force and --no-permit need --can-stop');
       }
-      const { printReport, statusReport } = await import('./reports.ts');
-      await printReport(options, (client) => statusReport(client, options));
+      const { printAnswer, statusReport } = await import('./reports.ts');
+      await printAnswer(options, () => statusReport(options));
     });
 }
 
@@ -188,16 +170,11 @@ function stepDownCommand(): Command {
     .option('--to <member>', 'the next leader, by id or name; default: the first that is ready')
     .addHelpText('after', stepDownHelp)
     .action(async (options: StepDownOptions) => {
-      const { printReport, stepDownReport } = await import('./reports.ts');
-      await printReport(options, (client) => stepDownReport(client, options));
+      const { printAnswer, stepDownReport } = await import('./reports.ts');
+      await printAnswer(options, () => stepDownReport(options));
     });
 }
 
 function sortOption(): Option {
   return new Option('-s, --sort <column>', 'largest first').choices(orders);
-}
-
-function adminUrl(text: string): string {
-  if (text.split(',').every((item) => adminOrigin(item) !== undefined)) return text;
-  throw new InvalidArgumentError('Expected a host, host:port, or a URL with http or https.');
 }

@@ -1,51 +1,80 @@
-import { Cluster } from '@meerkat/api';
+import type { Cluster } from '@meerkat/api';
 import { ArchiveError } from '@meerkat/archive';
 import { cliLimits } from '../base/limits.ts';
-import { Connection } from '../connection/connection.ts';
+import type { Connection } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
-import { AdminClient, AdminError } from './admin-client.ts';
-import { commandHint, targetOf } from './reports.ts';
+import { AdminClient, AdminError, explained } from './admin-client.ts';
+import { type FoundTarget, findTarget, Members } from './members.ts';
 
-/**
- * Runs `history` or `undo` against the admin servers of an ensemble.
- *
- * @param work gets a client that begins with a member that answers, and one for each other member
- * @throws ArchiveError with the message and the hint of a failed request
- */
-export async function withMembers<Result>(
-  options: ConnectionOptions,
-  work: (client: AdminClient, others: readonly AdminClient[]) => Promise<Result>,
-): Promise<Result> {
-  try {
+/** The admin servers that `history` and `undo` ask. Each member keeps another part of the past. */
+export class PastMembers {
+  /** Begins with a member that serves, and asks the next if one is absent. */
+  readonly client: AdminClient;
+  readonly #members: Members;
+  readonly #target: FoundTarget;
+  #others: Promise<AdminClient[]> | undefined;
+
+  private constructor(members: Members, target: FoundTarget) {
+    this.#members = members;
+    this.#target = target;
+    this.client = this.#clientOf([members.chosen.url, ...target.urls]);
+  }
+
+  /** @throws AdminError, or ArchiveError if the answer may be that of another ensemble */
+  static async find(options: ConnectionOptions): Promise<PastMembers> {
     // A member that hangs must not take the long time limit of a search.
-    const target = targetOf({ ...options, timeout: cliLimits.connectTimeoutMs / 1000 });
-    const probe = new AdminClient(target);
-    requireNamedEnsemble(await probe.get('/cluster', Cluster), probe.url, options);
-    const rest = target.urls.filter((url) => url !== probe.url);
-    const clientOf = (urls: readonly string[]): AdminClient =>
-      new AdminClient({ ...target, urls, timeoutMs: cliLimits.pastTimeoutMs });
-    return await work(
-      clientOf([probe.url, ...rest]),
-      rest.map((url) => clientOf([url])),
+    const target = await findTarget({ ...options, timeout: cliLimits.connectTimeoutMs / 1000 });
+    const members = await Members.ask(target);
+    if (isNamedEnsemble(members.cluster, target.connection))
+      return new PastMembers(members, target);
+    throw new ArchiveError(
+      `${members.chosen.url} may belong to another ensemble than ${target.connection.server}: its members have other client ports. Name the admin server with --url.`,
     );
-  } catch (error) {
-    if (!(error instanceof AdminError)) throw error;
-    const files =
-      error.code === 'CONNECTIONLOSS' ? ' Or pass --source with a zoo.cfg or a store.' : '';
-    throw new ArchiveError(`${error.message}\n${error.hint}${commandHint(error)}${files}`);
+  }
+
+  /** The admin servers that the command names, whichever of them answers. */
+  get urls(): readonly string[] {
+    return this.#target.urls;
+  }
+
+  /** Whether the ensemble has members that the command does not name. */
+  get hasUnnamed(): boolean {
+    const hosts = new Set(this.urls.map((url) => new URL(url).host));
+    return hosts.size < this.#members.cluster.members.length;
+  }
+
+  /** Returns a client for each further member that serves. */
+  others(): Promise<AdminClient[]> {
+    const { connection } = this.#target;
+    this.#others ??= this.#members
+      .others()
+      .then((answers) =>
+        answers.flatMap(({ url, cluster }) =>
+          isNamedEnsemble(cluster, connection) ? this.#clientOf([url]) : [],
+        ),
+      );
+    return this.#others;
+  }
+
+  #clientOf(urls: readonly string[]): AdminClient {
+    return new AdminClient({ ...this.#target, urls, timeoutMs: cliLimits.pastTimeoutMs });
   }
 }
 
+/** Throws the failure of `history` or `undo`, with the advice of a failed request. */
+export function failWithAdvice(error: unknown): never {
+  const failure = explained(error);
+  if (error instanceof AdminError && error.code === 'CONNECTIONLOSS' && failure instanceof Error)
+    failure.message += ' Or pass --source with a zoo.cfg or a store.';
+  throw failure;
+}
+
 /** Port 8080 is only a guess from the client addresses, and may belong to another ensemble. */
-function requireNamedEnsemble({ members }: Cluster, url: string, options: ConnectionOptions): void {
-  const connection = new Connection(options);
-  if (connection.hasAdminUrls) return;
+function isNamedEnsemble({ members }: Cluster, connection: Connection): boolean {
+  if (connection.hasAdminUrls) return true;
   const { server } = connection;
   const portOf = (address: string): string => /:(\d+)\s*$/.exec(address)?.[1] ?? '2181';
   const ports = members.flatMap(({ address }) => (address === null ? [] : portOf(address)));
-  if (server === undefined || ports.length === 0) return;
-  if (server.split(',').some((address) => ports.includes(portOf(address)))) return;
-  throw new ArchiveError(
-    `${url} may belong to another ensemble than ${server}: its members have other client ports. Name the admin server with --url.`,
-  );
+  if (server === undefined || ports.length === 0) return true;
+  return server.split(',').some((address) => ports.includes(portOf(address)));
 }

@@ -1,6 +1,5 @@
 import {
   AnySession,
-  Cluster,
   type ClusterMember,
   CostList,
   EndedSessionList,
@@ -10,14 +9,14 @@ import {
   SessionList,
 } from '@meerkat/api';
 import { isServing, laxMemberText, ruleText, stopText } from '@meerkat/api/text';
-import { Connection } from '../connection/connection.ts';
 import { printable } from '../terminal/printable.ts';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { type Column, type Display, displayOf, tableLines } from '../terminal/table.ts';
-import { AdminClient, AdminError, type AdminTarget, unusableSettings } from './admin-client.ts';
+import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
 import { askToStop } from './ask-to-stop.ts';
 import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
+import { findTarget, Members } from './members.ts';
 import {
   type AdminOptions,
   costOrderOf,
@@ -39,14 +38,27 @@ export interface Report {
   lines(display: Display): string[];
 }
 
-/** Prints a report, or its failure to stderr, and sets the exit status of the process. */
-export async function printReport(
+/** Prints the report of a member that serves, or the failure, and sets the exit status. */
+export function printReport(
   options: AdminOptions,
   ask: (client: AdminClient) => Promise<Report>,
 ): Promise<void> {
+  return printAnswer(options, async () => ask(await servingClient(await findTarget(options))));
+}
+
+/** Returns a client that begins with a member that serves, if there is a choice. */
+export async function servingClient(target: AdminTarget): Promise<AdminClient> {
+  return target.urls.length > 1 ? (await Members.ask(target)).client : new AdminClient(target);
+}
+
+/** Prints a report, or its failure to stderr, and sets the exit status of the process. */
+export async function printAnswer(
+  options: AdminOptions,
+  ask: () => Promise<Report>,
+): Promise<void> {
   // `console` ignores a closed pipe, as in `meerkat sessions | head`.
   try {
-    const report = await ask(new AdminClient(targetOf(options)));
+    const report = await ask();
     const lines = options.json ? jsonLines(report.json) : report.lines(displayOf(process.stdout));
     console.log(lines.join('\n'));
     process.exitCode = report.exitStatus;
@@ -58,50 +70,33 @@ export async function printReport(
 /** Prints an `AdminError` and sets the exit status. Throws other errors. */
 export function printFailure(error: unknown, options: AdminOptions): void {
   if (!(error instanceof AdminError)) throw error;
-  const { code, message } = error;
-  const hint = error.hint + commandHint(error);
+  const { code, message, advice: hint } = error;
   const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
   console.error(lines.join('\n'));
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
 }
 
-/** Returns the advice for a failure that only a command has, after a space. */
-export function commandHint({ code, message }: AdminError): string {
-  if (code === 'CONNECTIONLOSS') return ' Use --url to ask another member.';
-  if (code !== 'NOTSIGNEDIN') return '';
-  if (message.endsWith(' with sasl.'))
-    return ' On a member, history and undo also work with --source <zoo.cfg>.';
-  return /certificate|x509/.test(message)
-    ? " For this command, pass --client-configuration with a user's client.properties."
-    : " For this command, set MEERKAT_AUTH='digest user:password'.";
-}
-
-/** Returns the admin servers of a command. @throws AdminError */
-export function targetOf(options: AdminOptions & Pick<StatusOptions, 'canStop'>): AdminTarget {
-  try {
-    const connection = new Connection(options);
-    return {
-      // The answer of another member would be about that member.
-      urls: connection.adminUrls(options.canStop === true),
-      tls: connection.tls,
-      timeoutMs: options.timeout * 1000,
-      auth: connection.auth,
-    };
-  } catch (error) {
-    return unusableSettings(error);
-  }
-}
-
 /** `meerkat status`. */
-export async function statusReport(client: AdminClient, options: StatusOptions): Promise<Report> {
-  if (options.canStop !== undefined) return stopReport(await askToStop(client, options), options);
-  const cluster = await client.get('/cluster', Cluster, { fresh: true });
+export async function statusReport(options: StatusOptions): Promise<Report> {
+  if (options.canStop !== undefined) {
+    // The answer of another member would be about that member.
+    const client = new AdminClient(await findTarget(options, options.canStop === true));
+    return stopReport(await askToStop(client, options), options);
+  }
+  const { first, chosen } = await Members.find(options, { fresh: true });
+  // Only a member itself knows why it waits, so its view stays unless it lacks the leader.
+  const { cluster } = first.cluster.leaderId === null ? chosen : first;
   const findings = [cluster.health, cluster.backup, ...cluster.limits, ...(cluster.memory ?? [])];
   const statuses = findings.map((finding) => ExitStatus[finding?.level ?? 'ok']);
+  const wait = cluster === first.cluster ? undefined : first.cluster.health.wait?.text;
   return {
     json: cluster,
     exitStatus: Math.max(...statuses),
-    lines: (display) => statusLines(cluster, display),
+    lines: (display) =>
+      joinBlocks(
+        statusLines(cluster, display),
+        wait === undefined ? [] : proseLines(`${first.url} reports: ${wait}`, display, 'yellow'),
+      ),
   };
 }
 
@@ -124,10 +119,9 @@ function stopReport(member: ClusterMember, { permit }: StatusOptions): Report {
 }
 
 /** `meerkat step-down`. */
-export async function stepDownReport(
-  client: AdminClient,
-  { to }: StepDownOptions,
-): Promise<Report> {
+export async function stepDownReport(options: StepDownOptions): Promise<Report> {
+  const { to } = options;
+  const client = new AdminClient(await findTarget(options));
   const change = await client.post('/cluster/step-down', LeaderChange, { to });
   return {
     json: change,

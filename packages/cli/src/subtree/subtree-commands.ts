@@ -7,6 +7,7 @@ import { defaultMaxBuffer } from './subtree-options.ts';
 export function subtreeOptions(): Option[] {
   return [
     new Option('--server <host:port,...>', 'the ensemble to write --path to'),
+    clientConfigurationOption(),
     new Option('--acl', 'also restore the ACLs of existing znodes, and ACL versions'),
     new Option('--delete-extra', 'delete the znodes that did not exist then'),
     new Option('--quotas', 'also restore the quotas of the subtree'),
@@ -18,7 +19,6 @@ export function subtreeOptions(): Option[] {
 /** Returns the options that it shares with `meerkat undo`. */
 export function writingOptions(): Option[] {
   return [
-    clientConfigurationOption(),
     new Option('--resume', 'continue an interrupted run'),
     new Option('--roll-back', 'take an interrupted run back').conflicts('resume'),
     new Option('--no-raise', 'let versions and sequence counters start again'),

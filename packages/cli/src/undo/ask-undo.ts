@@ -4,11 +4,13 @@ import { asZxid, formatZxid, parentOf, type Zxid } from '@meerkat/protocol';
 import { commandLine } from '../base/command-line.ts';
 import { printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
-import { Connection } from '../connection/connection.ts';
+import { findEnsemble } from '../connection/connection.ts';
 import { askHistory } from '../history/ask-history.ts';
 import { historyLine } from '../history/change-lines.ts';
+import { ownSourceAfter } from '../source/own-files.ts';
+import { addressOptions } from '../source/store-commands.ts';
 import { type AdminClient, AdminError } from '../status/admin-client.ts';
-import { withMembers } from '../status/past-client.ts';
+import { PastMembers } from '../status/past-client.ts';
 import { PlanFolder } from '../subtree/plan-folder.ts';
 import { conflictLines, printPlan, printResult } from '../subtree/plan-output.ts';
 import { refuseChroot } from '../subtree/run-plan.ts';
@@ -18,39 +20,54 @@ import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
 /** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
 export type AskedUndoOptions = Omit<UndoOptions, 'server'> & { readonly server?: string };
 
-/** `meerkat undo` through an admin server, which plans from its own files and also writes. */
-export function askUndo(subject: UndoSubject, options: AskedUndoOptions): Promise<void> {
-  refuseChroot(new Connection(options).server);
-  return withMembers(options, async (first, others) => {
-    const flags = { raise: options.raise, unverifiedIsFine: options.unverifiedIsFine === true };
-    const body = { ...selectionOf(subject, options), ...flags };
-    const { client, preview } = await previewOf(first, others, body);
-    const { selection, digest } = preview;
-    // A later run may reach another member first.
-    const server = [first, ...others].map(({ url }) => url).sort();
-    const folder = new PlanFolder({ ...options, server: server.join() }, subjectText(subject));
-    if (typeof subject === 'string' && !options.json) await printChange(client, selection);
-    refuse(conflictLines(preview.conflicts), conflictAdvice(preview, options));
-    const shown = options.apply ? folder.readShown() : null;
-    if (shown !== null && shown.hashes.get('/') !== digest) {
-      refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
-    }
-    const output = { ...options, server: client.url };
-    const plan = { ...preview.plan, skipped: [] };
-    printPlan(plan, output, { splitDeletion: splitOf(preview) });
-    if (!options.apply) {
-      const hashes = new Map([['/', digest]]);
-      return folder.saveShown({ timeMs: Date.now(), words: '', zxid: undefined, hashes });
-    }
-    folder.remove();
-    if (plan.parts === 0) return;
-    const { written, writer } = await write(client, { ...selection, ...flags, digest }, options);
-    const [from = '', to = from] = [written[0], written.at(-1)];
-    // Other sessions may have written between the parts.
-    const back = { from, to, ...(written.length > 1 && { session: writer }) };
-    const undo = { command: undoCommandLine(back, options), hasSource: true };
-    printResult(plan, written.map(zxidOf), output, undo);
-  });
+/**
+ * `meerkat undo` through an admin server, which plans from its own files and also writes.
+ *
+ * @returns the zoo.cfg to use as the source instead, if no admin server has made a plan
+ */
+export async function askUndo(
+  subject: UndoSubject,
+  options: AskedUndoOptions,
+): Promise<string | undefined> {
+  const connection = await findEnsemble(options);
+  refuseChroot(connection.server);
+  const flags = { raise: options.raise, unverifiedIsFine: options.unverifiedIsFine === true };
+  let planned: Planned;
+  try {
+    planned = await previewOf(options, { ...selectionOf(subject, options), ...flags });
+  } catch (error) {
+    // With a client file, the undo may be written to another member, and these files may be old.
+    if (connection.namedBy !== 'nothing') throw error;
+    return ownSourceAfter(error, options);
+  }
+  const { members, client, preview } = planned;
+  const { selection, digest } = preview;
+  // A later run may reach another member first.
+  const server = members.urls.toSorted().join();
+  const folder = new PlanFolder({ ...options, server }, subjectText(subject));
+  if (typeof subject === 'string' && !options.json) await printChange(members, selection);
+  refuse(conflictLines(preview.conflicts), conflictAdvice(preview, options));
+  const shown = options.apply ? folder.readShown() : null;
+  if (shown !== null && shown.hashes.get('/') !== digest) {
+    refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
+  }
+  const output = { ...options, server: client.url };
+  const plan = { ...preview.plan, skipped: [] };
+  printPlan(plan, output, { splitDeletion: splitOf(preview) });
+  if (!options.apply) {
+    const hashes = new Map([['/', digest]]);
+    folder.saveShown({ timeMs: Date.now(), words: '', zxid: undefined, hashes });
+    return undefined;
+  }
+  folder.remove();
+  if (plan.parts === 0) return undefined;
+  const { written, writer } = await write(client, { ...selection, ...flags, digest }, options);
+  const [from = '', to = from] = [written[0], written.at(-1)];
+  // Other sessions may have written between the parts.
+  const back = { from, to, ...(written.length > 1 && { session: writer }) };
+  const undo = { command: undoCommandLine(back, options), hasSource: true };
+  printResult(plan, written.map(zxidOf), output, undo);
+  return undefined;
 }
 
 function selectionOf(subject: UndoSubject, { path, session }: AskedUndoOptions): UndoBody {
@@ -59,31 +76,44 @@ function selectionOf(subject: UndoSubject, { path, session }: AskedUndoOptions):
   return { from, to, ...(path && { path }), ...(session && { session }) };
 }
 
+interface Planned {
+  readonly members: PastMembers;
+  /** The member that has made the plan. */
+  readonly client: AdminClient;
+  readonly preview: UndoReport;
+}
+
 /** Members purge their files at different times, and a new one has none of the past. */
-async function previewOf(
-  client: AdminClient,
-  others: readonly AdminClient[],
-  body: UndoBody,
-): Promise<{ client: AdminClient; preview: UndoReport }> {
+async function previewOf(options: AskedUndoOptions, body: UndoBody): Promise<Planned> {
+  const members = await PastMembers.find(options);
+  const ask = async (client: AdminClient): Promise<Planned> => {
+    return { members, client, preview: await client.post('/undo', UndoReport, body) };
+  };
   try {
-    return { client, preview: await client.post('/undo', UndoReport, body) };
+    return await ask(members.client);
   } catch (error) {
-    if (!(error instanceof AdminError) || error.code !== 'TOOOLD') throw error;
-    for (const other of others) {
-      const preview = await other.post('/undo', UndoReport, body).catch(() => null);
-      if (preview !== null) return { client: other, preview };
+    if (!(error instanceof AdminError && ofOneMember.includes(error.code))) throw error;
+    for (const other of await members.others()) {
+      const planned = await ask(other).catch(() => null);
+      if (planned !== null) return planned;
     }
     throw error;
   }
 }
 
+/** The failures of a plan that may come from the files or the load of one member. */
+const ofOneMember = ['TOOOLD', 'TOOLARGE', 'CANNOTUNDO', 'OPERATIONTIMEOUT'];
+
 /** Prints the change that a path stands for, as `history` does. */
-async function printChange(client: AdminClient, selection: UndoReport['selection']): Promise<void> {
+async function printChange(
+  members: PastMembers,
+  selection: UndoReport['selection'],
+): Promise<void> {
   const { path = '/', session } = selection;
   const pointOf = (text: string) => ({ kind: 'zxid', zxid: zxidOf(text) }) as const;
   const [from, to] = [pointOf(selection.from), pointOf(selection.to)];
   const filter = { from, to, ...(session && { session }), recursive: true, fold: true };
-  for await (const change of askHistory(client, path, filter)) {
+  for await (const change of await askHistory(members, path, filter)) {
     if ('change' in change && change.change.path === path)
       return printLine(`undo:  ${historyLine(change)}`);
   }
@@ -121,10 +151,6 @@ function undoCommandLine(selection: UndoReport['selection'], options: AskedUndoO
   const { from, to, path, session } = selection;
   const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
   return commandLine(words, { path, session, ...addressOptions(options) });
-}
-
-function addressOptions({ server, url, clientConfiguration }: AskedUndoOptions) {
-  return { server, url, 'client-configuration': clientConfiguration };
 }
 
 function splitOf({ splitDeletion: split }: UndoReport) {

@@ -10,11 +10,7 @@ import {
 } from '../base/arguments.ts';
 import { commandLine } from '../base/command-line.ts';
 import { runOperation } from '../base/run-operation.ts';
-import {
-  adminUrlOption,
-  dropUntypedAddresses,
-  signInHelp,
-} from '../connection/connection-options.ts';
+import { withConnectionOptions } from '../connection/connection-options.ts';
 import { storeCommand } from '../source/store-commands.ts';
 import { writingOptions } from '../subtree/subtree-commands.ts';
 import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
@@ -22,8 +18,6 @@ import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
 const help = `
 A path stands for the latest deletion or change of that znode; a recursive delete is one change.
 Without a source, an admin server plans and writes the undo, for a superuser.
-
-${signInHelp}
 
 Examples:
   meerkat undo /billing            shows the plan
@@ -33,13 +27,10 @@ Examples:
 
 /** Returns `meerkat undo`. */
 export function undoCommand(): Command {
-  const command = withStoreOption(new Command('undo'))
+  const command = withConnectionOptions(withStoreOption(new Command('undo')))
     .description('Take a deletion or other changes back in a running ensemble')
     .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
     .addOption(sourceOption())
-    .hook('preAction', dropUntypedAddresses)
-    .option('--server <host:port,...>', 'the ensemble to write to', 'localhost:2181')
-    .addOption(adminUrlOption().conflicts(['resume', 'rollBack']))
     .option('--path <path>', 'with zxids: only the changes in this subtree', znodePath)
     .option('--session <id>', 'with zxids: only the transactions of this session', sessionId)
     .addOption(unverifiedOption())
@@ -49,16 +40,22 @@ export function undoCommand(): Command {
     .action((subject: UndoSubject, options: UndoOptions) => {
       if (typeof subject === 'string' && (options.path ?? options.session) !== undefined)
         command.error('error: --path and --session limit zxids, and cannot be used with a path');
+      if (options.url !== undefined && (options.resume || options.rollBack))
+        command.error("error: option '--url' cannot be used with --resume or --roll-back");
       // A store lags behind, so the latest change of a path in it may not be the latest one.
       const isAsked = asksMember(command, typeof subject === 'string');
       const run = async (): Promise<number> => {
+        let { source } = options;
         if (isAsked && !options.resume && !options.rollBack) {
-          await (await import('./ask-undo.ts')).askUndo(subject, options);
-          return 0;
+          const { failWithAdvice } = await import('../status/past-client.ts');
+          const { askUndo } = await import('./ask-undo.ts');
+          source = await askUndo(subject, options).catch(failWithAdvice);
+          if (source === undefined) return 0;
         }
-        const { Connection } = await import('../connection/connection.ts');
-        const server = new Connection(options).server ?? 'localhost:2181';
-        return (await import('../subtree/run-subtree.ts')).undo(subject, { ...options, server });
+        const { findEnsemble } = await import('../connection/connection.ts');
+        const server = (await findEnsemble(options)).server ?? 'localhost:2181';
+        const { undo } = await import('../subtree/run-subtree.ts');
+        return undo(subject, { ...options, server, ...(source && { source }) });
       };
       return runOperation(options, () =>
         run().catch((error: unknown) => {

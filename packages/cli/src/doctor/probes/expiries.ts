@@ -11,6 +11,9 @@ export type Expiry = Pick<
   'id' | 'endedAtMs' | 'timeoutMs' | 'stalledMs' | 'wasConnected' | 'disconnection'
 >;
 
+/** The admin servers that a command names, with its credential. */
+export type NamedServers = Pick<AdminTarget, 'urls' | 'auth'>;
+
 /**
  * Returns the expiries that members remember, or the reason why none has listed them.
  *
@@ -20,6 +23,7 @@ export async function probeExpiries(
   members: readonly MemberAnswers[],
   areHostsConfigured: boolean,
   tls: TlsOptions | undefined,
+  named: NamedServers | null,
 ): Promise<Expiry[] | string> {
   const urls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
   const authFor = (url: string) =>
@@ -27,6 +31,8 @@ export async function probeExpiries(
   const answers = await Promise.all(
     urls.map((url) => ask({ urls: [url], auth: authFor(url), tls })),
   );
+  const isUnanswered = answers.every((answer) => typeof answer === 'string');
+  if (isUnanswered && named !== null) return ask({ ...named, tls });
   const lists = answers.filter((answer) => typeof answer !== 'string');
   return lists.length > 0 ? lists.flat() : (answers[0] ?? 'no admin server of Meerkat is known');
 }

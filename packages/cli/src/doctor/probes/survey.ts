@@ -65,7 +65,10 @@ export async function surveyEnsemble(
   const lines = [...quorum.members.values()]
     .sort((a, b) => a.id - b.id)
     .slice(0, probeLimits.membersMax);
-  if (given !== undefined && given.length !== lines.length) {
+  // Some members, as other commands take them, are only the first ones to ask.
+  const isSeeds = config === null && given?.every((address, i) => isSame(address, seeds[i]));
+  const inOrder = given?.length === lines.length ? given : undefined;
+  if (given !== undefined && inOrder === undefined && !isSeeds) {
     throw new Error(
       `Cannot ask the members: --server has ${given.length} addresses, expected ${lines.length}`,
     );
@@ -74,12 +77,16 @@ export async function surveyEnsemble(
   const members = lines.map(async (line, i) => {
     const { id } = line;
     const seed = seeds[first.findIndex(({ claimedId }) => claimedId === id)];
-    const known = given?.[i] ?? (id === ownId ? ownClient : seed);
+    const known = inOrder?.[i] ?? (id === ownId ? ownClient : seed);
     const client = known ?? clientAddress(line, lines, kind, ownClient);
     const [answers, ports] = await Promise.all([ask(client), dialPorts(line, client)]);
     return { ...answers, id, name: `server.${id}`, ports };
   });
   return { quorum, own, ownId, members: await Promise.all(members) };
+}
+
+function isSame(a: HostAndPort, b: HostAndPort | null | undefined): boolean {
+  return a.host === b?.host && a.port === b.port;
 }
 
 type PortKind = 'client' | 'secureClient';

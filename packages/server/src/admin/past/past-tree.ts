@@ -35,12 +35,13 @@ export class PastTree {
   /** @throws ApiError NONODE or NOAUTH */
   async znode(visitor: Visitor, path: string, point: CommittedPoint): Promise<FormerZnode> {
     const level = await this.#readable(visitor, path, point);
-    const { data, kind, acl } = level.znode;
+    const { data, kind, ttlMs, acl } = level.znode;
     return {
       path,
       ...encodeData(data),
       stat: statOf(level),
       kind,
+      ...(ttlMs !== null && { ttlMs }),
       acl: acl
         .map(maskedEntry)
         .map(({ id, perms }) => ({ ...id, permissions: formatPerms(perms) })),
