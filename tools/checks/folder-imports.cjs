@@ -194,8 +194,9 @@ const layers = {
   shell: 'base commands',
   cli: `
     terminal base service connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init member ensemble source subtree backup restore
-    set-up files doctor/probes doctor/checks doctor history undo accept-loss`,
+    shell/friendly shell completion bench init adopt folder certificates user earlier-init
+    member ensemble source subtree backup restore
+    set-up restart files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness harm
     branches recorded regressions recipes/world recipes/scenarios recipes subtree backup series mutants explorer`,

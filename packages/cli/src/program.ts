@@ -2,6 +2,7 @@ import { shellWord } from '@meerkat/protocol';
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
 import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
+import { adoptCommand } from './adopt/adopt-command.ts';
 import { addAliases } from './aliases.ts';
 import { backupCommand } from './backup/backup-command.ts';
 import { keyValue } from './base/argument-parsers.ts';
@@ -10,19 +11,24 @@ import { manualFolder } from './base/manual-folder.ts';
 import { guardOutput } from './base/output.ts';
 import { packageVersion } from './base/package-version.ts';
 import { benchCommand } from './bench/bench-command.ts';
+import { certificatesCommand } from './certificates/certificates-command.ts';
 import { completionCommand } from './completion/completion-command.ts';
 import { doctorCommand } from './doctor/doctor-command.ts';
+import { withEarlierOptions } from './earlier-init/earlier-options.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
+import { folderCommand } from './folder/folder-command.ts';
 import { historyCommands } from './history/history-commands.ts';
 import { initCommand } from './init/init-command.ts';
 import { memberCommand } from './member/member-command.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
+import { restartCommand } from './restart/restart-command.ts';
 import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
 import { setUpCommand } from './set-up/set-up-command.ts';
 import { adminCommands } from './status/admin-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
 import { undoCommand } from './undo/undo-command.ts';
+import { userCommand } from './user/user-command.ts';
 
 /** The commands in the order of the help, with an operator's daily ones first. */
 const groups = {
@@ -58,6 +64,15 @@ Examples:
 
 /** Parses the command line and runs the command. */
 export async function runProgram(argv: readonly string[]): Promise<void> {
+  const program = buildProgram();
+  // The server writes its log to the descriptors, whose mode the streams of Node.js would change.
+  if (argv[2] !== 'server') guardOutput();
+  await refuseShellCommand(program, argv.slice(2));
+  await program.parseAsync([...argv]);
+}
+
+/** Returns the parser of all commands and aliases. */
+export function buildProgram(): Command {
   const program = new Command('meerkat')
     .description('Apache ZooKeeper in TypeScript: the same protocols and files, without Java')
     .usage('<command> [options]')
@@ -69,10 +84,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
     .enablePositionalOptions();
   addInGroups(program, [...allCommands(), completionCommand(program)]);
   addAliases(program);
-  // The server writes its log to the descriptors, whose mode the streams of Node.js would change.
-  if (argv[2] !== 'server') guardOutput();
-  await refuseShellCommand(program, argv.slice(2));
-  await program.parseAsync([...argv]);
+  return program;
 }
 
 function addInGroups(program: Command, commands: readonly Command[]): void {
@@ -159,7 +171,12 @@ function allCommands(): Command[] {
   return [
     serverCommand(),
     ensembleCommand(),
-    initCommand(),
+    withEarlierOptions(initCommand()),
+    adoptCommand(),
+    restartCommand(),
+    userCommand(),
+    certificatesCommand(),
+    folderCommand(),
     setUpCommand(),
     memberCommand(),
     shellCommand(),

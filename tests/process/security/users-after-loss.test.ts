@@ -109,7 +109,10 @@ test('a restore keeps the rules and the users, also for an older copy of the fol
   copy('old-folder', 'older');
   assert.match(await meerkat('init --update older'), /Users: next\./);
   await assertRepaired();
-  assert.equal(await meerkat('init --update folder'), 'folder is up to date.\n');
+  assert.equal(
+    await meerkat('init --update folder'),
+    'folder is up to date.\nNothing was changed.\n',
+  );
 });
 
 test('an undo takes rules back only if it names them', async () => {

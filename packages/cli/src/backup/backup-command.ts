@@ -3,6 +3,7 @@ import { wholeNumber } from '../base/argument-parsers.ts';
 import { durationArgument, pointArgument, pointHelp, unverifiedOption } from '../base/arguments.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { runOperation } from '../base/run-operation.ts';
+import { enableBackupCommand } from '../folder/enable-backup-command.ts';
 import type { GetOptions } from './get-backup.ts';
 import type { InitOptions, JoinOptions, NowOptions } from './init-backup.ts';
 import type { ListOptions } from './list-backups.ts';
@@ -14,6 +15,7 @@ export function backupCommand(): Command {
   const backup = new Command('backup')
     .description('Back up a Meerkat or ZooKeeper server continuously, to a folder or S3')
     .addHelpText('after', help);
+  backup.addCommand(enableBackupCommand());
   const commands = [init(), join(), run(), now(), list(), get(), prune()];
   for (const command of commands) backup.addCommand(command.option('--json', 'print JSON'));
   const supervised = new Command('supervised').action(() =>

@@ -4,7 +4,7 @@ import {
   type OperationOptions,
   printJson,
   printLine,
-  printNote,
+  reservingOutput,
   runOperation,
 } from './run-operation.ts';
 
@@ -75,12 +75,14 @@ export function runChange(
   options: ChangeOptions,
   action: (change: Change) => Promise<object | undefined> | Promise<void>,
 ): Promise<void> {
-  const change = new Change(options.dryRun === true, options.json ? printNote : printLine);
+  const change = new Change(options.dryRun === true, printLine);
   const run = async (): Promise<void> => {
     const fields = (await action(change)) ?? {};
     const line = closingLine(change.isDryRun, change.hasChange);
     if (line !== null) change.print(line);
     if (options.json) printJson({ ...changeFields(change.isDryRun, change.hasChange), ...fields });
   };
-  return runOperation(options, run, () => ({ changed: change.hasChange && !change.isDryRun }));
+  return runOperation(options, options.json ? () => reservingOutput(run) : run, () => ({
+    changed: change.hasChange && !change.isDryRun,
+  }));
 }

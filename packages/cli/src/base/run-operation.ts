@@ -38,17 +38,32 @@ const programmingErrors = new Set(['TypeError', 'ReferenceError', 'RangeError', 
 
 /** Prints a line. Control characters are escaped, since paths and data come from clients. */
 export function printLine(text: string): void {
-  clearStatus();
-  process.stdout.write(`${printable(text)}\n`);
+  write(isOutputReserved ? process.stderr : process.stdout, text);
 }
 
 /** Prints a line to stderr, so that it does not mix with the output in a pipe. */
 export function printNote(text: string): void {
-  clearStatus();
-  process.stderr.write(`${printable(text)}\n`);
+  write(process.stderr, text);
 }
 
 /** Prints a value as one line of JSON. */
 export function printJson(value: unknown): void {
-  printLine(JSON.stringify(value));
+  write(process.stdout, JSON.stringify(value));
+}
+
+let isOutputReserved = false;
+
+/** Runs an action during which stdout gets only JSON: `printLine` then writes to stderr. */
+export async function reservingOutput<T>(action: () => Promise<T>): Promise<T> {
+  isOutputReserved = true;
+  try {
+    return await action();
+  } finally {
+    isOutputReserved = false;
+  }
+}
+
+function write(stream: NodeJS.WriteStream, line: string): void {
+  clearStatus();
+  stream.write(`${printable(line)}\n`);
 }

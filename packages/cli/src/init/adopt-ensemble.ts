@@ -9,6 +9,7 @@ import { NoAuthError } from '@meerkat/client';
 import { formatQuorumConfig } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { escapeValue, readConfigurationFile } from '@meerkat/server/offline';
+import type { Change } from '../base/change.ts';
 import {
   adminUrlKey,
   authFileKey,
@@ -42,6 +43,7 @@ import { hasWildcard, listenOnAllKey, wildcardRemedy, withKnownHost } from './wi
 
 /** The changes that the members get with their next `meerkat set-up`. */
 export interface Adoption {
+  readonly manifest: Manifest;
   /** Whether the ensemble has the authorities of `meerkat init`. */
   readonly hasAuthorities: boolean;
   /** The keys that the folder has added or changed. */
@@ -60,12 +62,12 @@ export async function adoptEnsemble(
   folder: InitFolder,
   file: string,
   clientConfiguration: string | undefined,
-  print: (line: string) => void,
+  change: Change,
   service: Service | null = serviceOf(file),
 ): Promise<Adoption> {
   if (folder.hasManifest) {
     throw new InitError(
-      `Cannot adopt the ensemble: ${folder.path} has one already. Use --update, or another --folder`,
+      `Cannot adopt the ensemble: ${folder.path} has one already. Update it with \`meerkat folder update\`, or use another --folder`,
     );
   }
   await requireOptions();
@@ -88,26 +90,31 @@ export async function adoptEnsemble(
   if (service !== null && !isDeepStrictEqual(service.account, usualAccount))
     files.set(accountName, formatAccount(service.account));
   const model: MemberModel = { settings: [...found.settings, ...groupsOf(config)], files };
-  for (const [name, bytes] of identity) await writePrivateFile(folder.user(superuser, name), bytes);
-  const write = async (record: EnsembleRecord | null): Promise<void> => {
+  const write = async (record: EnsembleRecord | null): Promise<Manifest> => {
     const stored = (await record?.manifest())?.manifest;
     const rotation = existsSync(folder.authority()) ? (stored?.rotation ?? null) : null;
     const manifest: Manifest = { members, users: [], ...stored, rotation };
+    change.mark();
+    if (change.isDryRun) return manifest;
     await writeFiles(folder, manifest, model, record);
     await changeSettings(folder, added);
-    if (record !== null) await updateFolder(folder, record, print);
+    if (record !== null) await updateFolder(folder, record, change);
+    return folder.readManifest();
   };
-  if (!hasSuperuser) await write(null);
-  else {
-    const { server } = addressesOf(members, superuser);
-    await EnsembleRecord.use(server, folder.connectOptions(), write).catch(async (error) => {
-      await rm(folder.manifestPath, { force: true });
-      throw error instanceof InitError ? error : notRecorded(error, file);
-    });
-  }
-  const written = readSettings(folder.member(config.replica.serverId, 'zoo.cfg'));
+  for (const [name, bytes] of change.isDryRun ? [] : identity)
+    await writePrivateFile(folder.user(superuser, name), bytes);
+  const signIn = () => (change.isDryRun ? connection.clientOptions() : folder.connectOptions());
+  const { server } = addressesOf(members, superuser);
+  const manifest = !hasSuperuser
+    ? await write(null)
+    : await EnsembleRecord.use(server, signIn(), write).catch(async (error) => {
+        await rm(folder.manifestPath, { force: true });
+        throw error instanceof InitError ? error : notRecorded(error, file);
+      });
+  const own = folder.member(config.replica.serverId, 'zoo.cfg');
+  const written = change.isDryRun ? model.settings : readSettings(own);
   const notes = [...notesOnOptions(start, written), ...notesOn(access)];
-  return { hasAuthorities, addedKeys: added.map(({ key }) => key), notes };
+  return { manifest, hasAuthorities, addedKeys: added.map(({ key }) => key), notes };
 }
 
 async function writeFiles(
@@ -291,6 +298,7 @@ function notRecorded(error: unknown, file: string): InitError {
     error instanceof NoAuthError
       ? `Cannot adopt the ensemble: that needs its superuser. Set MEERKAT_AUTH='digest user:password', or pass --client-configuration. If the password is lost, remove the key superDigest from ${file} and the options of the service, and unset MEERKAT_AUTH: the folder then gets a new superuser`
       : `Cannot adopt the ensemble: ${reasonOf(error)}. Start its members, and run the command again`,
+    { cause: error },
   );
 }
 

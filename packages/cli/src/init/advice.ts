@@ -1,4 +1,4 @@
-/** The next steps that both `meerkat init` and `meerkat member` print. */
+/** The next steps that the commands print after a change of the folder. */
 import { shellWord } from '@meerkat/protocol';
 import { commandLine } from '../base/command-line.ts';
 import { formatAddress, listedOf, type Member } from './manifest.ts';
@@ -30,4 +30,17 @@ export function tierAdvice(members: readonly Member[]): string[] {
   if (hosts.length === 0) return [];
   const risk = hosts.length === 1 ? ' Add a second one, or they depend on that machine.' : '';
   return [`The files of the applications name only the observers: ${hosts.join(', ')}.${risk}`];
+}
+
+/** Says what a backup store needs on the members. */
+export function storeAdvice(store: string | undefined): string[] {
+  if (store === undefined) return [];
+  return store.startsWith('/')
+    ? [`Before the set-up, mount the same file system for ${shellWord(store)} on all members.`]
+    : ['Before the set-up, put the variables for S3 into /etc/meerkat/backup.env on all members.'];
+}
+
+/** The day on which certificates expire. */
+export function dayOf(date: Date): string {
+  return date.toISOString().slice(0, 10);
 }

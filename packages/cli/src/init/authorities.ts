@@ -74,7 +74,7 @@ export function expiryAfter(days: number, authorities: Authorities): Date {
     const validTo = new X509Certificate(authorities[purpose].cert).validTo;
     if (new Date(validTo) >= expires) continue;
     throw new InitError(
-      `Cannot issue certificates for ${days} days: their authority expires on ${validTo}. Replace it with --renew --new-authority, or use fewer --days`,
+      `Cannot issue certificates for ${days} days: their authority expires on ${validTo}. Use fewer --days, or run \`meerkat certificates replace-authorities\``,
     );
   }
   return expires;
@@ -94,7 +94,7 @@ async function readCredential(path: string): Promise<Credential> {
     return { key: text, cert: certificate.toString() };
   } catch (error) {
     throw new InitError(
-      `Cannot read the authority ${path}: ${reasonOf(error)}. Copy the directory back from the place where you keep it. If it is lost, replace it with meerkat init --new-authority`,
+      `Cannot read the authority ${path}: ${reasonOf(error)}. Copy the directory back from the place where you keep it; if it is lost, run \`meerkat certificates replace-authorities\``,
     );
   }
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import {
   type Authorities,
   createAuthorities,
@@ -10,19 +10,9 @@ import {
 } from './authorities.ts';
 import { certificatesIn } from './certificates.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
-import { EnsembleRecord } from './ensemble-record.ts';
-import { InitError, reasonOf } from './init-error.ts';
+import { InitError } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import {
-  checkNewUsers,
-  checkSubtrees,
-  hasPorts,
-  type Manifest,
-  type Member,
-  parseMembers,
-  superuser,
-  type Users,
-} from './manifest.ts';
+import { hasPorts, type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
 import {
   clientPartLike,
   memberStores,
@@ -32,11 +22,9 @@ import {
   writeMemberDirectory,
   writeToolProperties,
 } from './member-files.ts';
-import { asSuperuser } from './root-acl.ts';
 import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
 import { checkOwnHost } from './shared-hosts.ts';
-import { admit, expel, readAccess } from './user-access.ts';
-import { writeInstructions, writeUserCertificate, writeUserDirectory } from './user-files.ts';
+import { writeInstructions, writeUserCertificate } from './user-files.ts';
 
 /*
  * Changes of an existing folder. Each one writes the manifest last, so that the same command
@@ -64,80 +52,6 @@ export async function renewCertificates(
     await writeUserCertificate(folder, name, authorities, expires);
   }
   return expires;
-}
-
-/**
- * Admits users to the running ensemble and writes their files.
- *
- * @throws InitError when a name is in use or the ensemble cannot be reached
- */
-export async function addUsers(
-  folder: InitFolder,
-  added: Users,
-  days: number,
-  connectString: string,
-): Promise<void> {
-  const manifest = await folder.readManifest();
-  const names = added.users;
-  checkNewUsers(names, manifest.users);
-  checkSubtrees({ ...manifest.subtrees, ...added.subtrees });
-  const authorities = await authoritiesOf(folder, manifest);
-  const expires = expiryAfter(days, authorities);
-  try {
-    await asSuperuser(folder, connectString, (zk) => admit(zk, added));
-  } catch (error) {
-    if (error instanceof InitError) throw error;
-    throw new InitError(
-      `Cannot add ${names.join(', ')} to the ACL of /: ${reasonOf(error)}. Start the ensemble, or pass its addresses with --server`,
-    );
-  }
-  for (const name of names) {
-    await writeUserDirectory(folder, name, { ...manifest, ...added });
-    await writeUserCertificate(folder, name, authorities, expires);
-  }
-  await folder.updateManifest({
-    users: [...manifest.users, ...names],
-    ...(added.subtrees && { subtrees: { ...manifest.subtrees, ...added.subtrees } }),
-  });
-}
-
-/**
- * Blocks a user in the running ensemble, and takes it out of the manifest. Its directory stays.
- * It can be repeated, and also takes a name that only the ACL of `/` has.
- *
- * @throws InitError when it is unknown, or the ensemble cannot be reached
- */
-export async function removeUser(
-  folder: InitFolder,
-  name: string,
-  connectString: string,
-): Promise<void> {
-  const { users, subtrees, removed = [] } = await folder.readManifest();
-  const isAdmitted = (): Promise<boolean> =>
-    EnsembleRecord.use(connectString, folder.connectOptions(), ({ zk }) => readAccess(zk)).then(
-      ({ admitted }) => admitted.users.includes(name),
-      () => false,
-    );
-  // Only the certificate is left of a user whose addition the ensemble has lost.
-  const hasCertificate = name !== superuser && readdirSync(folder.user('')).includes(name);
-  if (![...users, ...removed].includes(name) && !hasCertificate && !(await isAdmitted())) {
-    const expected =
-      users.length === 0 ? 'but there are no users' : `expected one of ${users.join(', ')}`;
-    throw new InitError(`Cannot remove a user: the name is "${name}", ${expected}`);
-  }
-  try {
-    await asSuperuser(folder, connectString, (zk) => expel(zk, name));
-  } catch (error) {
-    throw new InitError(
-      `Cannot remove ${name}: ${reasonOf(error)}. Start the ensemble, or pass its addresses with --server`,
-    );
-  }
-  const { [name]: _removed, ...rest } = subtrees ?? {};
-  await folder.updateManifest({
-    users: users.filter((each) => each !== name),
-    removed: [...new Set([...removed, name])],
-    ...(subtrees && { subtrees: rest }),
-  });
 }
 
 /** Puts lines into the zoo.cfg of every member. */
@@ -300,6 +214,24 @@ export async function beginRotationStep(folder: InitFolder, days: number): Promi
   return writeNextStep(folder, days);
 }
 
+/**
+ * Makes the checks of `beginRotationStep`, and writes nothing.
+ *
+ * @returns the step that it begins with
+ */
+export async function checkRotationStep(folder: InitFolder, days: number): Promise<number> {
+  const manifest = await folder.readManifest();
+  const { rotation } = manifest;
+  if (rotation !== null && !rotation.isConfirmed) return rotation.step;
+  requireOwnAuthorities(manifest);
+  const step = (rotation?.step ?? 0) + 1;
+  if (step === RotationStep.trustBoth) return step;
+  const next = { ...manifest, rotation: { step, isConfirmed: false } };
+  const authorities = await authoritiesOf(folder, next);
+  if (step === RotationStep.useNew) expiryAfter(days, authorities);
+  return step;
+}
+
 async function writeNextStep(folder: InitFolder, days: number): Promise<number> {
   const before = await folder.readManifest();
   if (before.rotation !== null && !before.rotation.isConfirmed) return before.rotation.step;
@@ -350,7 +282,7 @@ async function writeTrust(
  * Reads the authorities and checks that they are the latest ones. Operators keep them elsewhere,
  * and an outdated copy would issue certificates that the members refuse.
  */
-async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Authorities> {
+export async function authoritiesOf(folder: InitFolder, manifest: Manifest): Promise<Authorities> {
   requireOwnAuthorities(manifest);
   const newest = await readAuthorities(folder, 'next');
   for (const { trustStore, authority } of memberStores) {
@@ -375,6 +307,6 @@ function isNewest(cert: string, trusted: string): boolean {
 function requireOwnAuthorities({ members }: Manifest): void {
   if (!members[0]?.adopted) return;
   throw new InitError(
-    'Cannot change users or certificates: this ensemble was adopted, and the folder has no authorities. See docs/reference/security.md for certificates and users of your own',
+    'Cannot change users or certificates: this ensemble was adopted, so its folder has no authorities. Keep issuing passwords and certificates as you did for ZooKeeper: see docs/reference/security.md',
   );
 }

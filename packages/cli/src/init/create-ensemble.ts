@@ -24,13 +24,8 @@ export async function createEnsemble(
   days: number,
   settings: readonly Setting[] = [],
 ): Promise<Date> {
-  checkNewUsers(manifest.users, []);
+  checkCreation(folder, manifest);
   const path = resolve(folder.path);
-  if (existsSync(path)) {
-    throw new InitError(
-      `Cannot create ${folder.path}: it exists, and is never overwritten. Use another --folder, or --renew or --add-user to change the ensemble in it`,
-    );
-  }
   await mkdir(dirname(path), { recursive: true });
   const draft = new InitFolder(await mkdtemp(`${path}.incomplete-`));
   try {
@@ -41,6 +36,15 @@ export async function createEnsemble(
   } finally {
     await rm(draft.path, { recursive: true, force: true });
   }
+}
+
+/** @throws InitError when the folder exists or a user is invalid */
+export function checkCreation(folder: InitFolder, { users }: Manifest): void {
+  checkNewUsers(users, []);
+  if (!existsSync(resolve(folder.path))) return;
+  throw new InitError(
+    `Cannot create ${folder.path}: it exists, and is never overwritten. Use another --folder, or change its ensemble with \`meerkat user\`, \`meerkat member\` or \`meerkat certificates\``,
+  );
 }
 
 async function writeFiles(

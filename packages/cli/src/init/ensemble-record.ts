@@ -1,7 +1,9 @@
 /** The znodes in which the running ensemble has its members, its users and their settings. */
+
 import { createHash } from 'node:crypto';
 import {
   BadVersionError,
+  ConnectionLossError,
   type ConnectOptions,
   connect,
   NoAuthError,
@@ -13,6 +15,7 @@ import {
 import { parseQuorumConfig, type QuorumConfig, recordPath } from '@meerkat/engine';
 import { settingsPath } from '@meerkat/server/members';
 import { readMemberSettings, writeMemberSettings } from '@meerkat/server/record';
+import { NoAnswerError } from '../base/exit-codes.ts';
 import { memberChangeLimits } from '../base/limits.ts';
 import { parseHosts } from '../connection/dial.ts';
 import { dialPort } from '../connection/dial-port.ts';
@@ -32,12 +35,24 @@ export interface StoredManifest {
   readonly isRestored: boolean;
 }
 
-/** Reads and writes the record in a session of a superuser. Methods throw ZooKeeperError. */
+/** Reads and writes the record in a session. Methods throw ZooKeeperError. */
 export class EnsembleRecord {
   readonly zk: ZooKeeper;
 
+  /** Like `read`, for a superuser. */
+  static use<T>(
+    server: string,
+    options: ConnectOptions,
+    action: (record: EnsembleRecord) => Promise<T>,
+  ): Promise<T> {
+    return EnsembleRecord.read(server, options, async (record) => {
+      await requireSuperuser(record.zk);
+      return action(record);
+    });
+  }
+
   /** Opens a session for one action. Fails at once if no member runs. */
-  static async use<T>(
+  static async read<T>(
     server: string,
     options: ConnectOptions,
     action: (record: EnsembleRecord) => Promise<T>,
@@ -46,13 +61,15 @@ export class EnsembleRecord {
     await Promise.any(
       parseHosts(server).map(async (address) => {
         const failure = await dialPort(address, timeoutMs);
-        if (failure !== null) throw new Error(`no member answers at ${server} (${failure})`);
+        if (failure !== null)
+          throw new NoAnswerError(`no member answers at ${server} (${failure})`);
       }),
     );
-    const zk = await connect(server, { ...options, connectTimeoutMs: timeoutMs });
+    const zk = await connect(server, { ...options, connectTimeoutMs: timeoutMs }).catch(
+      withoutAnswer,
+    );
     try {
       await zk.sync('/zookeeper');
-      await requireSuperuser(zk);
       return await action(new EnsembleRecord(zk));
     } finally {
       await zk.close();
@@ -146,6 +163,11 @@ async function requireSuperuser(zk: ZooKeeper): Promise<void> {
   await zk.setData(recordPath, null, { version: 2 ** 31 - 1 }).catch((error: unknown) => {
     if (!(error instanceof BadVersionError || error instanceof NoNodeError)) throw error;
   });
+}
+
+/** Throws an error again; as a `NoAnswerError` if no member has granted a session. */
+export function withoutAnswer(error: unknown): never {
+  throw error instanceof ConnectionLossError ? new NoAnswerError(error.message) : error;
 }
 
 /** Says why the record cannot be used. */

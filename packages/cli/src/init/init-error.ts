@@ -1,6 +1,8 @@
 import { errorText } from '@meerkat/protocol';
 
-/** A failure of `meerkat init` whose message is complete without a stack trace. */
+/**
+ * A failure of a command on an ensemble folder, whose message is complete without a stack trace.
+ */
 export class InitError extends Error {
   override readonly name: string = 'InitError';
 }

@@ -4,15 +4,32 @@ import { dirname, join } from 'node:path';
 import { type ConnectOptions, fileStore } from '@meerkat/client';
 import { decodeText, fileLimits, readBytes, readText } from '@meerkat/protocol/node';
 import { Connection } from '../connection/connection.ts';
+import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { InitError, reasonOf } from './init-error.ts';
-import { formatManifest, type Manifest, parseManifest, superuser } from './manifest.ts';
+import {
+  connectStringOf,
+  formatManifest,
+  type Manifest,
+  parseManifest,
+  superuser,
+} from './manifest.ts';
 
-/** The places of the files in a folder of `meerkat init`. */
+/** The options of a command that concern its folder. */
+export interface FolderUse extends ConnectionOptions {
+  readonly dryRun?: boolean;
+}
+
+/** The places of the files in an ensemble folder, and the way to its ensemble. */
 export class InitFolder {
   readonly path: string;
   readonly manifestPath: string;
+  /** Its addresses and its identity prevail over those of the folder. */
+  readonly use: FolderUse;
+  /** The manifest that a dry run would have written. */
+  #unwritten: Manifest | null = null;
 
-  constructor(path: string) {
+  constructor(path: string, use: FolderUse = {}) {
+    this.use = use;
     this.path = path;
     this.manifestPath = join(path, 'ensemble.json');
   }
@@ -28,8 +45,15 @@ export class InitFolder {
     return { ca: this.user(superuser, 'ca.pem'), cert: own, key: own };
   }
 
+  /** The client addresses of the members, in the order of the manifest. */
+  async server(): Promise<string> {
+    return this.use.server ?? connectStringOf((await this.readManifest()).members);
+  }
+
   /** The identity of the superuser. That of an adopted ensemble may have a password. */
   connectOptions(): ConnectOptions {
+    const { clientConfiguration: named } = this.use;
+    if (named !== undefined) return new Connection({ clientConfiguration: named }).clientOptions();
     const clientConfiguration = this.user(superuser, 'client.properties');
     // Only users with certificates of this folder have that file.
     const isOwn = existsSync(this.user(superuser, 'connect.txt'));
@@ -76,6 +100,7 @@ export class InitFolder {
 
   /** @throws InitError when the manifest is missing or invalid */
   async readManifest(): Promise<Manifest> {
+    if (this.#unwritten !== null) return this.#unwritten;
     try {
       const bytes = await readBytes(this.manifestPath, fileLimits.settingsBytesMax);
       return parseManifest(decodeText(bytes));
@@ -86,9 +111,10 @@ export class InitFolder {
     }
   }
 
-  /** Replaces the manifest. */
-  writeManifest(manifest: Manifest): Promise<void> {
-    return writePrivateFile(this.manifestPath, formatManifest(manifest));
+  /** Replaces the manifest. In a dry run, only `readManifest` sees that. */
+  async writeManifest(manifest: Manifest): Promise<void> {
+    if (this.use.dryRun) this.#unwritten = manifest;
+    else await writePrivateFile(this.manifestPath, formatManifest(manifest));
   }
 
   /** Changes some fields, and keeps what other commands have changed while this one waited. */

@@ -16,7 +16,7 @@ export function checkOwnHost({ host }: Member, members: readonly Member[]): void
   if (twin === undefined) return;
   if (areOnOneHost(members) && (members.length > 1 || isLoopback(host))) return;
   throw new InitError(
-    `Cannot add ${host}: member ${twin.id} has that host, and both would fail together. Nothing was written. Use another host, or first remove that member. For a second member there on purpose, name its ports: host:clientPort:quorumPort:electionPort`,
+    `Cannot add ${host}: member ${twin.id} has that host, and both would fail together. Use another host, or first remove that member. For a second member there on purpose, name its ports: host:clientPort:quorumPort:electionPort`,
   );
 }
 

@@ -2,17 +2,20 @@
  * Keeps a folder and the record of its running ensemble in step. A command first updates the
  * folder, and publishes it after its change. The manifest with the higher revision counts.
  */
+
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { BadVersionError } from '@meerkat/client';
 import { hostAsJavaPrintsIt, type QuorumConfig } from '@meerkat/engine';
 import { isSecretKey } from '@meerkat/server/offline';
+import type { Change } from '../base/change.ts';
 import { setMembers } from './change-ensemble.ts';
 import { type EnsembleRecord, type StoredManifest, trustHash } from './ensemble-record.ts';
 import { InitError } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
 import {
   formatManifest,
+  isSameHost,
   type Manifest,
   type Member,
   memberOfLine,
@@ -35,15 +38,17 @@ import { writeUserDirectory } from './user-files.ts';
  * Gives a folder the members, users and settings that other operators have changed. New directories
  * have no keys until a renewal.
  *
- * @param print gets a line for each change
+ * @param change gets a line for each difference
  * @throws InitError when the authorities have changed
  */
 export async function updateFolder(
   folder: InitFolder,
   record: EnsembleRecord,
-  print: (line: string) => void,
+  change: Change,
 ): Promise<void> {
   const own = await folder.readManifest();
+  if (folder.use.clientConfiguration !== undefined)
+    requireCommonMember(folder, own, await record.config());
   const stored = await record.manifest();
   const isBehind = stored !== null && revisionOf(stored.manifest) > revisionOf(own);
   if (isBehind && stored.trust !== trustHash(folder.trusted(own, 'members'))) {
@@ -51,7 +56,7 @@ export async function updateFolder(
       `Cannot use ${folder.path}: another copy of it has replaced the authorities since. Use that copy, or see docs/guides/maintenance.md#rebuild-a-lost-folder`,
     );
   }
-  const latest = await updateUsers(folder, record.zk, stored, print);
+  const latest = await updateUsers(folder, record.zk, stored, change);
   const config = await record.config();
   // Without a record, only the configuration shows that another folder has removed a member.
   const members = withRunning(latest, config).filter(
@@ -60,34 +65,65 @@ export async function updateFolder(
   const removed = latest.members.filter(({ id }) => !members.some((each) => each.id === id));
   const former = [...(latest.former ?? []), ...removed.map(({ id, host }) => ({ id, host }))];
   const manifest = { ...latest, members, ...(former.length > 0 && { former }) };
-  for (const member of manifest.members) {
-    const settings = await record.settings(member.id);
-    if (!existsSync(folder.member(member.id, 'zoo.cfg')))
-      await writeMemberDirectory(folder, member, manifest.members, modelOf(folder, own), settings);
-    if (settings !== null) await updateSettings(folder, member.id, settings, print);
-  }
-  for (const name of manifest.users) {
-    if (!existsSync(folder.user(name))) await writeUserDirectory(folder, name, manifest);
-  }
+  await updateDirectories(folder, record, { own, manifest }, change);
   if (!isEqual(manifest, own)) {
-    await setMembers(folder, manifest.members, manifest);
     const hosts = manifest.members.map(({ host }) => host).join(', ');
-    print(
-      `Updated ${folder.path}. Members: ${hosts}. Users: ${manifest.users.join(', ') || 'none'}.`,
-    );
+    const lists = `Members: ${hosts}. Users: ${manifest.users.join(', ') || 'none'}`;
+    const write = () => setMembers(folder, manifest.members, manifest);
+    if (await change.step(`update ${folder.path}. ${lists}`, write))
+      change.print(`Updated ${folder.path}. ${lists}.`);
+    else await folder.writeManifest(manifest);
   } else if (isBehind) await folder.writeManifest(manifest);
-  await publish(folder, record, stored);
+  await publish(folder, record, stored, change);
 }
 
 /** @throws InitError when another operator has made a change since `updateFolder` */
-export async function publishFolder(folder: InitFolder, record: EnsembleRecord): Promise<void> {
-  await publish(folder, record, await record.manifest());
+export async function publishFolder(
+  folder: InitFolder,
+  record: EnsembleRecord,
+  change: Change,
+): Promise<void> {
+  await publish(folder, record, await record.manifest(), change);
+}
+
+/** With the folder's own identity, another ensemble would have refused the session. */
+function requireCommonMember(folder: InitFolder, own: Manifest, config: QuorumConfig): void {
+  const isRunning = ({ id, host, quorumPort }: Member): boolean =>
+    (config.members.get(id)?.addresses ?? []).some(
+      (address) => isSameHost(address.host, host) && address.quorumPort === quorumPort,
+    );
+  if (own.members.some(isRunning)) return;
+  throw new InitError(
+    `Cannot use ${folder.path}: the ensemble that answers has none of its members. Name the folder of that ensemble with --folder, or leave --client-configuration out`,
+  );
+}
+
+async function updateDirectories(
+  folder: InitFolder,
+  record: EnsembleRecord,
+  { own, manifest }: Record<'own' | 'manifest', Manifest>,
+  change: Change,
+): Promise<void> {
+  for (const member of manifest.members) {
+    const settings = await record.settings(member.id);
+    const write = () =>
+      writeMemberDirectory(folder, member, manifest.members, modelOf(folder, own), settings);
+    const exists =
+      existsSync(folder.member(member.id, 'zoo.cfg')) ||
+      (await change.step(`write ${folder.member(member.id)}`, write));
+    if (exists && settings !== null) await updateSettings(folder, member.id, settings, change);
+  }
+  for (const name of manifest.users.filter((each) => !existsSync(folder.user(each))))
+    await change.step(`write ${folder.user(name)}`, () =>
+      writeUserDirectory(folder, name, manifest),
+    );
 }
 
 async function publish(
   folder: InitFolder,
   record: EnsembleRecord,
   stored: StoredManifest | null,
+  change: Change,
 ): Promise<void> {
   const own = await folder.readManifest();
   const trust = trustHash(folder.trusted(own, 'members'));
@@ -97,10 +133,12 @@ async function publish(
   );
   if (stored !== null && revisionOf(stored.manifest) > revisionOf(own)) throw conflict;
   const next = { ...own, revision: revisionOf(own) + 1 };
-  await record.writeManifest(next, trust, stored).catch((error: unknown) => {
-    throw error instanceof BadVersionError ? conflict : error;
+  await change.step(`record the members and users of ${folder.path} in the ensemble`, async () => {
+    await record.writeManifest(next, trust, stored).catch((error: unknown) => {
+      throw error instanceof BadVersionError ? conflict : error;
+    });
+    await folder.writeManifest(next);
   });
-  await folder.writeManifest(next);
 }
 
 /** Adds the changes of `reconfig` and of earlier releases. A member that is to leave stays out. */
@@ -126,7 +164,7 @@ async function updateSettings(
   folder: InitFolder,
   id: number,
   record: SettingsRecord,
-  print: (line: string) => void,
+  change: Change,
 ): Promise<void> {
   const base = readRevision(folder.member(id));
   if ((base?.revision ?? 0) > record.revision) return;
@@ -134,18 +172,20 @@ async function updateSettings(
   const settings = readSettings(path);
   const recorded = new Map(Object.entries(record.values));
   const keys = outdatedKeys(record, settings, base);
-  if (keys.length > 0) await writeSettings(path, withRecorded(settings, record, keys));
+  if (keys.length > 0 && !change.isDryRun)
+    await writeSettings(path, withRecorded(settings, record, keys));
   const secrets = keys.filter((key) => isSecretKey(key) && recorded.has(key));
   for (const key of keys) {
     const [old, now] = [valuesOf(settings), recorded].map((each) => valueText(key, each.get(key)));
-    print(
+    if (!secrets.includes(key)) change.mark();
+    change.print(
       secrets.includes(key)
         ? `${path} lacks the present ${key}. Copy it from the zoo.cfg on the member's machine.`
-        : `Updated ${key} in ${path}: ${old} -> ${now}`,
+        : `${change.isDryRun ? 'Would update' : 'Updated'} ${key} in ${path}: ${old} -> ${now}`,
     );
   }
   // With the old copy, `meerkat set-up` refuses the outdated secret.
-  if (secrets.length === 0) await writeRevision(folder.member(id), record);
+  if (secrets.length === 0 && !change.isDryRun) await writeRevision(folder.member(id), record);
 }
 
 function isEqual(one: Manifest, other: Manifest): boolean {

@@ -5,9 +5,11 @@
  * A command writes the rule of a user before the record. So if the record has a change and the rule
  * is missing, an operator has removed the rule. That is reported, but not taken back.
  */
+
 import { existsSync } from 'node:fs';
 import type { ZooKeeper } from '@meerkat/client';
 import { shellWord } from '@meerkat/protocol';
+import type { Change } from '../base/change.ts';
 import { commandName } from '../base/invocation.ts';
 import type { StoredManifest } from './ensemble-record.ts';
 import type { InitFolder } from './init-folder.ts';
@@ -33,7 +35,7 @@ export async function updateUsers(
   folder: InitFolder,
   zk: ZooKeeper,
   stored: StoredManifest | null,
-  print: (line: string) => void,
+  change: Change,
 ): Promise<Manifest> {
   const own = await folder.readManifest();
   const lead = revisionOf(own) - revisionOf(stored?.manifest ?? {});
@@ -41,8 +43,10 @@ export async function updateUsers(
   if (own.members[0]?.adopted) return latest;
   const sides = { own, stored, access: await readAccess(zk), isAhead: lead > 0 };
   const manifest = withAllUsers(latest, sides, (name) => existsSync(folder.user(name)));
-  await repairAccess(zk, manifest, sides, print);
-  for (const line of warnings(folder, own, manifest, await readAccess(zk))) print(line);
+  await repairAccess(zk, manifest, sides, change);
+  // After a dry run of a repair, they would name what it mends.
+  if (change.isDryRun && change.hasChange) return manifest;
+  for (const line of warnings(folder, own, manifest, await readAccess(zk))) change.print(line);
   return manifest;
 }
 
@@ -81,7 +85,7 @@ async function repairAccess(
   zk: ZooKeeper,
   manifest: Manifest,
   { own, stored, access, isAhead }: Sides,
-  print: (line: string) => void,
+  change: Change,
 ): Promise<void> {
   const { admitted, blocked, confined } = access;
   const removed = removedUsers(manifest);
@@ -89,28 +93,29 @@ async function repairAccess(
   for (const name of removed) {
     const isSettled = blocked.includes(name) || recorded.includes(name);
     if (isSettled && !admitted.users.includes(name)) continue;
-    await expel(zk, name);
-    print(
-      blocked.includes(name)
-        ? `Took the removed user CN=${name} out of the ACL of /.`
-        : `Blocked the removed user CN=${name} again.`,
-    );
+    const done = blocked.includes(name)
+      ? `Took the removed user CN=${name} out of the ACL of /.`
+      : `Blocked the removed user CN=${name} again.`;
+    if (await change.step(`lock the removed user CN=${name} out again`, () => expel(zk, name)))
+      change.print(done);
   }
   for (const name of new Set([...manifest.users, ...own.users])) {
     if ([admitted.users, removed, blocked].some((names) => names.includes(name))) continue;
     const isUser = manifest.users.includes(name);
     const subtree = subtreeOf(name, isUser ? manifest : own);
     if (subtree !== undefined && !confined.includes(name)) {
-      await confine(zk, name, subtree);
-      print(`Confined CN=${name} to ${subtree} again.`);
+      const rule = `CN=${name} to ${subtree} again`;
+      if (await change.step(`confine ${rule}`, () => confine(zk, name, subtree)))
+        change.print(`Confined ${rule}.`);
     }
     // Otherwise an operator has taken the entry away.
     const isLost =
       stored?.isRestored ||
       ((isAhead || stored !== null) && !stored?.manifest.users.includes(name));
     if (!isUser || !isLost) continue;
-    await grant(zk, { ...manifest, users: [name] });
-    print(`Added CN=${name} to the ACL of / again.`);
+    const entry = `CN=${name} to the ACL of / again`;
+    if (await change.step(`add ${entry}`, () => grant(zk, { ...manifest, users: [name] })))
+      change.print(`Added ${entry}.`);
   }
 }
 
@@ -124,7 +129,7 @@ function* warnings(
     if (blocked.includes(name)) continue;
     const subtree = subtreeOf(name, manifest);
     if (!manifest.users.includes(name)) {
-      yield `Warning: CN=${name} is not among the users, but no rule blocks it. To keep it out: ${commandName} init --remove-user ${name} ${shellWord(folder.path)}`;
+      yield `Warning: CN=${name} is not among the users, but no rule blocks it. To keep it out: ${commandName} user remove ${name} --folder ${shellWord(folder.path)}`;
     } else if (subtree !== undefined && !confined.includes(name)) {
       yield `Warning: no rule confines CN=${name}. To confine it: ${commandName} rules confine x509:CN=${name} ${shellWord(subtree)}`;
     }

@@ -14,13 +14,8 @@ export async function restrict(zk: ZooKeeper): Promise<void> {
     await zk.setAcl(path, [owner, anyone('r')]);
 }
 
-/**
- * Adds users to the ACL of `/`, after confining those with a subtree. Existing entries stay.
- *
- * @throws InitError for the name of a removed user
- */
-export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
-  const { users } = added;
+/** @throws InitError for the name of a removed user */
+export async function checkAdmission(zk: ZooKeeper, users: readonly string[]): Promise<void> {
   const blocked = (await readRules(zk)).flatMap(({ kind, client }) =>
     kind === 'block' ? client : [],
   );
@@ -30,7 +25,11 @@ export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
       `Cannot create the user ${name}: a rule blocks it, and its earlier certificate would work again without that. Choose another name`,
     );
   }
-  for (const name of users) {
+}
+
+/** Adds users to the ACL of `/`, after confining those with a subtree. Existing entries stay. */
+export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
+  for (const name of added.users) {
     const subtree = subtreeOf(name, added);
     if (subtree !== undefined) await confine(zk, name, subtree);
   }
@@ -67,12 +66,14 @@ export interface Access {
   /** Those with a block that does not end. */
   readonly blocked: readonly string[];
   readonly confined: readonly string[];
+  /** Whether the ACL of `/` has the superuser of `meerkat init`. */
+  readonly hasSuperuser: boolean;
 }
 
 export async function readAccess(zk: ZooKeeper): Promise<Access> {
-  const users = (await zk.getAcl('/')).acl.flatMap(
-    ({ scheme, id }) => userOf(`${scheme}:${id}`) ?? [],
-  );
+  const { acl } = await zk.getAcl('/');
+  const hasSuperuser = acl.some(({ scheme, id }) => `${scheme}:${id}` === clientOf(superuser));
+  const users = acl.flatMap(({ scheme, id }) => userOf(`${scheme}:${id}`) ?? []);
   const [blocked, confined]: [string[], string[]] = [[], []];
   const subtrees: Record<string, string> = {};
   for (const rule of await readRules(zk)) {
@@ -84,7 +85,7 @@ export async function readAccess(zk: ZooKeeper): Promise<Access> {
     const subtree = rule.write.find(isSubtree);
     if (subtree !== undefined) subtrees[name] = subtree;
   }
-  return { admitted: { users: [...new Set(users)], subtrees }, blocked, confined };
+  return { admitted: { users: [...new Set(users)], subtrees }, blocked, confined, hasSuperuser };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */

@@ -12,6 +12,7 @@ import {
   votersOf,
 } from '@meerkat/engine';
 import { readConfigurationFile } from '@meerkat/server/offline';
+import { Change } from '../base/change.ts';
 import { additionAdvice } from '../init/advice.ts';
 import { addMembers, removeMember } from '../init/change-ensemble.ts';
 import { createEnsemble } from '../init/create-ensemble.ts';
@@ -37,9 +38,12 @@ class Ensemble implements RunningEnsemble {
   }
 
   get change(): MemberChange {
-    const print = (line: string) => void this.printed.push(line);
+    return this.changeWith(new Change(false, (line) => void this.printed.push(line)));
+  }
+
+  changeWith(change: Change): MemberChange {
     const { folder } = this;
-    return new MemberChange({ folder, ensemble: this, resolve, print, days: 30, waitMs: 0 });
+    return new MemberChange({ folder, ensemble: this, resolve, change, days: 30, waitMs: 0 });
   }
 
   async config(): Promise<QuorumConfig> {
@@ -268,8 +272,7 @@ test('only voters that serve count for the new quorum', async (t) => {
 test('a voter that fails while the new member catches up prevents the promotion', async (t) => {
   const ensemble = await created(t);
   const print = () => void ensemble.down.add(2);
-  const { folder } = ensemble;
-  const change = new MemberChange({ folder, ensemble, resolve, print, days: 30, waitMs: 0 });
+  const change = ensemble.changeWith(new Change(false, print));
   await assert.rejects(change.add('zk4', false), /the new quorum would be 3 of 4/);
   await ensemble.change.remove(4);
   await ensemble.assertMembers([1, 2, 3]);
@@ -295,7 +298,7 @@ test('a member is named by its host, and a repeated removal takes no other one',
   await change.remove('zk4');
   await change.add('zk4', false);
   await change.remove(4);
-  assert.equal(printed.at(-1), 'Member 4 (zk4) was already removed. Nothing has changed.');
+  assert.equal(printed.at(-1), 'Member 4 (zk4) was already removed.');
   await ensemble.assertMembers([1, 2, 3, 5]);
   await change.remove('ZK4');
   assert.match(printed.join('\n'), /^Member 5 \(zk4\) is removed/m);
@@ -342,12 +345,11 @@ test('changes that init has begun are completed, and an outdated folder is refus
 
 test('an id that a command with another copy of the folder has taken is not promoted', async (t) => {
   const ensemble = await created(t);
-  const { folder } = ensemble;
   const print = (line: string) => {
     if (line.startsWith('Waiting'))
       void ensemble.reconfig({ joining: '4=zk5:2888:3888:observer;2281', fromConfig: -1n });
   };
-  const change = new MemberChange({ folder, ensemble, resolve, print, days: 30, waitMs: 0 });
+  const change = ensemble.changeWith(new Change(false, print));
   await assert.rejects(change.add('zk4', false), /the ensemble has member 4 at zk5/);
   assert.equal(isVoter(ensemble.current, 4), false);
 });
@@ -446,4 +448,44 @@ test('a new member of an adopted ensemble gets no plain port that reconfig has c
   await ensemble.setLines(...[1, 2, 3, 4].map((id) => `${id}=zk${id}:2888:3888;;2281`));
   await change.add('zk5', false);
   assert.deepEqual([4, 5].map(hasPlainKey), [true, false]);
+});
+
+test('a dry run makes the checks of a change, and writes nothing', async (t) => {
+  const ensemble = await created(t);
+  const files = () => fs.readdirSync(ensemble.folder.path);
+  const before = files();
+  const tries = async (action: (members: MemberChange) => Promise<void>): Promise<boolean> => {
+    const change = new Change(true, () => {});
+    await action(ensemble.changeWith(change));
+    return change.hasChange;
+  };
+  assert.equal(await tries((members) => members.add('zk4', false)), true);
+  assert.equal(await tries((members) => members.replace(1, 'zk4')), true);
+  assert.equal(await tries((members) => members.remove(3)), true);
+  assert.equal(await tries((members) => members.replace(1)), false);
+  ensemble.down.add(2);
+  await assert.rejects(
+    tries((members) => members.remove(3)),
+    /First start/,
+  );
+  await assert.rejects(
+    tries((members) => members.add('alias1', true)),
+    /has its address/,
+  );
+  assert.deepEqual(files(), before);
+  await ensemble.assertMembers([1, 2, 3]);
+});
+
+test('a repeated addition or removal reports no change', async (t) => {
+  const ensemble = await created(t);
+  for (const action of [
+    (members: MemberChange) => members.add('zk4', false),
+    (members: MemberChange) => members.remove(4),
+  ]) {
+    for (const expected of [true, false]) {
+      const change = new Change(false, () => {});
+      await action(ensemble.changeWith(change));
+      assert.equal(change.hasChange, expected);
+    }
+  }
 });

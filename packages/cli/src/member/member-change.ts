@@ -7,14 +7,18 @@
  * 4. One reconfiguration gives it its vote, and removes the member that it replaces.
  * 5. All files get the new list, and the manifest has it as `joined`.
  *
- * Each step first looks whether it is done, so the same command continues after an interruption.
+ * Each step first looks whether it is done, so the same command continues after an interruption. A
+ * dry run makes the checks up to the first step that is not done.
  */
+
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { ZooKeeperError } from '@meerkat/client';
 import { isVoter, parseMember, type QuorumConfig } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
+import type { Change } from '../base/change.ts';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
 import { addressAdvice, setUpAdvice, tierAdvice } from '../init/advice.ts';
@@ -33,20 +37,16 @@ import {
 } from './refusals.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
 
-/** The options of a change. */
-export interface ChangeOptions {
+/** Everything that a change works with. */
+export interface ChangeContext {
   /** The lifetime of new certificates. */
   readonly days: number;
   /** The time for the operator to set a machine up, and for its member to catch up. */
   readonly waitMs: number;
-}
-
-/** Everything that a change works with. */
-export interface ChangeContext extends ChangeOptions {
   readonly folder: InitFolder;
   readonly ensemble: RunningEnsemble;
   readonly resolve: Resolver;
-  readonly print: (line: string) => void;
+  readonly change: Change;
 }
 
 /** The id of a member, its host, or the first label of that as in `meerkat status`. */
@@ -83,9 +83,7 @@ export class MemberChange {
     const id = await this.#idOf(member, 'remove');
     const state = await this.#read(id);
     if (!state.config.members.has(id) && !state.members.some((each) => each.id === id)) {
-      return this.#context.print(
-        `${await this.#nameOf(id)} was already removed. Nothing has changed.`,
-      );
+      return this.#context.change.print(`${await this.#nameOf(id)} was already removed.`);
     }
     requireMajorities(state.config);
     await this.#reconfigure(async (config) => {
@@ -118,7 +116,8 @@ export class MemberChange {
   }
 
   async #join(state: State, host: string, isObserver: boolean, leaving?: number): Promise<void> {
-    const { folder, ensemble, print } = this.#context;
+    const { folder, ensemble, change } = this.#context;
+    const { print } = change;
     requireMajorities(state.config);
     const known = findMember(state.members, host);
     const added = known?.stage === 'joining' ? known : await this.#newMember(state, host, known);
@@ -135,6 +134,14 @@ export class MemberChange {
         ? state.members.with(state.members.indexOf(known), member)
         : [...state.members, member],
     );
+    if (change.isDryRun) {
+      const role = isObserver ? 'an observer' : 'a voter';
+      const place = leaving === undefined ? '' : `, in place of member ${leaving}`;
+      change.mark();
+      return print(
+        `Would wait for the set-up of ${member.host}, and make it member ${id}, ${role}${place}.`,
+      );
+    }
     await this.#reconfigure(
       async ({ members }) =>
         members.has(id) ? null : { joining: [parseMember(id, memberLine(member))] },
@@ -172,7 +179,8 @@ export class MemberChange {
    * voter that has lost its data has no vote until the leader has synchronised it.
    */
   async #renew({ config, members }: State, member: Member): Promise<void> {
-    const { folder, ensemble, resolve, print } = this.#context;
+    const { folder, ensemble, resolve, change } = this.#context;
+    const { print } = change;
     const { id } = member;
     await checkAddress(member, true, [], resolve);
     await this.#writeDirectory(member, members);
@@ -181,6 +189,7 @@ export class MemberChange {
         `Member ${id} serves. To replace its disk or machine, first run on ${member.host}: systemctl stop meerkat`,
       );
     }
+    if (change.isDryRun) return print(`Would wait for the set-up of ${member.host}.`);
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
     await this.#untilCaughtUp(id);
     print(`Member ${id} has caught up, and serves on ${member.host}.`);
@@ -188,37 +197,52 @@ export class MemberChange {
 
   /** Brings the lists up to date, and issues certificates if the member has no directory. */
   async #writeDirectory(member: Member, members: readonly Member[]): Promise<void> {
-    const { folder, ensemble, days } = this.#context;
+    const { folder, days, change } = this.#context;
     const manifest = await folder.readManifest();
     const isComplete =
       folder.hasMember(member.id) && existsSync(folder.member(member.id, 'tools.pem'));
     const write = isComplete ? null : await memberWriter(folder, manifest, days);
     // First the manifest, so that the next run finds the id of an incomplete directory.
+    await this.#writeLists(members);
+    if (write !== null)
+      await change.step(`write ${folder.member(member.id)}`, () => write(member, members));
+  }
+
+  /** Writes the members into all files, which also completes an interrupted run. */
+  async #writeLists(members: readonly Member[]): Promise<void> {
+    const { folder, ensemble, change } = this.#context;
+    const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+    if (!isDeepStrictEqual(plain(members), plain((await folder.readManifest()).members)))
+      change.mark();
+    if (change.isDryRun) return;
     await setMembers(folder, members);
     await ensemble.publishFolder();
-    await write?.(member, members);
   }
 
   /** Writes all files after the last reconfiguration. */
   async #finish(joined?: Member, leaving?: number): Promise<void> {
-    const { folder, ensemble, print } = this.#context;
-    await ensemble.updateFolder();
+    const { ensemble, change } = this.#context;
+    const { print } = change;
+    if (!change.isDryRun) await ensemble.updateFolder();
     const state = await this.#read();
     const members = state.members
       .filter(({ id }) => id !== leaving)
       .map((each): Member => (each.id === joined?.id ? { ...each, stage: 'joined' } : each));
-    await setMembers(folder, members);
-    await ensemble.publishFolder();
+    await this.#writeLists(members);
     if (joined !== undefined) {
       const role = isVoter(state.config, joined.id) ? 'a voter' : 'an observer';
       print(`Member ${joined.id} (${joined.host}) is ${role}.`);
+    }
+    if (change.isDryRun) {
+      if (leaving !== undefined) print(`Would remove member ${leaving}.`);
+      return;
     }
     if (leaving !== undefined) {
       print(
         `${await this.#nameOf(leaving)} is removed. On its machine, run: systemctl disable --now meerkat`,
       );
     }
-    for (const line of [addressAdvice, ...tierAdvice(members)]) print(line);
+    if (change.hasChange) for (const line of [addressAdvice, ...tierAdvice(members)]) print(line);
   }
 
   /** Reads both lists. A member that the ensemble lacks is taken for one that has yet to join. */
@@ -269,8 +293,10 @@ export class MemberChange {
   }
 
   async #untilCaughtUp(id: number): Promise<void> {
-    const { ensemble, waitMs, print } = this.#context;
-    print(`Waiting until member ${id} has caught up. After Ctrl-C, the same command continues.`);
+    const { ensemble, waitMs, change } = this.#context;
+    change.print(
+      `Waiting until member ${id} has caught up. After Ctrl-C, the same command continues.`,
+    );
     const config = await ensemble.config();
     if (await poll(waitMs, async () => (await this.#serving(config)).has(id))) return;
     throw new Error(
@@ -287,20 +313,28 @@ export class MemberChange {
     plan: (config: QuorumConfig) => Promise<LineChange | null>,
     leaving?: number,
   ): Promise<void> {
-    const { ensemble, folder, print } = this.#context;
+    const { ensemble, folder, change } = this.#context;
     let before: ReadonlySet<number> = new Set();
     for (let attempt = 1; ; attempt++) {
       const config = await ensemble.config();
       checkManifest((await folder.readManifest()).members, config, leaving);
       const planned = await plan(config);
       const completion = completionOf(config, folder);
-      const change = completion ?? planned;
-      if (change === null) return this.#settle(config, before);
+      const lines = completion ?? planned;
+      if (lines === null) return this.#settle(config, before);
+      change.mark();
+      if (change.isDryRun) {
+        for (const { id } of completion?.joining ?? [])
+          change.print(`Would add the client address to server.${id}.`);
+        return;
+      }
       before = await this.#serving(config);
       try {
-        await ensemble.reconfig(requestOf(config, change), change.leaving);
+        await ensemble.reconfig(requestOf(config, lines), lines.leaving);
         for (const { id } of completion?.joining ?? [])
-          print(`Added the client address to server.${id}, so that Curator finds that member.`);
+          change.print(
+            `Added the client address to server.${id}, so that Curator finds that member.`,
+          );
       } catch (error) {
         const isPassing = error instanceof ZooKeeperError && passingErrors.includes(error.code);
         if (!isPassing || attempt >= memberChangeLimits.reconfigAttemptsMax) throw error;

@@ -1,82 +1,126 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
+import { withConnectionOptions } from '../connection/connection-options.ts';
+import {
+  daysOption,
+  type FolderOptions,
+  waitOption,
+  withFolderOptions,
+} from '../init/folder-options.ts';
 import type { MemberChange, MemberName } from './member-change.ts';
+import type { MemberOptions } from './run-member-change.ts';
 
-interface MemberOptions {
-  readonly folder: string;
-  readonly observer?: boolean;
-  readonly force?: boolean;
-  readonly days?: number;
-  /** In seconds. */
-  readonly wait?: number;
-}
+const exitHelp = 'Exit status: 0 done or nothing to do, 1 refused or not finished.';
 
 const help = `
-Changes the running ensemble and all files in its folder of meerkat init, which it first brings up
-to date. A new member needs the directory authority there, unless the ensemble was adopted. It
-joins as an observer, and votes when it has caught up. Meanwhile the command waits for you to run
-meerkat set-up on its machine.
+add, remove and replace change the running ensemble and its folder, which meerkat init or meerkat
+adopt has written. Each can be repeated, and continues after an interruption.
+${exitHelp}
 
-Each command can be repeated, and continues after an interruption. To cancel an unfinished
-addition, remove the member. A host is as in meerkat init --members.
-Exit status: 0 done or nothing to do (the member to replace serves), 1 refused or not finished.
+Examples:
+  meerkat member list
+  meerkat member add --help
+`;
+
+const listHelp = `
+Examples:
+  meerkat member list
+  meerkat member list --server zk1.example:2181 --json
+`;
+
+const addHelp = `
+Writes the member's directory, and waits for you to run meerkat set-up with it on the new machine.
+The member joins as an observer, and votes when it has caught up. To cancel that, remove it. Unless
+the ensemble was adopted, the folder needs its directory authority.
+${exitHelp}
 
 Examples:
   meerkat member add zk4.example --folder cluster
-  meerkat member add zk5.example --observer
-  meerkat member replace zk1.example                a new disk, or a new machine with the same name
-  meerkat member replace zk1.example zk6.example    a machine with another name
+  meerkat member add zk5.example --observer --dry-run
+`;
+
+const removeHelp = `
+Refuses a removal after which the voters that serve would be no quorum. Afterwards, stop the member.
+${exitHelp}
+
+Examples:
+  meerkat member remove zk4.example --dry-run
   meerkat member remove zk4.example
+`;
+
+const replaceHelp = `
+Waits for you to run meerkat set-up on the machine, and until the member has caught up.
+${exitHelp}
+
+Examples:
+  meerkat member replace zk1.example    a new disk, or a new machine with the same name
+  meerkat member replace zk1.example zk6.example --dry-run    a machine with another name
 `;
 
 function memberName(text: string): MemberName {
   return /^\d+$/.test(text) ? wholeNumber(0, 255)(text) : text;
 }
 
-/** `meerkat member`: changes the members of an ensemble of `meerkat init`. */
+/** `meerkat member`: shows and changes the members of an ensemble. */
 export function memberCommand(): Command {
-  const add = waiting(subcommand('add', 'Add a voter or an observer'))
-    .argument('<host>', 'its host name or address')
+  const command = new Command('member')
+    .description('List, add, remove and replace members; move the leader')
+    .addHelpText('after', help);
+  for (const verb of [list(), ...changes()]) command.addCommand(verb);
+  return command;
+}
+
+function list(): Command {
+  const command = new Command('list')
+    .description('Show the members with their ids, roles and addresses')
+    .option('-f, --folder <folder>', 'ask the ensemble of this folder')
+    .option('--json', 'print JSON')
+    .addHelpText('after', listHelp)
+    .action(async (options: FolderOptions) => {
+      await (await import('./list-members.ts')).listMembers(options);
+    });
+  return withExitCodes(withConnectionOptions(command));
+}
+
+function changes(): Command[] {
+  const name = 'its host, or its id in meerkat member list';
+  const add = waiting(new Command('add'))
+    .description('Add a voter or an observer')
+    .argument('<host>', 'a host, or host:clientPort:quorumPort:electionPort[:adminPort]')
     .option('--observer', 'it serves the applications, and does not vote')
+    .addHelpText('after', addHelp)
     .action((host: string, options: MemberOptions) =>
       run(options, (change) => change.add(host, options.observer === true)),
     );
-  const remove = subcommand('remove', 'Remove a member, or cancel its addition')
-    .argument('<id>', 'its host, or the N of its directory zkN', memberName)
+  const remove = new Command('remove')
+    .description('Remove a member, or cancel its addition')
+    .argument('<member>', name, memberName)
     .option('--force', 'also the last observer, or the last voter but one')
+    .addHelpText('after', removeHelp)
     .action((id: MemberName, options: MemberOptions) =>
       run(options, (change) => change.remove(id, options.force === true)),
     );
-  const replace = waiting(subcommand('replace', 'Replace the disk or the machine of a member'))
-    .argument('<id>', 'its host, or the N of its directory zkN', memberName)
+  const replace = waiting(new Command('replace'))
+    .description('Replace the disk or the machine of a member')
+    .argument('<member>', name, memberName)
     .argument('[host]', 'the new machine, if it has another name')
+    .addHelpText('after', replaceHelp)
     .action((id: MemberName, host: string | undefined, options: MemberOptions) =>
       run(options, (change) => change.replace(id, host)),
     );
-  return new Command('member')
-    .description('Add, remove or replace a member of a running ensemble')
-    .addCommand(add)
-    .addCommand(remove)
-    .addCommand(replace)
-    .addHelpText('after', help);
-}
-
-function subcommand(name: string, description: string): Command {
-  return new Command(name)
-    .description(description)
-    .option('-f, --folder <folder>', 'the folder of meerkat init', 'cluster');
+  return [add, remove, replace].map(withFolderOptions);
 }
 
 function waiting(command: Command): Command {
   return command
-    .option('--days <count>', 'lifetime of new certificates', wholeNumber(1, 3650), 365)
-    .option('--wait <seconds>', 'time for the member to catch up', wholeNumber(0, 86_400), 3600);
+    .addOption(daysOption())
+    .addOption(waitOption('time for the member to catch up', 3600));
 }
 
 async function run(
-  { folder, days = 0, wait = 0 }: MemberOptions,
+  options: MemberOptions,
   action: (change: MemberChange) => Promise<void>,
 ): Promise<void> {
-  const { runMemberChange } = await import('./run-member-change.ts');
-  await runMemberChange(folder, { days, waitMs: wait * 1000 }, action);
+  await (await import('./run-member-change.ts')).runMemberChange(options, action);
 }

@@ -1,35 +1,46 @@
 import { lookup } from 'node:dns/promises';
 import { DataDirectoryLock, DirectoryLockedError } from '@meerkat/server';
-import { printLine, runOperation } from '../base/run-operation.ts';
-import { InitFolder } from '../init/init-folder.ts';
-import { type ChangeOptions, MemberChange } from './member-change.ts';
+import type { FolderOptions } from '../init/folder-options.ts';
+import { runOnFolder } from '../init/open-folder.ts';
+import { memberResults } from '../init/results.ts';
+import { MemberChange } from './member-change.ts';
 import { runningEnsemble } from './running-ensemble.ts';
+
+/** The options of the verbs that change the members. */
+export interface MemberOptions extends FolderOptions {
+  readonly observer?: boolean;
+  readonly force?: boolean;
+  readonly days?: number;
+  /** In seconds. */
+  readonly wait?: number;
+}
 
 /** Runs a command of `meerkat member` on the ensemble of a folder. */
 export function runMemberChange(
-  path: string,
-  options: ChangeOptions,
-  action: (change: MemberChange) => Promise<void>,
+  options: MemberOptions,
+  action: (members: MemberChange) => Promise<void>,
 ): Promise<void> {
-  return runOperation({}, async () => {
-    const folder = new InitFolder(path);
-    if (!folder.hasManifest) {
-      throw new Error(
-        `Cannot change the members: ${path} is no folder of meerkat init. Name that with --folder. If there is none, run meerkat init --adopt with the zoo.cfg of a member`,
-      );
-    }
-    const ensemble = runningEnsemble(folder, printLine);
-    const lock = await DataDirectoryLock.acquire(path).catch((error: unknown) => {
-      if (!(error instanceof DirectoryLockedError)) throw error;
-      throw new Error(
-        `Cannot change the members: another meerkat member uses ${path}. Make one change at a time`,
-      );
-    });
+  const { days = 0, wait = 0 } = options;
+  return runOnFolder(options, async (folder, change) => {
+    const ensemble = runningEnsemble(folder, change);
+    const lock = change.isDryRun ? null : await lockOf(folder.path);
     try {
-      await action(new MemberChange({ ...options, folder, ensemble, resolve, print: printLine }));
+      await action(
+        new MemberChange({ days, waitMs: wait * 1000, folder, ensemble, resolve, change }),
+      );
     } finally {
-      lock.release();
+      lock?.release();
     }
+    return { members: memberResults(folder, (await folder.readManifest()).members) };
+  });
+}
+
+function lockOf(path: string): Promise<DataDirectoryLock> {
+  return DataDirectoryLock.acquire(path).catch((error: unknown) => {
+    if (!(error instanceof DirectoryLockedError)) throw error;
+    throw new Error(
+      `Cannot change the members: another meerkat member uses ${path}. Make one change at a time`,
+    );
   });
 }
 

@@ -4,7 +4,9 @@ import { isVoter, type QuorumConfig } from '@meerkat/engine';
 import { asZxid, counterOf, ErrorCode } from '@meerkat/protocol';
 import { askWord, parseSrvr } from '@meerkat/server/members';
 import { awaitReconnection } from '@meerkat/shell';
+import type { Change } from '../base/change.ts';
 import { memberChangeLimits } from '../base/limits.ts';
+import { adminOrigin } from '../connection/admin-origin.ts';
 import { dialOf } from '../connection/dial.ts';
 import { addressesOf } from '../init/client-properties.ts';
 import { EnsembleRecord, unrecordedText } from '../init/ensemble-record.ts';
@@ -28,13 +30,11 @@ export interface RunningEnsemble {
   reconfig(change: Reconfiguration, leaving?: number): Promise<void>;
 }
 
-/** Asks the members of a folder as the superuser. @param print gets the updates of the folder */
-export function runningEnsemble(
-  folder: InitFolder,
-  print: (line: string) => void,
-): RunningEnsemble {
+/** Asks the members of a folder as the superuser. @param change gets the updates of the folder */
+export function runningEnsemble(folder: InitFolder, change: Change): RunningEnsemble {
   const withRecord = async <T>(action: (record: EnsembleRecord) => Promise<T>): Promise<T> => {
-    const { server } = addressesOf((await folder.readManifest()).members, superuser);
+    const { members } = await folder.readManifest();
+    const server = folder.use.server ?? addressesOf(members, superuser).server;
     const attempt = () => EnsembleRecord.use(server, folder.connectOptions(), action);
     // A member closes its connections when a reconfiguration removes it or changes its role.
     const repeat = (error: unknown) => {
@@ -53,23 +53,24 @@ export function runningEnsemble(
   };
   return {
     config: () => withRecord((record) => record.config()),
-    updateFolder: () => withRecord((record) => updateFolder(folder, record, print)),
-    publishFolder: () => withRecord((record) => publishFolder(folder, record)),
+    updateFolder: () => withRecord((record) => updateFolder(folder, record, change)),
+    publishFolder: () => withRecord((record) => publishFolder(folder, record, change)),
     async serving(config) {
       const manifest = await folder.readManifest();
       const members = await (manifest.members[0]?.adopted
         ? askEach(folder, manifest.members)
-        : askAny(folder, addressesOf(manifest.members, superuser).adminUrl.split(',')));
+        : askAny(folder, adminUrlsOf(folder, manifest.members)));
       const serving = members.filter((member) => member.voter === isVoter(config, +member.id));
       return new Set(serving.filter(keepsUp).map(({ id }) => Number(id)));
     },
-    async reconfig(change, leaving) {
+    async reconfig(request, leaving) {
       // A member that leaves could not close the session, which would then be reported as expired.
       const { members } = await folder.readManifest();
       const staying = members.filter(({ id }) => id !== leaving);
-      await asSuperuser(folder, addressesOf(staying, superuser).server, async (zk) => {
+      const server = folder.use.server ?? addressesOf(staying, superuser).server;
+      await asSuperuser(folder, server, async (zk) => {
         try {
-          await zk.reconfig(change);
+          await zk.reconfig(request);
         } finally {
           await awaitReconnection(zk);
         }
@@ -84,11 +85,18 @@ export function runningEnsemble(
   };
 }
 
+function adminUrlsOf(folder: InitFolder, members: readonly Member[]): string[] {
+  const urls = folder.use.url ?? addressesOf(members, superuser).adminUrl;
+  return urls.split(',').flatMap((url) => adminOrigin(url, 'https') ?? []);
+}
+
 type MemberState = Pick<ClusterMember, 'id' | 'voter' | 'state' | 'lagTransactions'>;
 
 /** The admin ports of an adopted ensemble may be closed, and its members may run ZooKeeper. */
 async function askEach(folder: InitFolder, members: readonly Member[]): Promise<MemberState[]> {
-  const dial = await dialOf(folder.user(superuser, 'client.properties'));
+  const dial = await dialOf(
+    folder.use.clientConfiguration ?? folder.user(superuser, 'client.properties'),
+  );
   const reports = await Promise.all(
     members.map(async ({ id, host, clientPort: port }) => {
       const text = await askWord(dial({ host, port }), 'srvr').catch(() => '');

@@ -7,7 +7,7 @@ import { parseService, propertyNames, type Service } from './unit-properties.ts'
 import { unitText } from './unit-text.ts';
 
 /** Runs a verb of systemctl on the service. */
-export function systemctl(verb: 'enable' | 'start' | 'stop'): void {
+export function systemctl(verb: 'enable' | 'start' | 'stop' | 'restart'): void {
   runTool('systemctl', verb, 'meerkat');
 }
 

@@ -329,7 +329,7 @@ test('a directory without keys works only on a machine that has them', async (t)
   const machine = await Machine.create(t);
   const keyless = machine.copy('keyless');
   for (const name of ['member', 'server', 'tools']) fs.rmSync(join(keyless, `${name}.pem`));
-  await assert.rejects(machine.setUp(keyless), /no member.pem.*init --renew/);
+  await assert.rejects(machine.setUp(keyless), /no member.pem.*certificates renew/);
   await machine.setUp();
   assert.deepEqual(await machine.setUp(keyless), []);
 });

@@ -11,7 +11,7 @@ import { parseSettings } from '../init/settings-file.ts';
 import { revised } from '../init/settings-record.ts';
 import { AdminClient } from '../status/admin-client.ts';
 import { type RecordServer, startRecordServer } from '../testing/record-server.ts';
-import { LocalServer } from './local-server.ts';
+import { LocalServer, toolsIn } from './local-server.ts';
 
 const settings = revised(null, parseSettings('syncLimit=6\n'));
 
@@ -24,7 +24,7 @@ function localServer(
   const file = join(directory, 'client.properties');
   writeFileSync(join(directory, 'auth'), `digest super:${password}\n`, { mode: 0o600 });
   writeFileSync(file, `${addressLines({ server: address, adminUrl })}${authFileKey}=auth\n`);
-  return new LocalServer(1, file, waitMs, hasAdminServer);
+  return new LocalServer(1, () => toolsIn(file), waitMs, hasAdminServer);
 }
 
 test('a failed write of the record is repeated', async (t) => {
@@ -58,8 +58,8 @@ test('a member that waits is a failure only if it must serve', async (t) => {
 
 test('the only member is refused its restart without a wait, also in a dry run', async (t) => {
   const local = localServer(await startRecordServer(t), 's3', 86_400_000);
-  await assert.rejects(local.untilPermitted(false), /no other member.*systemctl stop/);
-  await assert.rejects(local.untilPermittable(true), /no other member.*systemctl stop/);
+  await assert.rejects(local.untilPermitted(false), /systemctl stop.*no other member/s);
+  await assert.rejects(local.untilPermittable(true), /systemctl stop.*no other member/s);
 });
 
 test('without an admin server, the client port shows that the member waits for others', async (t) => {

@@ -1,7 +1,9 @@
 /** Asks the server on this machine, and its ensemble. */
+
 import { Cluster, type MemberState, type StopAdvice } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
+import { NoAnswerError } from '../base/exit-codes.ts';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
 import { printLine } from '../base/run-operation.ts';
@@ -14,16 +16,21 @@ import { AdminClient, AdminError } from '../status/admin-client.ts';
 import { askToStop } from '../status/ask-to-stop.ts';
 import { stateAtClientPort } from './client-port.ts';
 
+/** The addresses and the identity in the `client.properties` of a member's tools. */
+export function toolsIn(file: string): Connection {
+  return new Connection({ clientConfiguration: file }, { environment: {} });
+}
+
 export class LocalServer {
   readonly #id: number;
-  readonly #file: string;
+  readonly #connection: () => Connection;
   readonly #waitMs: number;
   readonly #hasAdminServer: boolean;
 
-  /** @param file the `client.properties` of its tools */
-  constructor(id: number, file: string, waitMs: number, hasAdminServer = true) {
+  /** @param connection has this member first. A set-up writes its file only later */
+  constructor(id: number, connection: () => Connection, waitMs: number, hasAdminServer = true) {
     this.#id = id;
-    this.#file = file;
+    this.#connection = connection;
     this.#waitMs = waitMs;
     this.#hasAdminServer = hasAdminServer;
   }
@@ -48,7 +55,7 @@ export class LocalServer {
     question: Parameters<typeof askToStop>[1],
     ignored: readonly StopAdvice['obstacle'][],
   ): Promise<void> {
-    let [reason, remedy, reportMs] = ['', '', 0];
+    let [reason, remedy, reportMs, isAnswered, isHopeless] = ['', '', 0, false, false];
     await poll(waitMs, async () => {
       const own = await answerOf(askToStop(this.#admin(), question));
       const stop = own instanceof AdminError ? null : own.stop;
@@ -57,18 +64,20 @@ export class LocalServer {
       remedy = isSafe ? '' : stop?.obstacle ? 'pass --force' : stopRemedy;
       if (text !== reason) reportMs = performance.now() + memberChangeLimits.restartMs;
       else if (performance.now() >= reportMs) {
-        printLine(`Waiting to restart member ${this.#id}. ${text}`);
+        const why = stop?.obstacle === 'permit' ? 'Another member restarts first.' : text;
+        printLine(`Member ${this.#id} has no permit yet, so this command keeps waiting. ${why}`);
         reportMs = Infinity;
       }
       reason = text;
       // There is no member whose return would change the answer.
-      const isHopeless =
-        stop?.missing.length === 0 && lasting.includes(stop.obstacle ?? stop.reason);
+      isAnswered = stop !== null;
+      isHopeless = stop?.missing.length === 0 && lasting.includes(stop.obstacle ?? stop.reason);
       return isSafe || isHopeless;
     });
     if (remedy === '') return;
-    throw new Error(
-      `Cannot restart member ${this.#id} safely, so it keeps its settings. ${reason} To restart it anyway, ${remedy}`,
+    const advice = isHopeless ? 'To' : 'Try again later, or to';
+    throw new (isAnswered ? Error : NoAnswerError)(
+      `Cannot restart member ${this.#id} safely, so it keeps running as it is. ${advice} restart it anyway, ${remedy}.\n${reason}`,
     );
   }
 
@@ -85,7 +94,7 @@ export class LocalServer {
     let reason: string | null = null;
     const failure = (what: string): Error =>
       new Error(
-        `Member ${this.#id} is set up, but ${what}. ${logAdvice}${reason ? `\n${reason}` : ''}`,
+        `Member ${this.#id} was started, but ${what}. ${logAdvice}${reason ? `\n${reason}` : ''}`,
       );
     const hasState = (isWanted: typeof isServing) => async (): Promise<boolean> => {
       const { state, wait } = await this.#status();
@@ -124,7 +133,7 @@ export class LocalServer {
    */
   async recordSettings(settings: SettingsRecord): Promise<void> {
     const unrecorded = (why: string, remedy: string): string =>
-      `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${why}. So other folders and the backup may keep older ones. ${remedy}, and run this command again`;
+      `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${why}. ${remedy}, and run this command again. Until then, other folders and the backup may keep older settings`;
     let failure: unknown;
     const write = (): Promise<boolean> =>
       // The other members may not know the superuser yet.
@@ -138,7 +147,10 @@ export class LocalServer {
     if (await poll(Math.min(this.#waitMs, memberChangeLimits.settleMsMax), write)) return;
     throw new Error(
       failure instanceof NoAuthError
-        ? unrecorded(`the identity in ${this.#file} is no superuser`, 'Correct it in the directory')
+        ? unrecorded(
+            `the identity in ${this.#connection().file} is no superuser`,
+            'Correct it in the directory',
+          )
         : unrecorded(reasonOf(failure).replace(/\.$/, ''), 'Check meerkat status'),
     );
   }
@@ -147,7 +159,7 @@ export class LocalServer {
   async #status(): Promise<{ state: MemberState; wait: string }> {
     if (!this.#hasAdminServer) {
       return {
-        state: await stateAtClientPort(this.#file),
+        state: await stateAtClientPort(this.#connection()),
         wait: `It does not serve yet. ${logAdvice}`,
       };
     }
@@ -167,10 +179,6 @@ export class LocalServer {
     const all = connection.server ?? '';
     const server = isOwnOnly ? all.replace(/,.*/, '') : all;
     return EnsembleRecord.use(server, connection.clientOptions(), action);
-  }
-
-  #connection(): Connection {
-    return new Connection({ clientConfiguration: this.#file }, { environment: {} });
   }
 
   #admin(): AdminClient {

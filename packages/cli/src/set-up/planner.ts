@@ -1,13 +1,16 @@
 /** Decides all that a set-up does, and makes all its checks, before it changes anything. */
+
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { isVoter, votersOf } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { hasSlowOpenSsl } from '@meerkat/server';
+import type { ChangeOptions } from '../base/change.ts';
 import { memberChangeLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
 import type { EnsembleRecord } from '../init/ensemble-record.ts';
+import { formatRevision } from '../init/settings-record.ts';
 import { restoreLatest } from '../restore/restore-latest.ts';
 import { findLeader, findOwnServer, findRunningVoters } from '../restore/running-members.ts';
 import { asService, useVariables } from '../service/as-service.ts';
@@ -18,7 +21,7 @@ import { home, type Service } from '../service/unit-properties.ts';
 import { noFullBackupError } from '../source/open-repository.ts';
 import { isConfigWritable } from './config-acl.ts';
 import { Installation } from './installation.ts';
-import { LocalServer } from './local-server.ts';
+import { LocalServer, toolsIn } from './local-server.ts';
 import { Machine } from './machine.ts';
 import type { MemberDirectory } from './member-directory.ts';
 import type { Consent } from './settings-change.ts';
@@ -27,20 +30,21 @@ import { readBackup, type StoredBackup } from './stored-backup.ts';
 import { fileSteps } from './unit-steps.ts';
 
 /** The options of `meerkat set-up`. */
-export interface SetUpOptions extends Consent {
+export interface SetUpOptions extends Consent, ChangeOptions {
   readonly start: boolean;
   /** In seconds. */
   readonly wait: number;
-  readonly dryRun?: boolean;
   readonly force?: boolean;
 }
 
 export interface Plan {
   readonly steps: readonly Step[];
-  /** The last line of a dry run. */
+  /** The result of a dry run. */
   readonly forecast: string;
   /** Returns the last lines of a run, after all steps have succeeded. */
   readonly report: () => string[];
+  /** Returns the fields for `--json`. */
+  readonly result: () => object;
 }
 
 /** The state of the ensemble, as far as it concerns this member. */
@@ -51,6 +55,8 @@ interface Outlook {
   readonly awaitsAddition: boolean;
   /** The reason why it cannot serve without a decision of the operator, with the remedy. */
   readonly obstacle: string | null;
+  /** Whether a running ensemble has yet to record these settings. */
+  readonly needsRecord: boolean;
   /** The backup to restore. */
   readonly backup: StoredBackup | null;
 }
@@ -71,6 +77,8 @@ export class Planner {
   /** The change of the service. */
   readonly #action: 'start' | 'restart' | 'need no restart' | 'stay stopped';
   readonly #needsPermit: boolean;
+  /** Whether the machine has these settings already. */
+  readonly #isCurrent: boolean;
   /** The reason why the member does not serve after the last step; null if it does. */
   #waitText: string | null = null;
 
@@ -87,20 +95,21 @@ export class Planner {
     const serverWith = (place: string) =>
       new LocalServer(
         directory.id,
-        join(place, 'client.properties'),
+        () => toolsIn(join(place, 'client.properties')),
         options.wait * 1000,
         access.hasAdminServer,
       );
     this.#server = serverWith(home);
     this.#presentServer = serverWith(hasOwnTools ? home : directory.path);
-    const isCurrent =
+    this.#isCurrent =
       isUpdate &&
       changedKeys.length === 0 &&
       service.file === zooCfg &&
       this.#machine.missingLines.length === 0;
     if (!this.#isRunning) this.#action = options.start ? 'start' : 'stay stopped';
     else
-      this.#action = isCurrent && (hasJoined || !options.restore) ? 'need no restart' : 'restart';
+      this.#action =
+        this.#isCurrent && (hasJoined || !options.restore) ? 'need no restart' : 'restart';
     this.#needsPermit = this.#action === 'restart' && hasJoined;
   }
 
@@ -121,8 +130,16 @@ export class Planner {
     ].flatMap((line) => line || []);
     return {
       steps: [...preparation, ...this.#installSteps(), ...this.#startSteps(outlook)],
-      forecast: `Member ${this.#directory.id} would ${this.#action}. Nothing was written.`,
+      forecast: `Member ${this.#directory.id} would ${this.#action}.`,
       report: () => [...changes, ...this.#result(outlook)],
+      result: () => ({
+        action: this.#action === 'start' || this.#action === 'restart' ? this.#action : 'none',
+        changedKeys: isUpdate ? changedKeys : [],
+        changedFiles,
+        ...(!this.#options.dryRun && {
+          serves: this.#action !== 'stay stopped' && this.#waitText === null,
+        }),
+      }),
     };
   }
 
@@ -143,20 +160,22 @@ export class Planner {
     if (this.#needsPermit) {
       yield {
         text: 'Wait for the permit to restart.',
+        changesNothing: true,
         run: () => this.#server.untilPermitted(force),
         rehearse: () => this.#presentServer.untilPermittable(force),
       };
     }
     // systemd may be about to restart a server that has exited.
     const text = this.#isRunning ? 'Stop the service.' : 'Keep the service stopped.';
-    yield { text, run: () => systemctl('stop') };
+    yield { text, changesNothing: !this.#isRunning, run: () => systemctl('stop') };
     const lines = [`Write ${zooCfg}.`, ...(isUpdate ? changeLines : [])];
-    yield this.#userStep(lines.join('\n'), () => installation.writeSettings());
+    const write = this.#userStep(lines.join('\n'), () => installation.writeSettings());
+    yield { ...write, changesNothing: this.#isCurrent };
     yield* fileSteps(this.#service, zooCfg);
   }
 
   *#startSteps(outlook: Outlook): Generator<Step> {
-    const { mustServe, awaitsAddition, obstacle, backup } = outlook;
+    const { mustServe, awaitsAddition, obstacle, backup, needsRecord } = outlook;
     const installation = this.#installation;
     const { id } = this.#directory;
     const { start, wait } = this.#options;
@@ -177,6 +196,7 @@ export class Planner {
     const alternative = awaitsAddition ? 'to be added' : 'for voters that do not run';
     yield {
       text: `Wait until the member serves${mustServe ? '' : `, or waits ${alternative}`}.`,
+      changesNothing: true,
       run: async () => {
         this.#waitText = await this.#untilDone(outlook);
       },
@@ -187,6 +207,7 @@ export class Planner {
     };
     yield {
       text: `Record its settings in the ensemble${mustServe ? '' : ', if it serves as a member'}.`,
+      changesNothing: !needsRecord,
       run: async () => {
         await asUser(this.#machine.user, () => installation.writeRecord());
         if (this.#waitText === null && !awaitsAddition)
@@ -257,7 +278,10 @@ export class Planner {
     const backup = this.#options.restore ? await this.#backupToRestore() : null;
     const getsData = installation.present.hasJoined || hasLeader || backup !== null;
     const obstacle = getsData ? null : await this.#obstacleOfBootstrap();
-    return { mustServe, awaitsAddition, backup, obstacle };
+    const recorded = running?.settings ? formatRevision(running.settings) : '';
+    const needsRecord =
+      running?.membership === 'listed' && recorded !== formatRevision(installation.record);
+    return { mustServe, awaitsAddition, backup, obstacle, needsRecord };
   }
 
   /**

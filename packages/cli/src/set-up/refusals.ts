@@ -47,7 +47,7 @@ function refusalOfUpdate(present: PresentMember, source: MemberDirectory): strin
     (key) => own.has(key) && own.get(key) !== last.get(key),
   );
   if (edited.length > 0) {
-    return `${present.settingsName} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the folder of meerkat init, or delete these lines`;
+    return `${present.settingsName} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the ensemble folder, or delete these lines`;
   }
   const [data, logs] = directoriesOf(present.home, installed);
   if (data !== present.dataDirectory && hasDatabase(data)) {
@@ -62,7 +62,7 @@ function refusalWithoutKeys(present: PresentMember, source: MemberDirectory): st
   const { files } = source;
   const hasOwn = present.formerOwner === null && existsSync(present.path('member.pem'));
   if (!files.has('members-ca.pem') || files.has('member.pem') || hasOwn) return null;
-  return 'it has no member.pem, and neither has this machine. Run meerkat init --renew on its folder, and copy the directory again';
+  return 'it has no member.pem, and neither has this machine. Run meerkat certificates renew on its folder, and copy the directory again';
 }
 
 function refusalOfWildcard(present: PresentMember, source: MemberDirectory): string | null {
@@ -87,7 +87,7 @@ export function refusalOfForeignKeys(
     (key) => !own.has(key) && wanted.get(key) === base?.values[key],
   );
   if (keys.length === 0) return null;
-  return `it has ${keys.join(', ')} from the member on which the ensemble was adopted, and ${present.settingsName} has not. Delete these lines from ${join(path, 'zoo.cfg')} and the folder of meerkat init, or add them to that file`;
+  return `it has ${keys.join(', ')} from the member on which the ensemble was adopted, and ${present.settingsName} has not. Delete these lines from ${join(path, 'zoo.cfg')} and the ensemble folder, or add them to that file`;
 }
 
 /** The directory keeps the key of a port that `reconfig` has closed. */

@@ -46,12 +46,12 @@ export function refusalOfSettings(
         ? ['restored', 'Put the values of the backup into it']
         : [
             'written',
-            'Run meerkat init --update on its folder, and copy the directory again, or put the present values into it',
+            'Run meerkat folder update on its folder, and copy the directory again, or put the present values into it',
           ];
-    return `its zoo.cfg would take later changes back. Nothing was ${undone}.\n${changes}\n${remedy}. To go back on purpose, pass --revert ${keys.join()}`;
+    return `its zoo.cfg would take later changes back, so nothing was ${undone}. ${remedy}.\n${changes}\nTo go back on purpose, pass --revert ${keys.join()}`;
   }
   if (removed.length === 0) return null;
-  return `its zoo.cfg lacks keys that this member has. Nothing was written.\n${changes}\nCorrect it. To remove them on purpose, pass --remove ${keys.join()}`;
+  return `its zoo.cfg lacks keys that this member has, so nothing was written. Add them, or to remove them on purpose, pass --remove ${keys.join()}\n${changes}`;
 }
 
 /** Returns a line with the old and the new value of each key. */

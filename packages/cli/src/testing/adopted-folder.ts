@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { Change } from '../base/change.ts';
 import { type Adoption, adoptEnsemble } from '../init/adopt-ensemble.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { environmentPath, parseService, type Service } from '../service/unit-properties.ts';
@@ -35,7 +36,13 @@ export function memberFile(t: TestContext, ...lines: string[]): string {
 /** Writes the folder beside that file. */
 export async function adopt(file: string, service: Service | null = null): Promise<AdoptedFolder> {
   const folder = new InitFolder(join(dirname(file), 'cluster'));
-  const adoption = await adoptEnsemble(folder, file, undefined, () => {}, service);
+  const adoption = await adoptEnsemble(
+    folder,
+    file,
+    undefined,
+    new Change(false, () => {}),
+    service,
+  );
   return { ...adoption, folder, file };
 }
 

@@ -1,0 +1,85 @@
+import { isWildcardHost } from '@meerkat/engine';
+import type { ServerConfig } from '@meerkat/server';
+import { ConfigurationError, readConfigurationFile } from '@meerkat/server/offline';
+import { runChange } from '../base/change.ts';
+import { Connection } from '../connection/connection.ts';
+import { formatAddress } from '../init/manifest.ts';
+import { valuesOf } from '../init/settings-file.ts';
+import { readSettingsInForce } from '../init/settings-in-force.ts';
+import { findService, isActive, systemctl } from '../service/service.ts';
+import type { Service } from '../service/unit-properties.ts';
+import { LocalServer } from '../set-up/local-server.ts';
+import type { RestartOptions } from './restart-command.ts';
+
+/** Runs `meerkat restart`. */
+export function runRestart(options: RestartOptions): Promise<void> {
+  return runChange(options, async (change) => {
+    const service = requireService();
+    // A mistake in the file must show while the member still runs.
+    const config = configurationOf(service);
+    const { serverId: id } = config.replica;
+    const hasAdminServer = config.admin.enabled !== false;
+    const connect = () => ownConnection(config, options);
+    const server = new LocalServer(id, connect, options.wait * 1000, hasAdminServer);
+    const isRunning = isActive();
+    if (isRunning) {
+      if (!hasAdminServer) {
+        throw new Error(
+          `Cannot restart member ${id} safely: without an admin server, it gets no permit. When all other members serve, run systemctl stop meerkat, and then this command again`,
+        );
+      }
+      const force = options.force === true;
+      if (!change.isDryRun) change.print(`Waiting for the permit to restart member ${id}.`);
+      await (change.isDryRun ? server.untilPermittable(force) : server.untilPermitted(force));
+    }
+    const verb = isRunning ? 'restart' : 'start';
+    if (await change.step(`${verb} member ${id}`, () => systemctl(verb))) {
+      await server.untilStarted(true);
+      change.print(`Member ${id} has ${verb}ed, and serves.`);
+    }
+    return { id, action: verb };
+  });
+}
+
+function requireService(): Service {
+  const service = process.platform === 'linux' ? findService() : null;
+  if (service === null || service.unitFile === '') {
+    throw new Error(
+      "Cannot restart a member: this machine has no service meerkat. Run the command on the member's machine; without systemd, run `meerkat member take-permit`, and then restart the server yourself",
+    );
+  }
+  if (process.geteuid?.() === 0) return service;
+  throw new Error('Cannot restart the member: that needs root. Run it with sudo');
+}
+
+function configurationOf(service: Service): ServerConfig {
+  const dataDir = valuesOf(readSettingsInForce(service)).get('dataDir');
+  const options = Object.fromEntries(service.options);
+  try {
+    return readConfigurationFile(service.file, {}, options, dataDir).config;
+  } catch (error) {
+    if (!(error instanceof ConfigurationError)) throw error;
+    throw new Error(
+      `Cannot restart the member: it would not start again. Correct its zoo.cfg first.\n${error.message}`,
+    );
+  }
+}
+
+/** Variables and default files may name another member, so the addresses are those of zoo.cfg. */
+function ownConnection(config: ServerConfig, { clientConfiguration }: RestartOptions): Connection {
+  const context = { environment: {}, memberFile: config.file ?? undefined };
+  const { admin, listener } = config;
+  const { tls } = new Connection({ clientConfiguration }, context);
+  const client = (tls !== undefined && listener.secure) || listener;
+  const addressOf = (host: string | null, port: number): string =>
+    formatAddress(host === null || isWildcardHost(host) ? '127.0.0.1' : host, port);
+  const url = addressOf(admin.host, admin.port ?? 8080);
+  return new Connection(
+    {
+      clientConfiguration,
+      server: addressOf(client.host, client.port ?? 2181),
+      url: admin.forceHttps ? `https://${url}` : `${tls ? `https://${url},` : ''}http://${url}`,
+    },
+    context,
+  );
+}
