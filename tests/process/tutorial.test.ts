@@ -62,7 +62,7 @@ test('the tutorial works as it is printed', { timeout: 300_000 }, async (t) => {
 
   await run(next());
   assert.match(await run(next()), /^.*deleted \/app and 3 below it/);
-  assert.match(await run(next()), /Nothing is written yet.*created 4 znodes.*db2$/s);
+  assert.match(await run(next()), /Dry run: nothing was changed.*created 4 znodes.*db2$/s);
   await watcher.printed(/nodeCreated \/app\/db\/url/);
   assert.doesNotMatch(watcher.output, /connection/);
 

@@ -45,7 +45,9 @@ async function childrenOn(server: ServerProcess): Promise<string[]> {
 function untilAdvice(server: ServerProcess, pattern: RegExp): Promise<string[]> {
   return server.until(`it logs ${pattern}`, async () => {
     const line = server.log.split('\n').findLast((each) => pattern.test(each));
-    return /`meerkat (accept-loss [^`]+)`/.exec(line ?? '')?.[1]?.split(' ');
+    return /`meerkat ((?:accept-loss|member discard-data) [^`]+)`/
+      .exec(line ?? '')?.[1]
+      ?.split(' ');
   });
 }
 
@@ -156,8 +158,12 @@ test('a decision goes to the data beside its zoo.cfg, from any working directory
     writeFileSync(join(folder, id, 'zoo.cfg'), `${lines}server.1=a:1:2\nserver.2=b:1:2\n`);
   }
   const args = ['accept-loss', '../2/zoo.cfg', '--discard'];
-  const { stdout } = await runMeerkat(args, { cwd: join(folder, '1') });
-  assert.match(stdout, /^At its next start, server 2 sets its files aside/);
+  const cwd = join(folder, '1');
   const isDecided = (id: string) => existsSync(join(folder, id, 'data/discard-data'));
+  const dryRun = await runMeerkat(['member', 'discard-data', '../2/zoo.cfg', '--dry-run'], { cwd });
+  assert.match(dryRun.stdout, /server 2 sets its files aside.*\nDry run: nothing was changed/);
+  assert.equal(isDecided('2'), false);
+  const { stdout } = await runMeerkat(args, { cwd });
+  assert.match(stdout, /^At its next start, server 2 sets its files aside/);
   assert.deepEqual(['1', '2'].map(isDecided), [false, true]);
 });

@@ -3,6 +3,9 @@
  * neither the help nor the completions show them.
  */
 import type { Command, Option } from 'commander';
+import { drillCommand } from './backup/backup-command.ts';
+import { blameCommand, diffCommand, showCommand } from './history/history-commands.ts';
+import { earlierStepDownCommand } from './status/member-verbs.ts';
 
 /** An earlier spelling, and the present one. Both are without the word `meerkat`. */
 export interface Alias {
@@ -18,8 +21,19 @@ export interface Alias {
  * here.
  */
 export const aliases: readonly Alias[] = [
+  { was: 'accept-loss --discard', now: 'member discard-data' },
+  { was: 'backup drill --no-save', now: 'backup drill --dry-run' },
+  { was: 'backup drill --source', now: 'backup drill --store' },
+  { was: 'backup init --new-line', now: 'backup init --new-timeline' },
+  { was: 'backup join --new-line', now: 'backup join --new-timeline' },
+  { was: 'backup now --source', now: 'backup now' },
   { was: 'bench -s', now: 'bench --server' },
+  { was: 'blame', now: 'history blame', command: blameCommand },
+  { was: 'diff', now: 'history diff', command: diffCommand },
   { was: 'doctor -s', now: 'doctor --server' },
+  { was: 'drill', now: 'backup drill', command: drillCommand },
+  { was: 'drill --no-save', now: 'backup drill --dry-run' },
+  { was: 'drill --source', now: 'backup drill --store' },
   { was: 'init --add-member', now: 'member add' },
   { was: 'init --add-user', now: 'user add' },
   { was: 'init --adopt', now: 'adopt' },
@@ -35,13 +49,32 @@ export const aliases: readonly Alias[] = [
   { was: 'init -u', now: 'init --user' },
   { was: 'locks -u', now: 'locks --url' },
   { was: 'playground -s', now: 'playground --seed' },
+  { was: 'restore --acl', now: 'undo subtree --acl' },
+  { was: 'restore --curtain', now: 'undo subtree --curtain' },
+  { was: 'restore --delete-extra', now: 'undo subtree --delete-extra' },
+  { was: 'restore --journal', now: 'undo subtree --journal' },
+  { was: 'restore --max-buffer', now: 'undo subtree --max-buffer' },
+  { was: 'restore --no-raise', now: 'undo subtree --no-raise' },
+  { was: 'restore --quotas', now: 'undo subtree --quotas' },
+  { was: 'restore --resume', now: 'undo subtree --resume' },
+  { was: 'restore --roll-back', now: 'undo subtree --roll-back' },
+  { was: 'restore --server', now: 'undo subtree --server' },
+  { was: 'restore --store', now: 'restore --source' },
   { was: 'rules -u', now: 'rules --url' },
+  { was: 'sessions --close', now: 'sessions close' },
   { was: 'sessions -s', now: 'sessions --sort' },
   { was: 'sessions -u', now: 'sessions --url' },
+  { was: 'show', now: 'history show', command: showCommand },
+  { was: 'status --can-stop', now: 'member take-permit' },
+  { was: 'status --force', now: 'member take-permit --force' },
+  { was: 'status --no-permit', now: 'member can-stop' },
   { was: 'status -u', now: 'status --url' },
   { was: 'step-down -u', now: 'step-down --url' },
+  { was: 'step-down', now: 'member step-down', command: earlierStepDownCommand },
   { was: 'top -s', now: 'top --sort' },
   { was: 'top -u', now: 'top --url' },
+  { was: 'undo --store', now: 'undo --source' },
+  { was: 'undo subtree --store', now: 'undo subtree --source' },
 ];
 
 /** Adds the aliases to a program that has all its commands. */

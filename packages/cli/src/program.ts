@@ -1,7 +1,7 @@
 import { shellWord } from '@meerkat/protocol';
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
-import { acceptLossCommand } from './accept-loss/accept-loss-command.ts';
+import { acceptLossCommand, discardDataCommand } from './accept-loss/accept-loss-command.ts';
 import { adoptCommand } from './adopt/adopt-command.ts';
 import { addAliases } from './aliases.ts';
 import { backupCommand } from './backup/backup-command.ts';
@@ -18,12 +18,12 @@ import { withEarlierOptions } from './earlier-init/earlier-options.ts';
 import { ensembleCommand } from './ensemble/ensemble-command.ts';
 import { logCommand, snapshotCommand } from './files/file-commands.ts';
 import { folderCommand } from './folder/folder-command.ts';
-import { historyCommands } from './history/history-commands.ts';
+import { historyCommand } from './history/history-commands.ts';
 import { initCommand } from './init/init-command.ts';
 import { memberCommand } from './member/member-command.ts';
 import { playgroundCommand } from './playground/playground-command.ts';
 import { restartCommand } from './restart/restart-command.ts';
-import { drillCommand, restoreCommand } from './restore/restore-commands.ts';
+import { restoreCommand } from './restore/restore-commands.ts';
 import { setUpCommand } from './set-up/set-up-command.ts';
 import { adminCommands } from './status/admin-commands.ts';
 import { testServerCommand } from './test-server/test-server-command.ts';
@@ -178,19 +178,18 @@ function allCommands(): Command[] {
     certificatesCommand(),
     folderCommand(),
     setUpCommand(),
-    memberCommand(),
+    memberCommand().addCommand(discardDataCommand()),
     shellCommand(),
     playgroundCommand(),
     benchCommand(),
     testServerCommand(),
     ...adminCommands(),
     doctorCommand(),
-    ...historyCommands(),
+    historyCommand(),
     backupCommand(),
     restoreCommand(),
     undoCommand(),
     acceptLossCommand(),
-    drillCommand(),
     logCommand(),
     snapshotCommand(),
   ];

@@ -63,6 +63,14 @@ test('a superuser changes the leader through any member', async (t) => {
     assert.match(stdout, /leads already/);
   });
 
+  await t.test('a dry run names the handover, and the leader stays', async () => {
+    const leader = await leaderId();
+    const to = String((leader % 3) + 1);
+    const { stdout } = await command(urlOf(1), '--to', to, '--dry-run');
+    assert.match(stdout, new RegExp(`^Would hand over from server.${leader} to server.${to}`));
+    assert.equal(await leaderId(), leader);
+  });
+
   await t.test('the leader, a follower and an observer each report the new leader', async () => {
     for (const askedOf of [(id: number) => id, (id: number) => (id % 3) + 1, () => 4]) {
       const former = await leaderId();

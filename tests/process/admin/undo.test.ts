@@ -71,7 +71,7 @@ describe('history and undo through the admin server', () => {
     assert.match(await meerkat.output('history -r /billing --only delete'), line);
     const preview = await meerkat.output('undo /billing');
     assert.match(preview, line);
-    assert.match(preview, /plan: {2}create 31, change 0\n.*Nothing is written yet/s);
+    assert.match(preview, /plan: {2}create 31, change 0\n.*Dry run: nothing was changed/s);
     assert.equal(await zk.exists('/billing'), null);
 
     assert.match(await meerkat.output('undo /billing --apply'), /created 31 znodes at 0x/);
@@ -303,7 +303,7 @@ test('a deletion that is older than the files is answered with the store', async
   rmSync(join(folder, 'log.1'));
   for (const subject of ['/old', '0x3']) {
     const refusal = await meerkat.refusal(`undo ${subject}`);
-    assert.ok(refusal.includes(`run the command with --store ${store}.`), refusal);
+    assert.ok(refusal.includes(`run the command with --source ${store}.`), refusal);
   }
 });
 

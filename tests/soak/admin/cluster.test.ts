@@ -69,7 +69,7 @@ peerTest('the cluster is described while its members stop one by one', [], async
     );
     assert.match(
       cluster.explanation,
-      /^No leader for .* 1 of 3 voters answers, 2 are needed. Server \d needs .* refuses the connection/,
+      /^No leader for .* Server \d needs .* refuses the connection.* 1 of 3 voters answers, 2 are needed/,
     );
     assert.ok(cluster.events.some(({ kind }) => kind === 'leaderLost'));
     assert.match(await safeToStop(url), /^409 .* a quorum needs it to form/);

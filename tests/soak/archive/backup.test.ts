@@ -143,7 +143,7 @@ test('a copied data directory cannot write to the store, and a fork needs a new 
 
   assert.match(
     await refusedBackup(['join', copy.configuration]),
-    /has forked.*backup join \S+ --store \S+ --new-line/,
+    /has forked.*backup join \S+ --store \S+ --new-timeline/,
   );
   // A copy that is put in the place of its original has a valid identity.
   const copied = join(copy.server.dataDirectory, 'backup.id');
@@ -152,7 +152,7 @@ test('a copied data directory cannot write to the store, and a fork needs a new 
     copied,
     JSON.stringify({ ...(JSON.parse(readFileSync(copied, 'utf8')) as object), path }),
   );
-  assert.match(await refusedBackup(['run', copy.configuration]), /has forked.*--new-line/);
+  assert.match(await refusedBackup(['run', copy.configuration]), /has forked.*--new-timeline/);
   await backup(['init', copy.configuration, '--new-line']);
   assert.match(
     await backup(['now', copy.configuration]),

@@ -73,8 +73,8 @@ test('the command that takes a restore back names a source that has the restore'
   assert.equal(await app.zk.exists('/billing'), null);
 
   const elsewhere = await run(restore);
-  assert.match(elsewhere, /--source <source>\nFor <source>, name a member's zoo.cfg/);
-  await pasted(`${printed(elsewhere, takeBack).replace('<source>', server.configPath)} --apply`);
+  assert.doesNotMatch(elsewhere, /--source/);
+  await pasted(`${printed(elsewhere, takeBack)} --source ${server.configPath} --apply`);
   assert.equal(await app.zk.exists('/billing'), null);
 });
 

@@ -66,7 +66,7 @@ test('two commands bring back 800 znodes with data, ACLs and counters in one tra
   await zk.deleteTree('/billing');
   assert.match(
     await meerkat(restore),
-    /create 800, change 0, raise 16 sequence counters\n.*all or nothing\nNothing is written yet/s,
+    /create 800, change 0, raise 16 sequence counters\n.*all or nothing\nNext: .*\nDry run: nothing was changed/s,
   );
   assert.equal(await zk.exists('/billing'), null);
   const output = await meerkat(`${restore} --apply`);

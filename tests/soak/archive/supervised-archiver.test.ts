@@ -126,11 +126,14 @@ test('a killed drill is a failed drill, and no drill outlives the server', linux
     });
   process.kill(await nextDrill(), 'SIGKILL');
   assert.equal((await untilBackup(url, ({ drill }) => drill === 'failed')).level, 'warning');
-  await untilLine(server, /the drill of the backup has failed: The drill was ended by SIGKILL/);
+  await untilLine(
+    server,
+    /the restore test of the backup has failed: The restore test was ended by SIGKILL/,
+  );
   await untilBackup(url, ({ drill }) => drill === 'passed');
   assert.match(
     (await runMeerkat(['doctor', configuration])).stdout,
-    /^ok +backup +the last drill passed/m,
+    /^ok +backup +the last restore test passed/m,
   );
   await zk.close();
   const drill = await nextDrill();
@@ -166,7 +169,7 @@ test('old backups are pruned, but not after a drill has found damage', async (t)
   await untilBackup(url, ({ drill }) => drill === 'failed');
   assert.match((await request(`${url}/metrics`)).text, /^meerkat_backup_drill_failed 1$/m);
   const { stdout } = await runMeerkat(['doctor', configuration]);
-  assert.match(stdout, /^critical +backup +the last drill failed .*Cannot use /m);
+  assert.match(stdout, /^critical +backup +the last restore test failed .*Cannot use /m);
 });
 
 test('a store that disappears is not created again without an operator', async (t) => {
@@ -202,7 +205,7 @@ test('a separate archiver shows in the health, and gives way to the key', async 
   await server.stop();
   await server.restart({ config: { ...backupKeys(store), 'backup.drillInterval': '1s' } });
   await untilLine(server, /Another archiver runs/);
-  await untilLine(server, /the drill of the backup has passed/);
+  await untilLine(server, /the restore test of the backup has passed/);
   await archiver.kill();
   await writeAndStore(server);
   assert.match(await refusedBackup(['run', configuration]), /Another archiver runs .*backup.store/);

@@ -49,7 +49,7 @@ test('a member with a shorter period prunes nothing that the others keep', async
     'it has drilled five times',
     async () => {
       await writeAndStore(one);
-      return one.log.split('the drill of the backup has passed').length > 5;
+      return one.log.split('the restore test of the backup has passed').length > 5;
     },
     { deadlineMs: 180_000 },
   );
@@ -94,14 +94,16 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
       assert.deepEqual([state, failing], ['current', []]);
     }
     assert.equal((await listedLines(store)).length, 1);
-    const drillers = members.filter(({ log }) => log.includes('a drill of the backup begins'));
+    const drillers = members.filter(({ log }) =>
+      log.includes('a restore test of the backup begins'),
+    );
     assert.equal(drillers.length, 1, ensemble.logTails());
     assert.notEqual(drillers[0], await ensemble.leader());
     await until('the turn ends', () => drillEntries(store).at(-1)?.member === null);
     // A member that was late for the first election has a snapshot, and no log of the start.
     assert.doesNotMatch(ensemble.logTails(), /does not back up: (?!The logs of this member)/);
     const stdout = await healthyStatus(urlOf(1));
-    assert.match(stdout, /^The backup is [\d.]+ s old\. Its last drill passed/m);
+    assert.match(stdout, /^The backup is [\d.]+ s old\. Its last restore test passed/m);
   });
 
   await t.test('a member with a new disk joins', async () => {
@@ -219,7 +221,7 @@ test('a folder that the members do not share gets one store, and the others say 
   const leader = await ensemble.leader();
   await writeAndStore(leader);
   for (const member of ensemble.without(leader)) {
-    await untilLine(member, /A folder must be mounted, and be the same on all members/);
+    await untilLine(member, /Mount the folder, which must be the same on all members/);
     assert.ok(!existsSync(join(member.directory, 'store')));
   }
 });

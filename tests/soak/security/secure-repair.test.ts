@@ -25,7 +25,7 @@ test('a secure ensemble waits beside a damaged historyId, until accept-loss on t
   await one?.printed(/server 2 has lost the data.*waits for server 3/);
   await two?.printed(/historyId is damaged.*accept-loss.* on server 1/);
   const inVain = await runMeerkatOk(['accept-loss', 'zoo.cfg'], { cwd: ensemble.machine(2) });
-  assert.match(inVain.stdout, /Voters with an intact historyId refuse this tree/);
+  assert.match(inVain.stdout, /If a voter has an intact historyId, .* refuses this tree/);
   const earlier = one?.output.length;
   await until(
     'it still waits',

@@ -122,7 +122,7 @@ export class Journey {
     await this.untilBackedUp();
     await this.#askWriter('resume');
     const expected =
-      /backup is \d.{0,12} old\. Its last drill passed \d.{0,12} ago\.(?! No archiver)/;
+      /backup is \d.{0,12} old\. Its last restore test passed \d.{0,12} ago\.(?! No archiver)/;
     let status = '';
     await until(
       'status shows the backup and its drill',

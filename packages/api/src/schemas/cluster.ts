@@ -70,8 +70,10 @@ export const ClusterBackup = Type.Object(
     }),
     ageMs: nullable(Type.Number(), 'The time since the store last had all transactions'),
     drill: Type.Enum(['none', 'passed', 'failed', 'overdue']),
-    drillAgeMs: nullable(Type.Number(), 'The time since the end of the last drill'),
-    reportedBy: Type.String({ description: 'The name of the member that tells of the drill' }),
+    drillAgeMs: nullable(Type.Number(), 'The time since the end of the last restore test'),
+    reportedBy: Type.String({
+      description: 'The name of the member that tells of the restore test',
+    }),
     failing: Type.Array(Type.String(), {
       description: 'The names of the members whose archiver does not run, or has a problem',
     }),
@@ -80,7 +82,9 @@ export const ClusterBackup = Type.Object(
         description: 'The reasons that those archivers give, in English',
       }),
     ),
-    drillProblem: Type.Optional(Type.String({ description: 'Why the last drill has failed' })),
+    drillProblem: Type.Optional(
+      Type.String({ description: 'Why the last restore test has failed' }),
+    ),
     onDataDisk: Type.Optional(
       Type.Array(Type.String(), {
         description: 'The names of the members whose data is on the file system of the store',

@@ -4,6 +4,9 @@ import { noOtherFields, nullable, Path, TimeMs } from './common.ts';
 
 const positive = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
 const subtrees = (description: string) => Type.Optional(Type.Array(Path, { description }));
+const dryRun = Type.Optional(
+  Type.Boolean({ description: 'Checks the change, and writes nothing' }),
+);
 
 /** A rule. A client has at most one of each kind. */
 export const Rule = Type.Object({
@@ -22,14 +25,14 @@ export type Rule = Static<typeof Rule>;
 
 /** The body of `POST /rules`. */
 export const RuleBody = Type.Object(
-  { ...Rule.properties, durationMs: positive('Of block, in place of `untilMs`') },
+  { ...Rule.properties, durationMs: positive('Of block, in place of `untilMs`'), dryRun },
   noOtherFields,
 );
 export type RuleBody = Static<typeof RuleBody>;
 
 /** The body of `POST /rules/remove`. */
 export const RuleRemoval = Type.Object(
-  { client: Rule.properties.client, kind: Type.Optional(Rule.properties.kind) },
+  { client: Rule.properties.client, kind: Type.Optional(Rule.properties.kind), dryRun },
   noOtherFields,
 );
 export type RuleRemoval = Static<typeof RuleRemoval>;
@@ -47,11 +50,12 @@ export type LaxMember = Static<typeof LaxMember>;
 /** The answer of all routes of `/rules`. */
 export const RuleList = Type.Object({
   nowMs: TimeMs,
-  rules: Type.Array(Rule, { description: 'Those in force' }),
+  rules: Type.Array(Rule, { description: 'Those in force; of a dry run, those that would be' }),
   problem: nullable(Type.String(), 'Why a part of the stored table is ignored'),
   notEnforcedBy: Type.Array(LaxMember),
   connections: Type.Optional(
     Type.Integer({ description: 'Those of the client of a new rule, if they could be counted' }),
   ),
+  isChange: Type.Optional(Type.Boolean({ description: 'Of a change: whether the table differs' })),
 });
 export type RuleList = Static<typeof RuleList>;

@@ -5,7 +5,7 @@ import { elapsedText, paragraph } from './wording.ts';
 
 type Backup = Omit<ClusterBackup, 'explanation'>;
 
-/** Says how old the backup is, how its last drill has ended, and what keeps it from working. */
+/** Says how old the backup is, how its last restore test has ended, and what keeps it from working. */
 export function backupText(backup: Backup, language: Language): string {
   const { failing, problems = [], drillProblem = null, onDataDisk = [] } = backup;
   const [down, near] = [failing, onDataDisk].map((names) => namesText(names, language));
@@ -48,8 +48,10 @@ export function backupAlarm(
 ): string {
   const say = (en: string, zh: string) => ({ en, zh })[language];
   if (state === 'tooOld') return say('The backup is too old.', '备份已过旧。');
-  if (drill === 'failed') return say("The backup's drill has failed.", '备份的恢复演练失败。');
-  if (drill === 'overdue') return say("The backup's drill is overdue.", '备份的恢复演练已逾期。');
+  if (drill === 'failed')
+    return say("The backup's restore test has failed.", '备份的恢复演练失败。');
+  if (drill === 'overdue')
+    return say("The backup's restore test is overdue.", '备份的恢复演练已逾期。');
   return onDataDisk?.length || failing.length === 0
     ? say("The backup is on a member's own disk.", '备份位于成员自己的磁盘上。')
     : say('Most members cannot back up.', '多数成员无法备份。');
@@ -94,15 +96,15 @@ function drillText({ drill, drillAgeMs, ageMs }: Backup, language: Language): st
   const age = elapsedText(drillAgeMs ?? 0, language);
   const overdue =
     drillAgeMs === null
-      ? { en: 'Its first drill is overdue.', zh: '首次恢复演练已逾期。' }
+      ? { en: 'Its first restore test is overdue.', zh: '首次恢复演练已逾期。' }
       : {
-          en: `A drill is overdue: the last was ${age} ago.`,
+          en: `A restore test is overdue: the last was ${age} ago.`,
           zh: `恢复演练已逾期：上次在 ${age}前。`,
         };
   return {
-    none: { en: 'No drill has tested it yet.', zh: '尚未进行恢复演练。' },
-    passed: { en: `Its last drill passed ${age} ago.`, zh: `上次恢复演练于 ${age}前通过。` },
-    failed: { en: `Its last drill failed ${age} ago.`, zh: `上次恢复演练于 ${age}前失败。` },
+    none: { en: 'It has had no restore test yet.', zh: '尚未进行恢复演练。' },
+    passed: { en: `Its last restore test passed ${age} ago.`, zh: `上次恢复演练于 ${age}前通过。` },
+    failed: { en: `Its last restore test failed ${age} ago.`, zh: `上次恢复演练于 ${age}前失败。` },
     overdue,
   }[drill][language];
 }

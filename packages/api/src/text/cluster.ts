@@ -169,7 +169,8 @@ function noLeaderSentences(cluster: Ensemble, language: Language): string[] {
     ],
   }[language];
   const syncs = cluster.members.flatMap((member) => syncText(member, language) ?? []);
-  return [...sentences, ...syncs, cluster.health.wait?.text ?? noLeaderRemedy(cluster, language)];
+  const remedy = cluster.health.wait?.text ?? noLeaderRemedy(cluster, language);
+  return sentences.toSpliced(1, 0, ...syncs, remedy);
 }
 
 function noLeaderRemedy({ health, members }: Ensemble, language: Language): string {
@@ -232,8 +233,8 @@ export function memoryText(memory: MemberMemory, language: Language): string {
           ['增加数据的写入', '为它增加内存'],
         ];
   return {
-    en: `${usage.en} From ${refusal} % on, ${en[0]} are refused. Delete znodes, or ${en[1]}.`,
-    zh: `${usage.zh}达到 ${refusal}% 后将拒绝${zh[0]}。请删除 znode，或${zh[1]}。`,
+    en: `${usage.en} Delete znodes, or ${en[1]}. From ${refusal} % on, ${en[0]} are refused.`,
+    zh: `${usage.zh}请删除 znode，或${zh[1]}。达到 ${refusal}% 后将拒绝${zh[0]}。`,
   }[language];
 }
 
@@ -321,8 +322,8 @@ export function leaderChangeText(
   );
   if (change.wantedId === change.formerLeaderId) {
     return {
-      en: `${leader} leads already. Nothing has changed.`,
-      zh: `${leader} 已经是领导者，未做任何更改。`,
+      en: `${leader} leads already.`,
+      zh: `${leader} 已经是领导者。`,
     }[language];
   }
   if (change.asWanted) {

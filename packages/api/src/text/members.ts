@@ -194,8 +194,8 @@ export function memberHint(
 ): string | null {
   if (isJoining === true) {
     return {
-      en: `${name} is being added. If its meerkat member has ended, ${isServing(state) ? '' : 'set its machine up, and '}run that again.`,
-      zh: `正在添加 ${name}。如果其 meerkat member 命令已结束，请${isServing(state) ? '' : '配置好该机器并'}再次运行该命令。`,
+      en: `${name} is being added. ${isServing(state) ? 'If' : 'Run meerkat set-up on its machine, and if'} "meerkat member add" or "replace" no longer waits for it, repeat that command.`,
+      zh: `正在添加 ${name}。${isServing(state) ? '' : '请在该机器上运行 meerkat set-up；'}如果 meerkat member add 或 replace 已不再等待，请重新运行该命令。`,
     }[language];
   }
   const hints: Partial<Record<MemberState, Record<Language, string>>> = {

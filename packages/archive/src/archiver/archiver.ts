@@ -143,7 +143,7 @@ export class Archiver {
     const target = this.#target;
     if (target === null) {
       throw new ArchiveError(
-        'The store has no line. Begin one with `meerkat backup init <zoo.cfg> --new-line`.',
+        'The store has no timeline. Begin one with `meerkat backup init <zoo.cfg> --new-timeline`.',
       );
     }
     await moveToNewestChain(target);
@@ -199,8 +199,8 @@ export class Archiver {
       // The store may also have lost the start of the range, or notes about authors.
       this.#target = null;
       throw new ArchiveError(
-        `The store has lost its last segment, and now ends at ${formatZxid(end.zxid)}. The archiver ` +
-          'continues from there. Find out what removes objects from the store.',
+        `The store has lost its last segment, and now ends at ${formatZxid(end.zxid)}. Find out what removes objects from the store. ` +
+          'The archiver continues from there.',
       );
     }
     if (this.#awaited !== null && end.zxid >= this.#awaited.zxid) {

@@ -40,10 +40,12 @@ export const emptyStartRemedy: string =
   'If the ensemble has started with an empty tree, restore it: see docs/guides/recovery.md#the-ensemble-has-started-empty. ' +
   'If it is meant to be a new ensemble, give it another store.';
 
+/** The restore comes first, since a new timeline would hide the backup behind wrong data. */
 const newLineRemedy =
-  "Only if the member's state is the right one for this store, continue with " +
-  '`meerkat backup init <zoo.cfg> --new-line`, or, if it has not joined the store, with ' +
-  '`meerkat backup join <zoo.cfg> --store <store> --new-line`.';
+  'If the backup has the right data, restore it: see docs/guides/recovery.md#restore-the-ensemble. ' +
+  'Only if this member has the right data, and the backup must continue from that, run ' +
+  '`meerkat backup init <zoo.cfg> --new-timeline`, or, if it has not joined the store, ' +
+  '`meerkat backup join <zoo.cfg> --store <store> --new-timeline`.';
 
 /** The history of a member contradicts the stored one. */
 export class ForkError extends ArchiveError {
@@ -55,10 +57,12 @@ export class ForkError extends ArchiveError {
 
 /** @param hasStartedEmpty whether the member's history is known to begin after `zxid` */
 export function forkAt(zxid: Zxid, hasStartedEmpty = false): ForkError {
-  const finding = `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in this member's history.`;
+  const finding = `The history has forked: the backup has a transaction ${formatZxid(zxid)} that is not in this member's history`;
   return hasStartedEmpty
-    ? new ForkError(finding, emptyStartRemedy)
-    : new ForkError(`${finding} The member has lost writes (forceSync=no), or has other files.`);
+    ? new ForkError(`${finding}.`, emptyStartRemedy)
+    : new ForkError(
+        `${finding}, so the member has lost writes (forceSync=no), or has other files.`,
+      );
 }
 
 /** Returns the files of a member. Without their times, a snapshot may be of any age. */

@@ -75,8 +75,8 @@ export function compareIds(
   }
   if (id === null) return false;
   throw new ForkError(
-    `This member has another history than ${line.address}: its id is ${id}, not ${lineId}. ` +
-      'It belongs to another ensemble, has missed a restore, or has started empty.',
+    `This member has another history than ${line.address}: its id is ${id}, not ${lineId}, ` +
+      'so it belongs to another ensemble, has missed a restore, or has started empty.',
     emptyStartRemedy,
   );
 }
@@ -175,8 +175,8 @@ async function compareZnodes(
     if (same?.czxid === czxid && same.ctime === ctime) continue;
     throw new ForkError(
       `This member has another history than ${line.address}: only one of them has created ` +
-        `${path} with the transaction ${formatZxid(czxid)} at ${new Date(ctime).toJSON()}. ` +
-        'It belongs to another ensemble, or has started empty.',
+        `${path} with the transaction ${formatZxid(czxid)} at ${new Date(ctime).toJSON()}, ` +
+        'so it belongs to another ensemble, or has started empty.',
       emptyStartRemedy,
     );
   }

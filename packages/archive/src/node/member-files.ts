@@ -83,7 +83,7 @@ export function requireIdentity(dataDir: string): BackupIdentity {
   ];
   if (here === there) return identity;
   throw new ArchiveError(
-    `${identityName} was written for ${there}, but this is ${here}. A copy must not write to ` +
+    `${identityName} was written for ${there}, but this is ${here}, and a copy must not write to ` +
       `${identity.store}. If the member itself has moved, run \`meerkat backup join <zoo.cfg>\`.`,
   );
 }

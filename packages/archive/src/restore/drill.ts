@@ -23,7 +23,7 @@ export async function drill(repository: Repository, options: DrillOptions): Prom
   const newest = ranges.at(-1);
   if (line === null || newest === undefined) {
     throw new ArchiveError(
-      `The newest line of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now <zoo.cfg>\`.`,
+      `The newest timeline of ${repository.objects.store.address} has no usable full backup. Take one with \`meerkat backup now <zoo.cfg>\`.`,
     );
   }
   // The restore comes first: an old damaged object must not prevent new full backups.
@@ -106,14 +106,14 @@ async function compareWithMember(
 ): Promise<void> {
   if (member === null) {
     throw new ArchiveError(
-      'Cannot verify the restored tree: the log has no digests. Run the drill on a member, with --member <zoo.cfg>.',
+      'Cannot verify the restored tree: the log has no digests. Run the restore test on a member, with --member <zoo.cfg>.',
     );
   }
   const database = new OfflineDatabase(ports, defaultReplicaConfig);
   await rebuildTree(member, zxid, database);
   if (digestOf(database.tree) === digest) return;
   throw new ArchiveError(
-    `The backup differs from ${member.name} at ${formatZxid(zxid)}. Begin a new one with \`meerkat backup init <zoo.cfg> --new-line\`.`,
+    `The backup differs from ${member.name} at ${formatZxid(zxid)}. If the member has the right data, begin a new timeline with \`meerkat backup init <zoo.cfg> --new-timeline\`.`,
   );
 }
 

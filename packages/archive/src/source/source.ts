@@ -61,5 +61,5 @@ export function nullIfIncomplete(error: unknown): null {
 export function earlierLineHint({ earlierName }: Pick<Source, 'earlierName'>): string {
   return earlierName === undefined
     ? ''
-    : ` For the time before this line, pass --source ${shellWord(earlierName)}.`;
+    : ` For the time before this timeline, pass --source ${shellWord(earlierName)}.`;
 }

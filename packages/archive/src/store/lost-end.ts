@@ -29,8 +29,8 @@ export function lostEndError(line: Line, reason: string): ArchiveError {
   return new ArchiveError(
     `The end of ${line.address} cannot be restored: ${reason}. Replace the objects with copies. ` +
       'If the ensemble runs and `meerkat backup now <zoo.cfg>` does not repair it, begin a new backup with ' +
-      '`meerkat backup init <zoo.cfg> --new-line`. ' +
-      `For an earlier state, pass the address of a line, such as ${shellWord(line.address)}, instead of the store.`,
+      '`meerkat backup init <zoo.cfg> --new-timeline`. ' +
+      `For an earlier state, pass the address of a timeline, such as ${shellWord(line.address)}, instead of the store.`,
   );
 }
 

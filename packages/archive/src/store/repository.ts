@@ -50,10 +50,7 @@ export class Repository {
     if (onlyFrom !== null) store.allowOverwriting?.();
     else if (!exists) await requireConditionalPuts(store);
     if (exists || !(await unencrypted(store, codec).putDocument(repositoryKey, settings))) {
-      throw new ArchiveError(
-        `${store.address} already has a backup. ` +
-          'Add this member to it with `meerkat backup join <zoo.cfg> --store <store>`, or choose another store.',
-      );
+      throw existingBackupError(store);
     }
     return new Repository(new CheckedStore(store, codec), settings);
   }
@@ -108,8 +105,8 @@ export class Repository {
     if (await this.objects.putDocument(originKey(number), origin))
       return this.#line(number, origin);
     throw new ArchiveError(
-      `Another command has just begun line ${number} of ${this.objects.store.address}. ` +
-        'Look at the lines of the store before you try again.',
+      `Another command has just begun timeline ${number} of ${this.objects.store.address}. ` +
+        'Look at `meerkat backup list --store <store>` before you try again.',
     );
   }
 
@@ -165,5 +162,13 @@ function requireKey(address: string, { keyCheck }: RepositorySettings, { cipher 
   throw new ArchiveError(
     `${address} is encrypted${cipher === null ? '' : ' with another key'}. ` +
       'Set MEERKAT_KEY_FILE to the key file with which the store was created.',
+  );
+}
+
+/** Returns the error for a store in which a new repository was to be created. */
+export function existingBackupError({ address }: ObjectStore): ArchiveError {
+  return new ArchiveError(
+    `${address} already has a backup. ` +
+      'Add this member to it with `meerkat backup join <zoo.cfg> --store <store>`, or choose another store.',
   );
 }

@@ -20,7 +20,7 @@ export class DamagedObjectError extends ArchiveError {
   constructor(address: string, key: string, cause: unknown) {
     super(
       `Cannot use ${address}/${key}: ${reasonOf(cause)}. ` +
-        'Replace the object with a copy, or begin a new backup with `meerkat backup init <zoo.cfg> --new-line`.',
+        'Replace the object with a copy. Without one, and only if the ensemble has its data, begin a new timeline with `meerkat backup init <zoo.cfg> --new-timeline`.',
     );
     this.key = key;
   }

@@ -1,28 +1,50 @@
 import { Command } from 'commander';
-import { runOperation } from '../base/run-operation.ts';
+import { runChange, withChangeOptions } from '../base/change.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
 import type { AcceptLossOptions } from './run-accept-loss.ts';
 
-const help = `
+const acceptHelp = `
 Run it on the machine of a server whose log asks for it. The server may be running or stopped.
 
-Without --discard, the data of this server is declared good enough: it is trusted although
-transactions may be missing, and voters that have lost their data count in the next election.
-Writes that only absent members have are lost. See docs/guides/recovery.md#a-majority-has-lost-its-disks.
+The data of this server is declared good enough: it is trusted although transactions may be
+missing, and voters that have lost their data count in the next election. Writes that only absent
+members have are lost. See docs/guides/recovery.md#a-majority-has-lost-its-disks.
 
 Examples:
-  meerkat accept-loss /etc/meerkat/zoo.cfg
-  meerkat accept-loss /etc/meerkat/zoo.cfg --discard
+  meerkat accept-loss /etc/meerkat/zoo.cfg --dry-run
 `;
 
 /** `meerkat accept-loss`: ends a wait that protects acknowledged writes. */
 export function acceptLossCommand(): Command {
-  return new Command('accept-loss')
+  return withChangeOptions(new Command('accept-loss'))
     .description('Let a server continue although acknowledged writes may be lost')
     .argument('<file>', "the server's zoo.cfg, or the data directory of a server without one")
-    .option('--discard', 'set the data of this member aside, and take that of the ensemble')
-    .addHelpText('after', help)
-    .action(async (file: string, options: AcceptLossOptions) => {
-      const { runAcceptLoss } = await import('./run-accept-loss.ts');
-      await runOperation({}, () => runAcceptLoss(file, options));
-    });
+    .option('--discard')
+    .addHelpText('after', acceptHelp)
+    .action(decide);
+}
+
+const discardHelp = `
+Run it on the machine of a member whose log asks for it. The member may be stopped, or running
+without a leader. Its files are not deleted: they move to a directory beside version-2.
+
+Examples:
+  meerkat member discard-data /etc/meerkat/zoo.cfg --dry-run
+`;
+
+/** `meerkat member discard-data`. */
+export function discardDataCommand(): Command {
+  const command = withChangeOptions(new Command('discard-data'))
+    .description('Set the data of a member aside, and take that of the ensemble')
+    .argument('<zoo.cfg>', 'that of the member')
+    .addHelpText('after', discardHelp)
+    .action((file: string, options: AcceptLossOptions) =>
+      decide(file, { ...options, discard: true }),
+    );
+  return withExitCodes(command);
+}
+
+async function decide(file: string, options: AcceptLossOptions): Promise<void> {
+  const { runAcceptLoss } = await import('./run-accept-loss.ts');
+  await runChange(options, (change) => runAcceptLoss(file, options.discard === true, change));
 }

@@ -1,6 +1,7 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ArchiveError } from '@meerkat/archive';
 import {
   completeReplicaConfig,
   isAcceptable,
@@ -11,54 +12,90 @@ import {
 import { formatZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { LocalMember } from '../backup/local-member.ts';
+import type { Change, ChangeOptions } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
-import { printLine, printNote } from '../base/run-operation.ts';
+import { printNote } from '../base/run-operation.ts';
 import { probeDataFiles } from '../doctor/probes/data-files.ts';
 import { findOwnServer } from '../restore/running-members.ts';
 import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 
-/** The options of `meerkat accept-loss`. */
-export interface AcceptLossOptions {
+/** The options of `meerkat accept-loss` and `member discard-data`. */
+export interface AcceptLossOptions extends ChangeOptions {
   readonly discard?: true;
 }
 
 const lostRulesNote =
-  'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat init --update if you have an ensemble folder.';
+  'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat folder update if you have an ensemble folder.';
 
 /**
  * Leaves a decision in the data directory. A running server takes it only while it has no leader;
  * otherwise the decision is withdrawn, so that it cannot apply to a later fault.
+ *
+ * @returns the fields of `--json`
  */
-export async function runAcceptLoss(file: string, { discard }: AcceptLossOptions): Promise<void> {
+export async function runAcceptLoss(
+  file: string,
+  isDiscard: boolean,
+  change: Change,
+): Promise<{ effect: string; atNextStart: boolean }> {
+  const cannot = isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
   const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory && existsSync(`${file}/myid`)) {
-    throw new Error(`Cannot accept a loss: ${file} belongs to a member. Pass its zoo.cfg.`);
+    throw new Error(`${cannot}: ${file} belongs to a member. Pass its zoo.cfg.`);
   }
+  const path = resolve(file);
   const { config } = isDirectory
     ? readConfigurationArguments(['0', file], process.env)
-    : readBesideFile(resolve(file));
+    : readBesideFile(path);
   const replica = completeReplicaConfig(config.replica);
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
-  const effect = discard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
-  const marker = lossMarkerPath(resolve(replica.dataDir), discard ? 'discard' : 'accept');
+  const effect = isDiscard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
+  const result = { effect, atNextStart: !isRunning };
+  const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
+  const refusal = new Error(
+    `${cannot}: the server has a leader, or runs ZooKeeper or an earlier release. ` +
+      `Check it with ${doctor}. Nothing was changed.`,
+  );
+  const marker = lossMarkerPath(resolve(replica.dataDir), isDiscard ? 'discard' : 'accept');
+  if (change.isDryRun) {
+    if (isRunning && (await hasLeader(path))) throw refusal;
+    change.mark();
+    change.print(`Without --dry-run, ${effect}${isRunning ? '' : ', at its next start'}.`);
+    return result;
+  }
+  const isNew = !existsSync(marker);
   writeFileSync(marker, '');
-  if (!discard) printNote(lostRulesNote);
+  if (!isDiscard) printNote(lostRulesNote);
   if (!isRunning) {
-    printLine(`At its next start, ${effect}.`);
-    return printLine(`To withdraw this before, remove ${marker}.`);
+    if (isNew) change.mark();
+    change.print(`At its next start, ${effect}.`);
+    change.print(`To withdraw this before, remove ${marker}.`);
+    return result;
   }
   // The server may have to load its data again, as this command has.
   const untilMs = Date.now() + cliLimits.decisionTimeoutMs + 3 * (Date.now() - beganMs);
   while (existsSync(marker) && Date.now() < untilMs) await sleep(100);
-  const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
-  if (!existsSync(marker)) return printLine(`Now ${effect}. Follow it with ${doctor}.`);
-  rmSync(marker, { force: true });
-  throw new Error(
-    'Cannot accept a loss: the server has a leader, or runs ZooKeeper or an earlier release. ' +
-      `Nothing was changed. Check it with ${doctor}.`,
-  );
+  if (existsSync(marker)) {
+    rmSync(marker, { force: true });
+    throw refusal;
+  }
+  change.mark();
+  change.print(`Now ${effect}. Follow it with ${doctor}.`);
+  return result;
+}
+
+/** False also if the server cannot be asked. */
+async function hasLeader(file: string): Promise<boolean> {
+  try {
+    await new LocalMember(file).archived({ server: null, clientConfiguration: null }).ask();
+    return true;
+  } catch (error) {
+    if (error instanceof ArchiveError) return false;
+    throw error;
+  }
 }
 
 /**
@@ -106,5 +143,5 @@ function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string 
   if (replica.ensemble === null) return `the server continues with ${tree}${inSpite}`;
   const offer = `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
   if (doubt?.kind !== 'historyIdDamaged') return offer;
-  return `${offer}. Voters with an intact historyId refuse this tree. If there is such a voter, run the command there too`;
+  return `${offer}. If a voter has an intact historyId, run the command there too, or it refuses this tree`;
 }

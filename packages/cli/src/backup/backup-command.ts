@@ -1,6 +1,14 @@
 import { Command, Option } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
-import { durationArgument, pointArgument, pointHelp, unverifiedOption } from '../base/arguments.ts';
+import {
+  durationArgument,
+  pointArgument,
+  pointHelp,
+  unverifiedOption,
+  withApplyOptions,
+} from '../base/arguments.ts';
+import { runChange, withChangeOptions } from '../base/change.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
 import { archiverLimits } from '../base/limits.ts';
 import { runOperation } from '../base/run-operation.ts';
 import { enableBackupCommand } from '../folder/enable-backup-command.ts';
@@ -9,15 +17,24 @@ import type { InitOptions, JoinOptions, NowOptions } from './init-backup.ts';
 import type { ListOptions } from './list-backups.ts';
 import type { PruneOptions } from './prune-backups.ts';
 import type { RunOptions } from './run-archiver.ts';
+import type { DrillOptions } from './run-drill.ts';
 
-/** Returns the command `backup` with its subcommands. */
+/** Returns the command `backup` with its verbs. */
 export function backupCommand(): Command {
   const backup = new Command('backup')
-    .description('Back up a Meerkat or ZooKeeper server continuously, to a folder or S3')
+    .description('Back up continuously to a folder or S3; list and test the backup')
     .addHelpText('after', help);
-  backup.addCommand(enableBackupCommand());
-  const commands = [init(), join(), run(), now(), list(), get(), prune()];
-  for (const command of commands) backup.addCommand(command.option('--json', 'print JSON'));
+  const verbs = [
+    enableBackupCommand(),
+    list(),
+    withExitCodes(drillCommand()),
+    now(),
+    get(),
+    prune(),
+  ];
+  for (const verb of verbs) backup.addCommand(verb);
+  for (const verb of [init(), join(), run()])
+    backup.addCommand(verb.helpGroup('For members that run ZooKeeper:'));
   const supervised = new Command('supervised').action(() =>
     runOperation({}, async () => (await import('./run-supervised.ts')).runSupervised()),
   );
@@ -25,21 +42,19 @@ export function backupCommand(): Command {
 }
 
 const help = `
-A Meerkat server with backup.store in its zoo.cfg needs none of init, join, run and prune.
+A Meerkat server with backup.store in its zoo.cfg backs up, tests the restore and prunes by itself.
 A backup has all data of the ensemble, including secrets and password hashes.
 S3 is configured with AWS_REGION, AWS_ENDPOINT_URL, and keys or a role.
 
-Examples, for members that run ZooKeeper:
-  meerkat backup init zoo.cfg --store s3://backups/zk    on the first member
-  meerkat backup join zoo.cfg --store s3://backups/zk    on each other member
-  meerkat backup run zoo.cfg                             on all members, as a service
+Examples:
   meerkat backup list --store s3://backups/zk
 `;
 
 const memberHelp = 'the zoo.cfg or the data directory of a server on this machine';
+const storeHelp = 'Without --store, the store is that of the member on this machine.';
 
 function init(): Command {
-  return withMemberOptions(new Command('init'))
+  return withTimelineOption(withMemberOptions(new Command('init')), ['packing', 'onlyFrom'])
     .description('Create a backup store for an ensemble, and add this member to it')
     .argument('<member>', memberHelp)
     .addOption(new Option('--packing <kind>', 'default: gzip').choices(['gzip', 'none']))
@@ -48,29 +63,24 @@ function init(): Command {
       'the only server that archives',
       wholeNumber(0, Number.MAX_SAFE_INTEGER),
     )
-    .addOption(
-      new Option(
-        '--new-line',
-        'continue in an existing store after the history has forked',
-      ).conflicts(['packing', 'onlyFrom']),
-    )
+    .addHelpText('after', examples('init /etc/meerkat/zoo.cfg --store /mnt/backups --dry-run'))
     .action((place: string, options: InitOptions) =>
-      runOperation({ ...options, member: place }, async () => {
+      runChange({ ...options, member: place }, async (change) => {
         const { asArchiver, initBackup } = await import('./init-backup.ts');
-        await asArchiver(place, options, () => initBackup(place, options));
+        return asArchiver(place, options, () => initBackup(place, options, change));
       }),
     );
 }
 
 function join(): Command {
-  return withMemberOptions(new Command('join'))
+  return withTimelineOption(withMemberOptions(new Command('join')), [])
     .description('Allow this member to write to the store of its ensemble')
     .argument('<member>', memberHelp)
-    .option('--new-line', 'make the history of this member the latest one in the store')
+    .addHelpText('after', examples('join /etc/meerkat/zoo.cfg --store s3://backups/zk'))
     .action((place: string, options: JoinOptions) =>
-      runOperation({ ...options, member: place }, async () => {
+      runChange({ ...options, member: place }, async (change) => {
         const { asArchiver, joinBackup } = await import('./init-backup.ts');
-        await asArchiver(place, options, () => joinBackup(place, options));
+        return asArchiver(place, options, () => joinBackup(place, options, change));
       }),
     );
 }
@@ -91,6 +101,8 @@ function run(): Command {
       wholeNumber(0, 1e6),
       archiverLimits.spoolMbMax,
     )
+    .option('--json', 'print JSON')
+    .addHelpText('after', examples('run /etc/meerkat/zoo.cfg'))
     .action((place: string, options: RunOptions) =>
       runOperation({ ...options, member: place }, async () =>
         (await import('./run-archiver.ts')).runArchiver(place, options),
@@ -101,31 +113,64 @@ function run(): Command {
 function now(): Command {
   return withMemberOptions(new Command('now'))
     .description('Take one backup of a running server; creates the store if necessary')
-    .argument('[member]', memberHelp)
-    .option('--source <member>', 'the same as the argument')
-    .action((place: string | undefined, options: NowOptions) =>
-      runOperation({ ...options, member: place ?? options.source }, async () => {
+    .argument('[member]', `${memberHelp}; default: that of its service`)
+    .option('--source <member>')
+    .addHelpText('after', examples('now /etc/meerkat/zoo.cfg'))
+    .action((argument: string | undefined, options: NowOptions) =>
+      runOperation({ ...options, member: argument ?? options.source }, async () => {
         const { asArchiver, backUpNow } = await import('./init-backup.ts');
-        await asArchiver(place ?? options.source, options, () => backUpNow(place, options));
+        const { ownMemberFile } = await import('./own-store.ts');
+        const place = argument ?? options.source ?? ownMemberFile();
+        await asArchiver(place, options, () => backUpNow(place, options));
       }),
     );
 }
 
 function list(): Command {
-  return withStoreOptions(new Command('list'), true)
-    .description('Show the full backups, the restorable ranges and the gaps')
-    .action((options: ListOptions) =>
-      runOperation(options, async () => (await import('./list-backups.ts')).listBackups(options)),
+  return withStoreOptions(new Command('list'))
+    .description('Show the timelines with their full backups, restorable ranges and gaps')
+    .addHelpText('after', `\n${storeHelp}\n${examples('list --store s3://backups/zk')}`)
+    .action((options: Partial<ListOptions>) =>
+      runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        await withStore(options, (await import('./list-backups.ts')).listBackups);
+      }),
     );
 }
+
+/** Returns `backup drill` without its exit codes. */
+export function drillCommand(): Command {
+  const command = withChangeOptions(withStoreOptions(new Command('drill')))
+    .description('Run a restore test: restore the backup in memory, and verify it')
+    .addOption(new Option('--source <store>'))
+    .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
+    .addOption(unverifiedOption())
+    .option('--no-save')
+    .addHelpText('after', drillHelp)
+    .action((options: Omit<DrillOptions, 'store'> & { store?: string; source?: string }) => {
+      if (options.source !== undefined && command.getOptionValueSource('store') === 'cli')
+        command.error("error: option '--store <address>' cannot be used with option '--source'");
+      const named = { ...options, ...(options.source && { store: options.source }) };
+      return runOperation(named, async () => {
+        const { withStore } = await import('./own-store.ts');
+        return withStore(named, (await import('./run-drill.ts')).runDrill);
+      });
+    });
+  return command;
+}
+
+const drillHelp = `
+It stores the result, and the verified tree as a full backup; --dry-run writes nothing to the store.
+It fails if the backup has a new gap. ${storeHelp}
+${examples('drill --store s3://backups/zk --dry-run')}`;
 
 function get(): Command {
   return withStoreOptions(new Command('get'), true)
     .description('Write a plain data directory, which Meerkat and ZooKeeper can read')
     .argument('<folder>', 'the new data directory')
-    .option('--at <point>', 'the last transaction; default: latest', pointArgument)
+    .option('--at <point>', 'the state at this point in time; default: latest', pointArgument)
     .addOption(unverifiedOption())
-    .addHelpText('after', `\n${pointHelp}\n`)
+    .addHelpText('after', `\n${pointHelp}\n${examples('get copy --store s3://backups/zk')}`)
     .action((folder: string, options: GetOptions) =>
       runOperation(options, async () =>
         (await import('./get-backup.ts')).getBackup(folder, options),
@@ -134,25 +179,37 @@ function get(): Command {
 }
 
 function prune(): Command {
-  return withStoreOptions(new Command('prune'), true)
-    .description('Remove old backups; keeps at least two that were drilled')
+  return withApplyOptions(withStoreOptions(new Command('prune'), true))
+    .description('Remove old backups; keeps at least two that have passed a restore test')
     .requiredOption('--keep <duration>', 'the period that stays restorable: 35d', durationArgument)
-    .option('--apply', 'remove the objects; without it, only the plan is shown')
+    .addHelpText('after', examples('prune --store s3://backups/zk --keep 35d --apply'))
     .action((options: PruneOptions) =>
       runOperation(options, async () => (await import('./prune-backups.ts')).pruneBackups(options)),
     );
 }
 
 function withMemberOptions(command: Command): Command {
-  return withStoreOptions(command, false)
+  return withStoreOptions(command)
     .option('--server <host:port>', "this member's client port; default: that in zoo.cfg, or 2181")
     .option('--client-configuration <file>', 'for TLS; default: client.properties beside zoo.cfg');
 }
 
-function withStoreOptions(command: Command, isRequired: boolean): Command {
+function withTimelineOption(command: Command, conflicts: string[]): Command {
+  const text = "make this member's data the latest state of an existing store, as after a fork";
+  return withChangeOptions(command)
+    .addOption(new Option('--new-timeline', text).implies({ newLine: true }).conflicts(conflicts))
+    .addOption(new Option('--new-line').conflicts(conflicts));
+}
+
+function withStoreOptions(command: Command, isRequired = false): Command {
   const store = new Option('--store <address>', 'a folder, or s3://bucket/folder');
   const keyFile = new Option('--key-file <file>', 'the key of an encrypted store');
   return command
     .addOption(store.env('MEERKAT_STORE').makeOptionMandatory(isRequired))
-    .addOption(keyFile.env('MEERKAT_KEY_FILE'));
+    .addOption(keyFile.env('MEERKAT_KEY_FILE'))
+    .option('--json', 'print JSON');
+}
+
+function examples(words: string): string {
+  return `\nExamples:\n  meerkat backup ${words}\n`;
 }

@@ -44,10 +44,10 @@ export async function continueBackup(
 export function adviceWithoutStore(file: string, dataDir: string): string {
   if (readIdentity(dataDir) !== null)
     return `The backup lacks this restore. Continue it with \`${newLineCommand(file)}\`.`;
-  const join = commandLine(['backup', 'join', file], { 'new-line': true });
+  const join = commandLine(['backup', 'join', file], { 'new-timeline': true });
   return `If this ensemble has a backup, continue it with \`${join} --store <store>\`.`;
 }
 
 function newLineCommand(file: string): string {
-  return commandLine(['backup', 'init', file], { 'new-line': true });
+  return commandLine(['backup', 'init', file], { 'new-timeline': true });
 }

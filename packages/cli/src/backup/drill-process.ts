@@ -7,12 +7,13 @@ import { launcherArguments } from '../base/invocation.ts';
 import { archiverLimits } from '../base/limits.ts';
 
 /**
- * Runs `meerkat drill` in a process of its own, so that the archiver continues meanwhile, and the
+ * Runs `meerkat backup drill` in a process of its own, so that the archiver continues meanwhile, and the
  * memory is free afterwards.
  *
  * @returns the reason of its failure; null if it has passed
  */
 export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<string | null> {
+  // The earlier name, which also works if the program has meanwhile been replaced by an older one.
   const args = ['drill', '--store', job.store, ...(job.hasDigests ? [] : ['--member', job.place])];
   return new Promise<string | null>((resolve, reject) => {
     const child = spawnOwnExecutable([...launcherArguments, ...args], {
@@ -32,10 +33,12 @@ export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<
     child.on('error', reject);
     child.on('close', (code, ending) => {
       if (code === 0) return resolve(null);
-      const killed = `The drill was ended by ${ending}. It needs as much free memory as the server.`;
-      resolve(ending === null ? output.trim() || `The drill has exited with ${code}.` : killed);
+      const killed = `The restore test was ended by ${ending}. It needs as much free memory as the server.`;
+      resolve(
+        ending === null ? output.trim() || `The restore test has exited with ${code}.` : killed,
+      );
     });
-  }).catch((error: unknown) => `Cannot run the drill: ${errorText(error)}.`);
+  }).catch((error: unknown) => `Cannot run the restore test: ${errorText(error)}.`);
 }
 
 /** Has Linux kill a process before the server when memory runs out. Needs no privilege. */
@@ -54,9 +57,9 @@ export function memoryProblem(
   const roomBytes = Math.min(memory.freeBytes, memory.limitBytes - serverBytes);
   if (roomBytes >= serverBytes) return null;
   return (
-    `No member has run the drill. It needs as much memory as the server, ${bytesText(serverBytes)}, ` +
+    `No member has run the restore test, because it needs as much memory as the server, ${bytesText(serverBytes)}, ` +
     `but only ${bytesText(Math.max(0, roomBytes))} are free. Add memory, or set ` +
-    'backup.drillInterval=never and run `meerkat drill` and `meerkat backup prune` on another machine.'
+    'backup.drillInterval=never and run `meerkat backup drill` and `meerkat backup prune` on another machine.'
   );
 }
 

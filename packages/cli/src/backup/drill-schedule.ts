@@ -110,7 +110,7 @@ export class DrillSchedule {
   ): Promise<boolean> {
     const { server } = this.#ports;
     const before = await journal.lastOf(line);
-    if (shortage === null) server.log('info', 'a drill of the backup begins');
+    if (shortage === null) server.log('info', 'a restore test of the backup begins');
     const failure = shortage ?? (await runDrillProcess(this.#job, signal));
     if (signal.aborted) return false;
     let last = await journal.lastOf(line);
@@ -119,8 +119,9 @@ export class DrillSchedule {
       last = { line, endedMs: Date.now(), problem: failure };
       await journal.record(last);
     }
-    if (failure === null) server.log('info', 'the drill of the backup has passed');
-    else server.log('warn', `the drill of the backup has failed: ${last.problem ?? failure}`);
+    if (failure === null) server.log('info', 'the restore test of the backup has passed');
+    else
+      server.log('warn', `the restore test of the backup has failed: ${last.problem ?? failure}`);
     return failure === null;
   }
 

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   ArchiveError,
   Archiver,
+  existingBackupError,
   type Line,
   type ObjectStore,
   observePhases,
@@ -17,6 +18,7 @@ import {
 } from '@meerkat/archive';
 import {
   type BackupIdentity,
+  readBackupFiles,
   readIdentity,
   requireIdentity,
   requireJoined,
@@ -24,11 +26,12 @@ import {
 } from '@meerkat/archive/member-files';
 import { isBucket, openStore, temporaryFile } from '@meerkat/archive/node';
 import { counterOf } from '@meerkat/protocol';
+import type { Change } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { archiverLimits } from '../base/limits.ts';
-import { printJson, printLine } from '../base/run-operation.ts';
+import { printLine } from '../base/run-operation.ts';
 import { asService } from '../service/as-service.ts';
-import { openCodec, openRepository } from '../source/open-repository.ts';
+import { hasRepository, openCodec, openRepository } from '../source/open-repository.ts';
 import { terminalProgress } from '../terminal/progress.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
@@ -57,34 +60,61 @@ export interface NowOptions extends JoinOptions {
  * of root. The command keeps its user with a store, key or identity of its own, and if the data
  * belongs to another user.
  */
-export function asArchiver(
+export function asArchiver<Result>(
   place: string | undefined,
   { store, keyFile, clientConfiguration }: JoinOptions,
-  action: () => Promise<void>,
-): Promise<void> {
+  action: () => Promise<Result>,
+): Promise<Result> {
   const member = place ? new LocalMember(place) : null;
-  const hasIdentity = clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION;
-  if (!member?.configured || keyFile || hasIdentity) return action();
+  const hasClientFile = clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION;
+  if (!member?.configured || keyFile || hasClientFile) return action();
   const isSameStore = store === undefined || store === member.configured.store;
   const owner = statSync(member.dataDir, { throwIfNoEntry: false })?.uid;
   return isSameStore ? asService(place, action, owner) : action();
 }
 
-/** Creates a repository, or a new line in one. The server need not be running. */
-export async function initBackup(place: string, options: InitOptions): Promise<void> {
+/**
+ * Creates a repository, or a new timeline in one. The server need not be running.
+ *
+ * @returns the fields of `--json`
+ */
+export async function initBackup(
+  place: string,
+  options: InitOptions,
+  change: Change,
+): Promise<object> {
   const member = new LocalMember(place);
   const settings = settingsOf(member, options);
   const { store } = settings;
   if (options.newLine) {
-    const { number } = await beginLine(await openJoined(member, settings), member, 'fork');
-    if (options.json) return printJson({ store, line: number });
-    return printLine(`began line ${number} of ${store}. ${nextStep(member, place)}`);
+    const line = await beginFork(await openJoined(member, settings), member, change);
+    if (line !== null)
+      change.print(`began timeline ${line.number} of ${store}. ${nextStep(member, place)}`);
+    return { store, line: line?.number ?? null };
+  }
+  if (change.isDryRun) {
+    const opened = await openStore(store);
+    openCodec(settings.keyFile);
+    if (await hasRepository(opened)) throw existingBackupError(opened);
+    await change.step(`create a backup store in ${store}`, () => {});
+    return { store };
   }
   const { id, encryption } = (
     await createRepository(member, { ...settings, isContinuous: true }, options)
   ).settings;
-  if (options.json) return printJson({ store, line: 1, id, encryption });
-  printLine(`created ${store}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}`);
+  change.mark();
+  if (!options.json) printCreation(member, place, settings, options);
+  return { store, line: 1, id, encryption };
+}
+
+function printCreation(
+  member: LocalMember,
+  place: string,
+  settings: Settings,
+  options: InitOptions,
+) {
+  const { store } = settings;
+  printLine(`created ${store}, ${settings.keyFile === null ? 'not encrypted' : 'encrypted'}`);
   if (settings.keyFile !== null) {
     printLine(`Keep a copy of ${settings.keyFile} elsewhere: a restore needs it.`);
   }
@@ -99,25 +129,45 @@ export async function initBackup(place: string, options: InitOptions): Promise<v
 }
 
 /** Writes `backup.id` for an existing repository, unless that has another history. */
-export async function joinBackup(place: string, options: JoinOptions): Promise<void> {
+export async function joinBackup(
+  place: string,
+  options: JoinOptions,
+  change: Change,
+): Promise<object> {
   const member = new LocalMember(place);
   const settings = settingsOf(member, options);
   const { store, keyFile } = settings;
   const repository = await openRepository(store, keyFile);
   const { id } = repository.settings;
   const line = await (options.newLine
-    ? beginLine(repository, member, 'fork')
+    ? beginFork(repository, member, change)
     : repository.currentLine());
   if (line !== null && !options.newLine) {
     const stored = { repository, line, stage: temporaryFile };
     await requireJoinable(member.stopped(), member.history(), stored);
   }
-  writeIdentity(member.dataDir, { ...settings, storeId: id, isContinuous: true });
-  if (options.json) printJson({ store, id, line: line?.number ?? null });
-  else
-    printLine(
-      `joined ${store}${options.newLine ? ` with line ${line?.number}` : ''}. ${nextStep(member, place)}`,
-    );
+  const wanted = { ...settings, storeId: id, isContinuous: true };
+  if (!(await hasIdentity(member.dataDir, wanted)))
+    await change.step(`add this member to ${store}`, () => writeIdentity(member.dataDir, wanted));
+  else if (change.isDryRun) change.print(`This member has joined ${store} already.`);
+  const timeline = options.newLine ? ` with timeline ${line?.number}` : '';
+  if (!change.isDryRun) change.print(`joined ${store}${timeline}. ${nextStep(member, place)}`);
+  return { store, id, line: line?.number ?? null };
+}
+
+/** Whether `backup.id` was written for this member, and has these values. */
+async function hasIdentity(dataDir: string, wanted: object): Promise<boolean> {
+  const { identity, isOwn } = await readBackupFiles(dataDir);
+  return (
+    isOwn && Object.entries(wanted).every(([key, to]) => Reflect.get(identity ?? {}, key) === to)
+  );
+}
+
+/** Returns null in a dry run. */
+async function beginFork(repository: Repository, member: LocalMember, change: Change) {
+  const text = `make the data of this member the latest state of ${repository.objects.store.address}`;
+  const isReal = await change.step(text, () => {});
+  return isReal ? beginLine(repository, member, 'fork') : null;
 }
 
 function nextStep({ configured }: LocalMember, place: string): string {
@@ -125,9 +175,8 @@ function nextStep({ configured }: LocalMember, place: string): string {
   return 'The servers with backup.store continue by themselves within a minute.';
 }
 
-/** Takes one backup, and prints the line. */
-export async function backUpNow(argument: string | undefined, options: NowOptions): Promise<void> {
-  const place = argument ?? options.source;
+/** Takes one backup, and prints its timeline. */
+export async function backUpNow(place: string | undefined, options: NowOptions): Promise<void> {
   if (!place) throw new ArchiveError('No server is given. Name its zoo.cfg or its data directory.');
   const local = new LocalMember(place);
   const settings = settingsOf(local, options);

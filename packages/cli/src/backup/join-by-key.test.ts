@@ -71,8 +71,8 @@ test('a store that this or another member has joined is not created again', asyn
   const { store, joinAs } = setUp(t);
   const first = await joinAs('first');
   rmSync(store.address, { recursive: true });
-  await assert.rejects(joinAs('first'), /must be mounted/);
-  await assert.rejects(joinAs('second', [first]), /must be mounted/);
+  await assert.rejects(joinAs('first'), /Mount the folder/);
+  await assert.rejects(joinAs('second', [first]), /Mount the folder/);
   assert.ok(!existsSync(store.address));
   await joinAs('second', [{ ...first, store: '/former/store' }]);
 });

@@ -8,7 +8,6 @@
  *
  * Only the first line of a store is begun here. Another history needs an operator.
  */
-import { access } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   type ArchivedMember,
@@ -21,9 +20,10 @@ import {
   StoreError,
 } from '@meerkat/archive';
 import { type BackupIdentity, readBackupFiles, writeIdentity } from '@meerkat/archive/member-files';
-import { isBucket, temporaryFile } from '@meerkat/archive/node';
+import { temporaryFile } from '@meerkat/archive/node';
 import type { JoinedStore, LineEnsemble } from '@meerkat/server/members';
 import { archiverLimits } from '../base/limits.ts';
+import { hasRepository } from '../source/open-repository.ts';
 import { makeFolder } from './init-backup.ts';
 
 /** A member, and the store that its zoo.cfg names. */
@@ -88,7 +88,7 @@ async function openOrCreate(
     throw new StoreError(
       `open ${store.address}`,
       'the backup that the ensemble has begun there is missing',
-      'A folder must be mounted, and be the same on all members. If the backup is lost, begin ' +
+      'Mount the folder, which must be the same on all members. Only if the backup is lost, begin ' +
         'another one with `meerkat backup init <zoo.cfg>` on one member.',
     );
   }
@@ -131,11 +131,4 @@ async function patiently(
     await pause();
   }
   return true;
-}
-
-/** Unlike `Repository.exists`, it takes a missing folder for an empty one. */
-export async function hasRepository(store: ObjectStore): Promise<boolean> {
-  const isMissing = (error: NodeJS.ErrnoException) => error.code === 'ENOENT';
-  if (!isBucket(store.address) && (await access(store.address).catch(isMissing))) return false;
-  return Repository.exists(store);
 }

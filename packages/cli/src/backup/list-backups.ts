@@ -45,7 +45,7 @@ interface ListedLine {
 
 function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<string> {
   const { reason, name, createdMs } = line.origin;
-  yield `line ${source}: ${name === null ? reason : `${reason} ${name}`}, ${timeText(createdMs)}`;
+  yield `timeline ${source}: ${name === null ? reason : `${reason} ${name}`}, ${timeText(createdMs)}`;
   if (damage !== null) yield `  DAMAGED: ${damage}`;
   else if (ranges.length === 0) yield '  nothing can be restored yet';
   for (const [index, { fromZxid, throughZxid, throughTimeMs, fullBackups }] of ranges.entries()) {
@@ -58,7 +58,11 @@ function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<str
 }
 
 function fullBackupText({ zxid, createdMs, sizeBytes, drilled }: FullBackup): string {
-  const facts = [timeText(createdMs), bytesText(sizeBytes), drilled ? 'drilled' : 'not drilled'];
+  const facts = [
+    timeText(createdMs),
+    bytesText(sizeBytes),
+    drilled ? 'restore tested' : 'not tested',
+  ];
   return `    full backup ${formatZxid(zxid)}, ${facts.join(', ')}`;
 }
 

@@ -6,6 +6,7 @@ import {
   planPrune,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { applyAdvice, changeFields, closingLine } from '../base/change.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
@@ -17,6 +18,7 @@ export interface PruneOptions extends ListOptions {
   /** In ms. */
   readonly keep: number;
   readonly apply?: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** Shows or removes the objects from before the retention period. */
@@ -26,21 +28,25 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
   const { oldest, steps } = await planPrune(repository, Date.now() - options.keep);
   if (apply) await applyPrune(repository.objects.store, steps);
   const keys = steps.flat();
-  if (options.json)
-    return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys });
+  if (options.json) {
+    const fields = changeFields(!apply, keys.length > 0);
+    return printJson({ applied: apply, oldestKept: oldest?.backup.key ?? null, keys, ...fields });
+  }
   if (oldest === null) {
-    const drill = storeCommand(['drill'], { store: options.store }, options.keyFile);
-    return printLine(
-      `nothing is removed until ${drilledBackupsMin} full backups are drilled. Run \`${drill}\` every night.`,
+    const drill = storeCommand(['backup', 'drill'], { store: options.store }, options.keyFile);
+    printLine(
+      `nothing is removed until ${drilledBackupsMin} full backups have passed a restore test. Run \`${drill}\` every night.`,
+    );
+  } else {
+    const { zxid, createdMs } = oldest.backup;
+    printLine(
+      `${apply ? 'removed' : 'plan: remove'} ${keys.length} objects from before the full backup ` +
+        `${formatZxid(zxid)} of timeline ${oldest.line.number}, ${timeText(createdMs)}`,
     );
   }
-  const { zxid, createdMs } = oldest.backup;
-  printLine(
-    `${apply ? 'removed' : 'plan: remove'} ${keys.length} objects from before the full backup ` +
-      `${formatZxid(zxid)} of line ${oldest.line.number}, ${timeText(createdMs)}`,
-  );
-  if (!apply && keys.length > 0)
-    printLine('Nothing is removed yet. Next: the same command with --apply');
+  if (!apply && keys.length > 0) printLine(applyAdvice(options));
+  const last = closingLine(!apply, keys.length > 0);
+  if (last !== null) printLine(last);
 }
 
 /** Removes the objects of a plan. */

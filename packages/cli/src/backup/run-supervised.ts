@@ -111,7 +111,7 @@ class SupervisedBackup {
     for (;;) {
       await delay(Math.min(intervalMs, archiverLimits.drillRoundMsMax));
       await schedule.runRound().catch((error: unknown) => {
-        this.#log('warn', `cannot drill the backup: ${problemOf(error)}`);
+        this.#log('warn', `cannot run the restore test: ${problemOf(error)}`);
         return delay(archiverLimits.refusalPauseMsMax);
       });
     }

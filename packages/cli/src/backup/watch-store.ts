@@ -4,8 +4,7 @@ import { openStore } from '@meerkat/archive/node';
 import { errorText } from '@meerkat/protocol';
 import type { ArchiverJob } from '@meerkat/server/members';
 import { archiverLimits } from '../base/limits.ts';
-import { openCodec } from '../source/open-repository.ts';
-import { hasRepository } from './join-by-key.ts';
+import { hasRepository, openCodec } from '../source/open-repository.ts';
 import type { ServerChannel } from './server-channel.ts';
 
 /**

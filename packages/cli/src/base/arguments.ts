@@ -3,10 +3,11 @@ import { parseDuration, parseTime } from '@meerkat/api/time';
 import type { Point } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { withChangeOptions } from './change.ts';
 
 /** Explains points, for the help of a command. */
 export const pointHelp: string =
-  'A point is a zxid (0x5000a1f14), a time ago (-90s, -15m, -2h, -7d), a time with its zone\n' +
+  'A point in time is a zxid (0x5000a1f14), a time ago (-90s, -15m, -2h, -7d), a time with its zone\n' +
   '(2026-12-17T03:00Z, "2026-12-17 11:00:00+08:00"), or latest.';
 
 /** Returns the option `--source`, whose value is for `openSource`. */
@@ -50,6 +51,14 @@ export function asksMember(command: Command, ignoresVariable = false): boolean {
   return false;
 }
 
+/** Adds `--at` and `--before`. */
+export function withPointOptions(command: Command): Command {
+  const before = new Option('--before <point>', 'the state just before this point in time');
+  return command
+    .option('--at <point>', 'the state at this point in time', pointArgument)
+    .addOption(before.argParser(pointArgument).conflicts('at'));
+}
+
 /** Parses a point of the command line. */
 export function pointArgument(text: string): Point {
   return parsePoint(text, Date.now());
@@ -76,6 +85,13 @@ export function durationArgument(text: string): number {
   const durationMs = parseDuration(text);
   if (durationMs !== undefined) return durationMs;
   throw new InvalidArgumentError('Expected a duration, as in 90s, 15m, 1h30m or 7d.');
+}
+
+/** Adds the options of a command that overwrites or deletes data, which needs `--apply`. */
+export function withApplyOptions(command: Command): Command {
+  return withChangeOptions(
+    command.option('--apply', 'write; without it, the command is a dry run'),
+  );
 }
 
 /** Returns `--unverified-is-fine`, for the commands that write a past state. */

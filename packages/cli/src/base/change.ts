@@ -34,6 +34,15 @@ export function closingLine(isDryRun: boolean, hasChange: boolean): string | nul
   return hasChange ? null : 'Nothing was changed.';
 }
 
+/**
+ * The next step after the dry run of a command that needs `--apply`.
+ *
+ * @param words further options that it needs, with a space at their end
+ */
+export function applyAdvice({ dryRun }: Pick<ChangeOptions, 'dryRun'>, words = ''): string {
+  return `Next: the same command with ${words}--apply${dryRun ? ' instead of --dry-run' : ''}`;
+}
+
 /** A running command that changes something. */
 export class Change {
   readonly isDryRun: boolean;

@@ -7,19 +7,11 @@ export interface ConnectionOptions {
   readonly clientConfiguration?: string | undefined;
 }
 
-/**
- * Adds the options of every command that talks to an ensemble.
- *
- * @param short the short flags that a release has given to the command
- */
-export function withConnectionOptions(
-  command: Command,
-  short: { readonly server?: string; readonly url?: string } = {},
-): Command {
-  const flags = (...names: (string | undefined)[]): string => names.filter(Boolean).join(', ');
+/** Adds the options of every command that talks to an ensemble. */
+export function withConnectionOptions(command: Command): Command {
   const options = [
-    new Option(flags(short.server, '--server <host:port,...>'), 'client addresses of members'),
-    new Option(flags(short.url, '--url <url>'), 'their admin servers, with commas; asked in turn'),
+    new Option('--server <host:port,...>', 'client addresses of members'),
+    new Option('--url <url>', 'their admin servers, with commas; asked in turn'),
     clientConfigurationOption(),
   ];
   for (const option of options) command.addOption(option.helpGroup('Connection:'));

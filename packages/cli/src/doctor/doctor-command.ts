@@ -10,12 +10,12 @@ If the server.N lines have no client addresses, list all members in --server, in
 
 Examples:
   meerkat doctor /etc/meerkat/zoo.cfg
-  meerkat doctor zk1:2181 --json
+  meerkat doctor --server zk1.example:2181 --json
 `;
 
 /** `meerkat doctor`: examines a member and its ensemble. */
 export function doctorCommand(): Command {
-  return withConnectionOptions(new Command('doctor'), { server: '-s' })
+  return withConnectionOptions(new Command('doctor'))
     .description('Check disks, data, members, clocks and backups, and say what to do')
     .argument('[file-or-address]', 'a zoo.cfg, or the host:port of a member')
     .option('--json', 'print one object for each finding')

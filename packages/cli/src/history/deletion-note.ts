@@ -20,7 +20,7 @@ export class DeletionNote {
     if (this.#newest === undefined || this.#lines < 2) return undefined;
     return (
       `The session that has deleted in ${foldRoot(this.#newest)} has several of these lines. ` +
-      `To take all of them back, restore with --before ${formatZxid(this.#firstZxid)}.`
+      `To take all of them back, run meerkat undo subtree with --before ${formatZxid(this.#firstZxid)}.`
     );
   }
 }

@@ -7,38 +7,51 @@ import {
   pointHelp,
   sourceOption,
   storeAsSource,
+  withPointOptions,
 } from '../base/arguments.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
 import { runOperation } from '../base/run-operation.ts';
+import { withVerbs } from '../base/verbs.ts';
 import { withConnectionOptions } from '../connection/connection-options.ts';
 import type { PastOptions } from './open-past.ts';
 
-/** Returns `meerkat history`, `diff`, `blame` and `show`. */
-export function historyCommands(): Command[] {
-  return [historyCommand(), diffCommand(), blameCommand(), showCommand()];
-}
-
-function historyCommand(): Command {
-  return changesCommand('history', '-r /billing --since -1h --only delete')
-    .description('List the changes of a znode with their authors, newest first')
+/** Returns `meerkat history` with its verbs. */
+export function historyCommand(): Command {
+  const verbs = [diffCommand(), blameCommand(), showCommand()].map((verb) => withExitCodes(verb));
+  const examples = [
+    '/app/config',
+    '-r /billing --since -1h --only delete',
+    '/app/config --source s3://backups/zk',
+  ];
+  return withVerbs(changesCommand('history', examples), ...verbs)
+    .description('List the changes of a znode with their authors; show its past data')
+    .usage('[options] <path> | <command> [options] <path>')
     .option('--only <type,...>', `only these changes: ${changeTypes.join(', ')}`, typesArgument)
     .option('--no-fold', 'list each znode of a recursive delete')
     .action(pastAction(async () => (await import('./print-changes.ts')).printHistory));
 }
 
-function diffCommand(): Command {
-  return changesCommand('diff', '/app/config --from -2h')
+/** Returns `history diff` without its exit codes. */
+export function diffCommand(): Command {
+  return changesCommand('diff', ['diff /app/config --since -2h'])
     .description('Print how the data of a znode has changed, oldest first')
     .action(pastAction(async () => (await import('./print-changes.ts')).printDiff));
 }
 
-function blameCommand(): Command {
-  return stateCommand('blame', '/app/config')
+/** Returns `history blame` without its exit codes. */
+export function blameCommand(): Command {
+  return stateCommand('blame', ['blame /app/config'])
     .description('Print the last change of each JSON key or line of a znode')
     .action(pastAction(async () => (await import('./print-state.ts')).printBlame));
 }
 
-function showCommand(): Command {
-  return stateCommand('show', '/app/config --at -1d --raw > config.json')
+/** Returns `history show` without its exit codes. */
+export function showCommand(): Command {
+  const examples = [
+    'show -r /billing --before 0x5000a1f14',
+    'show /app/config --raw > config.json',
+  ];
+  return stateCommand('show', examples)
     .description('Print a znode or a subtree as it was at a zxid or time')
     .option('-r, --recursive', 'include all descendants')
     .addOption(
@@ -58,36 +71,34 @@ function pastAction(load: () => Promise<(path: string, options: PastOptions) => 
   };
 }
 
-function changesCommand(name: string, example: string): Command {
-  return pastCommand(name, example)
+function changesCommand(name: string, examples: readonly string[]): Command {
+  return pastCommand(name, examples)
     .option('-r, --recursive', 'include all descendants')
-    .option('--since, --from <point>', 'only changes at or after this point', pointArgument)
-    .option('--until, --to <point>', 'only changes at or before this point', pointArgument)
+    .option('--since, --from <point>', 'only changes at or after this point in time', pointArgument)
+    .option('--until, --to <point>', 'only changes at or before this point in time', pointArgument)
     .option('--session <id>', 'only the changes of this session', sessionId)
     .option('-n, --limit <count>', 'stop after this many changes', wholeNumber(1, 1e9))
     .option('--full', 'print differences completely, also of values over 256 KB');
 }
 
-function stateCommand(name: string, example: string): Command {
-  return pastCommand(name, example)
-    .option('--at <point>', 'the state after this point (default: latest)', pointArgument)
-    .addOption(
-      new Option('--before <point>', 'the state just before this point')
-        .argParser(pointArgument)
-        .conflicts('at'),
-    );
+function stateCommand(name: string, examples: readonly string[]): Command {
+  return withPointOptions(pastCommand(name, examples));
 }
 
-function pastCommand(name: string, example: string): Command {
-  const store = "a backup store; with a member's files as --source, it adds older logs and authors";
+function pastCommand(name: string, examples: readonly string[]): Command {
+  const store = "a backup store that adds older logs to a member's files in --source";
+  const lines = examples.map((example) => `  meerkat history ${example}\n`);
   return withConnectionOptions(new Command(name))
     .argument('<path>', 'a znode, which need not exist any more', znodePath)
     .addOption(sourceOption())
     .addOption(new Option('--store <address>', store).env('MEERKAT_STORE'))
     .hook('preAction', storeAsSource)
     .option('--json', 'print one object in each line')
-    .addHelpText('after', `\n${pointHelp}\n\nExample:\n  meerkat ${name} ${example}\n`);
+    .addHelpText('after', `\n${sourceHelp}\n${pointHelp}\n\nExamples:\n${lines.join('')}`);
 }
+
+const sourceHelp = `Without --source, the members are asked, as a superuser. If they refuse or do not answer, the files
+of the member on this machine are read.`;
 
 const changeTypes: readonly Change['type'][] = ['create', 'set', 'setAcl', 'delete'];
 

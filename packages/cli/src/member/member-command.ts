@@ -8,6 +8,7 @@ import {
   waitOption,
   withFolderOptions,
 } from '../init/folder-options.ts';
+import { memberVerbs } from '../status/member-verbs.ts';
 import type { MemberChange, MemberName } from './member-change.ts';
 import type { MemberOptions } from './run-member-change.ts';
 
@@ -67,7 +68,7 @@ export function memberCommand(): Command {
   const command = new Command('member')
     .description('List, add, remove and replace members; move the leader')
     .addHelpText('after', help);
-  for (const verb of [list(), ...changes()]) command.addCommand(verb);
+  for (const verb of [list(), ...changes(), ...memberVerbs()]) command.addCommand(verb);
   return command;
 }
 

@@ -8,7 +8,7 @@ export function accessNotes({ access }: RestorePlan, isClone: boolean): string[]
   if (isClone)
     return ['a clone has the rules of that time, so users that were removed since get in'];
   const { keptRules, returnedRules, hasLaterRecord, isComplete } = access;
-  const update = 'after the start, run meerkat init --update with the latest ensemble folder';
+  const update = 'after the start, run meerkat folder update with the latest ensemble folder';
   return [
     keptRules.length > 0 && `later rules stay: ${rulesText(keptRules)}`,
     returnedRules.length > 0 && `removed rules hold again: ${rulesText(returnedRules)}`,

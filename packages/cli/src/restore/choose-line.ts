@@ -72,8 +72,8 @@ async function refuseUnusedRestore(
     const same =
       chosen === lines.at(-1) ? `--as ${name}` : `--source ${shellWord(chosen.line.address)}`;
     throw new ArchiveError(
-      `Cannot choose a line: the restore ${name} went back to ${formatZxid(facts.targetZxid)}, and ` +
-        `the store has no transaction after it. The line before it goes on to ${formatZxid(endZxid)}. ` +
+      `Cannot choose a timeline: the restore ${name} went back to ${formatZxid(facts.targetZxid)}, and ` +
+        `the store has no transaction after it, but the timeline before it goes on to ${formatZxid(endZxid)}. ` +
         `For the state of ${name}, pass ${same}. For the other one, pass --source ${shellWord(earlier.line.address)}.`,
     );
   }

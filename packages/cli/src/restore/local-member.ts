@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ArchiveError, type DrillOptions, StoppedMember } from '@meerkat/archive';
+import { ArchiveError, StoppedMember } from '@meerkat/archive';
 import { completeReplicaConfig } from '@meerkat/engine';
 import {
   lockDataDirectories,
@@ -15,12 +15,8 @@ import {
 export function localMember(file: string, { replica }: ServerConfig): StoppedMember {
   const useDynamicFile = (version: number): void =>
     moveMembersToDynamicFile(file, `${resolve(file)}.dynamic.${version.toString(16)}`, []);
-  return new StoppedMember({ ...localPorts(), useDynamicFile }, completeReplicaConfig(replica));
-}
-
-/** Returns the disk, the clock and the randomness of this machine. */
-export function localPorts(): DrillOptions['ports'] {
-  return { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
+  const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
+  return new StoppedMember({ ...ports, useDynamicFile }, completeReplicaConfig(replica));
 }
 
 /** Runs an action while no Meerkat server and no other restore can use the member's files. */

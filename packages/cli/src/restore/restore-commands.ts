@@ -1,89 +1,78 @@
 import { Command, Option } from 'commander';
 import { wholeNumber, znodePath } from '../base/argument-parsers.ts';
 import {
-  pointArgument,
   pointHelp,
   sourceOption,
   unverifiedOption,
+  withApplyOptions,
+  withPointOptions,
   withStoreOption,
 } from '../base/arguments.ts';
 import { runOperation } from '../base/run-operation.ts';
-import { signInHelp } from '../connection/connection-options.ts';
 import { subtreeOptions } from '../subtree/subtree-commands.ts';
 import type { RestoreSubtreeOptions } from '../subtree/subtree-options.ts';
-import type { DrillCommandOptions, RestoreOptions } from './restore-options.ts';
+import type { RestoreOptions } from './restore-options.ts';
 
-/** Returns `meerkat restore`. */
+const help = `
+Stop all members first, and run it on each: the first one prints the command of the others. The
+default source is the member's backup.store. After the loss of all disks, use meerkat set-up --restore.
+For a part of the tree in a running ensemble, use meerkat undo subtree.
+${pointHelp}
+
+Examples:
+  meerkat restore /etc/meerkat/zoo.cfg --at latest               a dry run, which shows the plan
+  meerkat restore /etc/meerkat/zoo.cfg --before 0x5000a1f14
+`;
+
+/** Returns `meerkat restore`. With `--server` or without a zoo.cfg, it is `meerkat undo subtree`. */
 export function restoreCommand(): Command {
-  const command = withStoreOption(new Command('restore'))
-    .description('Bring back the state at a zxid or time')
-    .argument('[zoo.cfg]', 'the stopped member whose files are replaced')
+  const command = withApplyOptions(withPointOptions(withStoreOption(new Command('restore'))))
+    .description('Take a stopped member back to a zxid or time')
+    .usage('[options] <zoo.cfg>')
+    .argument('[zoo.cfg]', 'the member whose files are replaced')
     .addOption(sourceOption())
-    .option('--at <point>', 'the last transaction or time to include', pointArgument)
-    .addOption(
-      new Option('--before <point>', 'the first one to leave out')
-        .argParser(pointArgument)
-        .conflicts('at'),
-    )
-    .option('--path <path>', 'only this subtree', znodePath)
     .addOption(unverifiedOption())
-    .option('--apply', 'write; without it, only the plan is shown')
-    .option('--json', 'print the plan and the result as JSON')
-    .addHelpText('after', `\n${pointHelp}\n${signInHelp}`)
+    .option('--client-configuration <file>', 'for the TLS of an archiver beside ZooKeeper')
+    .option('--server <host:port,...>')
+    .addHelpText('after', help)
     .action((file: string | undefined, options: RestoreOptions | RestoreSubtreeOptions) =>
       runOperation(options, async () => {
-        if (file === undefined) await useDefaultServer(command);
-        checkMode(command, file, 'server' in options);
-        if ('server' in options)
-          return (await import('../subtree/run-subtree.ts')).restoreSubtree(options);
+        const isSubtree =
+          'server' in options || (file === undefined && (await hasEnsemble(command)));
+        checkMode(command, file, isSubtree);
+        if (isSubtree) {
+          const { undoSubtree } = await import('../subtree/run-subtree.ts');
+          return undoSubtree(options as RestoreSubtreeOptions);
+        }
         const { runRestore } = await import('./run-restore.ts');
         const { asService } = await import('../service/as-service.ts');
         await asService(file, () => runRestore(file, options));
         return 0;
       }),
     );
-  for (const option of subtreeOptions())
-    command.addOption(option.helpGroup('For a running ensemble:'));
-  for (const option of memberOptions())
-    command.addOption(option.helpGroup('For a stopped member:').conflicts('server'));
-  return command;
+  for (const option of subtreeOptions()) command.addOption(option);
+  for (const option of memberOptions()) command.addOption(option.conflicts('server'));
+  return command.option('--path <path>', 'with --clone: only this subtree', znodePath);
 }
 
-/** Returns `meerkat drill`. */
-export function drillCommand(): Command {
-  return withStoreOption(new Command('drill'))
-    .description('Restore the newest backup in memory, verify it, and store it as a full backup')
-    .addOption(new Option('--source <store>', 'the same as --store').env('MEERKAT_STORE'))
-    .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
-    .addOption(unverifiedOption())
-    .option('--no-save', 'write nothing to the store')
-    .option('--json', 'print the result as JSON')
-    .action((options: DrillCommandOptions) =>
-      runOperation(options, async () => (await import('./run-drill.ts')).runDrill(options)),
-    );
-}
-
-/** Sets `--server` from the environment or a file, if the options are those for a subtree. */
-async function useDefaultServer(command: Command): Promise<void> {
+/** Whether the options are those for a subtree, and a variable or a file names the ensemble. */
+async function hasEnsemble(command: Command): Promise<boolean> {
   const options = command.opts();
   const isForMember = memberOptions().some((option) => option.attributeName() in options);
-  if (isForMember || !('path' in options)) return;
+  if (isForMember || !('path' in options)) return false;
   const { Connection } = await import('../connection/connection.ts');
-  const { server } = new Connection(options);
-  if (server !== undefined) command.setOptionValue('server', server);
+  return new Connection(options).server !== undefined;
 }
 
 /** An option that is ignored could make an operator replace the whole tree instead of a part. */
-function checkMode(command: Command, file: string | undefined, hasServer: boolean): void {
-  if (hasServer && file === undefined) return;
-  const given = subtreeOptions().find(
-    (option) =>
-      option.long !== '--client-configuration' &&
-      command.getOptionValueSource(option.attributeName()) === 'cli',
+function checkMode(command: Command, file: string | undefined, isSubtree: boolean): void {
+  if (isSubtree && file === undefined) return;
+  const given = [new Option('--server'), ...subtreeOptions()].find(
+    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
   );
   if (given === undefined) return;
   throw new Error(
-    `Cannot restore: ${given.long} is for a running ensemble. Pass --path and --server, and no zoo.cfg.`,
+    `Cannot restore: ${given.long} is for a running ensemble. Use meerkat undo subtree <path>, without a zoo.cfg.`,
   );
 }
 

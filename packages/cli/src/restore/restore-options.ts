@@ -17,13 +17,6 @@ export interface RestoreOptions
   /** Whether `meerkat set-up` runs it, which needs no next step. */
   readonly startsMember?: boolean;
   readonly apply?: boolean;
-  readonly json?: boolean;
-}
-
-/** The options of `meerkat drill`. */
-export interface DrillCommandOptions extends UnverifiedOptions {
-  readonly source?: string;
-  readonly member?: string;
-  readonly save: boolean;
+  readonly dryRun?: boolean;
   readonly json?: boolean;
 }

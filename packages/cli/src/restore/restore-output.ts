@@ -6,6 +6,7 @@ import { isBucket } from '@meerkat/archive/node';
 import { votersOf } from '@meerkat/engine';
 import { formatZxid, shellWord } from '@meerkat/protocol';
 import { filesOfMembers } from '../backup/other-members.ts';
+import { applyAdvice, changeFields, closingLine } from '../base/change.ts';
 import { asSameUser, commandLine, type OptionValues } from '../base/command-line.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
@@ -112,14 +113,14 @@ function raisedText({ raised }: RestorePlan): string {
 }
 
 function afterPlan({ running, options }: Report): string[] {
-  const first = running === null ? '' : `stop all members, since ${running}. Then `;
+  const first = running === null ? [] : [`First stop all members, since ${running}.`];
   // A time like -2h would have moved on.
   const point = options.before ?? options.at;
   const time =
     point?.kind === 'time'
       ? `--${options.before ? 'before' : 'at'} ${new Date(point.timeMs).toJSON()} `
       : '';
-  return [`Nothing is written yet. Next: ${first}the same command with ${time}--apply`];
+  return [...first, applyAdvice(options, time)].concat(closingLine(true, true) ?? []);
 }
 
 function afterApply(report: Report): string[] {
@@ -145,7 +146,7 @@ function nextSteps(report: Report): string[] {
   const place = options.source ?? '';
   const source = isBucket(place) ? place : resolve(place);
   if (stored !== undefined)
-    return [`${stop}:`, ...commandsOfOthers(report, { store: source, as: stored.name })];
+    return [`${stop}:`, ...commandsOfOthers(report, { source, as: stored.name })];
   if (kind === 'first' && isRepeatable(options)) {
     const same = {
       source,
@@ -172,7 +173,7 @@ function commandsOfOthers(report: Report, state: OptionValues): string[] {
     clone: options.clone,
     apply: true,
   };
-  const command = (state.source ?? state.store) === undefined ? commandLine : storeCommand;
+  const command = state.source === undefined ? commandLine : storeCommand;
   return filesOfMembers(file, member.config.serverId, missingVoters(report)).map(
     (each) => `  ${asSameUser(command(['restore', each], values))}`,
   );
@@ -204,6 +205,7 @@ function reportJson(report: Report): object {
     running,
     backupAdvice,
     applied: report.options.apply === true,
+    ...changeFields(!report.options.apply, true),
     name: stored?.name ?? null,
     missingVoters: stored === undefined ? null : missingVoters(report),
     snapshot: report.member.snapshotPath(epoch),

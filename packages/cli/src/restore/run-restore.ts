@@ -27,7 +27,7 @@ import { findRunningMember } from './running-members.ts';
 export async function runRestore(file: string | undefined, given: RestoreOptions): Promise<void> {
   if (file === undefined) {
     throw new ArchiveError(
-      'Cannot restore: pass the zoo.cfg of a stopped member, or --path and --server for a running ensemble.',
+      'Cannot restore: no zoo.cfg is given. Pass that of a stopped member, or use meerkat undo subtree for a running ensemble.',
     );
   }
   checkOptions(given);
@@ -78,8 +78,8 @@ function explainFullDisk(error: unknown): never {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
   throw new ArchiveError(
-    `The restore is not finished, because the disk is full (${message}). The member may already ` +
-      'have the restored tree, so do not start it. Free some space, and run the same command again.',
+    `The restore is not finished, because the disk is full (${message}). Free some space, and run the ` +
+      'same command again. The member may already have the restored tree, so do not start it before.',
   );
 }
 
@@ -91,8 +91,8 @@ function checkOptions({ at, before, as, back, path, clone }: RestoreOptions): vo
   }
   if (path !== undefined && !clone) {
     throw new ArchiveError(
-      'Cannot restore --path into a zoo.cfg: all other znodes would be lost. Use --server instead of ' +
-        'the zoo.cfg, or pass --clone for a copy.',
+      'Cannot restore --path into a zoo.cfg: all other znodes would be lost. Use meerkat undo subtree, ' +
+        'or pass --clone for a copy.',
     );
   }
 }

@@ -5,10 +5,9 @@ import { openStore } from '@meerkat/archive/node';
 import { parseQuorumConfig, type QuorumConfig } from '@meerkat/engine';
 import { settingsPath } from '@meerkat/server/members';
 import { settingsPaths, settingsTextOf } from '@meerkat/server/record';
-import { hasRepository } from '../backup/join-by-key.ts';
 import { parseRevision, type SettingsRecord } from '../init/settings-record.ts';
 import { asUser, type User } from '../service/service-user.ts';
-import { lineIn, openCodec, storeSource } from '../source/open-repository.ts';
+import { hasRepository, lineIn, openCodec, storeSource } from '../source/open-repository.ts';
 import type { MemberDirectory } from './member-directory.ts';
 
 /** The latest members in a backup, and the settings of one of them, as far as it has them. */

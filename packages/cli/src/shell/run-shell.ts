@@ -14,8 +14,6 @@ import { Terminal } from './terminal.ts';
 
 /** `meerkat shell`: runs the shell and returns its exit code. */
 export async function runShell(args: readonly string[]): Promise<number> {
-  // A reader that exits early, such as `head`, is not an error.
-  process.stdout.on('error', () => process.exit(0));
   try {
     const options = parseStartOptions(args, process.env);
     if (options.showHelp) {

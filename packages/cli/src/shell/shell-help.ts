@@ -15,7 +15,7 @@ export const startOptionTable: readonly StartOption[] = [
   {
     flags: ['-server'],
     value: '<host:port,...[/path]>',
-    description: 'servers and optional chroot (default: localhost:2181)',
+    description: 'servers and optional chroot (default: see below)',
   },
   {
     flags: ['-timeout'],
@@ -67,15 +67,15 @@ Options:
 ${options.join('\n')}
   -D<key>=<value>                  a single property; also read from CLIENT_JVMFLAGS
 
-Options may begin with one or two hyphens. The exit status is that of the last command: 0, 1,
-or 127 for an unknown command; 2 for invalid options.
+Options stand before the command, with one or two hyphens. The exit status is that of the last
+command: 0, 1, or 127 for an unknown command; 2 for invalid options.
 
 ${signInHelp}
 
 Examples:
   meerkat shell                                    interactive shell
-  meerkat shell -server zoo1:2181 tree /app        single command
-  url=$(meerkat shell --bare get /app/url)         a value
+  meerkat shell tree /app                          single command
+  meerkat shell --bare get /app/config             only the value
   echo 'create /a 1' | meerkat shell               script
 
 ${commandList(additionalCommands)}

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs';
+import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   ArchiveError,
   type Codec,
   type Line,
   lineSource,
+  type ObjectStore,
   Repository,
   requireEnd,
   type Source,
@@ -85,6 +87,13 @@ export async function namedSource({
     }
   }
   return source;
+}
+
+/** Unlike `Repository.exists`, it takes a missing folder for an empty one. */
+export async function hasRepository(store: ObjectStore): Promise<boolean> {
+  const isMissing = (error: NodeJS.ErrnoException) => error.code === 'ENOENT';
+  if (!isBucket(store.address) && (await access(store.address).catch(isMissing))) return false;
+  return Repository.exists(store);
 }
 
 /** Whether a value of `--source` is a store or one of its lines. */

@@ -51,6 +51,16 @@ test('the next member is asked if one is absent, but not after a refusal', async
   await assert.rejects(deleteAt([await failing(403, 'NOAUTH'), serving]), { code: 'NOAUTH' });
 });
 
+test('the next member is asked for an answer that one lacks, which is the failure without one', async (t) => {
+  const body = JSON.stringify({ code: 'TOOOLD', message: 'purged', hint: '' });
+  const purged = await urlOf(t, (_, response) => response.writeHead(410).end(body));
+  const broken = await urlOf(t, ({ socket }) => socket.destroy());
+  const complete = await urlOf(t, (_, response) => response.end('1'));
+  const ask = (urls: string[]) => new AdminClient({ urls }).get('/past/point', Type.Unknown());
+  assert.equal(await ask([purged, broken, complete]), 1);
+  await assert.rejects(ask([broken, purged]), { code: 'TOOOLD' });
+});
+
 test('a POST goes on to HTTP if the port has no TLS, since it cannot have arrived', async (t) => {
   const url = await urlOf(t, (_, response) => response.end('{"a":1}'));
   const client = new AdminClient({ urls: [url.replace('http', 'https'), url] });

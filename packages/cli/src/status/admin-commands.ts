@@ -1,14 +1,16 @@
 import { Command, Option } from 'commander';
 import { sessionId, wholeNumber, znodePath } from '../base/argument-parsers.ts';
-import { withConnectionOptions } from '../connection/connection-options.ts';
+import { withChangeOptions } from '../base/change.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
+import { withVerbs } from '../base/verbs.ts';
+import { withAdminOptions, withExitStatus } from './admin-options.ts';
 import {
+  type AdminOptions,
   costGroups,
-  ExitStatus,
   type LocksOptions,
   orders,
   type SessionsOptions,
   type StatusOptions,
-  type StepDownOptions,
   sessionOrderOf,
   type TopOptions,
 } from './options.ts';
@@ -17,55 +19,35 @@ import { rulesCommand } from './rules-command.ts';
 /** Returns the commands that ask a member's admin server. */
 export function adminCommands(): Command[] {
   const views = [statusCommand(), locksCommand(), sessionsCommand(), topCommand()];
-  return [...views, rulesCommand(), stepDownCommand()].map((command) =>
-    withConnectionOptions(command, { url: '-u' })
-      .option('--json', 'print the answer of the API')
-      // A change includes the wait for other members.
-      .option(
-        '--timeout <seconds>',
-        'time limit of a request',
-        wholeNumber(1, 3600),
-        views.includes(command) ? 10 : 30,
-      )
-      // A script must not take a wrong option for the answer "no".
-      .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : ExitStatus.noAnswer)),
-  );
+  return [...views, rulesCommand()].map(withExitStatus);
 }
 
 const statusHelp = `
-Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, or the backup is too old
-or its drill has failed or is overdue, 2 no leader or a limit is critical, 3 no answer.
-With --can-stop, which ignores the backup: 0 yes, 1 no, 3 no answer.
-
-A yes of --can-stop is a permit: no other member gets one until this one has restarted and serves.
-Stop the member within a minute. From another machine, only a superuser gets a permit.
+Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, the backup is too old, or its
+restore test has failed or is overdue, 2 no leader or a limit is critical, 3 no answer.
 
 Examples:
-  meerkat status --url zk1
-  until meerkat status --can-stop 2; do sleep 1; done
+  meerkat status
+  meerkat status --server zk1.example:2181 --json
 `;
 
 function statusCommand(): Command {
-  return new Command('status')
+  return withAdminOptions(new Command('status'))
     .description('Show the health of an ensemble, and which members can be stopped')
-    .option(
-      '--can-stop [member]',
-      'ask only that, by id or name; default: that of --url, or of this machine',
-    )
-    .option('--no-permit', 'with --can-stop: only ask, and keep no other member from stopping')
-    .addOption(
-      new Option(
-        '--force',
-        "with --can-stop: ignore another member's permit, and the last observer",
-      ).conflicts('permit'),
-    )
+    .option('--can-stop [member]')
+    .option('--no-permit')
+    .addOption(new Option('--force').conflicts('permit'))
     .addHelpText('after', statusHelp)
     .action(async (options: StatusOptions, command: Command) => {
       if (options.canStop === undefined && (options.force || !options.permit)) {
         command.error('error: --force and --no-permit need --can-stop');
       }
-      const { printAnswer, statusReport } = await import('./reports.ts');
-      await printAnswer(options, () => statusReport(options));
+      const { printAnswer } = await import('./print-report.ts');
+      await printAnswer(options, async () =>
+        options.canStop === undefined
+          ? (await import('./reports.ts')).statusReport(options)
+          : (await import('./member-reports.ts')).stopReport(options),
+      );
     });
 }
 
@@ -80,14 +62,15 @@ Examples:
 `;
 
 function locksCommand(): Command {
-  return new Command('locks')
+  return withAdminOptions(new Command('locks'))
     .description('Show the holders of locks, and the clients that wait')
     .argument('[path]', 'a lock, or a subtree with locks', znodePath)
     .option('-w, --waiting', 'only locks with waiters')
     .option('-n, --limit <count>', 'number of locks', wholeNumber(1, 1000), 200)
     .addHelpText('after', locksHelp)
     .action(async (path: string | undefined, options: LocksOptions) => {
-      const { printReport, locksReport } = await import('./reports.ts');
+      const { printReport } = await import('./print-report.ts');
+      const { locksReport } = await import('./reports.ts');
       await printReport(options, (client) => locksReport(client, path, options));
     });
 }
@@ -98,13 +81,14 @@ Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer 
 Examples:
   meerkat sessions --by address -n 10        the clients that cost most
   meerkat sessions --by subtree              the busiest and the largest subtrees
-  meerkat sessions --sort bytes --user orders
-  meerkat sessions --ended --address 10.0.3.7
+  meerkat sessions --sort bytes
+  meerkat sessions --ended
   meerkat sessions 0x1000a2f                 its state, or why it ended
 `;
 
 function sessionsCommand(): Command {
-  return new Command('sessions')
+  return withVerbs(withAdminOptions(new Command('sessions')), closeCommand())
+    .usage('[options] [id] | close <id>')
     .description('Show the sessions of clients, and why they ended')
     .argument('[id]', 'an open or ended session', sessionId)
     .option('-e, --ended', 'ended sessions, newest first')
@@ -118,7 +102,7 @@ function sessionsCommand(): Command {
     )
     .addOption(sortOption().conflicts('ended'))
     .option('-n, --limit <count>', 'number of sessions', wholeNumber(1, 10_000), 1000)
-    .option('--close', 'close the session <id>: its client loses ephemerals and locks')
+    .option('--close')
     .addHelpText('after', sessionsHelp)
     .action(async (id: string | undefined, options: SessionsOptions, command: Command) => {
       if (id === undefined && options.close) command.error('error: --close needs a session id');
@@ -128,21 +112,49 @@ function sessionsCommand(): Command {
         command.error(`error: --sort ${sort} needs --by`);
       }
       const reports = await import('./reports.ts');
-      await reports.printReport(options, (client) => {
+      const { printReport } = await import('./print-report.ts');
+      await printReport(options, (client) => {
         if (id !== undefined) return reports.sessionReport(client, id, options);
         return (by === undefined ? reports.sessionsReport : reports.costsReport)(client, options);
       });
     });
 }
 
+const closeHelp = `
+Needs a superuser, or ADMIN on / by name.
+
+Examples:
+  meerkat sessions close 0x1000a2f --dry-run
+  meerkat sessions close 0x1000a2f
+`;
+
+function closeCommand(): Command {
+  const command = withChangeOptions(withAdminOptions(new Command('close'), 'change'))
+    .description('Close a session: its client loses its ephemerals and locks')
+    .argument('<id>', 'a session from meerkat sessions or meerkat locks', sessionId)
+    .addHelpText('after', closeHelp)
+    .action(async (id: string, options: AdminOptions) => {
+      const { printChange, servingClient } = await import('./print-report.ts');
+      const { closeReport } = await import('./reports.ts');
+      await printChange(options, async () =>
+        closeReport(await servingClient(options), id, options),
+      );
+    });
+  return withExitCodes(command, '0 the session has ended, 1 refused or unknown');
+}
+
 const topHelp = `
 Keys: q quits, s changes the order of the clients, space pauses.
 Without a terminal, or with --json, the view is printed once.
 Exit status: 0 success, 3 no answer at the start.
+
+Examples:
+  meerkat top
+  meerkat top --sort bytes --interval 5
 `;
 
 function topCommand(): Command {
-  return new Command('top')
+  return withAdminOptions(new Command('top'))
     .description('Watch members, load, locks and the busiest clients')
     .option('-i, --interval <seconds>', 'time between updates', wholeNumber(1, 3600), 2)
     .addOption(sortOption().default('load'))
@@ -153,28 +165,6 @@ function topCommand(): Command {
     });
 }
 
-const stepDownHelp = `
-Needs a superuser. Any member can be asked. The former leader becomes a follower, and the clients
-of all members stay connected, unless electionHoldMs is 0.
-Exit status: 0 the wanted member leads, or without --to a new one, 1 the members have elected
-another one, 3 no answer or refused.
-
-Examples:
-  meerkat step-down
-  meerkat step-down --to 2 --url zk1
-`;
-
-function stepDownCommand(): Command {
-  return new Command('step-down')
-    .description('Have the leader hand over to a follower, and wait for the new leader')
-    .option('--to <member>', 'the next leader, by id or name; default: the first that is ready')
-    .addHelpText('after', stepDownHelp)
-    .action(async (options: StepDownOptions) => {
-      const { printAnswer, stepDownReport } = await import('./reports.ts');
-      await printAnswer(options, () => stepDownReport(options));
-    });
-}
-
 function sortOption(): Option {
-  return new Option('-s, --sort <column>', 'largest first').choices(orders);
+  return new Option('--sort <column>', 'largest first').choices(orders);
 }

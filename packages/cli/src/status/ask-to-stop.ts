@@ -2,22 +2,28 @@ import { Cluster, ClusterMember } from '@meerkat/api';
 import { type AdminClient, AdminError } from './admin-client.ts';
 import type { StatusOptions } from './options.ts';
 
+type Question = Pick<StatusOptions, 'canStop' | 'permit' | 'force'> & {
+  readonly needsPermit?: boolean | undefined;
+};
+
 /**
  * Asks whether a member can stop, and gets the permit with a yes. An earlier release has no
- * permits, and a visitor may not be allowed one: they get only the answer.
+ * permits, and a visitor may not be allowed one: they get only the answer. With `needsPermit`, the
+ * latter is a failure.
  *
  * @throws AdminError
  */
 export async function askToStop(
   client: AdminClient,
-  { canStop, permit, force }: Pick<StatusOptions, 'canStop' | 'permit' | 'force'>,
+  { canStop, permit, force, needsPermit }: Question,
 ): Promise<ClusterMember> {
   const wanted = typeof canStop === 'string' ? canStop : undefined;
   try {
     const body = { member: wanted, force };
     if (permit !== false) return await client.post('/cluster/restart-permit', ClusterMember, body);
   } catch (error) {
-    const codes = force ? ['NOTFOUND'] : ['NOTFOUND', 'NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN'];
+    const codes =
+      force || needsPermit ? ['NOTFOUND'] : ['NOTFOUND', 'NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN'];
     if (!(error instanceof AdminError && codes.includes(error.code))) throw error;
   }
   const { members, selfId } = await client.get('/cluster', Cluster, { fresh: true });

@@ -36,11 +36,14 @@ export function costOrderOf(order: Order = 'load'): Exclude<Order, 'latency'> {
 /** The options of all commands, as parsed by commander. */
 export interface AdminOptions extends ConnectionOptions {
   readonly json?: true;
+  readonly dryRun?: boolean;
+  /** Set by `withExitCodes`. */
+  readonly hasExitCodes?: boolean;
   /** Seconds. */
   readonly timeout: number;
 }
 
-/** The options of `meerkat status`. */
+/** The options of `meerkat status`, and of the questions whether a member can stop. */
 export interface StatusOptions extends AdminOptions {
   readonly canStop?: string | true;
   /** False with `--no-permit`. */
@@ -48,7 +51,7 @@ export interface StatusOptions extends AdminOptions {
   readonly force?: true;
 }
 
-/** The options of `meerkat step-down`. */
+/** The options of `meerkat member step-down`. */
 export interface StepDownOptions extends AdminOptions {
   readonly to?: string;
 }

@@ -3,7 +3,7 @@ import { ArchiveError } from '@meerkat/archive';
 import { cliLimits } from '../base/limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
-import { AdminClient, AdminError, explained } from './admin-client.ts';
+import { AdminClient, explained, isAbsence } from './admin-client.ts';
 import { type FoundTarget, findTarget, Members } from './members.ts';
 
 /** The admin servers that `history` and `undo` ask. Each member keeps another part of the past. */
@@ -64,7 +64,7 @@ export class PastMembers {
 /** Throws the failure of `history` or `undo`, with the advice of a failed request. */
 export function failWithAdvice(error: unknown): never {
   const failure = explained(error);
-  if (error instanceof AdminError && error.code === 'CONNECTIONLOSS' && failure instanceof Error)
+  if (isAbsence(error) && failure instanceof Error)
     failure.message += ' Or pass --source with a zoo.cfg or a store.';
   throw failure;
 }

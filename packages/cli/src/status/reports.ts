@@ -1,22 +1,19 @@
 import {
   AnySession,
-  type ClusterMember,
   CostList,
   EndedSessionList,
-  LeaderChange,
   LockList,
   RuleList,
   SessionList,
+  SignInState,
 } from '@meerkat/api';
-import { isServing, laxMemberText, ruleText, stopText } from '@meerkat/api/text';
-import { printable } from '../terminal/printable.ts';
+import { laxMemberText, ruleText } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
-import { type Column, type Display, displayOf, tableLines } from '../terminal/table.ts';
-import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
-import { askToStop } from './ask-to-stop.ts';
+import { type Column, type Display, tableLines } from '../terminal/table.ts';
+import { type AdminClient, AdminError } from './admin-client.ts';
 import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
-import { findTarget, Members } from './members.ts';
+import { Members } from './members.ts';
 import {
   type AdminOptions,
   costOrderOf,
@@ -24,65 +21,14 @@ import {
   type LocksOptions,
   type RuleChange,
   type SessionsOptions,
-  type StatusOptions,
-  type StepDownOptions,
   sessionOrderOf,
 } from './options.ts';
+import type { Report } from './print-report.ts';
 import { endedSessionLines, sessionDetailLines, sessionLines } from './session-lines.ts';
 import { statusLines } from './status-lines.ts';
 
-/** The answer of a command, for scripts and for people. */
-export interface Report {
-  readonly json: unknown;
-  readonly exitStatus: number;
-  lines(display: Display): string[];
-}
-
-/** Prints the report of a member that serves, or the failure, and sets the exit status. */
-export function printReport(
-  options: AdminOptions,
-  ask: (client: AdminClient) => Promise<Report>,
-): Promise<void> {
-  return printAnswer(options, async () => ask(await servingClient(await findTarget(options))));
-}
-
-/** Returns a client that begins with a member that serves, if there is a choice. */
-export async function servingClient(target: AdminTarget): Promise<AdminClient> {
-  return target.urls.length > 1 ? (await Members.ask(target)).client : new AdminClient(target);
-}
-
-/** Prints a report, or its failure to stderr, and sets the exit status of the process. */
-export async function printAnswer(
-  options: AdminOptions,
-  ask: () => Promise<Report>,
-): Promise<void> {
-  // `console` ignores a closed pipe, as in `meerkat sessions | head`.
-  try {
-    const report = await ask();
-    const lines = options.json ? jsonLines(report.json) : report.lines(displayOf(process.stdout));
-    console.log(lines.join('\n'));
-    process.exitCode = report.exitStatus;
-  } catch (error) {
-    printFailure(error, options);
-  }
-}
-
-/** Prints an `AdminError` and sets the exit status. Throws other errors. */
-export function printFailure(error: unknown, options: AdminOptions): void {
-  if (!(error instanceof AdminError)) throw error;
-  const { code, message, advice: hint } = error;
-  const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
-  console.error(lines.join('\n'));
-  process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
-}
-
 /** `meerkat status`. */
-export async function statusReport(options: StatusOptions): Promise<Report> {
-  if (options.canStop !== undefined) {
-    // The answer of another member would be about that member.
-    const client = new AdminClient(await findTarget(options, options.canStop === true));
-    return stopReport(await askToStop(client, options), options);
-  }
+export async function statusReport(options: AdminOptions): Promise<Report> {
   const { first, chosen } = await Members.find(options, { fresh: true });
   // Only a member itself knows why it waits, so its view stays unless it lacks the leader.
   const { cluster } = first.cluster.leaderId === null ? chosen : first;
@@ -97,36 +43,6 @@ export async function statusReport(options: StatusOptions): Promise<Report> {
         statusLines(cluster, display),
         wait === undefined ? [] : proseLines(`${first.url} reports: ${wait}`, display, 'yellow'),
       ),
-  };
-}
-
-function stopReport(member: ClusterMember, { permit }: StatusOptions): Report {
-  const { safe, hasPermit, obstacle } = member.stop;
-  const sentences = [stopText(member, 'en').sentence];
-  if (obstacle !== undefined) sentences.push('To stop it anyway, pass --force.');
-  if (safe && permit && isServing(member.state)) {
-    sentences.push(
-      hasPermit
-        ? 'It has the permit: stop it within a minute.'
-        : 'It has no permit, so stop no other member meanwhile.',
-    );
-  }
-  return {
-    json: member,
-    exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
-    lines: (display) => proseLines(sentences.join(' '), display, safe ? 'green' : 'red'),
-  };
-}
-
-/** `meerkat step-down`. */
-export async function stepDownReport(options: StepDownOptions): Promise<Report> {
-  const { to } = options;
-  const client = new AdminClient(await findTarget(options));
-  const change = await client.post('/cluster/step-down', LeaderChange, { to });
-  return {
-    json: change,
-    exitStatus: change.asWanted ? ExitStatus.ok : ExitStatus.no,
-    lines: (display) => proseLines(change.explanation, display, change.asWanted ? 'green' : 'red'),
   };
 }
 
@@ -184,9 +100,10 @@ export async function costsReport(
 
 /** `meerkat rules`: the table, after the change if there is one. */
 export async function rulesReport(client: AdminClient, change: RuleChange | null): Promise<Report> {
-  const list = await (change === null
+  // An earlier release does not say whether the table differs.
+  const { isChange = true, ...list } = await (change === null
     ? client.get('/rules', RuleList)
-    : client.post(change.path, RuleList, change.body));
+    : client.post(change.path, RuleList, change.body).catch(explainOldRelease));
   const { rules, problem, nowMs, connections } = list;
   const warnings = [
     ...(problem === null ? [] : [`A part of the stored rules is ignored: ${problem}.`]),
@@ -197,11 +114,14 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
     { title: 'RULE', cell: ({ kind }) => kind },
     { title: 'EFFECT', cell: (rule) => ruleText(rule, nowMs, 'en') },
   ];
-  const summary = rules.length === 0 ? 'There are no rules.' : 'All members enforce these rules.';
+  const [are, enforce] = change?.body.dryRun ? ['would be', 'would enforce'] : ['are', 'enforce'];
+  const summary =
+    rules.length === 0 ? `There ${are} no rules.` : `All members ${enforce} these rules.`;
   const advice = rules.some(({ client }) => /^(digest|sasl):/.test(client)) ? signInAdvice : null;
   return {
     json: list,
     exitStatus: warnings.length === 0 ? ExitStatus.ok : ExitStatus.warning,
+    ...(change !== null && { hasChange: isChange }),
     lines: (display) =>
       joinBlocks(
         tableLines(columns, rules, display),
@@ -214,6 +134,12 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
         advice === null ? [] : proseLines(advice, display, 'dim'),
       ),
   };
+}
+
+function explainOldRelease(error: unknown): never {
+  if (!(error instanceof AdminError && error.message.includes('dryRun'))) throw error;
+  const message = 'Cannot make a dry run: the member runs an earlier release.';
+  throw new AdminError({ code: error.code, message, hint: 'Name another one with --url.' });
 }
 
 function metText(connections: number): string {
@@ -237,17 +163,32 @@ export async function sessionReport(
   return {
     json: session,
     exitStatus: ExitStatus.ok,
+    ...(close && { hasChange: true }),
     lines: (display) => sessionDetailLines(session, Date.now(), display),
   };
+}
+
+/** `meerkat sessions close`. */
+export async function closeReport(
+  client: AdminClient,
+  id: string,
+  { dryRun }: AdminOptions,
+): Promise<Report> {
+  const session = await client.get(`/sessions/${id}`, AnySession);
+  const isOpen = session.state !== 'ended';
+  if (isOpen && !dryRun) return sessionReport(client, id, { close: true });
+  if (isOpen && !(await client.get('/sign-in', SignInState)).proved) {
+    const message = `Cannot close session ${id}: no ACL names you.`;
+    throw new AdminError({ code: 'NOAUTH', message, hint: 'Sign in as a superuser.' });
+  }
+  const would = isOpen ? [`Would close session ${id}, and delete its ephemerals.`] : [];
+  const lines = (display: Display): string[] =>
+    joinBlocks(sessionDetailLines(session, Date.now(), display), would);
+  return { json: session, exitStatus: ExitStatus.ok, hasChange: isOpen, lines };
 }
 
 /** Like grep: a search without a match is "no". An empty list without a filter is a success. */
 function searchStatus(matches: number, filters: object): number {
   const isSearch = Object.values(filters).some((value) => value !== undefined);
   return isSearch && matches === 0 ? ExitStatus.no : ExitStatus.ok;
-}
-
-/** The escapes of `printable` are valid in JSON strings. */
-function jsonLines(value: unknown): string[] {
-  return JSON.stringify(value, null, 2).split('\n').map(printable);
 }

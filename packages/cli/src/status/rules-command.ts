@@ -3,6 +3,8 @@ import type { RuleBody } from '@meerkat/api';
 import { parseDuration } from '@meerkat/api/time';
 import { Argument, Command, InvalidArgumentError } from 'commander';
 import { wholeNumber, znodePath } from '../base/argument-parsers.ts';
+import { withChangeOptions } from '../base/change.ts';
+import { withAdminOptions } from './admin-options.ts';
 import type { AdminOptions, RuleChange } from './options.ts';
 
 const help = `
@@ -14,7 +16,7 @@ Examples:
   meerkat rules
   meerkat rules block 10.0.3.7 --for 10m
   meerkat rules limit x509:CN=orders --requests 500 --bytes 1000000
-  meerkat rules confine x509:CN=kafka /kafka --read /shared
+  meerkat rules confine x509:CN=kafka /kafka --read /shared --dry-run
   meerkat rules remove 10.0.3.7 block         the kind only if it has several rules
 `;
 
@@ -25,10 +27,10 @@ interface RulesOptions extends AdminOptions {
   readonly read?: string[];
 }
 
-/** `meerkat rules`, without the options that name an admin server. */
+/** `meerkat rules`. */
 export function rulesCommand(): Command {
   const positive = wholeNumber(1, Number.MAX_SAFE_INTEGER);
-  return new Command('rules')
+  return withChangeOptions(withAdminOptions(new Command('rules'), 'change'))
     .description('Block, limit or confine a user or an address; show these rules')
     .addArgument(new Argument('[action]', 'default: list the rules').choices([...kinds, 'remove']))
     .argument('[client]', 'as in 10.0.3.7, 10.0.3.0/24 or x509:CN=orders', client)
@@ -44,7 +46,10 @@ export function rulesCommand(): Command {
     .addHelpText('after', help)
     .action(async (_action, _client, _values, options: RulesOptions, command: Command) => {
       const change = changeOf(command, options);
-      const { printReport, rulesReport } = await import('./reports.ts');
+      // Only if it is set, since an earlier release refuses the field.
+      if (change !== null && options.dryRun) change.body.dryRun = true;
+      const { printReport } = await import('./print-report.ts');
+      const { rulesReport } = await import('./reports.ts');
       await printReport(options, (admin) => rulesReport(admin, change));
     });
 }
@@ -56,7 +61,7 @@ function changeOf(command: Command, options: RulesOptions): RuleChange | null {
   for (const [name, kind] of Object.entries(kindsOfOptions)) {
     if (name in options && action !== kind) fail(`--${name} is only for meerkat rules ${kind}`);
   }
-  if (action === undefined) return null;
+  if (action === undefined) return options.dryRun ? fail('--dry-run needs a change') : null;
   if (client === undefined) return fail(`${action} needs an address or a user`);
   const rest = values ?? [];
   if (action === 'confine') {

@@ -4,9 +4,8 @@ import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { plainStyle } from '../terminal/style.ts';
 import { displayOf } from '../terminal/table.ts';
 import { type AdminClient, AdminError } from './admin-client.ts';
-import { findTarget } from './members.ts';
 import { ExitStatus, type Order, orders, type TopOptions } from './options.ts';
-import { printFailure, printReport, servingClient } from './reports.ts';
+import { printFailure, printReport, servingClient } from './print-report.ts';
 import { askTopView, type TopView, topLines } from './top-view.ts';
 
 /** `meerkat top`. Resolves when the user quits. */
@@ -19,7 +18,7 @@ export async function runTop(options: TopOptions): Promise<void> {
   }
   try {
     const quit = new AbortController();
-    const client = await servingClient({ ...(await findTarget(options)), signal: quit.signal });
+    const client = await servingClient(options, quit.signal);
     await new LiveTop(options, client, quit, await askTopView(client, options.sort)).run();
   } catch (error) {
     printFailure(error, options);

@@ -9,12 +9,12 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { applyAdvice, changeFields, closingLine } from '../base/change.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { type SplitDeletion, splitJson, splitWarning } from '../source/split-deletion.ts';
 import type { WritingOptions } from './subtree-options.ts';
-import type { UndoHint } from './undo-hint.ts';
 
 /** The state to which a plan returns. */
 export interface PlannedPast {
@@ -26,7 +26,13 @@ export interface PlannedPast {
 /** Prints a plan. Only JSON has all paths. */
 export function printPlan(plan: PlanReport, options: WritingOptions, past: PlannedPast = {}): void {
   const { target, splitDeletion } = past;
-  if (options.json) return printJson({ plan: planJson(plan, past) });
+  const hasWork = Boolean(plan.parts > 0 || options.resume || options.rollBack);
+  // Otherwise the result follows.
+  const isLast = !options.apply || !hasWork;
+  if (options.json) {
+    const fields = isLast && changeFields(!options.apply, hasWork);
+    return printJson({ plan: planJson(plan, past), ...fields });
+  }
   if (target !== undefined) {
     printLine(
       `state: ${target.lastIn === null ? formatZxid(target.zxid) : stampText(target.lastIn)}`,
@@ -46,28 +52,24 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
   for (const line of lines) printLine(`       ${line}`);
   if (splitDeletion)
     printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
-  const hasWork = plan.parts > 0 || options.resume || options.rollBack;
-  if (hasWork && !options.apply)
-    printLine('Nothing is written yet. Next: the same command with --apply');
+  if (hasWork && !options.apply) printLine(applyAdvice(options));
+  const last = closingLine(!options.apply, hasWork);
+  if (last !== null) printLine(last);
 }
 
-/** Prints the result of at least one transaction. */
+/** Prints the result of at least one transaction. @param undo the command that takes it back */
 export function printResult(
   plan: PlanReport,
   zxids: readonly Zxid[],
   { json }: WritingOptions,
-  undo: UndoHint | null,
+  undo: string | null,
 ): void {
-  if (json) return printJson({ written: zxids.map(formatZxid), undo: undo?.command ?? null });
+  if (json) return printJson({ written: zxids.map(formatZxid), undo, changed: true });
   const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
     ifAny(editsOf(plan, type), (count) => `${verb} ${counted(count, 'znode')}`),
   );
-  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo.command}`;
+  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
   printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
-  if (hint !== '' && undo?.hasSource === false)
-    printLine(
-      "For <source>, name a member's zoo.cfg, or a store once its archivers have this change.",
-    );
 }
 
 /** Returns a line for each of the first conflicts. */

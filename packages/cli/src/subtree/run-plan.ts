@@ -15,8 +15,9 @@ import {
   refuse,
   reportOf,
 } from '@meerkat/archive';
-import { connect } from '@meerkat/client';
+import { ConnectionLossError, connect } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
+import { NoAnswerError } from '../base/exit-codes.ts';
 import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { connectOptionsOf } from '../connection/connection.ts';
@@ -88,7 +89,11 @@ async function runInFolder(
     connectTimeoutMs: cliLimits.connectTimeoutMs,
   };
   beginPhase({ name: 'Connecting' });
-  const client = await connect(server, connectOptions);
+  const client = await connect(server, connectOptions).catch((cause: unknown) => {
+    throw cause instanceof ConnectionLossError
+      ? new NoAnswerError(cause.message, { cause })
+      : cause;
+  });
   try {
     const run: Run = {
       options,

@@ -14,15 +14,34 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { printLine } from '../base/run-operation.ts';
+import { findEnsemble } from '../connection/connection.ts';
 import { openSource } from '../source/open-source.ts';
+import { findOwnSource } from '../source/own-files.ts';
 import { splitOf } from '../source/split-deletion.ts';
 import { historyCommand } from '../source/store-commands.ts';
 import { refusingUnverified } from '../source/unverified.ts';
 import { runPlan } from './run-plan.ts';
-import type { RestoreSubtreeOptions, UndoOptions, UndoSubject } from './subtree-options.ts';
+import type {
+  RestoreSubtreeOptions,
+  UndoOptions,
+  UndoSubject,
+  WritingOptions,
+} from './subtree-options.ts';
 
-/** `meerkat restore --server`: returns the exit status. */
-export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> {
+/** `meerkat undo subtree`: returns the exit status. */
+export async function undoSubtree(options: RestoreSubtreeOptions): Promise<number> {
+  const source = options.source || (await findOwnSource(options));
+  return restoreSubtree({ ...(await withServer(options)), ...(source && { source }) });
+}
+
+/** Adds the client addresses. The credential of a default file goes only where that file is named. */
+async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
+  const { server = 'localhost:2181', namedBy, auth, file } = await findEnsemble(options);
+  const needsFile = namedBy === 'file' && auth !== undefined;
+  return { ...options, server, ...(needsFile && { clientConfiguration: file }) };
+}
+
+function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> {
   const { path, at, before } = options;
   if (path === undefined)
     throw new ArchiveError('--server needs --path. For the whole tree, pass --path /.');
@@ -49,7 +68,8 @@ export function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> 
 }
 
 /** `meerkat undo` with a source: returns the exit status. */
-export function undo(subject: UndoSubject, options: UndoOptions): Promise<number> {
+export async function undo(subject: UndoSubject, given: UndoOptions): Promise<number> {
+  const options = await withServer(given);
   return runPlan(options, subjectText(subject), async (tree) => {
     const source = refusingUnverified(await openSource(options.source), options);
     const request =

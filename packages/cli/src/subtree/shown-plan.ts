@@ -59,6 +59,6 @@ function resultOf(edit: Edit): Partial<Content> {
 function commandWords(): string {
   return process.argv
     .slice(2)
-    .filter((word) => word !== '--apply' && word !== '--json')
+    .filter((word) => !['--apply', '--dry-run', '--json'].includes(word))
     .join(' ');
 }

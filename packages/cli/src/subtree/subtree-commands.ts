@@ -1,13 +1,52 @@
-import { Option } from 'commander';
-import { wholeNumber } from '../base/argument-parsers.ts';
-import { clientConfigurationOption } from '../connection/connection-options.ts';
-import { defaultMaxBuffer } from './subtree-options.ts';
+import { Command, Option } from 'commander';
+import { wholeNumber, znodePath } from '../base/argument-parsers.ts';
+import {
+  pointHelp,
+  sourceOption,
+  unverifiedOption,
+  withApplyOptions,
+  withPointOptions,
+  withStoreOption,
+} from '../base/arguments.ts';
+import { withExitCodes } from '../base/exit-codes.ts';
+import { runOperation } from '../base/run-operation.ts';
+import { withConnectionOptions } from '../connection/connection-options.ts';
+import { defaultMaxBuffer, type RestoreSubtreeOptions } from './subtree-options.ts';
 
-/** Returns the options of `meerkat restore` for a running ensemble. */
+const help = `
+On a member, the default source is its own files. Elsewhere, name the backup store with --source.
+${pointHelp}
+
+Examples:
+  meerkat undo subtree /billing --before 0x5000a1f14 --source /etc/meerkat/zoo.cfg
+  meerkat undo subtree /app --at latest --source s3://backups/zk --apply
+`;
+
+/** Returns `meerkat undo subtree`. */
+export function subtreeCommand(): Command {
+  const command = withPointOptions(withConnectionOptions(withStoreOption(new Command('subtree'))))
+    .description('Put a subtree back as it was at a zxid or time')
+    .argument('<path>', 'its root; / for the whole tree', znodePath)
+    .addOption(sourceOption())
+    .addOption(unverifiedOption())
+    .addHelpText('after', help)
+    .action((path: string, options: RestoreSubtreeOptions) => {
+      const { at, before, resume, rollBack } = options;
+      if (!(at || before || resume || rollBack) || before?.kind === 'latest')
+        command.error('error: name the point in time with --at or --before');
+      if (options.url !== undefined && options.server === undefined)
+        command.error('error: this command writes as a client; name the members with --server');
+      return runOperation(options, async () =>
+        (await import('./run-subtree.ts')).undoSubtree({ ...options, path }),
+      );
+    });
+  for (const option of subtreeOptions()) command.addOption(option);
+  return withExitCodes(withApplyOptions(command));
+}
+
+/** Returns the options that only a subtree has, and `writingOptions`. */
 export function subtreeOptions(): Option[] {
   return [
-    new Option('--server <host:port,...>', 'the ensemble to write --path to'),
-    clientConfigurationOption(),
     new Option('--acl', 'also restore the ACLs of existing znodes, and ACL versions'),
     new Option('--delete-extra', 'delete the znodes that did not exist then'),
     new Option('--quotas', 'also restore the quotas of the subtree'),
@@ -16,7 +55,7 @@ export function subtreeOptions(): Option[] {
   ];
 }
 
-/** Returns the options that it shares with `meerkat undo`. */
+/** Returns the options of `meerkat undo` and `undo subtree`. */
 export function writingOptions(): Option[] {
   return [
     new Option('--resume', 'continue an interrupted run'),

@@ -8,6 +8,7 @@ export interface WritingOptions extends ConnectionOptions, UnverifiedOptions {
   readonly server: string;
   readonly source?: string;
   readonly apply?: boolean;
+  readonly dryRun?: boolean;
   readonly json?: boolean;
   readonly resume?: boolean;
   readonly rollBack?: boolean;
@@ -16,7 +17,7 @@ export interface WritingOptions extends ConnectionOptions, UnverifiedOptions {
   readonly journal?: string;
 }
 
-/** The options of `meerkat restore --server`. */
+/** The options of `meerkat undo subtree`. */
 export interface RestoreSubtreeOptions
   extends WritingOptions,
     Partial<Omit<SubtreeRequest, 'zxid'>> {

@@ -7,22 +7,16 @@ import { isStore } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
 import { defaultMaxBuffer, type WritingOptions } from './subtree-options.ts';
 
-/** The command that takes a run back. */
-export interface UndoHint {
-  readonly command: string;
-  /** False if the command ends with the placeholder `<source>`. */
-  readonly hasSource: boolean;
-}
-
 /**
- * Returns the command for a run. It names a source only if that has the run: the source of the run
- * itself may be a single backup, an earlier line, or the files of another ensemble.
+ * Returns the command that takes a run back. It names a source only if that has the run: the source
+ * of the run itself may be a single backup, an earlier timeline, or the files of another ensemble.
+ * Without one, the command asks the members.
  */
 export async function undoHint(
   zxids: readonly Zxid[],
   sessionId: bigint,
   options: WritingOptions,
-): Promise<UndoHint> {
+): Promise<string> {
   const [firstZxid, lastZxid] = [zxids[0] as Zxid, zxids.at(-1) as Zxid];
   const session = `0x${BigInt.asUintN(64, sessionId).toString(16)}`;
   let source: string | undefined;
@@ -32,19 +26,17 @@ export async function undoHint(
     if (await hasLogged(place, lastZxid, session).catch(() => false)) source = place;
     if (source !== undefined) break;
   }
-  const command = commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
+  return commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
     // Other sessions may have written between the parts.
     session: zxids.length > 1 && session,
     server: options.server,
+    url: source === undefined && options.url,
     'client-configuration': options.clientConfiguration ?? process.env.MEERKAT_CLIENT_CONFIGURATION,
     'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
     journal: options.journal,
     'unverified-is-fine': options.unverifiedIsFine,
     source,
   });
-  return source === undefined
-    ? { command: `${command} --source <source>`, hasSource: false }
-    : { command, hasSource: true };
 }
 
 /** A transaction is committed by a quorum, so the log of one member may get it a moment later. */

@@ -65,8 +65,7 @@ export async function askUndo(
   const [from = '', to = from] = [written[0], written.at(-1)];
   // Other sessions may have written between the parts.
   const back = { from, to, ...(written.length > 1 && { session: writer }) };
-  const undo = { command: undoCommandLine(back, options), hasSource: true };
-  printResult(plan, written.map(zxidOf), output, undo);
+  printResult(plan, written.map(zxidOf), output, undoCommandLine(back, options));
   return undefined;
 }
 

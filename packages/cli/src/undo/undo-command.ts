@@ -5,37 +5,38 @@ import {
   asksMember,
   sourceOption,
   unverifiedOption,
+  withApplyOptions,
   withStoreOption,
   zxidArgument,
 } from '../base/arguments.ts';
 import { commandLine } from '../base/command-line.ts';
 import { runOperation } from '../base/run-operation.ts';
+import { withVerbs } from '../base/verbs.ts';
 import { withConnectionOptions } from '../connection/connection-options.ts';
 import { storeCommand } from '../source/store-commands.ts';
-import { writingOptions } from '../subtree/subtree-commands.ts';
+import { subtreeCommand, writingOptions } from '../subtree/subtree-commands.ts';
 import type { UndoOptions, UndoSubject } from '../subtree/subtree-options.ts';
 
 const help = `
 A path stands for the latest deletion or change of that znode; a recursive delete is one change.
-Without a source, an admin server plans and writes the undo, for a superuser.
+Without --source, a member plans and writes the undo, for a superuser.
 
 Examples:
-  meerkat undo /billing            shows the plan
+  meerkat undo /billing            a dry run, which shows the plan
+  meerkat undo 0x5000a1f14 --source /etc/meerkat/zoo.cfg
   meerkat undo /billing --apply    writes it
-  meerkat undo 0x5000a0c11 --source zoo.cfg --server zk1:2181
 `;
 
-/** Returns `meerkat undo`. */
+/** Returns `meerkat undo` with its verb. */
 export function undoCommand(): Command {
   const command = withConnectionOptions(withStoreOption(new Command('undo')))
     .description('Take a deletion or other changes back in a running ensemble')
+    .usage('[options] <path|zxid[..zxid]> | subtree [options] <path>')
     .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
     .addOption(sourceOption())
     .option('--path <path>', 'with zxids: only the changes in this subtree', znodePath)
     .option('--session <id>', 'with zxids: only the transactions of this session', sessionId)
     .addOption(unverifiedOption())
-    .option('--apply', 'write; without it, only the plan is shown')
-    .option('--json', 'print the plan and the result as JSON')
     .addHelpText('after', help)
     .action((subject: UndoSubject, options: UndoOptions) => {
       if (typeof subject === 'string' && (options.path ?? options.session) !== undefined)
@@ -52,10 +53,8 @@ export function undoCommand(): Command {
           source = await askUndo(subject, options).catch(failWithAdvice);
           if (source === undefined) return 0;
         }
-        const { findEnsemble } = await import('../connection/connection.ts');
-        const server = (await findEnsemble(options)).server ?? 'localhost:2181';
         const { undo } = await import('../subtree/run-subtree.ts');
-        return undo(subject, { ...options, server, ...(source && { source }) });
+        return undo(subject, { ...options, ...(source && { source }) });
       };
       return runOperation(options, () =>
         run().catch((error: unknown) => {
@@ -66,7 +65,7 @@ export function undoCommand(): Command {
       );
     });
   for (const option of writingOptions()) command.addOption(option);
-  return command;
+  return withVerbs(withApplyOptions(command), subtreeCommand());
 }
 
 /** Completes the undo that a refusal advises. Its author does not know the addresses. */

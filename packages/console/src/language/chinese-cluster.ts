@@ -21,8 +21,8 @@ export const clusterTexts = {
   'The first certificate expires on {date}, in {span}.':
     '最早到期的证书将于 {date} 到期，还剩 {span}。',
   'A certificate of {name} expired on {date}.': '{name} 的证书已于 {date} 过期。',
-  'Renew those of {name} now, for example with meerkat init --renew.':
-    '请立即续期 {name} 的证书，例如使用 meerkat init --renew。',
+  'Renew those of {name} now, for example with meerkat certificates renew.':
+    '请立即续期 {name} 的证书，例如使用 meerkat certificates renew。',
   'Last events': '最近事件',
   '{age}: {lost}; {elected}.': '{age}：{lost}；{elected}。',
   Limits: '资源上限',

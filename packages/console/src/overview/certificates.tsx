@@ -22,7 +22,7 @@ export function Certificates({ cluster: { members, nowMs } }: { cluster: Cluster
             span: formatSpan(leftMs),
           })}{' '}
       {tone !== 'ok' &&
-        t('Renew those of {name} now, for example with meerkat init --renew.', { name })}
+        t('Renew those of {name} now, for example with meerkat certificates renew.', { name })}
     </Notice>
   );
 }

@@ -343,9 +343,9 @@ export class StoredHistory {
 
 const standaloneText =
   'this server starts standalone with the data of a member of an ensemble, because zoo.cfg has fewer ' +
-  'than two server.N lines. It may lack acknowledged writes, and if the other members still serve, both ' +
-  'sides grant the same locks. They do not take its new writes later. If that is not intended, stop ' +
-  'it before clients connect, put the lines back, and set standaloneEnabled=false';
+  'than two server.N lines. If that is not intended, stop it before clients connect, put the lines ' +
+  'back, and set standaloneEnabled=false. It may lack acknowledged writes, and if the other members ' +
+  'still serve, both sides grant the same locks. They do not take its new writes later';
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
   return (a && historyText(a)) === (b && historyText(b));

@@ -149,8 +149,8 @@ export function trimSetAside(
 export function setAsideText({ kind, directories }: SetAsideFiles): string {
   const place = directories.join(' and ');
   return kind === 'cut'
-    ? `transactions that the leader may not have are kept in ${place}. Unless a voter has lost data, ` +
-        'no client was told that they succeeded. Print them with `meerkat log <file>`'
+    ? `transactions that the leader may not have are kept in ${place}. Print them with ` +
+        '`meerkat log <file>`. Unless a voter has lost data, no client was told that they succeeded'
     : `files of another history, or damaged ones, are kept in ${place}. Print them with ` +
         '`meerkat log <file>` and `meerkat snapshot <file>`';
 }

@@ -100,7 +100,7 @@ export class ListeningSocket implements TimerListener {
       (error) => {
         const { listenRetryMs } = serverLimits;
         this.#log.error(
-          `Cannot listen for clients on ${where}, the address of the last reconfiguration: ${error.message}. Connected clients stay connected, but no others can connect. Free the port, or change it with another reconfiguration`,
+          `Cannot listen for clients on ${where}, the address of the last reconfiguration: ${error.message}. Free the port, or change it with another reconfiguration. Connected clients stay connected, but no others can connect`,
           { nextAttemptMs: listenRetryMs },
         );
         this.#timer = this.#clock.startTimer(listenRetryMs, this, 0);

@@ -61,7 +61,7 @@ const texts: {
   lossAccepted: () => 'acceptLossAutomatically needs another election',
   followerPreferred: ({ follower }) => `server ${follower} has a higher leaderPriority`,
   diskStuck: ({ waitedMs }) =>
-    `the disk does not keep up: a write of the transaction log or of an epoch has waited ${waitedMs} ms. This server takes part again when it has caught up. Check the disk`,
+    `the disk does not keep up: a write of the transaction log or of an epoch has waited ${waitedMs} ms. Check the disk. This server takes part again when it has caught up`,
   quorumLost: () => 'this leader lost its quorum: too few followers are in sync',
   leaderTooSlow: () =>
     'a packet of this leader has waited most of syncLimit for the answers of a quorum, so it lets another member lead. Check its network link, and the disks of its followers',

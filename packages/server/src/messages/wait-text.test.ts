@@ -46,21 +46,18 @@ function statusAt(myId: number, wasListed = false) {
 test('each cause of a wait has its own words and remedy', () => {
   assert.equal(
     leaderWaitText(waitOf({ failure: 'ECONNREFUSED' })),
-    'Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection. Start server 1 and server 2, or open the election port there.',
+    'Start server 1 and server 2, or open the election port there. Server 3 needs 2 of the voters 1, 2, 3. Of the others, server 1 at zk1:3888 refuses the connection; server 2 at zk2:3888 refuses the connection.',
   );
   for (const [wait, expected] of [
-    [waitOf({ failure: 'ETIMEDOUT' }), /does not answer in time\. Check the machine/],
-    [waitOf({ failure: 'ENOTFOUND' }), /does not resolve\. Correct the host/],
-    [waitOf({ failure: 'EHOSTUNREACH' }), /\(EHOSTUNREACH\)\. Check the route/],
-    [waitOf({ failure: 'closed' }), /closes it\. Look for a refusal/],
-    [waitOf({ failure: 'noReturn' }), /does not connect back\. Check that .* can reach/],
-    [waitOf({}), /connected, but silent\. Check that .* frozen/],
-    [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /leads \(heard 2 s ago\)\. .* port, zk1:2888/],
-    [waitOf({}, { leaderId: 2, phase: 'discovery' }), /an epoch of server 2.*port, zk2:2888/],
-    [
-      waitOf({}, { filesText: 'server 1 is empty' }),
-      /The data of the members delays the election: server 1 is empty\.$/,
-    ],
+    [waitOf({ failure: 'ETIMEDOUT' }), /^Check the machine.*does not answer in time/],
+    [waitOf({ failure: 'ENOTFOUND' }), /^Correct the host.*does not resolve/],
+    [waitOf({ failure: 'EHOSTUNREACH' }), /^Check the route.*\(EHOSTUNREACH\)/],
+    [waitOf({ failure: 'closed' }), /^Look for a refusal.*closes it/],
+    [waitOf({ failure: 'noReturn' }), /^Check that .* can reach.*does not connect back/],
+    [waitOf({}), /^Look for a frozen.*connected, but silent/],
+    [waitOf(voteOf(PeerState.leading, 1, 2, 3)), /port, zk1:2888.*leads \(heard 2 s ago\)/],
+    [waitOf({}, { leaderId: 2, phase: 'discovery' }), /port, zk2:2888.*an epoch of server 2/],
+    [waitOf({}, { filesText: 'server 1 is empty' }), /^Server 1 is empty\. /],
   ] as const) {
     assert.match(leaderWaitText(wait), expected);
     assert.equal(seemsUnlisted(wait), false);
@@ -98,7 +95,7 @@ test('a member logs its first election, and each report of its wait', () => {
   events.onWaiting?.(waitOf({}));
   assert.equal(lines.length, 3);
   assert.match(lines[0] ?? '', /server 3 is looking for a leader/);
-  assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Server 3 needs 2 of/);
+  assert.match(lines[2] ?? '', /server 3 has had no leader for 9 s\. Look .* Server 3 needs 2 of/);
 });
 
 const founding = { hasJoined: false, filesText: `${foundingText} servers 1, 2` };

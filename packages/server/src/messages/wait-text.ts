@@ -47,13 +47,13 @@ export function waitOf(
   return text === null ? null : { text, seemsUnlisted: true };
 }
 
-/** Returns whole sentences: the voters that are needed, what is known of each, and the remedies. */
+/** Returns whole sentences: the remedies, the voters that are needed, and what is known of each. */
 export function leaderWaitText(wait: LeaderWait): string {
   const { self, view, voters, wasListed } = wait;
   if (wasListed && view.member(self.id) === null) return removedText(self);
   const founding = foundingOf(wait);
   if (founding === null)
-    return [needText(wait), ...statesOf(voters, wait), ...remediesOf(wait)].join(' ');
+    return [...remediesOf(wait), needText(wait), ...statesOf(voters, wait)].join(' ');
   const { awaited, obstacles } = founding;
   const names = awaited.join(', ').replace(/, (?!.*, )/, ' and ');
   const start = `Run meerkat set-up there, or start ${awaited.length > 1 ? 'them' : 'it'}.`;
@@ -191,7 +191,7 @@ function remediesOf(wait: LeaderWait): string[] {
       : [additionText(self), 'If the others list it, their logs say why they refuse it.'];
   }
   const hasFiles = filesText?.startsWith(foundingText) === false;
-  const files = hasFiles ? [`The data of the members delays the election: ${filesText}.`] : [];
+  const files = hasFiles ? [`${filesText.replace(/^./, (first) => first.toUpperCase())}.`] : [];
   if (leaderId !== null && phase !== 'discovery') return files;
   const leader = leaderId ?? voters.find((voter) => findingOf(voter, wait) === 'leads')?.sid;
   const found = contactRemedies(voters, wait);
@@ -200,7 +200,7 @@ function remediesOf(wait: LeaderWait): string[] {
     const address = addressText(view, leader, 'quorumPort');
     found.push(`Check the leader's quorum port, ${address}, and its log.`);
   }
-  found.push(...files);
+  found.unshift(...files);
   return found.length > 0 ? found : ['Check the quorum ports, and the logs of the others.'];
 }
 
@@ -240,5 +240,5 @@ const remedies: Partial<Record<Finding, (servers: string) => string>> = {
   noReturn: (servers) =>
     `Check that ${servers} can reach this member's election port, and look for a refusal in the log there.`,
   silent: (servers) =>
-    `Check that ${servers} is not frozen, and that no proxy or firewall drops packets.`,
+    `Look for a frozen process on ${servers}, and for a proxy or firewall that drops packets.`,
 };

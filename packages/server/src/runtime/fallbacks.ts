@@ -42,7 +42,7 @@ export class Fallbacks {
 
   #warn(what: string, consequence: string): void {
     this.#log.warn(
-      `Cannot ${what}: Node.js ${process.version} lacks a private part that Meerkat uses. ${consequence}. Use an earlier Node.js, or the single executable`,
+      `Cannot ${what}: Node.js ${process.version} lacks a private part that Meerkat uses. Use an earlier Node.js, or the single executable. ${consequence}`,
     );
   }
 }

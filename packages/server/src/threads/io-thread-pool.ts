@@ -46,7 +46,7 @@ export class IoThreadPool<Types extends ProgramTypes> {
     const error = errors.find((one) => one !== null);
     if (error === undefined || this.#isClosed) return;
     this.#log.warn(
-      `Cannot start an I/O thread: ${error.message}. Without one, the main thread serves all connections, and TLS handshakes delay other clients. Check that TMPDIR is writable, or set ioThreads=0`,
+      `Cannot start an I/O thread: ${error.message}. Check that TMPDIR is writable, or set ioThreads=0. Without one, the main thread serves all connections, and TLS handshakes delay other clients`,
       { running: this.size },
     );
   }

@@ -58,7 +58,7 @@ test('the backup ages beside a member that has started over', async () => {
   clock.advance(1000);
   await archiver.runRound();
   const { problem, completeMs } = await archiver.runRound();
-  assert.match(problem ?? '', /behind the backup.*restore it(?!.*--new-line)/);
+  assert.match(problem ?? '', /behind the backup.*restore it(?!.*--new-timeline)/);
   assert.equal(completeMs, 0);
 });
 

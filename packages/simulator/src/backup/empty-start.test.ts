@@ -77,7 +77,7 @@ for (const [state, writes, hasSnapshot] of [
       await assert.rejects(archive(member), (error) => {
         assert.ok(error instanceof ForkError);
         assert.match(error.message, /has started with an empty tree.*recovery/);
-        assert.doesNotMatch(error.message, /--new-line/);
+        assert.doesNotMatch(error.message, /--new-timeline/);
         return true;
       });
     }
@@ -96,7 +96,7 @@ test('an empty start has another history id, even if the old tree has had no zno
   restart([1, 2, 3]);
   restart([]);
   write(create('/b'));
-  await assert.rejects(archive(), /another history.*its id is.*restore it(?!.*--new-line)/);
+  await assert.rejects(archive(), /another history.*its id is.*restore it(?!.*--new-timeline)/);
 });
 
 test('an empty start is a fork also if only the full backup has the old znodes', async () => {

@@ -28,7 +28,7 @@ function stepsWhileUp(site: Site, member: EnsembleMember): Step[] {
   return stepsIf(member, {
     kill: true,
     accept: mayDecide && isVoter && !machine.isAccepting,
-    discard: mayDecide && text.includes('--discard'),
+    discard: mayDecide && text.includes('member discard-data'),
   });
 }
 

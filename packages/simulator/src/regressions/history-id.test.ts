@@ -109,7 +109,7 @@ test('a foreign disk wins no start of the whole ensemble, in any order, with or 
       assert.deepEqual(served(cluster, '/kept'), hasJoined ? [1, 2, 3] : [2, 3], order);
       const directory = hasJoined ? 'version-2.replaced-1' : 'version-2';
       assert.ok(hasBytes(cluster.member(1), directory, '/foreign'));
-      if (!hasJoined) assert.match(waitText(cluster, 1), /accept-loss <zoo.cfg> --discard/);
+      if (!hasJoined) assert.match(waitText(cluster, 1), /member discard-data <zoo.cfg>/);
     }
   }
 });
@@ -157,7 +157,7 @@ test('a voter that comes back empty does not count until it is synchronised', ()
   assert.deepEqual(served(cluster, '/'), []);
   assert.match(
     waitText(cluster, 1),
-    /server 2 has lost.*waits for server 3.*Start each.*Only if.*accept-loss.* here/,
+    /server 2 has lost.*waits for server 3.*start each.*Only if.*accept-loss.* here/,
   );
   assert.match(waitText(cluster, 2), /is empty.*waits for server 3.*accept-loss.* on server 1/);
   assert.equal(cluster.notices.filter((line) => line.includes('waiting')).length, 2);

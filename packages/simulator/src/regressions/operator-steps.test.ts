@@ -202,7 +202,7 @@ test('after two accepted losses, neither fork erases the other', () => {
   assert.deepEqual(served(cluster, '/'), []);
   start(cluster, 3);
   assert.deepEqual(served(cluster, '/other'), [2, 3]);
-  assert.match(waitText(cluster, 1), /branch .* is on servers 2, 3.*--discard/);
+  assert.match(waitText(cluster, 1), /branch .* is on servers 2, 3.*discard-data/);
   assert.ok(hasBytes(cluster.member(1), 'version-2', '/after'));
 });
 

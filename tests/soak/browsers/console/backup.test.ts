@@ -17,11 +17,11 @@ peerTest('the overview has the age of the backup and its last drill', ['chromium
   const { url } = await watchedServer(t, { config: backupKeys(store) });
   await untilBackup(url, ({ drill }) => drill === 'passed');
   const page = await openPage(t, `${url}/ui/`);
-  await see(page.locator('.notice.ok'), /The backup is .* old\. Its last drill passed/);
+  await see(page.locator('.notice.ok'), /The backup is .* old\. Its last restore test passed/);
 
   const snapshot = objectsOf(store).find((name) => /snapshot\..*gz$/.test(name));
   writeFileSync(join(store, snapshot ?? ''), 'damaged');
   assert.equal((await runMeerkat(['drill', '--store', store])).code, 1);
-  await see(page.locator('.notice.warning'), /Its last drill failed .* ago\. .*snapshot/);
-  await see(page.locator('.ensemble.warning h1'), /The backup's drill has failed/);
+  await see(page.locator('.notice.warning'), /Its last restore test failed .* ago\. .*snapshot/);
+  await see(page.locator('.ensemble.warning h1'), /The backup's restore test has failed/);
 });

@@ -112,23 +112,26 @@ function lastDrill(
   { store, keyFile, status, isSupervised, drillIntervalMs }: BackupState,
   nowMs: number,
 ): Finding {
-  const command = `\`${storeCommand(['drill'], { store }, keyFile)}\``;
+  const command = `\`${storeCommand(['backup', 'drill'], { store }, keyFile)}\``;
   const remedy =
     isSupervised && drillIntervalMs !== null
-      ? `A member drills soon after the first backup, and then after each backup.drillInterval. If none does, read their logs, or run ${command}.`
+      ? `Read the logs of the members, or run ${command}. One of them should run a restore test soon after the first backup, and then after each backup.drillInterval.`
       : `Run ${command} every night, or let the servers do it with backup.store and backup.drillInterval.`;
   const limitMs = drillLimitMs(drillIntervalMs ?? null);
   if (status?.drill) {
     const { endedMs, problem } = status.drill;
     const when = `${elapsedText(nowMs - endedMs, 'en')} ago`;
     if (problem !== null)
-      return critical(`the last drill failed ${when}`, `${problem} Afterwards, run ${command}.`);
-    if (nowMs - endedMs <= limitMs) return ok(`the last drill passed ${when}`);
+      return critical(
+        `the last restore test failed ${when}`,
+        `${problem} Afterwards, run ${command}.`,
+      );
+    if (nowMs - endedMs <= limitMs) return ok(`the last restore test passed ${when}`);
   }
   const last = ranges.flatMap(({ fullBackups }) => fullBackups).findLast(({ drilled }) => drilled);
-  if (last === undefined) return warning('no drill has restored the backup', remedy);
+  if (last === undefined) return warning('the backup has had no restore test', remedy);
   const ageMs = Math.max(0, nowMs - last.createdMs);
-  const measured = `the last drilled full backup is ${elapsedText(ageMs, 'en')} old`;
+  const measured = `the last full backup with a restore test is ${elapsedText(ageMs, 'en')} old`;
   // A drill saves nothing if there were no transactions.
   const isCurrent =
     ageMs <= limitMs || (!status?.drill && last.zxid === ranges.at(-1)?.throughZxid);

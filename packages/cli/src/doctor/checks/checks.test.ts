@@ -188,7 +188,11 @@ test('a backup is reported for its age, spool, gaps, store and last drill', () =
   expect(check({ completeMs: 0, updatedMs: 0 }), /^critical the archiver last ran/);
   expect(check({ state: 'spooling', isSpoolFull: true }), /^critical.*full spool/);
   assert.ok(!JSON.stringify(check({ state: 'spooling' })).includes('writable'));
-  expect(check({}, [range(1, 2), range(5, 6)]), /gap between 0x2 and 0x5/, /last drilled/);
+  expect(
+    check({}, [range(1, 2), range(5, 6)]),
+    /gap between 0x2 and 0x5/,
+    /last full backup with a restore test/,
+  );
   expect(
     checkBackup(
       { store: '/store', keyFile: null, status, ranges: [range(1, 1)], lostAfterZxid: 1 },
@@ -212,7 +216,7 @@ test("the remedies for a backup name the key, and a failed drill's reason", () =
   const status = { drill: { line: 1, endedMs: 0, problem: 'Damage.' } } as BackupStatus;
   assert.match(
     text({ ...joined, status }),
-    /critical","measured":"the last drill failed.*Damage\./,
+    /critical","measured":"the last restore test failed.*Damage\./,
   );
 });
 

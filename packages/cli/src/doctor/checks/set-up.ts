@@ -33,7 +33,7 @@ export function checkSetUp({ file, maskedText, memberSecurity, words }: ServerCo
     findings.push(
       warning(
         'the tools have no identity beside the zoo.cfg',
-        `Run \`${commandName} init --renew <folder>\`, and copy the member's .pem files and client.properties.`,
+        `Run \`${commandName} certificates renew\`, and copy the member's .pem files and client.properties.`,
       ),
     );
   }

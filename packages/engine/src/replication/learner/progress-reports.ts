@@ -107,5 +107,5 @@ export class ProgressReports {
 }
 
 const farBehindText =
-  'this member is more than syncLimit behind its leader. It disconnects its clients and observers ' +
-  'until it has caught up, because their sessions may have expired. Check its link to the leader';
+  'this member is more than syncLimit behind its leader. Check its link to the leader. It disconnects its clients and observers ' +
+  'until it has caught up, because their sessions may have expired';

@@ -122,8 +122,8 @@ function timeoutOf({ sessionTimeoutMs, session }: ClientConnection): number {
 
 function expiredText(ageMs: number, closed: number): string {
   return (
-    `no leader with a quorum has confirmed the sessions of this member for ${Math.round(ageMs)} ms. ` +
-    `It has closed ${closed} connections, so that their clients move before their sessions expire. ` +
+    `no leader with a quorum has confirmed the sessions of this member for ${Math.round(ageMs)} ms, ` +
+    `so it has closed ${closed} connections, and their clients can move before their sessions expire. ` +
     'Check the leader, and the network between the members'
   );
 }

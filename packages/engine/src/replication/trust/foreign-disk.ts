@@ -51,15 +51,15 @@ export class ForeignDisk {
 export function foreignDiskText(ownEpoch: number, epoch: number, isRestored: boolean): string {
   if (isRestored) {
     return (
-      `this member was restored into epoch ${ownEpoch}, but other members run the earlier epoch ${epoch}. ` +
-      'It does not vote, and serves no clients. To complete the restore, stop all members and run ' +
+      `this member was restored into epoch ${ownEpoch}, but other members run the earlier epoch ${epoch}, ` +
+      'so it does not vote, and serves no clients. To complete the restore, stop all members and run ' +
       'meerkat restore --as on the others. Only if the restore was a mistake, run ' +
       lossCommand('discard', null)
     );
   }
   return (
-    `the disk of this member is in epoch ${ownEpoch}, but a quorum runs the earlier epoch ${epoch}. ` +
-    'The disk contains the history of another ensemble, or most members have lost their disks. This ' +
-    `member keeps its files, does not vote, and serves no clients. ${discardAdvice(null)}`
+    `the disk of this member is in epoch ${ownEpoch}, but a quorum runs the earlier epoch ${epoch}: ` +
+    'the disk contains the history of another ensemble, or most members have lost their disks. ' +
+    `${discardAdvice(null)}. Until then, this member keeps its files, does not vote, and serves no clients`
   );
 }

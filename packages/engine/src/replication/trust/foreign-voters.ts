@@ -187,7 +187,7 @@ const withoutIdPattern = /^server (\d{1,15}) lacks the history id$/;
 export function foreignVoterText({ leader, peerEpoch }: Candidate, epoch: number): string {
   return (
     `the disk of server ${leader} contains the history of another ensemble: it is in epoch ` +
-    `${peerEpoch}, but a quorum runs epoch ${epoch}. The disk may have been replaced or restored ` +
-    `from a backup. The server cannot join, and its vote does not count. ${discardAdvice(null)} there`
+    `${peerEpoch}, but a quorum runs epoch ${epoch}, so it cannot join, and its vote does not count. ` +
+    `${discardAdvice(null)} there. The disk may have been replaced or restored from a backup`
   );
 }

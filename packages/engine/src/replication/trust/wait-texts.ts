@@ -36,8 +36,8 @@ export function waitText(
 export function foreignIdText({ sid, claim }: Standing, own: HistoryIdentity): string {
   return (
     `the disk of server ${sid} contains the history of another ensemble: it has ` +
-    `${historyName(claim)}, and this ensemble has ${historyName(own)}. ` +
-    `The server cannot join, and its vote does not count. ${discardAdvice(null)} there`
+    `${historyName(claim)}, and this ensemble has ${historyName(own)}, ` +
+    `so it cannot join, and its vote does not count. ${discardAdvice(null)} there`
   );
 }
 
@@ -54,7 +54,7 @@ function ownText(standings: Standings, member: Waiter): string | null {
   const isNew = rows.some(({ files }) => files === 'unproven') && rows.every(mayFound);
   if (isNew && !doubt && absent.length > 0) return `${foundingText} ${serversText(absent)}`;
   const cause = doubt?.fault ?? causeOf(own, config);
-  const wait = `this member has no vote until a leader has synchronised it. ${cause}`;
+  const wait = `this member has no vote until a leader has synchronised it: ${cause.replace(/^./, (first) => first.toLowerCase())}`;
   if (!view.isVoter(own.sid) || standings.doAllCount) return wait;
   const withData = rows.filter(hasData).map(({ sid }) => sid);
   if (withData.length === 0 && storage.veto) return storage.veto.message;
@@ -83,7 +83,7 @@ function foreignText(standings: Standings, { epochs, config }: Waiter): string |
     ? `If its data is the right one, see docs/guides/recovery.md#a-majority-has-lost-its-disks. ${discardAdvice(config)}`
     : `Start the others. ${discardAdvice(null)} there`;
   return (
-    `this member has ${historyName(standings.evidence.own)}, but ${others}. It keeps its ` +
+    `this member has ${historyName(standings.evidence.own)}, but ${others}, so it keeps its ` +
     `files, and waits for a quorum with its own history. ${remedy}`
   );
 }
@@ -155,7 +155,7 @@ function absentText(absent: readonly number[]): string {
     absent.length > 0
       ? `The election waits for ${serversText(absent)}, which may have later writes`
       : 'The election waits for a quorum of voters with data';
-  return `${awaited}. Start each with its data. Only if that fails, risk the loss of acknowledged writes: run`;
+  return `${awaited}: start each with its data. Only if that fails, risk the loss of acknowledged writes: run`;
 }
 
 /** Whether a voter has been in no epoch, or has never been heard. */

@@ -20,7 +20,7 @@ export type LossDecision = 'accept' | 'discard';
 export function lossCommand(decision: LossDecision, config: ReplicaConfig | null): string {
   const path = config?.configPath;
   const argument = path === undefined ? '<zoo.cfg>' : shellWord(path);
-  return `\`meerkat accept-loss ${argument}${decision === 'discard' ? ' --discard' : ''}\``;
+  return `\`meerkat ${decision === 'discard' ? 'member discard-data' : 'accept-loss'} ${argument}\``;
 }
 
 /** Returns the remedies for a disk with another history, the mild one first. */

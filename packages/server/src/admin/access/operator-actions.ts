@@ -48,7 +48,7 @@ export function requireSuperuser(
     new ApiError(
       name === undefined ? 'NOTSIGNEDIN' : 'NOAUTH',
       `Cannot ${action}: only a superuser may, and ${name === undefined ? 'you are not signed in' : `${name} is none`}.`,
-      'Sign in with the password of DigestAuthenticationProvider.superDigest, or as X509AuthenticationProvider.superUser: the user admin of meerkat init. An ensemble without a superuser gets one from meerkat init --adopt.',
+      'Sign in with the password of DigestAuthenticationProvider.superDigest, or as X509AuthenticationProvider.superUser: the user admin of meerkat init. An ensemble without a superuser gets one from meerkat adopt.',
     )
   );
 }

@@ -110,7 +110,7 @@ export class BackupAnswers {
       });
       if (replica.state.rules.inForce.hidesZnodes) {
         log.warn(
-          'the rules are now those of the snapshot, so a removed user may get in. Check meerkat rules, and run meerkat init --update if you have an ensemble folder',
+          'the rules are now those of the snapshot, so a removed user may get in. Check meerkat rules, and run meerkat folder update if you have an ensemble folder',
         );
       }
     } catch (error) {

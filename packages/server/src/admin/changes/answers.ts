@@ -58,7 +58,7 @@ export class ChangeAnswers {
     throw new ApiError(
       visitor.ids.length > 1 ? 'NOAUTH' : 'NOTSIGNEDIN',
       `Only a superuser can ${purpose === 'read' ? 'read old values' : 'undo changes'} over HTTP.`,
-      `Use a superuser's certificate or password, or run the command on a member with --source and its zoo.cfg. An ensemble without a superuser gets one from meerkat init --adopt.${open}`,
+      `Use a superuser's certificate or password, or run the command on a member with --source and its zoo.cfg. An ensemble without a superuser gets one from meerkat adopt.${open}`,
     );
   }
 

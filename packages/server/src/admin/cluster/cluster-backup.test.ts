@@ -75,7 +75,7 @@ test('one archiver keeps the backup current, and the others are named', () => {
   assert.equal(backup?.level, 'ok');
   assert.equal(
     backup?.explanation,
-    'The backup is 4 s old. Its last drill passed 5 h ago. No archiver works on zk1. ' +
+    'The backup is 4 s old. Its last restore test passed 5 h ago. No archiver works on zk1. ' +
       'For the reason, read the log of zk1, and check whether the store hangs.',
   );
   assert.match(backupText(backup ?? assert.fail(), 'zh'), /4 秒前.*5 小时前.*zk1/);
@@ -119,7 +119,7 @@ test("the status has the archivers' own reasons, and warns if most of them fail"
   assert.match(backup.explanation, /on zk1 and zk3\. zk1 and zk3: The folder is missing\.$/);
   assert.equal(backupAlarm(backup, 'en'), 'Most members cannot back up.');
   const failed = backupOf(archived(0, drilled(0, 'An object is damaged.')));
-  assert.match(failed?.explanation ?? '', /drill failed 0 s ago\. An object is damaged\.$/);
+  assert.match(failed?.explanation ?? '', /restore test failed 0 s ago\. An object is damaged\.$/);
 });
 
 test('a reason does not show the path of a znode', () => {

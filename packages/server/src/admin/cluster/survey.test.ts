@@ -149,7 +149,7 @@ test('a waiting member gives its own reasons instead of a guess', () => {
     const members = describeMembers(survey);
     return healthText({ members, health: clusterHealth(members, survey.facts), nowMs: 0 }, 'en');
   };
-  assert.equal(textOf(false).detail, '1 of 3 voters answers, 2 are needed. Why.');
+  assert.equal(textOf(false).detail, 'Why. 1 of 3 voters answers, 2 are needed.');
   assert.deepEqual(textOf(true), {
     headline: 'This server does not seem to be part of the ensemble.',
     detail: 'Why.',
@@ -163,11 +163,11 @@ test('the health is explained in English and in Chinese', () => {
   assert.equal(cluster.health.level, 'critical');
   assert.deepEqual(healthText(cluster, 'en'), {
     headline: 'No leader for 12 s.',
-    detail: '1 of 3 voters answers, 2 are needed. Start zk2 or zk3.',
+    detail: 'Start zk2 or zk3. 1 of 3 voters answers, 2 are needed.',
   });
   assert.equal(
     healthText(cluster, 'zh').detail,
-    '3 个投票成员中有 1 个响应，需要 2 个。请启动 zk2 或 zk3。',
+    '请启动 zk2 或 zk3。3 个投票成员中有 1 个响应，需要 2 个。',
   );
 });
 

@@ -7,12 +7,12 @@ export function storeHint(dataDir: string): string {
     const identity = readIdentity(dataDir);
     if (identity !== null) {
       const key = identity.keyFile === null ? '' : ', and its key in MEERKAT_KEY_FILE';
-      return `Older changes are in the backup: run the command with --store ${shellWord(identity.store)}${key}.`;
+      return `Older changes are in the backup: run the command with --source ${shellWord(identity.store)}${key}.`;
     }
   } catch {
     // An unreadable backup.id is the archiver's to report, and must not prevent an undo.
   }
-  return 'Older changes are only in a backup. If there is one, name its store with --store.';
+  return 'Older changes are only in a backup. If there is one, name its store with --source.';
 }
 
 /** Says how to reach the transactions that this member does not show to the visitor. */

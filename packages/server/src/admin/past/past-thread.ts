@@ -102,7 +102,7 @@ export class PastThread {
 /** The thread was ended in the middle of a query, for lack of memory. */
 export class PastMemoryError extends ApiError {
   constructor() {
-    const hint = 'Run the command with --source or --store.';
+    const hint = 'Run the command with --source, and a zoo.cfg or a backup store.';
     super('TOOLARGE', 'Cannot read that state: it needs too much memory.', hint);
   }
 }
@@ -116,13 +116,17 @@ const failures = {
   missing: [
     'TOOOLD',
     'the snapshots and logs of this member do not have it',
-    'Choose a later time, or run "meerkat show" on a backup.',
+    'Choose a later time, or run "meerkat history show" with a backup as --source.',
   ],
-  tooLarge: ['TOOLARGE', 'the children of the znode need too much memory', 'Run "meerkat show".'],
+  tooLarge: [
+    'TOOLARGE',
+    'the children of the znode need too much memory',
+    'Run "meerkat history show" with --source.',
+  ],
   disk: ['NOTSERVING', 'a file was purged meanwhile, or is unreadable', 'Try again.'],
   stopped: [
     'OPERATIONTIMEOUT',
     'it takes too long, or the server stops',
-    'Run "meerkat show" or "meerkat history" with --source.',
+    'Run the command with --source.',
   ],
 } as const;

@@ -69,8 +69,8 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
   };
   const digest = digestOf(selection, plan);
   if (job.digest !== undefined && job.digest !== digest) {
-    const message = 'Nothing is written: the plan or its znodes have changed since the preview.';
-    throw new ApiError('BADVERSION', message, 'Look at a new preview.');
+    const message = 'Nothing is written: the plan or its znodes have changed since it was shown.';
+    throw new ApiError('BADVERSION', message, 'Look at a new plan.');
   }
   const conflicts = [...plan.conflicts, ...plan.obstacles];
   const split = await splitByUndo(files.source, request, plan);
@@ -147,11 +147,11 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
   }
   if (error instanceof IncompleteSourceError) return new ApiError('TOOOLD', message, storeHint);
   if (error instanceof SubtreeTooLargeError) {
-    const hint = 'Run "meerkat undo" with --store, or on a member with --source zoo.cfg.';
+    const hint = 'Run "meerkat undo" with --source, and a zoo.cfg or a backup store.';
     return new ApiError('TOOLARGE', 'This undo needs more memory than a server grants.', hint);
   }
   if (!(error instanceof RefusedPartError))
     return new ApiError('CANNOTUNDO', message, 'Nothing is written.');
   const done = error.writtenParts === 0 ? 'Nothing is' : 'The parts before it are';
-  return new ApiError('CANNOTUNDO', message, `${done} written. A new preview lists the rest.`);
+  return new ApiError('CANNOTUNDO', message, `${done} written. A new plan lists the rest.`);
 }

@@ -177,13 +177,13 @@ function subjectOf({ path, from, to = from, session }: UndoBody): UndoJob['subje
 function interruption(error: unknown, { apply }: UndoJob): unknown {
   if (error instanceof ArchiveError) return new ApiError('NOAUTH', error.message, 'Sign in.');
   if (apply && error instanceof PastMemoryError) {
-    const hint = 'Some of it may be written. Undo the same zxids with --source or --store.';
+    const hint = 'Undo the same zxids with --source to write the rest. Some of it may be written.';
     return new ApiError('TOOLARGE', 'The undo was interrupted: it needs too much memory.', hint);
   }
   const isStopped = error instanceof ApiError && error.code === 'OPERATIONTIMEOUT';
   if (!apply || !(isStopped || error instanceof ZooKeeperError)) return error;
   const reason = isStopped ? 'it takes too long, or the server stops' : error.message;
-  const hint = 'Some or all of it may be written. Undo the same zxids again to write the rest.';
+  const hint = 'Undo the same zxids again to write the rest. Some or all of it may be written.';
   return new ApiError('OPERATIONTIMEOUT', `The undo was interrupted: ${reason}.`, hint);
 }
 

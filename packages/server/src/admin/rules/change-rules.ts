@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   BadVersionError,
   NodeExistsError,
@@ -20,6 +21,15 @@ export async function changeRules(
   zk: ZooKeeper,
   change: (rules: readonly Rule[]) => readonly Rule[],
 ): Promise<void> {
+  await editRules(zk, change, false);
+}
+
+/** Like `changeRules`. Returns the new table, and whether it differs. */
+export async function editRules(
+  zk: ZooKeeper,
+  change: (rules: readonly Rule[]) => readonly Rule[],
+  isDryRun: boolean,
+): Promise<{ rules: readonly Rule[]; isChange: boolean }> {
   for (;;) {
     const stored = await zk.getData(rulesPath).catch(ignoring(NoNodeError));
     const { rules, problem } = parseRules(stored ? (stored.data ?? noData) : formatRules([]));
@@ -30,7 +40,8 @@ export async function changeRules(
     const current = rules.filter(
       (rule) => rule.kind !== 'block' || (rule.untilMs ?? Infinity) > Date.now(),
     );
-    const data = formatRules(change(current));
+    const wanted = change(current);
+    const data = formatRules(wanted);
     const after = parseRules(data).problem;
     if (after !== null) {
       throw new ApiError(
@@ -39,12 +50,17 @@ export async function changeRules(
         'See docs/reference/rules.md.',
       );
     }
+    const isKept = (rule: Rule): boolean => current.some((old) => isDeepStrictEqual(old, rule));
+    const isChange = wanted.length !== current.length || !parseRules(data).rules.every(isKept);
+    if (isDryRun) return { rules: wanted, isChange };
     const result = stored
       ? await zk
           .setData(rulesPath, data, { version: stored.stat.version })
           .catch(ignoring(BadVersionError))
       : await createTable(zk, data);
-    if (result !== undefined) return protect(zk);
+    if (result === undefined) continue;
+    await protect(zk);
+    return { rules: wanted, isChange };
   }
 }
 

@@ -14,7 +14,7 @@ import { requireWriter } from '../identity/require-writer.ts';
 import type { OtherMembers } from '../inquiries/other-members.ts';
 import type { OpenSessions } from '../sessions/open-sessions.ts';
 import type { WriteSessions } from '../writes/write-sessions.ts';
-import { changeRules, withRule } from './change-rules.ts';
+import { editRules, withRule } from './change-rules.ts';
 import { checkSpelling, countConnections } from './rule-clients.ts';
 
 /** Registers `/rules`. */
@@ -52,14 +52,23 @@ export function ruleRoutes(
     await admin.main.ask('admitToRules', request.visitor);
     await requireWriter(admin, request);
     const met = operation === 'setRule' && (await meet(request.body.client));
-    await sessions.run(request, (zk) => changeRules(zk, edit));
+    const { dryRun = false } = request.body;
+    const { rules, isChange } = await sessions.run(request, (zk) => editRules(zk, edit, dryRun));
+    if (dryRun) {
+      return {
+        ...(await list(request.visitor)),
+        rules: rules as RuleList['rules'],
+        ...met,
+        isChange,
+      };
+    }
     await admin.main.ask(
       'onRulesChanged',
       request.visitor,
       operation,
       JSON.stringify(request.body),
     );
-    return { ...(await list(request.visitor, adminLimits.rulesWaitMs)), ...met };
+    return { ...(await list(request.visitor, adminLimits.rulesWaitMs)), ...met, isChange };
   };
   api.get('/rules', { schema: schemas.list }, ({ visitor }) => list(visitor));
   api.post('/rules', { schema: schemas.set }, (request) =>
@@ -71,7 +80,7 @@ export function ruleRoutes(
 }
 
 /** The result is validated with the table. */
-function ruleOf({ durationMs, ...rule }: RuleBody): Rule {
+function ruleOf({ durationMs, dryRun: _, ...rule }: RuleBody): Rule {
   const lists = rule.kind === 'confine' && { write: [], read: [] };
   const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
   const { kind, client } = rule;

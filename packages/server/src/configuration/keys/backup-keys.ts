@@ -49,7 +49,7 @@ export const backupKeys: readonly ConfigurationKey[] = [
     'backup.keep',
     orWord('forever', duration('1s', '36500d')),
     '35d',
-    'period that stays restorable; older backups are removed after each drill; only in Meerkat',
+    'period that stays restorable; older backups are removed after each restore test; only in Meerkat',
     'server.backup.keepMs',
   ),
 ];

@@ -3,7 +3,8 @@ import type { ConnectedState } from '@meerkat/client';
 import { CliError, hex, shellLimits } from '@meerkat/shell';
 import type { Connection } from '../../../connection/connection.ts';
 import { AdminClient, AdminError } from '../../../status/admin-client.ts';
-import { type Report, sessionReport, sessionsReport } from '../../../status/reports.ts';
+import type { Report } from '../../../status/print-report.ts';
+import { sessionReport, sessionsReport } from '../../../status/reports.ts';
 
 /** The questions of the shell to the HTTP API. */
 export interface AdminServer {

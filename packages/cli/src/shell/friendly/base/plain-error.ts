@@ -31,7 +31,7 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.badVersion]: (path) => `${path} has another version. See it with: get -s ${path}`,
   [ErrorCode.noAuth]: (path, command) =>
     command === 'reconfig'
-      ? 'A reconfiguration needs a superuser. Sign in as one, or get one with: meerkat init --adopt'
+      ? 'A reconfiguration needs a superuser. Sign in as one, or get one with: meerkat adopt'
       : `The ACL of ${command === 'create' || command === 'delete' ? parentOf(path) : path} does not allow this. Sign in with: addauth digest user:password`,
   [ErrorCode.noChildrenForEphemerals]: (path) =>
     `${parentOf(path)} is ephemeral, so it cannot have children.`,

@@ -26,7 +26,7 @@ export const sessionsCommand: FriendlyCommand = {
         : admin.session(id));
       return context.show(report.lines(context.display));
     }
-    const advice = `${admin}\nFor all sessions, start the shell with --admin <url> of a Meerkat member.`;
+    const advice = `${admin}\nFor all sessions, start the shell with --url <url> of a Meerkat member.`;
     if (id !== undefined || options.has('e')) throw new CliError(advice);
     const owners = await ownersOfEphemerals(context);
     context.out(`Ephemeral znodes belong to ${counted(owners.length, 'session')}.`);

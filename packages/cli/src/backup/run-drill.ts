@@ -1,6 +1,5 @@
 import { counted, elapsedText } from '@meerkat/api/text';
 import {
-  ArchiveError,
   DrillJournal,
   type DrillReport,
   drill,
@@ -10,28 +9,34 @@ import {
 } from '@meerkat/archive';
 import { temporaryFile } from '@meerkat/archive/node';
 import { errorText, formatZxid } from '@meerkat/protocol';
+import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
+import { changeFields, closingLine } from '../base/change.ts';
 import { printJson, printLine, printNote } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
-import { refusingUnverified } from '../source/unverified.ts';
+import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
 import { terminalProgress } from '../terminal/progress.ts';
-import { localPorts } from './local-member.ts';
-import type { DrillCommandOptions } from './restore-options.ts';
+import type { ListOptions } from './list-backups.ts';
 
-/** Runs `meerkat drill`. Returns 1 if the backup has a gap that no drill has reported yet. */
-export async function runDrill(options: DrillCommandOptions): Promise<number> {
-  if (!options.source)
-    throw new ArchiveError('No store is given. Pass --store, or set MEERKAT_STORE.');
+/** The options of `meerkat backup drill`. */
+export interface DrillOptions extends ListOptions, UnverifiedOptions {
+  readonly member?: string;
+  readonly save: boolean;
+  readonly dryRun?: boolean;
+}
+
+/** Runs a restore test. Returns 1 if the backup has a gap that no test has reported yet. */
+export async function runDrill(options: DrillOptions): Promise<number> {
   observePhases(terminalProgress());
-  const repository = await openRepository(options.source);
+  const repository = await openRepository(options.store, options.keyFile);
   const member =
     options.member === undefined
       ? null
       : refusingUnverified(await openSource(options.member), options);
-  const { save } = options;
+  const save = options.save && !options.dryRun;
   const record = save ? await recorderOf(repository) : null;
-  const ports = localPorts();
+  const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
   const report = await drill(repository, { ports, stage: temporaryFile, member, save }).catch(
     async (error: unknown) => {
       await record?.(errorText(error));
@@ -40,8 +45,10 @@ export async function runDrill(options: DrillCommandOptions): Promise<number> {
   );
   const gap = report.gaps.find(({ isNew }) => isNew);
   await record?.(gap === undefined ? null : `The backup has a new gap: ${gapText(gap)}.`);
-  if (options.json) printJson(reportJson(report));
-  else for (const line of reportLines(report)) printLine(line);
+  // With `save`, at least the result is recorded.
+  const last = closingLine(!save, true) ?? [];
+  if (options.json) printJson({ ...reportJson(report), ...changeFields(!save, true) });
+  else for (const line of reportLines(report).concat(last)) printLine(line);
   return gap === undefined ? 0 : 1;
 }
 

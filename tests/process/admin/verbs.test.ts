@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { test } from 'node:test';
+import { connect } from '@meerkat/client';
+import { formatZxid } from '@meerkat/protocol';
+import { runMeerkat } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { freePort } from '../../harness/ports.ts';
+import { startAdminServer } from '../../support/admin/admin-servers.ts';
+import { aclFor } from '../../support/admin/api-user.ts';
+import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
+
+/** Returns the variables of a machine whose service starts with a zoo.cfg. */
+function machineWith(zooCfg: string): Record<string, string> {
+  const folder = temporaryDirectory('machine');
+  const properties = `FragmentPath=/meerkat.service\nExecStart=meerkat server ${zooCfg}`;
+  writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho '${properties}'\n`, { mode: 0o755 });
+  return {
+    PATH: `${folder}${delimiter}${process.env.PATH}`,
+    MEERKAT_CLIENT_CONFIGURATION: '',
+    XDG_STATE_HOME: folder,
+  };
+}
+
+const posix = { skip: process.platform === 'win32' };
+
+test('on a member that is not adopted, the verbs need no address', posix, async (t) => {
+  const { server } = await startAdminServer(superuserKey);
+  t.after(() => server.stop());
+  const zk = await connect(server.connectString, {
+    auth: [{ scheme: 'digest', auth: 'ann:secret' }],
+  });
+  t.after(() => zk.close());
+  await zk.create('/secret', 'b', { acl: aclFor('ann:secret') });
+  await zk.create('/config', '{"a":1,"b":1}');
+  const changed = formatZxid(Number((await zk.setData('/config', '{"a":1,"b":2}')).mzxid));
+  const machine = machineWith(server.configPath);
+  const run = (line: string, auth = asSuperuser.authorization) =>
+    runMeerkat(line.split(' '), { env: { ...machine, MEERKAT_AUTH: auth } });
+  const json = async (line: string): Promise<Record<string, unknown>> => {
+    const { stdout, stderr } = await run(`${line} --json`);
+    assert.notEqual(stdout, '', stderr);
+    return JSON.parse(stdout) as Record<string, unknown>;
+  };
+  const changesOf = async (line: string) => {
+    const { changed, wouldChange } = await json(line);
+    return { changed, wouldChange };
+  };
+  const dryRun = { changed: false, wouldChange: true };
+
+  await t.test('without a superuser, the files tell the same as the admin server', async () => {
+    const both = async (line: string): Promise<void> => {
+      const [asked, read] = await Promise.all([run(line), run(line, '')]);
+      assert.equal(asked.stderr, '');
+      assert.match(read.stderr, /^Reading the files of this member/);
+      assert.match(asked.stdout, /"?b\b/);
+      assert.equal(read.stdout, asked.stdout);
+    };
+    await both('history diff /config');
+    await both('history blame /config');
+    await both(`history show /secret --before ${changed}`);
+    assert.match((await run('undo /config', '')).stdout, /^plan: {2}create 0, change 1$/m);
+  });
+
+  await t.test('undo subtree reads the files of the member, and needs --apply', async () => {
+    const line = `undo subtree /config --before ${changed}`;
+    assert.deepEqual(await changesOf(line), dryRun);
+    assert.match(
+      (await run(`${line} --apply --json`)).stdout,
+      /\n\{"written".*"changed":true\}\n$/,
+    );
+    assert.equal(Buffer.from((await zk.getData('/config')).data ?? []).toString(), '{"a":1,"b":1}');
+  });
+
+  await t.test('a rule changes once, and not in a dry run', async () => {
+    assert.deepEqual(await changesOf('rules block 10.0.3.7 --dry-run'), dryRun);
+    assert.equal((await json('rules block 10.0.3.7')).changed, true);
+    assert.equal((await json('rules block 10.0.3.7')).changed, false);
+  });
+
+  await t.test('a session is closed once, and not in a dry run', async () => {
+    const line = `sessions close 0x${BigInt.asUintN(64, zk.sessionId).toString(16)}`;
+    assert.deepEqual(await changesOf(`${line} --dry-run`), dryRun);
+    assert.equal((await json(line)).changed, true);
+    assert.equal((await json(line)).changed, false);
+  });
+
+  await t.test('new names have the common exit codes, and earlier ones their own', async () => {
+    const absent = `/a --url 127.0.0.1:${await freePort()}`;
+    const lines = [
+      `history show ${absent}`,
+      `show ${absent}`,
+      'undo subtree /a',
+      'member can-stop',
+    ];
+    const results = await Promise.all(lines.map((line) => run(line)));
+    assert.deepEqual(
+      results.map(({ code }) => code),
+      [3, 1, 2, 1],
+    );
+  });
+
+  await t.test('the shell says where its options belong', async () => {
+    const { stderr } = await run('shell get /config --json');
+    assert.match(stderr, /^--json is an option of the shell\. .* shell --json get \/config\n$/);
+  });
+
+  await t.test('the store is that of the member', async () => {
+    const store = temporaryDirectory('store');
+    assert.deepEqual(
+      await changesOf(`backup init ${server.configPath} --store ${store} --dry-run`),
+      dryRun,
+    );
+    assert.equal((await run(`backup now --store ${store}`)).code, 0);
+    assert.deepEqual(await changesOf('backup drill --dry-run'), dryRun);
+    assert.match((await run('backup list')).stdout, /^timeline .*not tested\n$/s);
+  });
+});
