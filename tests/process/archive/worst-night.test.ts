@@ -36,8 +36,9 @@ class Reader {
     this.#blocks = blocks.map((block) =>
       block
         .replaceAll('/var/lib/meerkat/', '')
-        .replaceAll(/--at 2026\S+/g, '--at latest --store /mnt/store')
-        .replace('--as', '--store /mnt/store --as'),
+        .replaceAll(/--at 2026\S+/g, '--at latest --source /mnt/store')
+        .replaceAll('undo subtree', '$& --source zoo.cfg')
+        .replace('--as', '--source /mnt/store --as'),
     );
   }
 

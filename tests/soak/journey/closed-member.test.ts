@@ -26,10 +26,7 @@ peerTest(
       chown -R zookeeper: /etc/meerkat /var/lib/zookeeper; systemctl start meerkat`);
     const openAcl = 'meerkat shell setAcl /zookeeper/config world:anyone:rw';
     await until('it serves', async () => (await machines.try(1, openAcl)).code === 0);
-    assert.match(
-      await run('meerkat init --adopt /etc/meerkat/zoo.cfg'),
-      /reconfigEnabled stays off/,
-    );
+    assert.match(await run('meerkat adopt /etc/meerkat/zoo.cfg'), /reconfigEnabled stays off/);
     await edit('backup.store=/mnt/backup/zk');
     assert.match(await run(`! ${setUp}`), /gets no permit/);
     assert.match(await run(`systemctl stop meerkat; ${setUp}`), /Changed settings.*It serves/s);
@@ -49,8 +46,8 @@ peerTest(
     const file = '/var/lib/meerkat/zoo.cfg';
     assert.match(await run(`! meerkat doctor ${file}`), /^warning +security +with skipACL/m);
 
-    await run(`until meerkat show / --store /mnt/backup/zk; do sleep 1; done
-      meerkat backup join ${file}; meerkat backup now ${file}; meerkat drill --store /mnt/backup/zk
+    await run(`until meerkat history show / --source /mnt/backup/zk; do sleep 1; done
+      meerkat backup join ${file}; meerkat backup now ${file}; meerkat backup drill --store /mnt/backup/zk
       meerkat history / --source ${file}; systemctl stop meerkat`);
     assert.equal(await run('find /var/lib/{meerkat,zookeeper} /mnt/backup/zk -user root'), '');
     await run('touch snapshot.500000000');

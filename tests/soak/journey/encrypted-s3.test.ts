@@ -34,7 +34,7 @@ peerTest(
     );
     await run('meerkat set-up cluster/zk1; meerkat shell create /last');
     const show = `set -a; . /etc/meerkat/backup.env; MEERKAT_KEY_FILE=older/backup.key
-      sleep 1; meerkat show /last --store s3://backups/zk`;
+      sleep 1; meerkat history show /last --source s3://backups/zk`;
     await until('the store has it', async () => (await machines.try(1, show)).code === 0);
     assert.match(
       await attempt('meerkat doctor /var/lib/meerkat/zoo.cfg'),

@@ -36,7 +36,9 @@ machineTest(
     await machine.reboot();
     const zxid = await write('rebooted');
     await assertServiceRuns(machine, 'kafka', '/var/lib/meerkat/zoo.cfg');
-    await machine.until(`sleep 5; meerkat show /steps --at ${zxid} --store /mnt/backup/zk`);
+    await machine.until(
+      `sleep 5; meerkat history show /steps --at ${zxid} --source /mnt/backup/zk`,
+    );
 
     await machine.run(`systemctl disable --now meerkat
       rm -r /var/lib/{meerkat,zookeeper} ${dropIns}

@@ -117,7 +117,7 @@ export class Journey {
     }
   }
 
-  /** The key alone gives a current backup with a drill, and the doctor is content. */
+  /** The key alone gives a current, tested backup, and the doctor is content. */
   async backUp(ids: readonly number[], asked: number = operator): Promise<void> {
     await this.untilBackedUp();
     await this.#askWriter('resume');
@@ -125,7 +125,7 @@ export class Journey {
       /backup is \d.{0,12} old\. Its last restore test passed \d.{0,12} ago\.(?! No archiver)/;
     let status = '';
     await until(
-      'status shows the backup and its drill',
+      'status shows the backup and its restore test',
       async () => {
         status = await this.try(asked, 'sleep 1; meerkat status');
         return expected.test(status.replace(/\s+/g, ' '));
@@ -194,7 +194,7 @@ export class Journey {
     assert.match(await this.try(1, 'meerkat set-up zk1'), /would take later changes back/);
     const update = this.script('Change a setting').replace('cluster', 'laptop');
     assert.match(await this.machines.run(operator, update), /backup.keep.*Users: orders, billing/s);
-    await this.machines.run(operator, 'meerkat init --renew laptop');
+    await this.machines.run(operator, 'meerkat certificates renew --folder laptop');
     assert.ok(existsSync(this.machines.path(operator, 'home/laptop/clients/billing/client.pem')));
     for (const folder of ['laptop', 'cluster']) {
       this.copy(1, 1, folder);
@@ -311,7 +311,7 @@ export class Journey {
   /** Replaces member 1 by member 5 while it leads. */
   async replaceMachine(): Promise<void> {
     await until('member 1 leads', async () =>
-      /leads/.test(await this.try(1, 'meerkat step-down --to 1')),
+      /leads/.test(await this.try(1, 'meerkat member step-down --to 1')),
     );
     assert.match(
       await this.join(this.script('Replace a machine'), 5),
@@ -490,7 +490,7 @@ export class Journey {
   async untilBackedUp(): Promise<string> {
     const { zxid = '' } = await this.#askWriter('pause');
     const last = `0x${BigInt(zxid).toString(16)}`;
-    const show = `meerkat show /orders --at ${last} --store /mnt/backup/zk`;
+    const show = `meerkat history show /orders --at ${last} --source /mnt/backup/zk`;
     await until('the store has the last write', async () => {
       return (await this.machines.try(operator, `sleep 1; ${show}`, this.exported)).code === 0;
     });

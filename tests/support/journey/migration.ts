@@ -7,7 +7,7 @@ import { repositoryRoot } from '../../harness/paths.ts';
 import { javaServerArguments } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { Journey } from './journey.ts';
-import { debian, type Layout } from './layouts.ts';
+import type { Layout } from './layouts.ts';
 import { hasPackage, operator } from './machines.ts';
 
 /** The programs that a migration needs. */
@@ -65,8 +65,7 @@ export class Migration extends Journey {
 
   /** Writes the folder on member 1, and hands it out. @param prelude a script that signs in */
   async writeFolder(prelude = ''): Promise<string> {
-    const script = this.script('Adopt the ensemble').replace(debian.zooCfg, this.#layout.zooCfg);
-    const output = await this.run(1, `${prelude}\n${script}`);
+    const output = await this.run(1, `${prelude}\n${this.script('Adopt the ensemble')}`);
     renameSync(this.machines.path(1, 'home/cluster'), this.machines.path(operator, 'home/cluster'));
     for (const id of firstIds) this.copy(id, id);
     return output;

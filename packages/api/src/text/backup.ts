@@ -5,7 +5,9 @@ import { elapsedText, paragraph } from './wording.ts';
 
 type Backup = Omit<ClusterBackup, 'explanation'>;
 
-/** Says how old the backup is, how its last restore test has ended, and what keeps it from working. */
+/**
+ * Says how old the backup is, how its last restore test has ended, and what keeps it from working.
+ */
 export function backupText(backup: Backup, language: Language): string {
   const { failing, problems = [], drillProblem = null, onDataDisk = [] } = backup;
   const [down, near] = [failing, onDataDisk].map((names) => namesText(names, language));

@@ -7,8 +7,8 @@ import { launcherArguments } from '../base/invocation.ts';
 import { archiverLimits } from '../base/limits.ts';
 
 /**
- * Runs `meerkat backup drill` in a process of its own, so that the archiver continues meanwhile, and the
- * memory is free afterwards.
+ * Runs `meerkat backup drill` in a process of its own, so that the archiver continues meanwhile,
+ * and the memory is free afterwards.
  *
  * @returns the reason of its failure; null if it has passed
  */

@@ -37,7 +37,9 @@ export function historyLine(described: DescribedChange, isFull = false): string 
     .trimEnd();
 }
 
-/** Returns the lines of `meerkat history diff`. Several differences are listed below their change. */
+/**
+ * Returns the lines of `meerkat history diff`. Several differences are listed below their change.
+ */
 export function diffLines(described: DescribedChange, withPath = false): string[] {
   const { transaction, change, authorship } = described;
   const head = [authorship.zxid, timeText(transaction.timeMs), authorText(authorship)];

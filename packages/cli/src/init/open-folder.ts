@@ -54,8 +54,8 @@ export function openFolder(options: FolderOptions): InitFolder {
 }
 
 /**
- * The options that name the ensemble of a command that needs no folder. It uses one if `--folder` names it, or if
- * nothing else names an ensemble.
+ * The options that name the ensemble of a command that needs no folder. It uses one if `--folder`
+ * names it, or if nothing else names an ensemble.
  */
 export function ensembleOf(options: FolderOptions): ConnectionOptions {
   const { folder, server, url, clientConfiguration } = options;

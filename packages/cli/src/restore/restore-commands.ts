@@ -24,7 +24,9 @@ Examples:
   meerkat restore /etc/meerkat/zoo.cfg --before 0x5000a1f14
 `;
 
-/** Returns `meerkat restore`. With `--server` or without a zoo.cfg, it is `meerkat undo subtree`. */
+/**
+ * Returns `meerkat restore`. With `--server` or without a zoo.cfg, it is `meerkat undo subtree`.
+ */
 export function restoreCommand(): Command {
   const command = withApplyOptions(withPointOptions(withStoreOption(new Command('restore'))))
     .description('Take a stopped member back to a zxid or time')

@@ -34,7 +34,9 @@ export async function undoSubtree(options: RestoreSubtreeOptions): Promise<numbe
   return restoreSubtree({ ...(await withServer(options)), ...(source && { source }) });
 }
 
-/** Adds the client addresses. The credential of a default file goes only where that file is named. */
+/**
+ * Adds the client addresses. The credential of a default file goes only where that file is named.
+ */
 async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
   const { server = 'localhost:2181', namedBy, auth, file } = await findEnsemble(options);
   const needsFile = namedBy === 'file' && auth !== undefined;
