@@ -113,7 +113,7 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
     await member.restart();
     await writeAndStore(member);
     const stdout = await healthyStatus(urlOf(member.id));
-    assert.match(stdout, /leads, this server joined it in/);
+    assert.match(stdout, /leads, \S+ joined it in/);
     assert.doesNotMatch(stdout, /election/);
   });
 

@@ -69,8 +69,8 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
   if (health.wait?.seemsUnlisted === true) {
     // It cannot ask the others, so it does not know whether they have a leader.
     const headline = {
-      en: 'This server does not seem to be part of the ensemble.',
-      zh: '本服务器似乎未加入集群。',
+      en: `${ownName(members)} does not seem to be part of the ensemble.`,
+      zh: `${ownName(members)} 似乎未加入集群。`,
     };
     return [headline[language], health.wait.text];
   }
@@ -246,11 +246,12 @@ export function eventText(
 ): string {
   const { session, count } = event;
   const name = members.find(({ id }) => id === event.member)?.name ?? `server.${event.member}`;
+  const own = ownName(members);
   const durationMs = event.durationMs ?? 0;
   const took = durationMs < 1000 ? latencyText(durationMs) : elapsedText(durationMs, language);
   const text = {
-    started: { en: 'this server started', zh: '本服务器已启动' },
-    leaderElected: newLeaderText(event, name, took),
+    started: { en: `${own} started`, zh: `${own} 已启动` },
+    leaderElected: newLeaderText(event, name, own, took),
     leaderLost: event.handedOver
       ? { en: `leader ${name} stepped down`, zh: `领导者 ${name} 已退位` }
       : { en: `leader ${name} was lost`, zh: `失去领导者 ${name}` },
@@ -259,7 +260,7 @@ export function eventText(
     membersChanged: { en: 'the membership changed', zh: '成员配置已变更' },
     sessionExpired: { en: `session ${session} expired`, zh: `会话 ${session} 已过期` },
     slowSync: { en: `syncing the log took ${took}`, zh: `日志刷盘耗时 ${took}` },
-    stall: { en: `this server stalled for ${took}`, zh: `本服务器停顿了 ${took}` },
+    stall: { en: `${own} stalled for ${took}`, zh: `${own} 停顿了 ${took}` },
     snapshotFailed: { en: 'a snapshot could not be written', zh: '快照写入失败' },
   }[event.kind][language];
   if (event.connections !== undefined) {
@@ -270,11 +271,21 @@ export function eventText(
   return { en: `${text} (and ${more} more)`, zh: `${text}（另有 ${more} 次）` }[language];
 }
 
-function newLeaderText(event: ClusterEvent, name: string, took: string): Record<Language, string> {
+/** The member that has answered. The reader may be on another machine. */
+function ownName(members: Cluster['members']): string {
+  return members.find(({ self }) => self)?.name ?? 'the server';
+}
+
+function newLeaderText(
+  event: ClusterEvent,
+  name: string,
+  own: string,
+  took: string,
+): Record<Language, string> {
   if (event.joined) {
     return {
-      en: `${name} leads, this server joined it in ${took}`,
-      zh: `${name} 是领导者，本服务器加入耗时 ${took}`,
+      en: `${name} leads, ${own} joined it in ${took}`,
+      zh: `${name} 是领导者，${own} 加入耗时 ${took}`,
     };
   }
   return event.handedOver

@@ -50,14 +50,14 @@ export function topLines(view: TopView, display: Display): string[] {
   return joinBlocks(
     overviewLines(cluster, display),
     view.failures.flatMap((failure) => proseLines(failure, display, 'yellow')),
-    history === null ? [] : chartLines(history, display),
+    history === null ? [] : chartLines(history, cluster, display),
     locks === null ? [] : lockTable(locks.locks, locks.nowMs, display),
     costs === null ? [] : costLines(costs, display),
     sessions === null ? [] : sessionTable(sessions.sessions, display),
   );
 }
 
-function chartLines({ series }: History, display: Display): string[] {
+function chartLines({ series }: History, { members }: Cluster, display: Display): string[] {
   const rows = charts.map(({ name, title, format }) => {
     const values = series[name] ?? [];
     const peak = Math.max(0, ...values.map((value) => value ?? 0));
@@ -73,7 +73,10 @@ function chartLines({ series }: History, display: Display): string[] {
   });
   return tableLines(
     [
-      { title: 'THIS MEMBER', cell: ({ title }) => title },
+      {
+        title: `ON ${members.find(({ self }) => self)?.name ?? 'THE SERVER'}`,
+        cell: ({ title }) => title,
+      },
       { title: 'NOW', isNumber: true, cell: ({ now }) => now },
       { title: 'PEAK', isNumber: true, cell: ({ peak }) => peak },
       { title: `LAST ${chartSeconds} S`, isOptional: true, cell: ({ chart }) => [chart, 'cyan'] },

@@ -151,7 +151,7 @@ test('a waiting member gives its own reasons instead of a guess', () => {
   };
   assert.equal(textOf(false).detail, 'Why. 1 of 3 voters answers, 2 are needed.');
   assert.deepEqual(textOf(true), {
-    headline: 'This server does not seem to be part of the ensemble.',
+    headline: 'zk1 does not seem to be part of the ensemble.',
     detail: 'Why.',
   });
 });

@@ -58,7 +58,7 @@ test('a new leader is called elected only if the member has seen the election', 
   };
   const lost = { code: 'quorumLost' };
   const [joined, handover, election] = [
-    'this server joined it in',
+    'the server joined it in',
     'handover took',
     'election took',
   ].map((text) => `${text} 3 ms`);
