@@ -181,12 +181,12 @@ groups:
           summary: "{{ $labels.instance }} cannot take over the backup. meerkat doctor there names the reason."
           runbook: docs/guides/alerts.md#meerkatarchiverdown
 
-      # A member whose archiver has stopped does not learn of later drills.
+      # A member whose archiver has stopped does not learn of later restore tests.
       - alert: MeerkatDrillFailed
         expr: max by (job) (meerkat_backup_drill_failed and meerkat_backup_archiver_up == 1) == 1
         labels: { severity: critical }
         annotations:
-          summary: "The backup of {{ $labels.job }} has failed its drill. meerkat doctor on a member names the reason."
+          summary: "The backup of {{ $labels.job }} has failed its restore test. meerkat doctor on a member names the reason."
           runbook: docs/guides/alerts.md#meerkatdrillfailed
 
       - alert: MeerkatDrillOverdue
@@ -194,5 +194,5 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "No drill has tested the backup of {{ $labels.job }} in time. Read the members' logs, or run meerkat drill."
+          summary: "The backup of {{ $labels.job }} has had no restore test in time. Read the members' logs, or run meerkat backup drill."
           runbook: docs/guides/alerts.md#meerkatdrilloverdue

@@ -69,7 +69,7 @@ export const aliases: readonly Alias[] = [
   { was: 'status --force', now: 'member take-permit --force' },
   { was: 'status --no-permit', now: 'member can-stop' },
   { was: 'status -u', now: 'status --url' },
-  { was: 'step-down -u', now: 'step-down --url' },
+  { was: 'step-down -u', now: 'member step-down --url' },
   { was: 'step-down', now: 'member step-down', command: earlierStepDownCommand },
   { was: 'top -s', now: 'top --sort' },
   { was: 'top -u', now: 'top --url' },
