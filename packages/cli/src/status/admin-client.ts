@@ -155,7 +155,7 @@ export class AdminClient {
         hint:
           isCertificate || /CERT|SIGNATURE/.test(reason)
             ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate."
-            : 'Check that the member runs, and that the URL has its admin.serverPort.',
+            : 'Check that the member runs without admin.enableServer=false, and that the URL has its admin.serverPort.',
       });
     }
   }

@@ -29,7 +29,13 @@ export async function servingClient(
   signal?: AbortSignal,
 ): Promise<AdminClient> {
   const target = { ...(await findTarget(options)), ...(signal && { signal }) };
-  return target.urls.length > 1 ? (await Members.ask(target)).client : new AdminClient(target);
+  try {
+    if (target.urls.length > 1) return (await Members.ask(target)).client;
+  } catch (error) {
+    // A member that does not show its state may still answer the question itself.
+    if (!(error instanceof AdminError) || error.code === 'CONNECTIONLOSS') throw error;
+  }
+  return new AdminClient(target);
 }
 
 /** Like `printAnswer`. The JSON of a failure says whether the change may have happened. */
