@@ -80,7 +80,8 @@ export function ruleRoutes(
 }
 
 /** The result is validated with the table. */
-function ruleOf({ durationMs, dryRun: _, ...rule }: RuleBody): Rule {
+function ruleOf(body: RuleBody): Rule {
+  const { durationMs, dryRun: _, ...rule } = body;
   const lists = rule.kind === 'confine' && { write: [], read: [] };
   const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
   const { kind, client } = rule;
