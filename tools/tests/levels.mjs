@@ -15,6 +15,7 @@ export const processFolders = [
 export const quickProcessFiles = filesIn('tests/process', [
   'promises/surface',
   'promises/aliases',
+  'promises/command-aliases',
   'promises/later-formats',
   'failover',
   'kill-9',

@@ -95,6 +95,7 @@ test('a new name tells failures apart by exit code, and its alias keeps 1', asyn
     ['user remove unknown', 1, 'init --remove-user unknown'],
     ['certificates renew --days x', 2, 'init --renew --days x'],
     [`folder update ${nowhere}`, 3, `init --update ${nowhere}`],
+    ['user delete orders', 2, 'init --delete-user orders'],
     ['user add reports', 0, 'init --add-user reports'],
   ] as const) {
     assert.deepEqual(await Promise.all([codeOf(line), codeOf(alias)]), [code, 1], line);

@@ -23,6 +23,11 @@ const cases = [
   ['snapshot com', 'pare'],
   ['snapshot zo', 'o.cfg'],
   ['snapshot compare --int', 'eractive'],
+  ['certificates replace-a', 'uthorities'],
+  ['user add --dry-r', 'un'],
+  ['history bl', 'ame'],
+  ['init --add-u', ''],
+  ['step-d', ''],
   ['ensemble --members zo', ''],
 ] as const;
 

@@ -61,6 +61,9 @@ peerTest(
     const refusal = await json(1, 'restart --force --wait 1', 1);
     assert.match(`${refusal.error}`, /the quorum needs it/);
     assert.deepEqual([refusal.changed, machines.pidOf(1, 'meerkat')], [false, needed]);
+    await machines.run(3, 'echo 1 >$RUN/zookeeper.pid');
+    assert.match(`${(await json(3, 'restart', 1)).error}`, /runs the service zookeeper/);
+    await machines.run(3, 'rm $RUN/zookeeper.pid');
     assert.equal((await json(3, 'restart')).action, 'start');
     await runExamples('restart');
 

@@ -28,8 +28,7 @@ Examples:
   meerkat bench --mix set --depth 50             pipelined durable writes
   meerkat bench --mix kafka --depth 10           Kafka's requests, in its bursts of up to 10
   meerkat bench --mix watchers -c 10000          each change wakes 10,000 watchers
-  meerkat bench --server a:2181,b:2181 --mix mix90 --json
-  meerkat bench --server a:2281 --client-configuration client.properties
+  meerkat bench --server zk1.example:2181,zk2.example:2181 --mix mix90 --json
 `;
 
 /** The options as parsed by commander. */
@@ -55,7 +54,7 @@ export function benchCommand(): Command {
   return new Command('bench')
     .description('Measure throughput and latency of any ZooKeeper server')
     .addOption(
-      new Option('-s, --server <host:port,...>', 'servers to connect to, in turn')
+      new Option('--server <host:port,...>', 'servers to connect to, in turn')
         .argParser(asArgument(parseHosts))
         .default(parseHosts('localhost:2181'), 'localhost:2181'),
     )
@@ -98,7 +97,7 @@ export function benchCommand(): Command {
 
 async function runBench(parsed: ParsedOptions, command: Command): Promise<void> {
   const { runLoad } = await import('./load.ts');
-  const { Connection } = await import('../connection/connection.ts');
+  const { findEnsemble } = await import('../connection/connection.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());
@@ -106,7 +105,7 @@ async function runBench(parsed: ParsedOptions, command: Command): Promise<void> 
   const eraseLine = '\r\u001b[K';
   try {
     refuseUnusedOptions(parsed, command);
-    const connection = new Connection({ clientConfiguration: parsed.clientConfiguration });
+    const connection = await findEnsemble({ clientConfiguration: parsed.clientConfiguration });
     const server = parsed.server === undefined ? connection.server : undefined;
     const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
     if (server !== undefined) {

@@ -55,9 +55,10 @@ export function certificatesCommand(): Command {
     .action(async (options: RotationOptions) => {
       await (await import('./run-certificates.ts')).runRotation(options);
     });
-  return new Command('certificates')
+  const noun = new Command('certificates')
     .description('Renew the certificates, or replace their authorities')
     .addCommand(withExitCodes(withFolderOptions(renew)))
     .addCommand(withExitCodes(withFolderOptions(replace)))
     .addHelpText('after', help);
+  return withExitCodes(noun);
 }

@@ -11,6 +11,9 @@ Add the line for your shell to its start file:
   eval "$(meerkat completion bash)"      ~/.bashrc
   eval "$(meerkat completion zsh)"       ~/.zshrc, after compinit
   meerkat completion fish | source       ~/.config/fish/config.fish
+
+Examples:
+  meerkat completion bash > meerkat.bash
 `;
 
 /** `meerkat completion`: prints a script that is generated from the commands of `program`. */

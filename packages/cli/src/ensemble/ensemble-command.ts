@@ -19,9 +19,8 @@ The consoles get the first free ports from 8080.
 Exit status: 0 stopped by a signal, 1 all members failed, 2 the ensemble could not be started.
 
 Examples:
-  meerkat ensemble                              three members, client ports 2181, 2182, 2183
-  meerkat ensemble --members 5 --observers 1
-  meerkat ensemble --folder /tmp/try --port 3000
+  meerkat ensemble    three members, client ports 2181, 2182, 2183
+  meerkat ensemble --members 5 --observers 1 --folder larger --port 3000
 `;
 
 /** The options as parsed by commander. */
@@ -35,7 +34,7 @@ interface ParsedOptions {
 /** `meerkat ensemble`: runs an ensemble for development on this machine. */
 export function ensembleCommand(): Command {
   return new Command('ensemble')
-    .description('Run an ensemble of several servers on this machine, for development')
+    .description('Run several members on this machine, for development')
     .option('-m, --members <count>', 'number of voting members', wholeNumber(1, 15), 3)
     .option('-o, --observers <count>', 'number of observers', wholeNumber(0, 15), 0)
     .option('-f, --folder <folder>', 'directory for configurations and data', 'meerkat-ensemble')

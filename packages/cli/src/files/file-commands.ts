@@ -12,8 +12,8 @@ ${pointHelp}
 
 Examples:
   meerkat log data/version-2/log.100000001
-  meerkat log zoo.cfg --path /billing --op delete --from -1h --json
-  meerkat log -c -z 0x100000a2f log.100000001
+  meerkat log /etc/meerkat/zoo.cfg --path /billing --op delete --from -1h --json
+  meerkat log -c -z 0x5000a1f14 data/version-2/log.100000001
 `;
 
 /** `meerkat log`: prints, repairs and shortens transaction logs. */
@@ -60,8 +60,17 @@ ${pointHelp}
 
 Examples:
   meerkat snapshot -d data/version-2/snapshot.100000a2f
-  meerkat snapshot zoo.cfg --at -1h --path /billing --json
-  meerkat snapshot summary zoo.cfg / 2
+  meerkat snapshot /etc/meerkat/zoo.cfg --at -1h --path /app --json
+`;
+
+const compareHelp = `
+Examples:
+  meerkat snapshot compare --left s3://backups/zk --right /etc/meerkat/zoo.cfg
+`;
+
+const summaryHelp = `
+Examples:
+  meerkat snapshot summary /etc/meerkat/zoo.cfg / 2
 `;
 
 /** `meerkat snapshot`: prints, compares and summarises snapshots. */
@@ -107,6 +116,7 @@ function compareCommand(): Command {
         'interactive',
       ]),
     )
+    .addHelpText('after', compareHelp)
     .action(async (options: CompareOptions) => {
       const { compareSnapshots } = await import('./compare-snapshots.ts');
       await runOperation(options, () => compareSnapshots(options));
@@ -120,6 +130,7 @@ function summaryCommand(): Command {
     .argument('[path]', 'the subtree', znodePath, '/')
     .argument('[depth]', 'levels to print; 0 means all', wholeNumber(0, 2 ** 31 - 1), 0)
     .option('--json', 'print one object for each parent')
+    .addHelpText('after', summaryHelp)
     .action(async (place: string, path: string, depth: number, options: { json?: true }) => {
       const { summariseSnapshot } = await import('./summarise-snapshot.ts');
       await runOperation(options, () => summariseSnapshot(place, { ...options, path, depth }));

@@ -21,8 +21,9 @@ export function folderCommand(): Command {
       const { runUpdate } = await import('./run-update.ts');
       await runUpdate({ ...options, folder: folder ?? options.folder });
     });
-  return new Command('folder')
+  const noun = new Command('folder')
     .description('Update the ensemble folder, which has the settings')
     .addCommand(withExitCodes(withFolderOptions(update)))
     .addHelpText('after', help);
+  return withExitCodes(noun);
 }

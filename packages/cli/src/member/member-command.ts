@@ -66,7 +66,7 @@ function memberName(text: string): MemberName {
 /** `meerkat member`: shows and changes the members of an ensemble. */
 export function memberCommand(): Command {
   const command = new Command('member')
-    .description('List, add, remove and replace members; move the leader')
+    .description('List, add, remove or stop members; move the leader')
     .addHelpText('after', help);
   for (const verb of [list(), ...changes(), ...memberVerbs()]) command.addCommand(verb);
   return command;

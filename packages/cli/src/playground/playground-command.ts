@@ -19,7 +19,7 @@ Examples:
 export function playgroundCommand(): Command {
   return new Command('playground')
     .description('Learn ZooKeeper with an ensemble that runs in your browser')
-    .option('-s, --seed <number>', 'replay this seed of the simulator', wholeNumber(0, 2 ** 32 - 1))
+    .option('--seed <number>', 'replay this seed of the simulator', wholeNumber(0, 2 ** 32 - 1))
     .addOption(
       new Option('-l, --link <link>', 'a shared link, or its part after #').conflicts('seed'),
     )

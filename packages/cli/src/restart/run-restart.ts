@@ -22,6 +22,12 @@ export function runRestart(options: RestartOptions): Promise<void> {
     const connect = () => ownConnection(config, options);
     const server = new LocalServer(id, connect, options.wait * 1000, hasAdminServer);
     const isRunning = isActive();
+    // The unit conflicts with that of ZooKeeper, so its start would stop a member without a permit.
+    if (!isRunning && isActive('zookeeper')) {
+      throw new Error(
+        `Cannot restart member ${id}: this machine runs the service zookeeper. To replace that with Meerkat, see docs/guides/migrating.md`,
+      );
+    }
     if (isRunning) {
       if (!hasAdminServer) {
         throw new Error(

@@ -39,7 +39,7 @@ export function readMemberDirectory(
   const missing = requiredFiles.find((name) => !existsSync(join(path, name)));
   if (missing !== undefined) {
     throw refusal(
-      `it has no ${missing}. Name the directory of one member from meerkat init, such as cluster/zk1`,
+      `it has no ${missing}. Name the directory of one member in the ensemble folder, such as cluster/zk1`,
     );
   }
   const file = join(path, 'zoo.cfg');
@@ -48,7 +48,7 @@ export function readMemberDirectory(
   const data = join(path, 'data/version-2');
   if (values.has('dynamicConfigFile') || existsSync(join(data, 'currentEpoch'))) {
     throw refusal(
-      'a server has run in it, so it may have an outdated vote or list of members. Copy the directory from the folder of meerkat init',
+      'a server has run in it, so it may have an outdated vote or list of members. Copy the directory from the ensemble folder',
     );
   }
   // An adopted member keeps its data where it is.

@@ -70,7 +70,7 @@ Examples:
   meerkat member step-down --to 2 --dry-run
 `;
 
-/** Returns `meerkat step-down`, which has the exit statuses of `status`. */
+/** Returns `step-down`, which has the exit statuses of `status`. */
 export function earlierStepDownCommand(): Command {
   const statuses = 'Exit status: 0 the wanted member leads, 1 another one, 3 no answer or refused.';
   return withExitStatus(stepDownCommand()).addHelpText('after', statuses);

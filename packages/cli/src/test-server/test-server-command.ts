@@ -15,6 +15,7 @@ SIGTERM. It is controlled over HTTP with JSON: GET /status, and POST to
   /heal {}                                         /disconnect-clients {"member":0}
   /advance-time {"ms":60000}                       /ready {}               /stop {}
 
+For example: curl -d '{"ms":60000}' http://127.0.0.1:40002/advance-time
 /ready waits until all running members serve clients. Every reply is the new status or {"error":"Cannot ..."}.
 
 The members answer all four-letter words. A key of -D overrides the option with the same meaning.
@@ -23,7 +24,6 @@ Keys for TLS, SASL, the admin server, directories and backups have no effect, an
 Examples:
   meerkat test-server --port 2181 -D znode.container.checkIntervalMs=100
   meerkat test-server --session-timeout 500..60000
-  curl -d '{"ms":60000}' http://127.0.0.1:40002/advance-time
 `;
 
 /** The options as parsed by commander. */

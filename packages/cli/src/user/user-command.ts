@@ -67,10 +67,11 @@ export function userCommand(): Command {
     .action(async (name: string, options: FolderOptions) => {
       await (await import('./change-users.ts')).runRemoval(name, options);
     });
-  return new Command('user')
+  const noun = new Command('user')
     .description('List, add and remove users')
     .addCommand(withExitCodes(withConnectionOptions(list)))
     .addCommand(withExitCodes(withFolderOptions(add)))
     .addCommand(withExitCodes(withFolderOptions(remove)))
     .addHelpText('after', help);
+  return withExitCodes(noun);
 }
