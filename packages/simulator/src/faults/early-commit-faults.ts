@@ -1,6 +1,7 @@
 import { pick, type SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { type Fault, type FaultHost, healLater } from './fault.ts';
+import { factorMax, healthySyncMs } from './slowdowns.ts';
 
 /** A follower that commits early, while its leader gets no acknowledgement from any voter. */
 interface Lead {
@@ -60,10 +61,12 @@ function whileAhead(
     if (leader === undefined || followers.length === 0) return false;
     const ahead = pick(random, followers);
     const others = followers.filter((each) => each !== ahead);
+    // A start books all its syncs at once, so slower ones would outlast the end of the faults.
+    const syncMs = Math.min(3 * host.tickTimeMs, factorMax * healthySyncMs);
     const setHeld = (isHeld: boolean): void => {
       host.fabric.setBlocked(ahead.host, leader.host, isHeld);
       for (const other of others) {
-        if (othersHave === 'slow disks') other.syncMs = isHeld ? 3 * host.tickTimeMs : 0;
+        if (othersHave === 'slow disks') other.syncMs = isHeld ? syncMs : 0;
         else host.fabric.setBlocked(leader.host, other.host, isHeld);
       }
     };
