@@ -104,7 +104,7 @@ async function openLink(zones) {
   await once(server, 'listening');
   const { port } = /** @type {AddressInfo} */ (server.address());
   const sender = createConnection({ ...zones.across(port), noDelay: true });
-  const [receiver] = await once(server, 'connection');
+  const [receiver] = /** @type {[Socket]} */ (await once(server, 'connection'));
   server.close();
   return [sender, receiver];
 }
