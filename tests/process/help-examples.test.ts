@@ -150,7 +150,7 @@ async function run(example: string, need: Need): Promise<void> {
   if (need.until === undefined && !isAddition) {
     const { code, stdout, stderr } = await runProgram('sh', ['-c', line], { cwd, env });
     // The doctor may warn of this machine's disk.
-    const isWarning = code === 1 && /^meerkat doctor/.test(line) && stderr === '';
+    const isWarning = code === 1 && line.startsWith('meerkat doctor') && stderr === '';
     if (need.refusal !== undefined) assert.match(stderr, need.refusal);
     else assert.ok(code === 0 || isWarning, `${line}: exit code ${code}\n${stdout}${stderr}`);
     return;

@@ -73,7 +73,7 @@ test('an older copy of the folder is updated, and no command guesses between two
   await json('user add reports');
   await dryRun('folder update copy', copy);
   const env = { MEERKAT_CLIENT_CONFIGURATION: join(copy, 'clients/admin/client.properties') };
-  assert.match(`${(await json('folder update', 2, home, env)).error}`, /Name one with --folder/);
+  assert.match(String((await json('folder update', 2, home, env)).error), /Name one with --folder/);
   assert.equal((await json('folder update', 0, elsewhere, env)).changed, true);
   assert.ok(existsSync(join(copy, 'clients/reports/connect.txt')));
   assert.equal((await json('folder update', 0, copy)).changed, false);
@@ -104,7 +104,7 @@ test('a new name tells failures apart by exit code, and its alias keeps 1', asyn
     error: 'Cannot create the user reports: it exists. Choose another name',
     changed: false,
   });
-  assert.match(`${(await json('user add new cluster', 1)).error}`, /is an ensemble folder/);
+  assert.match(String((await json('user add new cluster', 1)).error), /is an ensemble folder/);
 });
 
 test('a command finishes its work when its output is closed', async () => {
@@ -122,5 +122,5 @@ test('a folder is not mixed with the ensemble of a foreign identity', async () =
   await json('init --members a,b,c --folder foreign');
   const identity = join(ensemble.user('admin'), 'client.properties');
   const line = `user add x -f foreign --server ${ensemble.address(1)} --client-configuration ${identity}`;
-  assert.match(`${(await json(line, 1)).error}`, /has none of its members/);
+  assert.match(String((await json(line, 1)).error), /has none of its members/);
 });

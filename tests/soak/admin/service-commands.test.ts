@@ -36,7 +36,7 @@ peerTest(
     const json = async (id: number, line: string, code = 0): Promise<Record<string, unknown>> => {
       const result = await machines.try(id, `meerkat ${line} --json`);
       assert.equal(result.code, code, result.stderr);
-      return JSON.parse(result.stdout);
+      return JSON.parse(result.stdout) as Record<string, unknown>;
     };
     const pids = () => ids.map((id) => machines.pidOf(id, 'meerkat'));
     const runExamples = async (name: string): Promise<void> => {
@@ -50,7 +50,7 @@ peerTest(
     const first = pids();
     assert.equal((await json(1, 'restart --dry-run')).wouldChange, true);
     await machines.run(2, 'cp /etc/meerkat/zoo.cfg good; echo tickTime=x >>/etc/meerkat/zoo.cfg');
-    assert.match(`${(await json(2, 'restart', 1)).error}`, /would not start again/);
+    assert.match(String((await json(2, 'restart', 1)).error), /would not start again/);
     await machines.run(2, 'cat good >/etc/meerkat/zoo.cfg');
     assert.deepEqual(pids(), first);
     await Promise.all(ids.map((id) => json(id, 'restart')));
@@ -59,10 +59,10 @@ peerTest(
     await machines.run(3, 'systemctl stop meerkat');
     const needed = machines.pidOf(1, 'meerkat');
     const refusal = await json(1, 'restart --force --wait 1', 1);
-    assert.match(`${refusal.error}`, /the quorum needs it/);
+    assert.match(String(refusal.error), /the quorum needs it/);
     assert.deepEqual([refusal.changed, machines.pidOf(1, 'meerkat')], [false, needed]);
     await machines.run(3, 'echo 1 >$RUN/zookeeper.pid');
-    assert.match(`${(await json(3, 'restart', 1)).error}`, /runs the service zookeeper/);
+    assert.match(String((await json(3, 'restart', 1)).error), /runs the service zookeeper/);
     await machines.run(3, 'rm $RUN/zookeeper.pid');
     assert.equal((await json(3, 'restart')).action, 'start');
     await runExamples('restart');
@@ -80,7 +80,7 @@ peerTest(
     // The admin servers listen only on their own machines.
     const { members } = (await json(operator, 'member list')) as { members: { state: string }[] };
     assert.deepEqual(members.map(({ state }) => state).sort(), ['follower', 'follower', 'leader']);
-    assert.match(`${(await json(operator, 'user remove a', 1)).error}`, /rules block/);
+    assert.match(String((await json(operator, 'user remove a', 1)).error), /rules block/);
     await json(operator, 'backup enable /mnt/backup/zk');
     assert.equal(await setUp(1), true);
     await runExamples('set-up');

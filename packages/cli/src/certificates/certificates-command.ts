@@ -6,12 +6,7 @@ import {
   waitOption,
   withFolderOptions,
 } from '../init/folder-options.ts';
-
-/** The options of `meerkat certificates replace-authorities`. */
-export interface RotationOptions extends IssuingOptions {
-  /** In seconds. */
-  readonly wait: number;
-}
+import type { RotationOptions } from './run-certificates.ts';
 
 const help = `
 These commands need the folder of meerkat init. In an adopted ensemble, you keep issuing the

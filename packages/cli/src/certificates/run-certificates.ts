@@ -11,7 +11,12 @@ import {
 import type { IssuingOptions } from '../init/folder-options.ts';
 import { publish, refresh, runOnFolder } from '../init/open-folder.ts';
 import { waitForMembers } from '../init/wait-for-members.ts';
-import type { RotationOptions } from './certificates-command.ts';
+
+/** The options of `meerkat certificates replace-authorities`. */
+export interface RotationOptions extends IssuingOptions {
+  /** In seconds. */
+  readonly wait: number;
+}
 
 /** Runs `meerkat certificates renew`. */
 export function runRenewal(options: IssuingOptions): Promise<void> {

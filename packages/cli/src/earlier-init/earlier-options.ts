@@ -3,24 +3,7 @@ import { type Command, Option } from 'commander';
 import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { parseHosts } from '../connection/dial.ts';
 import { appendNames, waitOption } from '../init/folder-options.ts';
-import type { InitOptions } from '../init/init-command.ts';
-
-/** All options of `meerkat init`. */
-export interface EarlierOptions extends InitOptions {
-  /** Whether an option describes the members, users or name of a new ensemble. */
-  readonly hasLayout: boolean;
-  readonly addUser?: readonly string[];
-  readonly removeUser?: string;
-  readonly addMember?: string;
-  readonly removeMember?: number;
-  /** The zoo.cfg of a member. */
-  readonly adopt?: string;
-  readonly update?: boolean;
-  readonly renew?: boolean;
-  readonly newAuthority?: boolean;
-  /** In seconds. */
-  readonly wait: number;
-}
+import type { EarlierOptions } from './run-earlier-init.ts';
 
 const layout = ['members', 'observers', 'user', 'name'];
 const creation = [...layout, 'backup'];

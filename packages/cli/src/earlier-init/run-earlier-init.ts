@@ -11,9 +11,26 @@ import { addMembers, removeMember } from '../init/change-ensemble.ts';
 import { InitFolder } from '../init/init-folder.ts';
 import { parseUsers, superuser } from '../init/manifest.ts';
 import { publish, refresh, runOnFolder } from '../init/open-folder.ts';
+import type { InitOptions } from '../init/run-init.ts';
 import { runInit } from '../init/run-init.ts';
 import { addUsers, removeUser } from '../user/change-users.ts';
-import type { EarlierOptions } from './earlier-options.ts';
+
+/** All options of `meerkat init`. */
+export interface EarlierOptions extends InitOptions {
+  /** Whether an option describes the members, users or name of a new ensemble. */
+  readonly hasLayout: boolean;
+  readonly addUser?: readonly string[];
+  readonly removeUser?: string;
+  readonly addMember?: string;
+  readonly removeMember?: number;
+  /** The zoo.cfg of a member. */
+  readonly adopt?: string;
+  readonly update?: boolean;
+  readonly renew?: boolean;
+  readonly newAuthority?: boolean;
+  /** In seconds. */
+  readonly wait: number;
+}
 
 /** Runs the command that the options of `meerkat init` stand for. */
 export function runEarlierInit(given: EarlierOptions): Promise<void> {

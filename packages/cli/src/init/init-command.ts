@@ -1,22 +1,7 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../base/change.ts';
-import {
-  appendNames,
-  daysOption,
-  defaultFolder,
-  type IssuingOptions,
-  storeArgument,
-} from './folder-options.ts';
-
-/** The options of `meerkat init`. */
-export interface InitOptions extends IssuingOptions {
-  readonly folder: string;
-  readonly members: string;
-  readonly observers?: string;
-  readonly backup?: string;
-  readonly name?: string;
-  readonly user?: readonly string[];
-}
+import { appendNames, daysOption, defaultFolder, storeArgument } from './folder-options.ts';
+import type { InitOptions } from './run-init.ts';
 
 const help = `
 Writes the ensemble folder, with a directory for each member and each user. All ports require TLS

@@ -4,7 +4,7 @@ import { commandLine } from '../base/command-line.ts';
 import { printNote } from '../base/run-operation.ts';
 import { dayOf, setUpAdvice, storeAdvice, tierAdvice } from './advice.ts';
 import { checkCreation, createEnsemble } from './create-ensemble.ts';
-import type { InitOptions } from './init-command.ts';
+import type { IssuingOptions } from './folder-options.ts';
 import { InitFolder } from './init-folder.ts';
 import {
   type Manifest,
@@ -18,6 +18,16 @@ import { changeFolder } from './open-folder.ts';
 import { memberResults, userResults } from './results.ts';
 import { settingOf } from './settings-file.ts';
 import { sharedHostWarnings } from './shared-hosts.ts';
+
+/** The options of `meerkat init`. */
+export interface InitOptions extends IssuingOptions {
+  readonly folder: string;
+  readonly members: string;
+  readonly observers?: string;
+  readonly backup?: string;
+  readonly name?: string;
+  readonly user?: readonly string[];
+}
 
 /** Runs `meerkat init`, and prints what it has created and what to do next. */
 export function runInit(options: InitOptions): Promise<void> {

@@ -1,15 +1,8 @@
 import { Command } from 'commander';
-import { type ChangeOptions, withChangeOptions } from '../base/change.ts';
+import { withChangeOptions } from '../base/change.ts';
 import { withExitCodes } from '../base/exit-codes.ts';
 import { waitOption } from '../init/folder-options.ts';
-
-/** The options of `meerkat restart`. */
-export interface RestartOptions extends ChangeOptions {
-  readonly clientConfiguration?: string | undefined;
-  readonly force?: boolean;
-  /** In seconds. */
-  readonly wait: number;
-}
+import type { RestartOptions } from './run-restart.ts';
 
 const help = `
 Run it as root on the member's machine. It checks the zoo.cfg, waits for the restart permit,

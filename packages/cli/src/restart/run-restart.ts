@@ -1,6 +1,7 @@
 import { isWildcardHost } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { ConfigurationError, readConfigurationFile } from '@meerkat/server/offline';
+import type { ChangeOptions } from '../base/change.ts';
 import { runChange } from '../base/change.ts';
 import { Connection } from '../connection/connection.ts';
 import { formatAddress } from '../init/manifest.ts';
@@ -9,7 +10,14 @@ import { readSettingsInForce } from '../init/settings-in-force.ts';
 import { findService, isActive, systemctl } from '../service/service.ts';
 import type { Service } from '../service/unit-properties.ts';
 import { LocalServer } from '../set-up/local-server.ts';
-import type { RestartOptions } from './restart-command.ts';
+
+/** The options of `meerkat restart`. */
+export interface RestartOptions extends ChangeOptions {
+  readonly clientConfiguration?: string | undefined;
+  readonly force?: boolean;
+  /** In seconds. */
+  readonly wait: number;
+}
 
 /** Runs `meerkat restart`. */
 export function runRestart(options: RestartOptions): Promise<void> {
