@@ -67,6 +67,16 @@ peerTest(
     assert.equal((await json(3, 'restart')).action, 'start');
     await runExamples('restart');
 
+    // Off loopback, only a superuser gets a permit. A mere yes could stop all members at once.
+    await machines.run(2, 'echo admin.serverAddress=zk2.example >>/etc/meerkat/zoo.cfg');
+    await machines.run(2, 'systemctl restart meerkat');
+    await until('all serve', async () => (await machines.try(1, 'meerkat status')).code === 0);
+    const unpermitted = machines.pidOf(2, 'meerkat');
+    assert.notEqual((await machines.try(2, 'meerkat restart --wait 3')).code, 0);
+    assert.equal(machines.pidOf(2, 'meerkat'), unpermitted);
+    await machines.run(2, 'cat good >/etc/meerkat/zoo.cfg; systemctl restart meerkat');
+    await until('all serve', async () => (await machines.try(1, 'meerkat status')).code === 0);
+
     await machines.run(1, 'meerkat adopt --dry-run; test ! -e cluster; meerkat adopt');
     const folder = machines.path(operator, 'home/cluster');
     cpSync(machines.path(1, 'home/cluster'), folder, { recursive: true });

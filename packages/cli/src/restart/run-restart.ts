@@ -10,6 +10,7 @@ import { readSettingsInForce } from '../init/settings-in-force.ts';
 import { findService, isActive, systemctl } from '../service/service.ts';
 import type { Service } from '../service/unit-properties.ts';
 import { LocalServer } from '../set-up/local-server.ts';
+import { AdminClient } from '../status/admin-client.ts';
 
 /** The options of `meerkat restart`. */
 export interface RestartOptions extends ChangeOptions {
@@ -27,8 +28,9 @@ export function runRestart(options: RestartOptions): Promise<void> {
     const config = configurationOf(service);
     const { serverId: id } = config.replica;
     const hasAdminServer = config.admin.enabled !== false;
-    const connect = () => ownConnection(config, options);
-    const server = new LocalServer(id, connect, options.wait * 1000, hasAdminServer);
+    const { connection, admin } = ownAddresses(config, options);
+    const waitMs = options.wait * 1000;
+    const server = new LocalServer(id, () => connection, waitMs, hasAdminServer, admin);
     const isRunning = isActive();
     // The unit conflicts with that of ZooKeeper, so its start would stop a member without a permit.
     if (!isRunning && isActive('zookeeper')) {
@@ -42,9 +44,11 @@ export function runRestart(options: RestartOptions): Promise<void> {
           `Cannot restart member ${id} safely: without an admin server, it gets no permit. When all other members serve, run systemctl stop meerkat, and then this command again`,
         );
       }
-      const force = options.force === true;
+      const [force, needsPermit] = [options.force === true, true];
       if (!change.isDryRun) change.print(`Waiting for the permit to restart member ${id}.`);
-      await (change.isDryRun ? server.untilPermittable(force) : server.untilPermitted(force));
+      await (change.isDryRun
+        ? server.untilPermittable(force)
+        : server.untilPermitted(force, needsPermit));
     }
     const verb = isRunning ? 'restart' : 'start';
     if (await change.step(`${verb} member ${id}`, () => systemctl(verb))) {
@@ -80,20 +84,22 @@ function configurationOf(service: Service): ServerConfig {
 }
 
 /** Variables and default files may name another member, so the addresses are those of zoo.cfg. */
-function ownConnection(config: ServerConfig, { clientConfiguration }: RestartOptions): Connection {
-  const context = { environment: {}, memberFile: config.file ?? undefined };
+function ownAddresses(
+  config: ServerConfig,
+  { clientConfiguration }: RestartOptions,
+): { connection: Connection; admin: AdminClient } {
+  const environment = { MEERKAT_AUTH: process.env.MEERKAT_AUTH };
+  const context = { environment, memberFile: config.file ?? undefined };
   const { admin, listener } = config;
-  const { tls } = new Connection({ clientConfiguration }, context);
+  const { tls, auth } = new Connection({ clientConfiguration }, context);
   const client = (tls !== undefined && listener.secure) || listener;
   const addressOf = (host: string | null, port: number): string =>
     formatAddress(host === null || isWildcardHost(host) ? '127.0.0.1' : host, port);
-  const url = addressOf(admin.host, admin.port ?? 8080);
-  return new Connection(
-    {
-      clientConfiguration,
-      server: addressOf(client.host, client.port ?? 2181),
-      url: admin.forceHttps ? `https://${url}` : `${tls ? `https://${url},` : ''}http://${url}`,
-    },
-    context,
-  );
+  const server = addressOf(client.host, client.port ?? 2181);
+  const schemes = admin.forceHttps ? ['https'] : tls ? ['https', 'http'] : ['http'];
+  const urls = schemes.map((scheme) => `${scheme}://${addressOf(admin.host, admin.port ?? 8080)}`);
+  return {
+    connection: new Connection({ clientConfiguration, server }, context),
+    admin: new AdminClient({ urls, tls, auth }),
+  };
 }

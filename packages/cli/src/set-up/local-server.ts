@@ -26,18 +26,34 @@ export class LocalServer {
   readonly #connection: () => Connection;
   readonly #waitMs: number;
   readonly #hasAdminServer: boolean;
+  readonly #ownAdmin: AdminClient | undefined;
 
-  /** @param connection has this member first. A set-up writes its file only later */
-  constructor(id: number, connection: () => Connection, waitMs: number, hasAdminServer = true) {
+  /**
+   * @param connection has this member first. A set-up writes its file only later
+   * @param admin its admin server, if that is not the one of `connection`
+   */
+  constructor(
+    id: number,
+    connection: () => Connection,
+    waitMs: number,
+    hasAdminServer = true,
+    admin?: AdminClient,
+  ) {
+    this.#ownAdmin = admin;
     this.#id = id;
     this.#connection = connection;
     this.#waitMs = waitMs;
     this.#hasAdminServer = hasAdminServer;
   }
 
-  /** Waits for the permit to stop. @throws Error */
-  untilPermitted(force: boolean): Promise<void> {
-    return this.#untilSafe(this.#waitMs, force ? { force } : {}, []);
+  /**
+   * Waits for the permit to stop.
+   *
+   * @param needsPermit see `askToStop`
+   * @throws Error
+   */
+  untilPermitted(force: boolean, needsPermit = false): Promise<void> {
+    return this.#untilSafe(this.#waitMs, { ...(force && { force }), needsPermit }, []);
   }
 
   /** Fails like `untilPermitted`, but takes no permit, and does not wait for its turn. */
@@ -182,6 +198,7 @@ export class LocalServer {
   }
 
   #admin(): AdminClient {
+    if (this.#ownAdmin !== undefined) return this.#ownAdmin;
     const connection = this.#connection();
     return new AdminClient({ urls: connection.adminUrls(true), tls: connection.tls });
   }
