@@ -74,6 +74,8 @@ test('an older copy of the folder is updated, and no command guesses between two
   await dryRun('folder update copy', copy);
   const env = { MEERKAT_CLIENT_CONFIGURATION: join(copy, 'clients/admin/client.properties') };
   assert.match(String((await json('folder update', 2, home, env)).error), /Name one with --folder/);
+  const redirected = { ...env, MEERKAT_SERVER: '127.0.0.1:1' };
+  assert.match(String((await json('folder update', 1, elsewhere, redirected)).error), /cluster/);
   assert.equal((await json('folder update', 0, elsewhere, env)).changed, true);
   assert.ok(existsSync(join(copy, 'clients/reports/connect.txt')));
   assert.equal((await json('folder update', 0, copy)).changed, false);

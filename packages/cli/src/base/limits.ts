@@ -44,6 +44,8 @@ export const memberChangeLimits = {
   recordTimeoutMs: 5000,
   /** Time for a member that has started to join, before `set-up` prints why it waits. */
   joinMs: 3000,
+  /** Time for a port of this machine to accept a connection. */
+  localDialMs: 1000,
   /** Time in which `set-up` expects a leader, once all voters run. */
   electionMs: 120_000,
   /** Time for which `set-up` takes a refused permit for the effect of another member's restart. */

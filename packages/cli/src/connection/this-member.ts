@@ -1,9 +1,11 @@
 /** Finds the member on this machine. */
 import { accessSync, constants } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { memberChangeLimits } from '../base/limits.ts';
 import { findService } from '../service/service.ts';
 import type { Addresses } from './address-sources.ts';
 import { memberFolder } from './client-file.ts';
+import { dialPort } from './dial-port.ts';
 
 /**
  * Returns the zoo.cfg of the member on this machine, if the ensemble of a `Connection` is that of
@@ -25,7 +27,10 @@ export function serviceFile(): string | undefined {
   return service?.unitFile ? ifReadable(service.file) : undefined;
 }
 
-/** Returns the ports of the service. Without a usable zoo.cfg there are none. */
+/**
+ * Returns the ports of the service. There are none without a usable zoo.cfg, or if another server
+ * has a default port: commands without addresses have always gone there.
+ */
 export async function addressesOfService(hasTls: boolean): Promise<Addresses> {
   const file = serviceFile();
   if (file === undefined) return {};
@@ -38,6 +43,14 @@ export async function addressesOfService(hasTls: boolean): Promise<Addresses> {
   try {
     const { listener, admin } = readConfigurationInForce(file).config;
     const { host, port } = (hasTls ? listener.secure : null) ?? listener;
+    const ownPorts = [listener.port, admin.port ?? 8080];
+    for (const other of defaultPorts.filter((each) => !ownPorts.includes(each))) {
+      const failure = await dialPort(
+        { host: '127.0.0.1', port: other },
+        memberChangeLimits.localDialMs,
+      );
+      if (failure === null) return {};
+    }
     const scheme = admin.forceHttps ? 'https' : 'http';
     return {
       server: port === null ? undefined : address(host, 'localhost', port),
@@ -48,6 +61,9 @@ export async function addressesOfService(hasTls: boolean): Promise<Addresses> {
     throw error;
   }
 }
+
+/** Those of a client and of the admin server. */
+const defaultPorts = [2181, 8080];
 
 function ifReadable(file: string): string | undefined {
   try {

@@ -110,6 +110,10 @@ async function withRecord(
 function usualFolder({ clientConfiguration, hasExitCodes }: FolderOptions): string {
   const here = [defaultFolder, '.'].find(isFolder);
   const inUse = folderWith(clientConfiguration ?? findClientFile(process.env));
+  // A variable may name another ensemble than that of a default file.
+  const { MEERKAT_SERVER: server, MEERKAT_ADMIN_URL: url } = process.env;
+  if (here === undefined && clientConfiguration === undefined && (server || url))
+    return defaultFolder;
   if (here === undefined || inUse === undefined) return here ?? inUse ?? defaultFolder;
   if (realPathOf(here) === realPathOf(inUse)) return here;
   if (clientConfiguration !== undefined) return inUse;
