@@ -4,15 +4,15 @@ import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { Mutex } from '@meerkat/client/recipes';
 import type { Command } from 'commander';
-import { runProgram } from '../harness/child-processes.ts';
-import { runMeerkatOk } from '../harness/meerkat.ts';
-import { meerkatPath, repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
-import { RunningProgram } from '../harness/running-program.ts';
-import { until } from '../harness/until.ts';
-import { examplesIn } from '../support/help-examples.ts';
-import { InitEnsemble, memberIds } from '../support/security/init-ensemble.ts';
-import { helpOf, programOf, visibleCommands } from './promises/surface/commands.ts';
+import { runProgram } from '../../harness/child-processes.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { meerkatPath, repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
+import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
+import { until } from '../../harness/until.ts';
+import { helpOf, programOf, visibleCommands } from '../../process/promises/surface/commands.ts';
+import { examplesIn } from '../../support/help-examples.ts';
+import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts';
 
 /*
  * Runs every example of every `--help` in a shell, against one ensemble. Only the sample values in
@@ -40,7 +40,7 @@ interface Need {
   readonly options?: string;
   /** For a command that does not end: the output after which it is stopped. */
   readonly until?: RegExp;
-  /** The refusal of a machine without systemd. `soak/admin/service-commands` goes further. */
+  /** The refusal of a machine without systemd. `service-commands.test.ts` goes further. */
   readonly refusal?: RegExp;
 }
 
@@ -57,6 +57,7 @@ const needs: Readonly<Record<string, Need>> = {
   'certificates renew': changing,
   ensemble: { isApart: true, options: '--port 0', until: /is ready at/ },
   folder: changing,
+  'folder update': changing,
   init: { isApart: true },
   'member add': { phase: 'members' },
   'member can-stop': changing,
@@ -68,7 +69,7 @@ const needs: Readonly<Record<string, Need>> = {
   restart: { refusal: /has no service meerkat/ },
   restore: { phase: 'stopped' },
   rules: changing,
-  server: { isApart: true, options: '-D admin.enableServer=false', until: /serves clients/ },
+  server: { isApart: true, options: '-D admin.enableServer=false', until: /Meerkat listens on/ },
   'sessions close': changing,
   'set-up': { refusal: /needs (root|systemd)/ },
   'test-server': { options: '--port 0', until: /connectString/ },
@@ -88,8 +89,13 @@ before(async () => {
   await ensemble.start();
   const { deletion, session } = await writeSampleData();
   const files = join(ensemble.machine(1), 'data/version-2');
-  const newest = (kind: string): string =>
-    join(files, readdirSync(files).findLast((name) => name.startsWith(kind)) ?? kind);
+  // An example writes a shortened log beside its file, which a member would take for its own.
+  const copies = temporaryDirectory('files');
+  const newest = (kind: string): string => {
+    const name = readdirSync(files).findLast((each) => each.startsWith(kind)) ?? kind;
+    cpSync(join(files, name), join(copies, name));
+    return join(copies, name);
+  };
   for (const id of memberIds)
     samples.push([new RegExp(`zk${id}\\.example:2181`, 'g'), ensemble.address(id)]);
   samples.push([/(?<=member (?:remove|replace) )zk(\d)\.example/, '$1']);
@@ -122,6 +128,9 @@ async function writeSampleData(): Promise<{ deletion: string; session: string }>
   await until('it waits', async () => (await zk.getChildren('/app/locks/report')).length === 2);
   await runMeerkatOk(['shell', 'deleteall', '/billing'], { env });
   await zk.sync('/');
+  // The files of this member are copied next, and it may have applied a write before logging it.
+  const log = ['log', join(ensemble.machine(1), 'zoo.cfg'), '--path', '/billing', '--op', 'delete'];
+  await until('it is logged', async () => /\/billing(?!\/)/.test((await runMeerkatOk(log)).stdout));
   const hex = (value: bigint | number = 0): string => `0x${value.toString(16)}`;
   return { deletion: hex((await zk.exists('/'))?.pzxid), session: hex(waiter.sessionId) };
 }
@@ -149,8 +158,8 @@ async function run(example: string, need: Need): Promise<void> {
   const isAddition = /^meerkat member add (?!.*--(dry-run|help))/.test(line);
   if (need.until === undefined && !isAddition) {
     const { code, stdout, stderr } = await runProgram('sh', ['-c', line], { cwd, env });
-    // The doctor may warn of this machine's disk.
-    const isWarning = code === 1 && line.startsWith('meerkat doctor') && stderr === '';
+    // These two may warn of this machine's disk.
+    const isWarning = code === 1 && /^meerkat (doctor|status)/.test(line) && stderr === '';
     if (need.refusal !== undefined) assert.match(stderr, need.refusal);
     else assert.ok(code === 0 || isWarning, `${line}: exit code ${code}\n${stdout}${stderr}`);
     return;
