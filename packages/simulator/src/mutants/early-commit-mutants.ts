@@ -63,7 +63,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
   {
     name: 'offer-overtakes-sync',
     fault: 'a follower commits a write before the answer to the sync in front of it',
-    detectedBy: { violation: 'everything is answered' },
+    detectedBy: { violation: 'members accept the packets of other members' },
     file: broadcast,
     find: 'this.#requests?.awaitedZxid ?? 0',
     replace: 'Infinity',
