@@ -1,6 +1,8 @@
 import type { Mutant } from './mutant.ts';
 
 const choices = { 'early-commits': true, voters: '3' };
+/** Plain seeds are short, and have fewer other faults that end the rare state. */
+const plain = { ...choices, plain: true };
 const offers = 'engine/replication/leader/early-commits.js';
 const broadcast = 'engine/replication/leader/leader-broadcast.js';
 
@@ -85,7 +87,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     file: offers,
     find: 'return { zxid, isLogged: false };',
     replace: 'return null;',
-    choices: { ...choices, plain: true },
+    choices: plain,
   },
   {
     name: 'ending-leader-cuts-early-commit',
@@ -94,7 +96,7 @@ export const earlyCommitMutants: readonly Mutant[] = [
     file: broadcast,
     find: 'if (isAhead())\n            return false;',
     replace: 'if (isAhead() && isActive)\n            return false;',
-    choices,
+    choices: plain,
   },
   {
     name: 'read-misses-early-commit',
@@ -112,6 +114,6 @@ export const earlyCommitMutants: readonly Mutant[] = [
     file: 'engine/replication/liveness/backoff.js',
     find: 'Math.max(zxid, offeredZxid)',
     replace: 'zxid',
-    choices,
+    choices: plain,
   },
 ];
