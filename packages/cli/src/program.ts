@@ -45,7 +45,7 @@ const examples = `
 Examples:
   meerkat status                         show the health of the ensemble
   meerkat shell get /app/config          read a znode
-  meerkat history -r /billing            see who has changed a subtree
+  meerkat history -r /billing            list the changes to a subtree and their users
   meerkat member --help                  list the verbs of a command
 `;
 

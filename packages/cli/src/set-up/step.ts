@@ -2,9 +2,9 @@
 export interface Step {
   /** An instruction, such as "Start the service." Further lines have details. */
   readonly text: string;
-  /** For a wait, or a step that only repeats what is there. */
+  /** Whether the step leaves everything as it is: it only waits, or its result already exists. */
   readonly changesNothing?: boolean;
   run(): void | Promise<void>;
-  /** For a step that depends on other machines: lets a dry run fail if it would fail now. */
+  /** Checks the machines that the step needs, so that a dry run fails where the step would. */
   readonly rehearse?: () => Promise<void>;
 }

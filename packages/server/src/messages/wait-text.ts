@@ -47,7 +47,7 @@ export function waitOf(
   return text === null ? null : { text, seemsUnlisted: true };
 }
 
-/** Returns whole sentences: the remedies, the voters that are needed, and what is known of each. */
+/** Explains a wait for a leader: what to do, which voters are needed, and their states. */
 export function leaderWaitText(wait: LeaderWait): string {
   const { self, view, voters, wasListed } = wait;
   if (wasListed && view.member(self.id) === null) return removedText(self);
