@@ -115,6 +115,29 @@ test('a candidate whose large packets are lost fails in the handshake, before it
   assert.ok(!cluster.roles.includes('2 leading'));
 });
 
+test('a voter with the history leaves a silent candidate that has lost its quorum', () => {
+  const cluster = started({ voters: 4 });
+  const [candidate, others] = [cluster.member(4), [1, 3].map((id) => cluster.member(id))];
+  cluster.crash(cluster.members, 'kill');
+  // Only member 2 gets the history.
+  obstruct(cluster, {
+    passes: (from, to, port) =>
+      from !== 'host4' ||
+      to === 'host2' ||
+      port !== quorumPort ||
+      candidate.replica?.member?.phase !== 'synchronization',
+  });
+  for (const member of cluster.members) cluster.world.start(member);
+  cluster.until(() => candidate.replica?.member?.phase === 'synchronization');
+  cluster.advance(100);
+  assert.equal(cluster.member(2).replica?.member?.phase, 'synchronization');
+  candidate.pause(2 * syncLimitMs);
+  cluster.crash(others, 'kill');
+  for (const member of others) cluster.world.start(member);
+  untilElected(cluster, [1, 2, 3], 1000);
+  assert.deepEqual(served(cluster, '/before'), [1, 2, 3]);
+});
+
 test('a member joins a leader whose other follower it cannot hear', () => {
   const cluster = started();
   cluster.member(1).crash('kill');

@@ -173,6 +173,7 @@ export class LearnerWatch {
     if (step === 'serving') return timeouts.syncLimitMs;
     if (step === 'dialling') return Math.min(joinTimeout.limitMs(true), timeouts.connectLimitMs);
     if (step === 'registering') return joinTimeout.limitMs();
-    return step === 'synced' ? timeouts.syncLimitMs : joinTimeout.longestMs;
+    if (step === 'receiving') return joinTimeout.longestMs;
+    return Math.min(joinTimeout.longestMs, timeouts.syncLimitMs);
   }
 }

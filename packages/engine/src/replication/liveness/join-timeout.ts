@@ -10,7 +10,8 @@
  * ```text
  *  The timeout is          when
  *  initLimit               a voter runs ZooKeeper, which does not back off
- *  0 ms                    the leader has given up
+ *  0 ms                    the leader has given up, or for a learner, so many voters that the
+ *                          rest is no quorum
  *  a share of syncLimit    a faulty voter may still win, and no history has arrived yet
  *  joinSilenceMs           another voter has given up, and no history has arrived yet; it doubles
  *                          with each election after those of the faulty voters
@@ -87,7 +88,7 @@ export class JoinTimeout {
   get longestMs(): number {
     const { initLimitMs, syncLimitMs } = this.#member.timeouts;
     if (this.#member.voters.isMixed) return initLimitMs;
-    if (this.#givenUp.has(this.#attempt.leader)) return 0;
+    if (this.#isHopeless) return 0;
     return this.#outage.failures.long >= 2 ? initLimitMs : Math.min(initLimitMs, syncLimitMs);
   }
 
@@ -170,6 +171,12 @@ export class JoinTimeout {
     const isNewRound = vote.state === PeerState.looking && vote.electionEpoch > electionEpoch;
     if (vote.leader === leader && !isNewRound) this.#givenUp.delete(sid);
     else if (before?.leader === leader || this.#isLeading) this.#givenUp.add(sid);
+  }
+
+  /** A leader also counts voters that have not heard of its election yet, so it waits for them. */
+  get #isHopeless(): boolean {
+    if (this.#givenUp.has(this.#attempt.leader)) return true;
+    return !this.#isLeading && this.#member.view.meetsEveryQuorum(this.#givenUp);
   }
 
   get #isLeading(): boolean {
