@@ -194,7 +194,10 @@ export class LivenessSimulation extends EnsembleWorld {
     const random = this.#slow;
     const elsewhere = (last: EnsembleMember): EnsembleMember => {
       const healthy = this.members.filter((each) => each.isServing && this.#isWell(each));
-      return healthy.length > 0 ? pick(random, healthy) : last;
+      if (healthy.length === 0) return last;
+      const index = random.below(healthy.length);
+      // Libraries try the members in turn, so none tries the same one twice in a row.
+      return healthy[healthy[index] === last ? (index + 1) % healthy.length : index] ?? last;
     };
     for (const member of this.members.filter(({ isServing }) => isServing)) {
       for (const canMove of [true, false]) {
