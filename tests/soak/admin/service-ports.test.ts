@@ -38,5 +38,11 @@ peerTest(
       assert.match(await run('meerkat shell get /name'), /^other$/m);
       assert.match(await run('meerkat status --json'), /:2181"/);
     });
+
+    await t.test('the files of the service are no source for the other server', async () => {
+      const undo = await machines.try(1, 'meerkat undo subtree /name --at latest --apply');
+      assert.match(await run('meerkat shell get /name'), /^other$/m);
+      assert.match(undo.stderr, /--source/);
+    });
   },
 );

@@ -1,6 +1,7 @@
 /** Finds the member on this machine. */
 import { accessSync, constants } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import type { ServerConfig } from '@meerkat/server';
 import { memberChangeLimits } from '../base/limits.ts';
 import { findService } from '../service/service.ts';
 import type { Addresses } from './address-sources.ts';
@@ -32,38 +33,50 @@ export function serviceFile(): string | undefined {
  * has a default port: commands without addresses have always gone there.
  */
 export async function addressesOfService(hasTls: boolean): Promise<Addresses> {
-  const file = serviceFile();
-  if (file === undefined) return {};
-  // Imported here, because the reader of a zoo.cfg would slow down the start of every command.
-  const { readConfigurationInForce } = await import('../service/configuration-in-force.ts');
-  const { ConfigurationError } = await import('@meerkat/server/offline');
+  const config = await serviceConfig();
+  if (config === undefined) return {};
+  const { listener, admin } = config;
+  const adminPort = admin.port ?? defaultPorts.admin;
+  for (const port of Object.values(defaultPorts))
+    if (await isOfAnother(port, [listener.port, adminPort])) return {};
   const { bracketed, isWildcardHost } = await import('@meerkat/engine');
   const address = (host: string | null, fallback: string, port: number): string =>
     `${host === null || isWildcardHost(host) ? fallback : bracketed(host)}:${port}`;
+  const { host, port } = (hasTls ? listener.secure : null) ?? listener;
+  const scheme = admin.forceHttps ? 'https' : 'http';
+  return {
+    server: port === null ? undefined : address(host, 'localhost', port),
+    url: `${scheme}://${address(admin.host, '127.0.0.1', adminPort)}`,
+  };
+}
+
+/** Whether a command without addresses is the client of another server than the service. */
+export async function isServiceDisplaced(): Promise<boolean> {
+  const listener = (await serviceConfig())?.listener;
+  if (listener === undefined) return false;
+  return isOfAnother(defaultPorts.client, [listener.port, listener.secure?.port ?? null]);
+}
+
+const defaultPorts = { client: 2181, admin: 8080 };
+
+async function isOfAnother(port: number, ownPorts: readonly (number | null)[]): Promise<boolean> {
+  if (ownPorts.includes(port)) return false;
+  return (await dialPort({ host: '127.0.0.1', port }, memberChangeLimits.localDialMs)) === null;
+}
+
+async function serviceConfig(): Promise<ServerConfig | undefined> {
+  const file = serviceFile();
+  if (file === undefined) return undefined;
+  // Imported here, because the reader of a zoo.cfg would slow down the start of every command.
+  const { readConfigurationInForce } = await import('../service/configuration-in-force.ts');
+  const { ConfigurationError } = await import('@meerkat/server/offline');
   try {
-    const { listener, admin } = readConfigurationInForce(file).config;
-    const { host, port } = (hasTls ? listener.secure : null) ?? listener;
-    const ownPorts = [listener.port, admin.port ?? 8080];
-    for (const other of defaultPorts.filter((each) => !ownPorts.includes(each))) {
-      const failure = await dialPort(
-        { host: '127.0.0.1', port: other },
-        memberChangeLimits.localDialMs,
-      );
-      if (failure === null) return {};
-    }
-    const scheme = admin.forceHttps ? 'https' : 'http';
-    return {
-      server: port === null ? undefined : address(host, 'localhost', port),
-      url: `${scheme}://${address(admin.host, '127.0.0.1', admin.port ?? 8080)}`,
-    };
+    return readConfigurationInForce(file).config;
   } catch (error) {
-    if (error instanceof ConfigurationError) return {};
+    if (error instanceof ConfigurationError) return undefined;
     throw error;
   }
 }
-
-/** Those of a client and of the admin server. */
-const defaultPorts = [2181, 8080];
 
 function ifReadable(file: string): string | undefined {
   try {

@@ -3,14 +3,16 @@ import { accessSync, constants } from 'node:fs';
 import { printNote } from '../base/run-operation.ts';
 import { findEnsemble } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
-import { findMemberFile } from '../connection/this-member.ts';
+import { findMemberFile, isServiceDisplaced } from '../connection/this-member.ts';
 import { AdminError, isAbsence } from '../status/admin-client.ts';
 import { dataFolders } from './open-source.ts';
 
 /** Returns the member's zoo.cfg, if it has the ensemble of the options and readable data. */
 export async function findOwnSource(options: ConnectionOptions): Promise<string | undefined> {
-  const file = findMemberFile(await findEnsemble(options));
+  const connection = await findEnsemble(options);
+  const file = findMemberFile(connection);
   if (file === undefined) return undefined;
+  if (connection.namedBy === 'nothing' && (await isServiceDisplaced())) return undefined;
   try {
     for (const folder of Object.values(dataFolders(file))) accessSync(folder, constants.R_OK);
     return file;
