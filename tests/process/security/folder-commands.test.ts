@@ -81,6 +81,17 @@ test('an older copy of the folder is updated, and no command guesses between two
   assert.equal((await json('folder update', 0, copy)).changed, false);
 });
 
+test('the folder here is not changed while a variable names another ensemble', async () => {
+  const other = `127.0.0.1:${await freePort()}`;
+  for (const variable of ['MEERKAT_SERVER', 'MEERKAT_ADMIN_URL']) {
+    const { error, changed } = await json('user remove billing', 2, home, { [variable]: other });
+    assert.match(String(error), new RegExp(`${variable} names no member of the folder cluster`));
+    assert.equal(changed, false);
+  }
+  await json('folder update --folder cluster', 0, home, { MEERKAT_SERVER: other });
+  await json('folder update', 0, home, { MEERKAT_SERVER: ensemble.address(2) });
+});
+
 test('certificates are renewed, and new authorities begin, only without --dry-run', async () => {
   const read = () => readFileSync(join(ensemble.folder, 'zk1/member.pem'), 'utf8');
   const first = read();

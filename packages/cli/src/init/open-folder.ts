@@ -12,6 +12,7 @@ import { serviceFile } from '../connection/this-member.ts';
 import { realPathOf } from '../service/service.ts';
 import { EnsembleRecord, unrecordedText } from './ensemble-record.ts';
 import { defaultFolder, type FolderOptions } from './folder-options.ts';
+import { foreignVariable } from './foreign-variable.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { InitFolder } from './init-folder.ts';
 import { superuser } from './manifest.ts';
@@ -106,8 +107,20 @@ async function withRecord(
   }
 }
 
+function usualFolder(options: FolderOptions): string {
+  const path = nearestFolder(options);
+  const { server, url, clientConfiguration, hasExitCodes } = options;
+  if (!hasExitCodes || (server ?? url ?? clientConfiguration) !== undefined) return path;
+  const variable = foreignVariable(new InitFolder(path), process.env);
+  if (variable === undefined) return path;
+  throw new CliError(
+    `Cannot tell which ensemble is meant: ${variable} names no member of the folder ${path}. Name the folder with --folder, or unset the variable`,
+    ExitCode.usage,
+  );
+}
+
 /** The one with the file of `--client-configuration`, that here, or that with the default file. */
-function usualFolder({ clientConfiguration, hasExitCodes }: FolderOptions): string {
+function nearestFolder({ clientConfiguration, hasExitCodes }: FolderOptions): string {
   const here = [defaultFolder, '.'].find(isFolder);
   const inUse = folderWith(clientConfiguration ?? findClientFile(process.env));
   // A variable may name another ensemble than that of a default file.
