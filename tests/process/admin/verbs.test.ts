@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
@@ -9,19 +7,8 @@ import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
+import { machineWith } from '../../support/admin/service-machine.ts';
 import { asSuperuser, superuserKey } from '../../support/admin/superuser.ts';
-
-/** Returns the variables of a machine whose service starts with a zoo.cfg. */
-function machineWith(zooCfg: string): Record<string, string> {
-  const folder = temporaryDirectory('machine');
-  const properties = `FragmentPath=/meerkat.service\nExecStart=meerkat server ${zooCfg}`;
-  writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho '${properties}'\n`, { mode: 0o755 });
-  return {
-    PATH: `${folder}${delimiter}${process.env.PATH}`,
-    MEERKAT_CLIENT_CONFIGURATION: '',
-    XDG_STATE_HOME: folder,
-  };
-}
 
 const posix = { skip: process.platform === 'win32' };
 

@@ -14,7 +14,7 @@ import { runOperation } from '../base/run-operation.ts';
 import { enableBackupCommand } from '../folder/enable-backup-command.ts';
 import type { GetOptions } from './get-backup.ts';
 import type { InitOptions, JoinOptions, NowOptions } from './init-backup.ts';
-import type { ListOptions } from './list-backups.ts';
+import type { StoreOptions } from './own-store.ts';
 import type { PruneOptions } from './prune-backups.ts';
 import type { RunOptions } from './run-archiver.ts';
 import type { DrillOptions } from './run-drill.ts';
@@ -51,7 +51,11 @@ Examples:
 `;
 
 const memberHelp = 'the zoo.cfg or the data directory of a server on this machine';
-const storeHelp = 'Without --store, the store is that of the member on this machine.';
+const storeHelp =
+  'Without --store, the store is that of the member on this machine, or of the ensemble folder.';
+
+/** The options of a verb before `withStore` has found the store. */
+type Given<Options> = Omit<Options, 'store'> & StoreOptions;
 
 function init(): Command {
   return withTimelineOption(withMemberOptions(new Command('init')), ['packing', 'onlyFrom'])
@@ -127,10 +131,10 @@ function now(): Command {
 }
 
 function list(): Command {
-  return withStoreOptions(new Command('list'))
+  return withFoundStore(new Command('list'))
     .description('Show the timelines with their full backups, restorable ranges and gaps')
     .addHelpText('after', `\n${storeHelp}\n${examples('list --store s3://backups/zk')}`)
-    .action((options: Partial<ListOptions>) =>
+    .action((options: StoreOptions) =>
       runOperation(options, async () => {
         const { withStore } = await import('./own-store.ts');
         await withStore(options, (await import('./list-backups.ts')).listBackups);
@@ -140,17 +144,17 @@ function list(): Command {
 
 /** Returns `backup drill` without its exit codes. */
 export function drillCommand(): Command {
-  const command = withChangeOptions(withStoreOptions(new Command('drill')))
+  const command = withChangeOptions(withFoundStore(new Command('drill')))
     .description('Run a restore test: restore the backup in memory, and verify it')
-    .addOption(new Option('--source <store>'))
+    .addOption(new Option('--source <store>').conflicts('folder'))
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
     .addOption(unverifiedOption())
     .option('--no-save')
     .addHelpText('after', drillHelp)
-    .action((options: Omit<DrillOptions, 'store'> & { store?: string; source?: string }) => {
+    .action((options: Given<DrillOptions> & { source?: string }) => {
       if (options.source !== undefined && command.getOptionValueSource('store') === 'cli')
         command.error("error: option '--store <address>' cannot be used with option '--source'");
-      const named = { ...options, ...(options.source && { store: options.source }) };
+      const named = { ...options, ...(options.source !== undefined && { store: options.source }) };
       return runOperation(named, async () => {
         const { withStore } = await import('./own-store.ts');
         return withStore(named, (await import('./run-drill.ts')).runDrill);
@@ -161,32 +165,54 @@ export function drillCommand(): Command {
 
 const drillHelp = `
 It stores the result, and the verified tree as a full backup; --dry-run writes nothing to the store.
-It fails if the backup has a new gap. ${storeHelp}
+It fails if the backup has a new gap.
+${storeHelp}
 ${examples('drill --store s3://backups/zk --dry-run')}`;
 
 function get(): Command {
-  return withStoreOptions(new Command('get'), true)
+  return withFoundStore(new Command('get'))
     .description('Write a plain data directory, which Meerkat and ZooKeeper can read')
-    .argument('<folder>', 'the new data directory')
+    .argument('<directory>', 'the new data directory')
     .option('--at <point>', 'the state at this point in time; default: latest', pointArgument)
     .addOption(unverifiedOption())
-    .addHelpText('after', `\n${pointHelp}\n${examples('get copy --store s3://backups/zk')}`)
-    .action((folder: string, options: GetOptions) =>
-      runOperation(options, async () =>
-        (await import('./get-backup.ts')).getBackup(folder, options),
-      ),
+    .addHelpText('after', getHelp)
+    .action((directory: string, options: Given<GetOptions>) =>
+      runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        const { getBackup } = await import('./get-backup.ts');
+        await withStore(options, (found) => getBackup(directory, found));
+      }),
     );
 }
 
+const getHelp = `
+${storeHelp}
+With the store of the member, root writes as the user of the service.
+${pointHelp}
+${examples('get copy --store s3://backups/zk')}`;
+
 function prune(): Command {
-  return withApplyOptions(withStoreOptions(new Command('prune'), true))
+  return withApplyOptions(withFoundStore(new Command('prune')))
     .description('Remove old backups; keeps at least two that have passed a restore test')
     .requiredOption('--keep <duration>', 'the period that stays restorable: 35d', durationArgument)
-    .addHelpText('after', examples('prune --store s3://backups/zk --keep 35d --apply'))
-    .action((options: PruneOptions) =>
-      runOperation(options, async () => (await import('./prune-backups.ts')).pruneBackups(options)),
-    );
+    .addHelpText('after', pruneHelp)
+    .action((options: Given<PruneOptions>, command: Command) => {
+      const isNamed = (options.store ?? options.folder) !== undefined;
+      // Nothing brings removed backups back, and the store here may be that of another ensemble.
+      if (options.apply && !isNamed)
+        command.error('error: --apply needs --store or --folder. A dry run names the store');
+      return runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        const { pruneBackups } = await import('./prune-backups.ts');
+        await withStore(options, (found) => pruneBackups(found, isNamed));
+      });
+    });
 }
+
+const pruneHelp = `
+${storeHelp}
+That is enough for a dry run. --apply needs --store or --folder.
+${examples('prune --store s3://backups/zk --keep 35d --apply')}`;
 
 function withMemberOptions(command: Command): Command {
   return withStoreOptions(command)
@@ -201,11 +227,16 @@ function withTimelineOption(command: Command, conflicts: string[]): Command {
     .addOption(new Option('--new-line').conflicts(conflicts));
 }
 
-function withStoreOptions(command: Command, isRequired = false): Command {
+function withFoundStore(command: Command): Command {
+  const folder = new Option('-f, --folder <folder>', 'use the store of this ensemble folder');
+  return withStoreOptions(command).addOption(folder.conflicts('store'));
+}
+
+function withStoreOptions(command: Command): Command {
   const store = new Option('--store <address>', 'a folder, or s3://bucket/folder');
   const keyFile = new Option('--key-file <file>', 'the key of an encrypted store');
   return command
-    .addOption(store.env('MEERKAT_STORE').makeOptionMandatory(isRequired))
+    .addOption(store.env('MEERKAT_STORE'))
     .addOption(keyFile.env('MEERKAT_KEY_FILE'))
     .option('--json', 'print JSON');
 }

@@ -1,10 +1,20 @@
+/** Finds the store of a command that names none. */
 import { readIdentity } from '@meerkat/archive/member-files';
+import { CliError } from '@meerkat/shell';
+import { ExitCode } from '../base/exit-codes.ts';
 import { printNote } from '../base/run-operation.ts';
 import { Connection } from '../connection/connection.ts';
 import { findMemberFile, serviceFile } from '../connection/this-member.ts';
+import { findFolder, openFolder } from '../init/open-folder.ts';
 import { asService } from '../service/as-service.ts';
+import { storeOfFolder } from './folder-store.ts';
 import type { ListOptions } from './list-backups.ts';
 import { LocalMember } from './local-member.ts';
+
+/** The options of a command that finds its store. */
+export interface StoreOptions extends Partial<ListOptions> {
+  readonly folder?: string;
+}
 
 /** Returns the zoo.cfg of the member on this machine, whichever ensemble the variables name. */
 export function ownMemberFile(): string | undefined {
@@ -12,26 +22,47 @@ export function ownMemberFile(): string | undefined {
 }
 
 /**
- * Runs a command with its `--store`, or else with the store of the member on this machine. That
- * needs the member's key, and the variables and the user of its service.
+ * Runs a command with the first of these stores, and names one that it has found itself:
+ *
+ * 1. that of `--store` or `--folder`;
+ * 2. that of the member on this machine, unless a variable or a file names the ensemble;
+ * 3. that of the ensemble folder;
+ * 4. that of the member on this machine.
+ *
+ * The store of a member needs its key, and the variables and the user of its service.
  */
-export function withStore<Options extends Partial<ListOptions>, Result>(
+export async function withStore<Options extends StoreOptions, Result>(
   options: Options,
   action: (options: Options & ListOptions) => Promise<Result>,
 ): Promise<Result> {
-  const { store } = options;
+  const { store, folder: path } = options;
   if (store) return action({ ...options, store });
+  // A script with an unset variable must not reach the store of another ensemble.
+  if (store === '' || path === '') {
+    const name = store === '' ? '--store or MEERKAT_STORE' : '--folder';
+    throw new CliError(`No store is given: ${name} is empty. Give it a value.`, ExitCode.usage);
+  }
+  const run = (place: string, found: Pick<ListOptions, 'store' | 'keyFile'>): Promise<Result> => {
+    printNote(`Using the store of ${place}: ${found.store}`);
+    return action({ ...found, ...options, store: found.store });
+  };
+  const isOnMember = path === undefined && findMemberFile(new Connection({})) !== undefined;
+  if (!isOnMember) {
+    const folder = path === undefined ? findFolder() : openFolder({ folder: path });
+    if (folder !== undefined) return run(folder.path, await storeOfFolder(folder));
+  }
   const file = ownMemberFile();
+  if (file === undefined) throw noStore('this user finds no member and no ensemble folder here');
   return asService(file, () => {
-    const member = file === undefined ? null : new LocalMember(file);
-    const own = member && (member.configured ?? readIdentity(member.dataDir));
-    if (own === null) {
-      const reason = file === undefined ? 'this user finds no member here' : `${file} has none`;
-      throw new Error(
-        `No store is given, and ${reason}. Pass --store with a folder or s3://bucket/folder, or run the command as root on a member with backup.store.`,
-      );
-    }
-    printNote(`Using the store of ${file}: ${own.store}`);
-    return action({ ...(own.keyFile && { keyFile: own.keyFile }), ...options, store: own.store });
+    const member = new LocalMember(file);
+    const own = member.configured ?? readIdentity(member.dataDir);
+    if (own === null) throw noStore(`${file} has none`);
+    return run(file, { store: own.store, ...(own.keyFile && { keyFile: own.keyFile }) });
   });
+}
+
+function noStore(reason: string): Error {
+  return new Error(
+    `No store is given, and ${reason}. Pass --store with a folder or s3://bucket/folder, name the ensemble folder with --folder, or run the command as root on a member with backup.store.`,
+  );
 }

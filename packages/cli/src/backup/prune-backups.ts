@@ -5,7 +5,7 @@ import {
   type PrunePlan,
   planPrune,
 } from '@meerkat/archive';
-import { formatZxid } from '@meerkat/protocol';
+import { formatZxid, shellWord } from '@meerkat/protocol';
 import { applyAdvice, changeFields, closingLine } from '../base/change.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
@@ -21,8 +21,12 @@ export interface PruneOptions extends ListOptions {
   readonly dryRun?: boolean;
 }
 
-/** Shows or removes the objects from before the retention period. */
-export async function pruneBackups(options: PruneOptions): Promise<void> {
+/**
+ * Shows or removes the objects from before the retention period.
+ *
+ * @param isNamed whether the command line names the store, as `--apply` needs
+ */
+export async function pruneBackups(options: PruneOptions, isNamed: boolean): Promise<void> {
   const { apply = false } = options;
   const repository = await openRepository(options.store, options.keyFile);
   const { oldest, steps } = await planPrune(repository, Date.now() - options.keep);
@@ -44,9 +48,14 @@ export async function pruneBackups(options: PruneOptions): Promise<void> {
         `${formatZxid(zxid)} of timeline ${oldest.line.number}, ${timeText(createdMs)}`,
     );
   }
-  if (!apply && keys.length > 0) printLine(applyAdvice(options));
+  if (!apply && keys.length > 0)
+    printLine(applyAdvice(options, isNamed ? '' : storeWords(options)));
   const last = closingLine(!apply, keys.length > 0);
   if (last !== null) printLine(last);
+}
+
+function storeWords({ store, keyFile }: ListOptions): string {
+  return `--store ${shellWord(store)} ${keyFile ? `--key-file ${shellWord(keyFile)} ` : ''}`;
 }
 
 /** Removes the objects of a plan. */

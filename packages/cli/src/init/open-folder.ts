@@ -54,6 +54,12 @@ export function openFolder(options: FolderOptions): InitFolder {
   );
 }
 
+/** Returns the folder of a command that has no `--folder`, if there is one. @throws CliError */
+export function findFolder(): InitFolder | undefined {
+  const folder = new InitFolder(usualFolder({ hasExitCodes: true }));
+  return folder.hasManifest ? folder : undefined;
+}
+
 /**
  * The options that name the ensemble of a command that needs no folder. It uses one if `--folder`
  * names it, or if nothing else names an ensemble.

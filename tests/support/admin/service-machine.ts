@@ -1,0 +1,15 @@
+import { writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { temporaryDirectory } from '../../harness/paths.ts';
+
+/** Returns the variables of a machine whose service starts with a zoo.cfg. */
+export function machineWith(zooCfg: string): Record<string, string> {
+  const folder = temporaryDirectory('machine');
+  const properties = `FragmentPath=/meerkat.service\nExecStart=meerkat server ${zooCfg}`;
+  writeFileSync(join(folder, 'systemctl'), `#!/bin/sh\necho '${properties}'\n`, { mode: 0o755 });
+  return {
+    PATH: `${folder}${delimiter}${process.env.PATH}`,
+    MEERKAT_CLIENT_CONFIGURATION: '',
+    XDG_STATE_HOME: folder,
+  };
+}
