@@ -124,6 +124,20 @@ test('a failed repair or cut leaves no copy, and overwrites none', async () => {
   assert.deepEqual(readFileSync(join(folder, 'log.chopped2')), log);
 });
 
+test('a copy that a server would read as a log comes with a warning', async () => {
+  const folder = folderWith({ 'log.1': log, plain: log });
+  for (const [line, name] of [
+    ['log -c -z 2 log.1', 'log.1.chopped2'],
+    ['log -ry log.1', 'log.1.fixed'],
+  ] as const) {
+    const { code, stdout, stderr } = await meerkat(line, folder);
+    assert.ok(stderr.startsWith(`Warning: a server reads ${name} as a log too.`), stderr);
+    assert.doesNotMatch(stdout, /Warning/);
+    assert.equal(code, 0);
+  }
+  assert.equal((await meerkat('log -c -z 2 plain', folder)).stderr, '');
+});
+
 test('a snapshot at a zxid has a znode that was deleted later', async () => {
   const [znode] = await objects('snapshot . --at 0xc --path /round-0/n3');
   assert.deepEqual([znode?.data, znode?.version, znode?.mzxid], ['value 3.1', 2, '0xc']);

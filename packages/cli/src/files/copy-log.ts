@@ -8,9 +8,11 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { ArchiveError } from '@meerkat/archive';
-import { adler32, follows, zxidIn } from '@meerkat/engine';
+import { adler32, follows, listLogs, zxidIn } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { printNote } from '../base/run-operation.ts';
 import { endLine, type LogFile, PartialRecordError } from './log-file.ts';
 import type { ToolTerminal } from './tool-terminal.ts';
 import { transactionText } from './transaction-text.ts';
@@ -108,6 +110,7 @@ async function writeCopy(
     fsyncSync(file);
   } catch (error) {
     if (error instanceof PartialRecordError) {
+      warnOfLogName(path);
       throw new ArchiveError(`${error.message} ${path} has the transactions before it.`);
     }
     rmSync(path);
@@ -115,4 +118,13 @@ async function writeCopy(
   } finally {
     closeSync(file);
   }
+  warnOfLogName(path);
+}
+
+/** Scripts expect the names of zkTxnLogToolkit.sh, although servers ignore the suffix of a log. */
+function warnOfLogName(path: string): void {
+  if (listLogs({ list: () => [basename(path)] }, dirname(path)).length === 0) return;
+  printNote(
+    `Warning: a server reads ${path} as a log too. Move it out of the data directory; or stop the server, move the original out, and give the copy its name.`,
+  );
 }

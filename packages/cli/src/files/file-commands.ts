@@ -8,6 +8,7 @@ import type { LogOptions } from './run-log.ts';
 
 const logHelp = `
 The short options and the text are those of zkTxnLogToolkit.sh. A log is never changed.
+-r and -c write their copy beside it, where a server reads both: move one of them out.
 ${pointHelp}
 
 Examples:
