@@ -71,6 +71,14 @@ test('a superuser changes the leader through any member', async (t) => {
     assert.equal(await leaderId(), leader);
   });
 
+  await t.test('a dry run fails for an unknown member, and for an observer', async () => {
+    for (const to of ['9', '4']) {
+      const { code, stdout, stderr } = await command(urlOf(1), '--to', to, '--dry-run');
+      assert.match(stderr, /is no voter that serves/);
+      assert.deepEqual([code, stdout], [3, '']);
+    }
+  });
+
   await t.test('the leader, a follower and an observer each report the new leader', async () => {
     for (const askedOf of [(id: number) => id, (id: number) => (id % 3) + 1, () => 4]) {
       const former = await leaderId();

@@ -73,6 +73,13 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
     assert.equal((await json(line)).changed, false);
   });
 
+  await t.test('a dry run fails like the change if its target does not exist', async () => {
+    for (const line of ['sessions close 0x123', 'member step-down']) {
+      const [planned, real] = await Promise.all([run(`${line} --dry-run`), run(line)]);
+      assert.deepEqual([planned.code, planned.stderr], [1, real.stderr]);
+    }
+  });
+
   await t.test('new names have the common exit codes, and earlier ones their own', async () => {
     const absent = `/a --url 127.0.0.1:${await freePort()}`;
     const lines = [

@@ -1,4 +1,10 @@
-import { type Cluster, type ClusterMember, LeaderChange, SignInState } from '@meerkat/api';
+import {
+  type Cluster,
+  type ClusterMember,
+  LeaderChange,
+  type MemberState,
+  SignInState,
+} from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { proseLines } from '../terminal/prose.ts';
 import { AdminClient, AdminError } from './admin-client.ts';
@@ -49,11 +55,16 @@ export async function stepDownReport(options: StepDownOptions): Promise<Report> 
 async function plannedStepDown({ client, cluster }: Members, to?: string): Promise<Report> {
   if (!(await client.get('/sign-in', SignInState)).superuser)
     throw refusal('only a superuser may', 'Sign in as one.');
-  const leader = cluster.members.find(({ state }) => state === 'leader');
+  const find = (wanted: MemberState) => cluster.members.find(({ state }) => state === wanted);
+  if (find('standalone') !== undefined)
+    throw refusal('this server is standalone', 'Only an ensemble has a leader to change.');
+  const leader = find('leader');
   if (leader === undefined)
     throw refusal('there is no leader', 'Try again when meerkat status shows one.');
   const wanted = successorOf(cluster, to);
   const hasChange = wanted !== leader;
+  if (hasChange && find('follower') === undefined)
+    throw refusal(`no voter follows ${leader.name}`, 'Start or add one.');
   if (hasChange) requireMeerkat(cluster);
   const text = hasChange
     ? `Would hand over from ${leader.name} to ${wanted?.name ?? 'the first follower that is ready'}.`
