@@ -19,6 +19,8 @@ export const archiveLimits = {
   lineEditsMax: 2000,
   /** Different paths in one log that can be indexed. */
   indexedPathsMax: 8_000_000,
+  /** Size of the neighbouring records that a search reads together. Larger ones are read singly. */
+  neighbourBytesMax: 1_048_576,
   /** Logs whose indexes a search keeps in memory. */
   indexesInMemoryMax: 4,
   /** Transactions whose old data is looked up together, and their estimated memory. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DiskError } from '@meerkat/engine';
+import { archiveLimits } from '../base/limits.ts';
 import { collect } from '../testing/collect.ts';
 import { LogDirectory, type Write } from '../testing/log-directory.ts';
 import { logOf } from '../testing/logged-history.ts';
@@ -45,6 +46,18 @@ test('an index of many blocks finds the same records as a filter over all of the
   }
   assert.deepEqual(disk.scanned, [log]);
   assert.ok(disk.sizeBytes(indexPath) > 4 * 4096);
+});
+
+test('a record among large ones is read without them', async (t) => {
+  const disk = new LogDirectory();
+  const large = 'x'.repeat(100_000);
+  const wanted = [1, 2, 63, 64, 65, 100];
+  const zxids = Array.from({ length: 100 }, (_, at) => at + 1);
+  disk.addLog(zxids.map((zxid) => [zxid, wanted.includes(zxid) ? '/a' : '/b', large]));
+  const { mock } = t.mock.method(disk, 'readRange');
+  assert.deepEqual(await find(disk), wanted);
+  const longest = Math.max(...mock.calls.map(({ result }) => result?.length ?? 0));
+  assert.ok(longest > large.length && longest <= archiveLimits.neighbourBytesMax, `${longest}`);
 });
 
 test('an index with any damaged or missing byte is built again', async () => {
