@@ -352,7 +352,7 @@ export class LivenessSimulation extends EnsembleWorld {
     const unproved = new Set(this.#faults.slowUnderLoad);
     const boundMs = this.#boundMs;
     let slowLeadsMs = 0;
-    /** The last write of a slow leader's own client. One through a follower takes twice as long. */
+    /** The last answer to a slow leader's own client. A follower's client waits twice as long. */
     let ownMs = 0;
     /** The first write that a leader with a hung disk has answered. */
     let unloggedMs = Infinity;
@@ -363,7 +363,7 @@ export class LivenessSimulation extends EnsembleWorld {
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
       if (this.leader && this.#faults.slowUnderLoad.has(this.leader)) {
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
-        ownMs = this.#writers.find(({ member }) => member === this.leader)?.succeededMs.any ?? 0;
+        ownMs = this.#writers.find(({ member }) => member === this.leader)?.answeredMs ?? 0;
       }
       const sinceMs = Math.max(lastMs('any'), slowLeadsMs);
       const waitedMs = nowMs - Math.max(sinceMs, Math.min(ownMs, sinceMs + boundMs));
