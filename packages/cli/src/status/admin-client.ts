@@ -7,6 +7,7 @@ import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { ExitCode } from '../base/exit-codes.ts';
 import { cliLimits } from '../base/limits.ts';
+import { remoteRefusalHint, silenceHint } from './reach-hints.ts';
 
 /** The admin servers of an ensemble. */
 export interface AdminTarget {
@@ -71,6 +72,7 @@ export class AdminClient {
   async #request(call: Call, path: string, query: Query): Promise<Answer> {
     const failures: AdminError[] = [];
     const answered = new Set<string>();
+    const refused: string[] = [];
     for (const origin of new Set([this.url, ...this.#target.urls])) {
       const url = new URL(`/api/v1${path}`, origin);
       // The same port may be listed with both schemes.
@@ -83,14 +85,17 @@ export class AdminClient {
       } catch (error) {
         if (!isAbsence(error) && !isOwnLack(error, call)) throw error;
         const isSchemeSuspect = ['CONNECTIONLOSS', 'MARSHALLINGERROR'].includes(error.code);
-        if (!isSchemeSuspect || error.message.includes('ECONNREFUSED')) answered.add(url.host);
+        const isRefused = error.message.includes('ECONNREFUSED');
+        if (!isSchemeSuspect || isRefused) answered.add(url.host);
+        if (isRefused) refused.push(url.origin);
         failures.push(error);
       }
     }
     const lack = failures.find(({ code }) => !absences.includes(code));
     if (lack !== undefined) throw lack;
     const [{ code, hint }] = failures as [AdminError];
-    throw new AdminError({ code, message: joinedMessages(failures), hint });
+    const remedy = hint === silenceHint ? (remoteRefusalHint(refused) ?? hint) : hint;
+    throw new AdminError({ code, message: joinedMessages(failures), hint: remedy });
   }
 
   /** A port that has both HTTP and HTTPS sees the certificate only with the latter. */
@@ -154,8 +159,8 @@ export class AdminClient {
         message: `Cannot reach the admin server at ${url.origin}: ${reason}.`,
         hint:
           isCertificate || /CERT|SIGNATURE/.test(reason)
-            ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate."
-            : 'Check that the member runs without admin.enableServer=false, and that the URL has its admin.serverPort.',
+            ? "Pass --client-configuration with a client.properties of this ensemble, and use a name in the member's certificate. Use --url to ask another member."
+            : silenceHint,
       });
     }
   }
@@ -179,7 +184,6 @@ export class AdminError extends Error {
 
   /** The hint, with the advice that only a command has. */
   get advice(): string {
-    if (this.code === 'CONNECTIONLOSS') return `${this.hint} Use --url to ask another member.`;
     if (this.code !== 'NOTSIGNEDIN') return this.hint;
     if (this.message.endsWith(' with sasl.'))
       return `${this.hint} On a member, history and undo also work with --source <zoo.cfg>.`;
