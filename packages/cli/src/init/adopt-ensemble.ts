@@ -20,6 +20,7 @@ import {
 import { Connection } from '../connection/connection.ts';
 import { serviceOf } from '../service/service.ts';
 import { environmentPath, type Service, usualAccount } from '../service/unit-properties.ts';
+import { openPortRisk } from '../status/reach-hints.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
 import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';
@@ -27,7 +28,7 @@ import { addressesOf, addressLines, clientProperties } from './client-properties
 import { EnsembleRecord } from './ensemble-record.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
+import { isLoopback, type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
 import { type MemberModel, modelIn, writeMemberDirectory } from './member-files.ts';
 import { parseSettings, readSettings, type Setting, settingOf, valuesOf } from './settings-file.ts';
 import {
@@ -113,7 +114,11 @@ export async function adoptEnsemble(
       });
   const own = folder.member(config.replica.serverId, 'zoo.cfg');
   const written = change.isDryRun ? model.settings : readSettings(own);
-  const notes = [...notesOnOptions(start, written), ...notesOn(access)];
+  const notes = [
+    ...notesOnOptions(start, written),
+    ...notesOn(access),
+    ...notesOnAdminPort(config, members),
+  ];
   return { manifest, hasAuthorities, addedKeys: added.map(({ key }) => key), notes };
 }
 
@@ -291,6 +296,18 @@ function* notesOn({
   if (!hasAdminServer) {
     yield 'The admin server stays off, so there is no status and no permit. Run systemctl stop meerkat before each set-up, on one machine at a time.';
   }
+}
+
+/** The `client.properties` of the folder name the admin servers by the hosts of the members. */
+function* notesOnAdminPort({ admin }: ServerConfig, members: readonly Member[]): Generator<string> {
+  if (admin.enabled === false || members.every(({ host }) => isLoopback(host))) return;
+  const keys = [
+    ...(admin.host === null && admin.enabled === null ? ['admin.enableServer=true'] : []),
+    ...(admin.host !== null && isLoopback(admin.host) ? ['admin.serverAddress=0.0.0.0'] : []),
+    ...(admin.options.openTo === 'loopback' ? ['admin.openTo=all'] : []),
+  ];
+  if (keys.length === 0) return;
+  yield `The admin servers in its client.properties answer only their own machines, so run status, sessions, locks, history and undo on a member. To open them, set ${keys.join(' and ')} in each zoo.cfg of the folder before the set-up. ${openPortRisk}`;
 }
 
 function notRecorded(error: unknown, file: string): InitError {

@@ -29,6 +29,22 @@ test('an adoption enables no four-letter word and no admin server', async (t) =>
   check(adopted);
 });
 
+test('an adoption names the keys that would open the admin server, and adds none', async (t) => {
+  const keysFor = async (...lines: string[]) => {
+    const { notes, addedKeys } = await adoptedFolder(t, ...lines);
+    assert.doesNotMatch(addedKeys.join(), /admin/);
+    return /on a member\. To open them, set (.*) in each zoo.cfg/.exec(notes.join())?.[1];
+  };
+  assert.equal(await keysFor(), 'admin.enableServer=true and admin.openTo=all');
+  assert.equal(await keysFor('admin.enableServer=true'), 'admin.openTo=all');
+  assert.equal(
+    await keysFor('admin.serverAddress=127.0.0.1', 'admin.openTo=all'),
+    'admin.serverAddress=0.0.0.0',
+  );
+  assert.equal(await keysFor('admin.enableServer=true', 'admin.openTo=all'), undefined);
+  assert.equal(await keysFor('admin.enableServer=false'), undefined);
+});
+
 test('with skipACL, an adoption leaves reconfig as it is', async (t) => {
   for (const lines of [
     'skipACL=yes',
