@@ -161,6 +161,16 @@ test('an operator finds, confines and stops a client through any member', async 
     },
   );
 
+  await t.test('the dry run of a rule names the sessions that it meets', async () => {
+    const id = `0x${BigInt.asUintN(64, other.sessionId).toString(16)}`;
+    const preview = async (client: string) =>
+      (await meerkat('rules', 'block', client, '--dry-run')).stdout;
+    for (const client of ['127.0.0.1', '127.0.0.0/8', 'digest:bob'])
+      assert.match(await preview(client), new RegExp(`^${id} `, 'm'));
+    for (const client of ['27.0.0.1', 'digest:bo', 'digest:ann'])
+      assert.doesNotMatch(await preview(client), new RegExp(`^${id} `, 'm'));
+  });
+
   await t.test('a superuser removes the block of its own address', async () => {
     assert.equal((await meerkat('rules', 'block', '127.0.0.0/8')).code, 0);
     await until('it is closed', () => other.state.status !== 'connected');

@@ -20,6 +20,10 @@ export const cliLimits = {
   undoSourcePauseMsMax: 800,
   /** Number of paths of one kind that the text of a plan lists. */
   listedPathsMax: 5,
+  /** Sessions among which the dry run of a rule looks for its client: the API's largest page. */
+  searchedSessionsMax: 10_000,
+  /** Sessions that the dry run of a rule prints. */
+  listedSessionsMax: 20,
   /** Length of a JSON value in the text of a plan. */
   listedValueCharactersMax: 80,
   /** For this time after a plan, `--apply` keeps the zxid that its time has referred to. */

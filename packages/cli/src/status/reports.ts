@@ -14,6 +14,7 @@ import { type AdminClient, AdminError } from './admin-client.ts';
 import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
 import { Members } from './members.ts';
+import { metSessionLines, sessionsMetBy } from './met-sessions.ts';
 import {
   type AdminOptions,
   costOrderOf,
@@ -105,6 +106,7 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
     ? client.get('/rules', RuleList)
     : client.post(change.path, RuleList, change.body).catch(explainOldRelease));
   const { rules, problem, nowMs, connections } = list;
+  const met = change?.body.dryRun && connections ? await sessionsMetBy(client, change.body) : [];
   const warnings = [
     ...(problem === null ? [] : [`A part of the stored rules is ignored: ${problem}.`]),
     ...(rules.length === 0 ? [] : list.notEnforcedBy.map((member) => laxMemberText(member, 'en'))),
@@ -131,6 +133,7 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
         connections === undefined
           ? []
           : proseLines(metText(connections), display, connections === 0 ? 'yellow' : 'green'),
+        metSessionLines(met, display),
         advice === null ? [] : proseLines(advice, display, 'dim'),
       ),
   };
