@@ -69,6 +69,16 @@ test('the history commands explain the files of a running server', async (suite)
     assert.match((await run('show /$(id)')).stderr, /meerkat history '\/\$\(id\)' --source/);
   });
 
+  await suite.test('without a match, the note says where the source ends', async () => {
+    const { code, stdout, stderr } = await run('history -r /absent', store);
+    assert.deepEqual([code, stdout], [0, '']);
+    const end = formatZxid(Number((await ci.exists('/'))?.mzxid));
+    assert.match(
+      stderr,
+      new RegExp(`no matching change up to its end at ${end}, \\S+Z\\. For later`),
+    );
+  });
+
   await suite.test('diff and blame name keys and authors, also within gzip', async () => {
     const withoutStamps = (text: string) =>
       text

@@ -1,4 +1,5 @@
 import {
+  ArchiveError,
   type ChangeFilter,
   countDeletions,
   earlierLineHint,
@@ -9,11 +10,13 @@ import {
   isSelected,
   isStartOfHistory,
   type Revision,
+  resolvePoint,
   revisions,
   type Source,
 } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { printNote } from '../base/run-operation.ts';
+import { stampText } from '../base/time-text.ts';
 import { ToolTerminal } from '../files/tool-terminal.ts';
 import { printable } from '../terminal/printable.ts';
 import { askDiff, askHistory, type Changes } from './ask-history.ts';
@@ -81,7 +84,7 @@ export interface ChangesOptions extends PastOptions, ChangeFilter {
 
 interface Listing {
   readonly changes: Changes | Iterable<DescribedChange | ExplainedGap>;
-  readonly origin: Pick<Source, 'name' | 'earlierName'>;
+  readonly origin: Source | Pick<Source, 'name' | 'earlierName'>;
 }
 
 function isFolded({ fold, json }: ChangesOptions): boolean {
@@ -123,10 +126,24 @@ function print(
       await terminal.flush();
       if (++count === options.limit) return;
     }
+    if (count > 0 || options.json) return;
+    const end = 'logs' in origin ? await endText(origin) : '.';
     const hint =
       (options.recursive ? '' : ' Add -r for the descendants.') + earlierLineHint(origin);
-    if (count === 0 && !options.json) printNote(`${origin.name} has no matching change.${hint}`);
+    printNote(`${origin.name} has no matching change${end}${hint}`);
   });
+}
+
+/** Ends a sentence with the last transaction of a source: a store lags behind the members. */
+async function endText(source: Source): Promise<string> {
+  const end = await resolvePoint(source, { kind: 'latest' }).catch((error: unknown) => {
+    if (error instanceof ArchiveError) return null;
+    throw error;
+  });
+  if (end === null) return '.';
+  const stamp = end.lastIn === null ? formatZxid(end.zxid) : stampText(end.lastIn);
+  const isCopy = source.dataLogDir === undefined;
+  return ` up to its end at ${stamp}.${isCopy ? ' For later changes, ask the members: name no source or store.' : ''}`;
 }
 
 function gapJson({ afterZxid, beforeZxid }: Gap): object {
