@@ -95,6 +95,13 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
     );
   });
 
+  await t.test('the doctor names the command that checks the files of the member', async () => {
+    const { stdout } = await run('doctor');
+    const line = /^skipped +data files.*/m.exec(stdout)?.[0] ?? stdout;
+    assert.ok(line.endsWith(`meerkat doctor ${server.configPath}\`.`), line);
+    assert.match((await run(`doctor ${server.connectString}`)).stdout, /Pass its zoo\.cfg/);
+  });
+
   await t.test('the shell says where its options belong', async () => {
     const { stderr } = await run('shell get /config --json');
     assert.match(stderr, /^--json is an option of the shell\. .* shell --json get \/config\n$/);

@@ -2,12 +2,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { completeReplicaConfig } from '@meerkat/engine';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { asSameUser, commandLine } from '../base/command-line.ts';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { type Connection, findEnsemble } from '../connection/connection.ts';
 import type { ConnectionOptions } from '../connection/connection-options.ts';
 import { dialOf, parseHosts } from '../connection/dial.ts';
 import { asService } from '../service/as-service.ts';
 import { readConfigurationInForce } from '../service/configuration-in-force.ts';
+import { findOwnSource } from '../source/own-files.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
@@ -64,6 +66,7 @@ async function prepareChecks(
   let local: LoadedConfiguration | null;
   let survey: Survey;
   let identity: Identity;
+  let ownFile: string | undefined;
   try {
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationInForce(target) : null;
@@ -73,6 +76,7 @@ async function prepareChecks(
     const isNamed = (target === undefined || options.url !== undefined) && connection.hasAdminUrls;
     const named = isNamed ? { urls: connection.adminUrls(), auth: connection.auth } : null;
     identity = { tls: connection.tls, file: connection.file, named };
+    if (target === undefined) ownFile = await findOwnSource(options).catch(() => undefined);
     survey = await surveyEnsemble(
       local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
       await dialOf(connection.file),
@@ -81,13 +85,23 @@ async function prepareChecks(
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
-  return allChecks(local, survey, identity);
+  return allChecks(local, survey, identity, filesRemedy(ownFile, options));
+}
+
+/**
+ * The file is only named: its findings would change the exit status for programs that pass none.
+ */
+function filesRemedy(file: string | undefined, { clientConfiguration }: DoctorOptions): string {
+  if (file === undefined) return 'Pass its zoo.cfg on its machine.';
+  const command = commandLine(['doctor', file], { 'client-configuration': clientConfiguration });
+  return `Run \`${asSameUser(command)}\`.`;
 }
 
 function allChecks(
   local: LoadedConfiguration | null,
   survey: Survey,
   { tls, file, named }: Identity,
+  remedyForFiles: string,
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
@@ -97,7 +111,7 @@ function allChecks(
     replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
   const hasMembers = Boolean(replica?.ensemble);
   const tree = files?.tree ?? null;
-  const remote = [skipped('needs the files of a member', 'Pass its zoo.cfg on its machine.')];
+  const remote = [skipped('needs the files of a member', remedyForFiles)];
   return {
     'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),

@@ -13,7 +13,7 @@ import { checkClocks } from './clocks.ts';
 import { checkConfiguration, checkNode } from './configuration.ts';
 import { checkLogDisk, checkRoom } from './disks.ts';
 import { checkEnsemble } from './ensemble.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, lacksWord } from './finding.ts';
 import { checkNumbers } from './numbers.ts';
 import { checkSecurity } from './security.ts';
 import { checkSessions } from './sessions.ts';
@@ -100,6 +100,13 @@ test('wrong ids, differing lines and an even number of voters are named', () => 
     /^critical.*server.3 is a member there/,
     /tickTime is 1 on server.1, 2 on server.2/,
     /2 voters/,
+  );
+});
+
+test('a check that lacks its four-letter word says how to allow it', () => {
+  assert.match(
+    lacksWord([{ name: 'server.1' }], 'hash')[0]?.remedy ?? '',
+    /^Add hash to 4lw\.commands\.whitelist in the zoo\.cfg of each, and restart/,
   );
 });
 

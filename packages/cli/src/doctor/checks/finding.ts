@@ -44,7 +44,7 @@ export function lacksWord(members: readonly { readonly name: string }[], word: s
   return [
     skipped(
       `no answer to ${word} from ${namesOf(members)}`,
-      `It needs a serving member with ${word} in 4lw.commands.whitelist.`,
+      `Add ${word} to 4lw.commands.whitelist in the zoo.cfg of each, and restart them one at a time. If it is there, repeat this when they serve.`,
     ),
   ];
 }
