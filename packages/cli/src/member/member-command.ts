@@ -52,6 +52,7 @@ Examples:
 
 const replaceHelp = `
 Waits for you to run meerkat set-up on the machine, and until the member has caught up.
+The set-up writes myid into the empty dataDir. Copy no data there: the leader sends it.
 ${exitHelp}
 
 Examples:

@@ -42,7 +42,7 @@ export function readMyId(
   }
   if (text === null) {
     return fail(
-      `Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of ${ids}`,
+      `Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of ${ids}. After a loss of its data, that is safe if dataDir and dataLogDir are mounted and otherwise empty: the leader sends the data, so restore no copy. With an ensemble folder, meerkat member replace and meerkat set-up create the file; see docs/guides/recovery.md#replace-a-disk`,
     );
   }
   if (text === '' && lines?.some((line) => line !== '')) {

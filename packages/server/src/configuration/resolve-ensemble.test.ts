@@ -124,7 +124,7 @@ test('errors about myid contain the valid ids', (t) => {
   const text = basics + three;
   assert.equal(
     errorOf(t, text, {}),
-    "myid: Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of 1, 2, 3",
+    "myid: Cannot read the id of this server: the file does not exist; create it with the N of this server's server.N line, one of 1, 2, 3. After a loss of its data, that is safe if dataDir and dataLogDir are mounted and otherwise empty: the leader sends the data, so restore no copy. With an ensemble folder, meerkat member replace and meerkat set-up create the file; see docs/guides/recovery.md#replace-a-disk",
   );
   assert.match(errorOf(t, text, { myid: 'two' }), /it is "two", expected one of 1, 2, 3/);
   assert.match(errorOf(t, text, { myid: '' }), /it is empty, expected one of/);
