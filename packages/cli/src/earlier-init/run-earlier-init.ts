@@ -70,7 +70,7 @@ async function grow(folder: InitFolder, change: Change, text: string, days: numb
     print('Then add it to the ensemble, and wait until it follows:');
     print(`  ${additionAdvice(folder.path, member, reconfig)}`);
   }
-  print(addressAdvice);
+  print(addressAdvice((await folder.readManifest()).members));
 }
 
 async function shrink(folder: InitFolder, change: Change, id: number): Promise<void> {
@@ -81,7 +81,7 @@ async function shrink(folder: InitFolder, change: Change, id: number): Promise<v
   const reconfig = await reconfigCommand(folder, change);
   print(`Remove member ${id} from the ensemble, then stop it and delete ${folder.member(id)}:`);
   print(`  ${reconfig} -remove ${id}`);
-  print(addressAdvice);
+  print(addressAdvice((await folder.readManifest()).members));
 }
 
 async function reconfigCommand(folder: InitFolder, { print }: Change): Promise<string> {

@@ -21,8 +21,10 @@ export function additionAdvice(folder: string, member: Member, reconfig: string)
 }
 
 /** Follows a change of the members. */
-export const addressAdvice =
-  'Each client.properties and connect.txt has the new addresses: hand them out.';
+export function addressAdvice(members: readonly Member[]): string {
+  const files = members[0]?.adopted ? 'client.properties' : 'client.properties and connect.txt';
+  return `Each ${files} in the folder has the new addresses: hand them out. The client.properties on a member's machine keeps the old ones until you copy its directory there, and run meerkat set-up again.`;
+}
 
 /** Names the members that the applications use, unless that is all of them. */
 export function tierAdvice(members: readonly Member[]): string[] {

@@ -489,3 +489,28 @@ test('a repeated addition or removal reports no change', async (t) => {
     }
   }
 });
+
+test('the dry run of a removal names the remaining voters and their quorum', async (t) => {
+  const ensemble = await created(t);
+  const preview = async (id: number): Promise<string> => {
+    const lines: string[] = [];
+    await ensemble.changeWith(new Change(true, (line) => void lines.push(line))).remove(id);
+    return lines.join('\n');
+  };
+  assert.equal(
+    await preview(1),
+    'Would remove member 1 (zk1). That leaves 2 voters: 2 (zk2), 3 (zk3). A quorum needs 2, so none may fail.',
+  );
+  await ensemble.change.add('zk4', false);
+  assert.match(await preview(4), /3 voters: .* needs 2, so 1 may fail/);
+});
+
+test('the advice after a change names only files that the folder has, and the set-up', async (t) => {
+  for (const ensemble of [await created(t), new Ensemble((await adoptedFolder(t)).folder)]) {
+    await ensemble.change.add('zk4', false);
+    const advice = ensemble.printed.find((line) => line.includes('new addresses')) ?? '';
+    const hasInstructions = fs.existsSync(ensemble.folder.user('admin', 'connect.txt'));
+    assert.equal(advice.includes('connect.txt'), hasInstructions);
+    assert.match(advice, /keeps the old ones until .* meerkat set-up again/);
+  }
+});

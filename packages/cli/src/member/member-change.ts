@@ -35,6 +35,7 @@ import {
   checkRemoval,
   type Resolver,
 } from './refusals.ts';
+import { removalPreview } from './removal-preview.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
 
 /** Everything that a change works with. */
@@ -234,7 +235,7 @@ export class MemberChange {
       print(`Member ${joined.id} (${joined.host}) is ${role}.`);
     }
     if (change.isDryRun) {
-      if (leaving !== undefined) print(`Would remove member ${leaving}.`);
+      if (leaving !== undefined) print(removalPreview(state.config, state.members, leaving));
       return;
     }
     if (leaving !== undefined) {
@@ -242,7 +243,8 @@ export class MemberChange {
         `${await this.#nameOf(leaving)} is removed. On its machine, run: systemctl disable --now meerkat`,
       );
     }
-    if (change.hasChange) for (const line of [addressAdvice, ...tierAdvice(members)]) print(line);
+    if (change.hasChange)
+      for (const line of [addressAdvice(members), ...tierAdvice(members)]) print(line);
   }
 
   /** Reads both lists. A member that the ensemble lacks is taken for one that has yet to join. */
