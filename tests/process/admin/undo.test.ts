@@ -123,6 +123,28 @@ describe('history and undo through the admin server', () => {
     }
   });
 
+  test('a preview names the command that shows the values', async () => {
+    await zk.create('/shown', '{"max":1}');
+    const zxid = `0x${(await zk.setData('/shown', '{"max":2}')).mzxid.toString(16)}`;
+    for (const route of routes()) {
+      const preview = await meerkat.output(`undo ${zxid} ${route}`);
+      const command = /^To see the values.* (history diff .*)/m.exec(preview)?.[1] ?? preview;
+      assert.match(await meerkat.output(command), /max.*1.*2/s);
+    }
+  });
+
+  test('a path whose latest change is undone already points to the earlier ones', async () => {
+    await zk.create('/back', '{"max":1}');
+    await zk.setData('/back', '{"max":2}');
+    await zk.delete('/back');
+    await meerkat.output('undo /back --apply');
+    for (const route of routes()) {
+      const preview = await meerkat.output(`undo /back ${route}`);
+      const command = /pass its zxid from: .*(history \/back.*)/.exec(preview)?.[1] ?? preview;
+      assert.match(await meerkat.output(command), /set \/back/);
+    }
+  });
+
   test('a repeated undo of a path does not bring the mistake back', async () => {
     for (const [at, route] of routes().entries()) {
       const path = `/repeated-${at}`;

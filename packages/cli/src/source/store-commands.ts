@@ -14,14 +14,19 @@ export function storeCommand(
   return keyFile ? `MEERKAT_KEY_FILE=${shellWord(resolve(keyFile))} ${command}` : command;
 }
 
+/** The options that name the past: a source, or else an ensemble. */
+export type PastPlace = ConnectionOptions & { readonly source?: string; readonly store?: string };
+
 /** Returns the command that lists the changes of a znode in the same source. */
-export function historyCommand(
-  path: string,
-  options: ConnectionOptions & { readonly source?: string; readonly store?: string },
-): string {
+export function historyCommand(path: string, options: PastPlace): string {
+  return pastCommand(['history', path], options);
+}
+
+/** Returns a command that reads the same source. */
+export function pastCommand(words: readonly string[], options: PastPlace): string {
   const { source, store } = options;
-  if (!source && !store) return commandLine(['history', path], addressOptions(options));
-  return storeCommand(['history', path], { source, store: store !== source && store });
+  if (!source && !store) return commandLine(words, addressOptions(options));
+  return storeCommand(words, { source, store: store !== source && store });
 }
 
 /** Returns the options with which another command reaches the same ensemble. */

@@ -15,17 +15,20 @@ import { printJson, printLine } from '../base/run-operation.ts';
 import { stampJson, stampText } from '../base/time-text.ts';
 import { type SplitDeletion, splitJson, splitWarning } from '../source/split-deletion.ts';
 import type { WritingOptions } from './subtree-options.ts';
+import { type Undone, undoAdvice } from './undo-advice.ts';
 
 /** The state to which a plan returns. */
 export interface PlannedPast {
   /** Only of a restore. */
   readonly target?: ResolvedPoint;
   readonly splitDeletion?: SplitDeletion | null;
+  /** Only of an undo. */
+  readonly undone?: Undone;
 }
 
 /** Prints a plan. Only JSON has all paths. */
 export function printPlan(plan: PlanReport, options: WritingOptions, past: PlannedPast = {}): void {
-  const { target, splitDeletion } = past;
+  const { target, splitDeletion, undone } = past;
   const hasWork = Boolean(plan.parts > 0 || options.resume || options.rollBack);
   // Otherwise the result follows.
   const isLast = !options.apply || !hasWork;
@@ -52,6 +55,8 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
   for (const line of lines) printLine(`       ${line}`);
   if (splitDeletion)
     printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
+  const advice = undone && undoAdvice(plan, undone, !options.apply);
+  if (advice) printLine(advice);
   if (hasWork && !options.apply) printLine(applyAdvice(options));
   const last = closingLine(!options.apply, hasWork);
   if (last !== null) printLine(last);

@@ -86,7 +86,9 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
     }
     const plan = await planUndo(source, tree, request);
     const split = await splitByUndo(source, request, plan);
-    return { plan, splitDeletion: split && splitOf(split) };
+    const { firstZxid, lastZxid, path, session } = request;
+    const undone = { subject, firstZxid, lastZxid, path, session, place: given };
+    return { plan, splitDeletion: split && splitOf(split), undone };
   });
 }
 

@@ -53,7 +53,15 @@ export async function askUndo(
   }
   const output = { ...options, server: client.url };
   const plan = { ...preview.plan, skipped: [] };
-  printPlan(plan, output, { splitDeletion: splitOf(preview) });
+  const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
+  // Not the store of a variable, which lags behind.
+  const place = {
+    server: options.server,
+    url: options.url,
+    clientConfiguration: options.clientConfiguration,
+  };
+  const undone = { ...selection, subject, firstZxid, lastZxid, place };
+  printPlan(plan, output, { splitDeletion: splitOf(preview), undone });
   if (!options.apply) {
     const hashes = new Map([['/', digest]]);
     folder.saveShown({ timeMs: Date.now(), words: '', zxid: undefined, hashes });
