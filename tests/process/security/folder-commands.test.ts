@@ -53,6 +53,13 @@ for (const line of ['user add billing=/billing', 'user remove orders', 'backup e
   });
 }
 
+test('backup enable says that the service has to write to a folder', async () => {
+  const { stdout } = await runMeerkat(['backup', 'enable', '/mnt/other', '--dry-run'], {
+    cwd: home,
+  });
+  assert.match(stdout, /The user of the service.* must be able to write there/);
+});
+
 test('the lists need no folder, and show what the ensemble has', async () => {
   const { users } = await json('user list', 0, ensemble.machine(2));
   assert.deepEqual(users, [

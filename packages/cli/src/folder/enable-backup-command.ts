@@ -5,7 +5,8 @@ import { type FolderOptions, storeArgument, withFolderOptions } from '../init/fo
 const help = `
 Writes backup.store into each zoo.cfg of the ensemble folder. The backup begins when meerkat set-up
 has applied that on the members. Without a folder, add the line to the zoo.cfg of each member, and
-run meerkat restart there. See docs/guides/backup.md.
+run meerkat restart there. The user of the service must be able to write to a folder that is the store.
+See docs/guides/backup.md.
 
 Examples:
   meerkat backup enable s3://backups/zk --folder cluster

@@ -38,7 +38,9 @@ export function tierAdvice(members: readonly Member[]): string[] {
 export function storeAdvice(store: string | undefined): string[] {
   if (store === undefined) return [];
   return store.startsWith('/')
-    ? [`Before the set-up, mount the same file system for ${shellWord(store)} on all members.`]
+    ? [
+        `Before the set-up, mount the same file system for ${shellWord(store)} on all members. The user of the service, by default zookeeper, must be able to write there.`,
+      ]
     : ['Before the set-up, put the variables for S3 into /etc/meerkat/backup.env on all members.'];
 }
 
