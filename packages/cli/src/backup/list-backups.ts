@@ -1,9 +1,9 @@
-import { bytesText } from '@meerkat/api/text';
 import { type FullBackup, type Line, type Range, returnDamage } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { printJson, printLine } from '../base/run-operation.ts';
 import { timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
+import { fullBackupLines } from './full-backup-lines.ts';
 
 /** The options of `backup list`. */
 export interface ListOptions {
@@ -53,17 +53,8 @@ function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<str
       yield `  GAP between ${after} and ${before}`;
     const time = throughTimeMs === null ? '' : `, ${timeText(throughTimeMs)}`;
     yield `  restorable from ${formatZxid(fromZxid)} through ${formatZxid(throughZxid)}${time}`;
-    yield* fullBackups.map(fullBackupText);
+    yield* fullBackupLines(fullBackups);
   }
-}
-
-function fullBackupText({ zxid, createdMs, sizeBytes, drilled }: FullBackup): string {
-  const facts = [
-    timeText(createdMs),
-    bytesText(sizeBytes),
-    drilled ? 'restore tested' : 'not tested',
-  ];
-  return `    full backup ${formatZxid(zxid)}, ${facts.join(', ')}`;
 }
 
 function lineJson({ line: { number, origin }, source, ranges, damage }: ListedLine): object {
