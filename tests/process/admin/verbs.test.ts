@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
+import { track } from '../../harness/child-processes.ts';
 import { runMeerkat } from '../../harness/meerkat.ts';
-import { temporaryDirectory } from '../../harness/paths.ts';
+import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
+import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
 import { machineWith } from '../../support/admin/service-machine.ts';
@@ -100,6 +104,21 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
     const line = /^skipped +data files.*/m.exec(stdout)?.[0] ?? stdout;
     assert.ok(line.endsWith(`meerkat doctor ${server.configPath}\`.`), line);
     assert.match((await run(`doctor ${server.connectString}`)).stdout, /Pass its zoo\.cfg/);
+  });
+
+  await t.test('a shell that is blocked after it was connected does not suspect TLS', async () => {
+    const env = { ...process.env, ...machine };
+    const shell = track(spawn(process.execPath, [meerkatPath, 'shell'], { env }));
+    const stderr = text(shell.stderr);
+    let stdout = '';
+    shell.stdout.on('data', (part: Buffer) => (stdout += part.toString()));
+    await until('it is connected', () => stdout.includes('SyncConnected'));
+    assert.equal((await run('rules block 127.0.0.0/8')).code, 0);
+    shell.stdin.end('ls /\nls /\n');
+    const errors = await stderr;
+    assert.equal((await run('rules remove 127.0.0.0/8')).code, 0);
+    assert.match(errors, /a rule may block this client/);
+    assert.doesNotMatch(errors, /TLS/);
   });
 
   await t.test('the shell says where its options belong', async () => {

@@ -43,14 +43,23 @@ async function start(options: StartOptions): Promise<number> {
   if (scriptForm) dialect = scriptDialect(scriptForm, cluster, (part) => void stdout.write(part));
   else if (isFriendly)
     dialect = friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) });
+  let wasConnected = false;
   const ports: ShellPorts = {
     platform: nodePlatform,
-    open: (target) => open(target, client),
+    open: (target) => {
+      const opened = open(target, client);
+      wasConnected = false;
+      opened.onState(({ status }) => {
+        wasConnected ||= status === 'connected';
+      });
+      return opened;
+    },
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
     writeError: (text) =>
       void errorOutput.write(
-        misplacedOption(text, options) ?? withTlsHint(text, client, options.connection.file),
+        misplacedOption(text, options) ??
+          (wasConnected ? withRuleHint(text) : withTlsHint(text, client, options.connection.file)),
       ),
   };
   const shell = new Shell(connectString, ports, dialect);
@@ -88,13 +97,20 @@ function misplacedOption(error: string, { words, isZkCli }: StartOptions): strin
 
 /** A port with TLS closes the connection of a plain client without a word. */
 function withTlsHint(error: string, { tls }: ConnectOptions, file: string | undefined): string {
-  const isClosed = /\(.*(closed the connection|ECONNRESET)\)/.test(error);
   if (tls !== undefined && file !== undefined && error.includes('ConnectionLoss')) {
     return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''.\n`;
   }
-  if (tls !== undefined || !isClosed) return error;
-  return `${error}If that port needs TLS, pass -client-configuration with your client.properties.\n`;
+  if (tls !== undefined || !closedByServer.test(error)) return error;
+  return `${error}If that port needs TLS, pass -client-configuration with your client.properties. ${ruleHint}\n`;
 }
+
+/** A server that has accepted the shell before has no other kind of port. */
+function withRuleHint(error: string): string {
+  return closedByServer.test(error) ? `${error}${ruleHint}\n` : error;
+}
+
+const closedByServer = /\(.*(closed the connection|ECONNRESET)\)/;
+const ruleHint = 'If the member serves, a rule may block this client: see meerkat rules.';
 
 /** A single command that zkCli lacks works without a terminal too: `export /app | gzip`. */
 function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boolean): boolean {
