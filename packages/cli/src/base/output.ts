@@ -1,4 +1,8 @@
 let isGuarded = false;
+const failure = new AbortController();
+
+/** Aborts when a write to the guarded output fails, also because its reader has left. */
+export const outputFailed: AbortSignal = failure.signal;
 
 /**
  * Keeps a failure of the output from interrupting a command. A reader that leaves, as `head` does,
@@ -10,6 +14,7 @@ export function guardOutput(): void {
   let hasLostOutput = false;
   process.stderr.on('error', () => {});
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    failure.abort();
     // The reader of a socket, as of a child process of Node.js, leaves with a reset.
     if (error.code === 'EPIPE' || error.code === 'ECONNRESET' || hasLostOutput) return;
     hasLostOutput = true;

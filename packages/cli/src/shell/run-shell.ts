@@ -1,7 +1,10 @@
+import { fstatSync } from 'node:fs';
+import { addAbortSignal } from 'node:stream';
 import { type ConnectOptions, open } from '@meerkat/client';
 import { FileContentError, readLines } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { commandLine } from '../base/command-line.ts';
+import { outputFailed } from '../base/output.ts';
 import { displayOf } from '../terminal/table.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
@@ -119,14 +122,23 @@ function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boo
   return isAtTerminal || additionalCommands.some(({ name }) => name === words[0]);
 }
 
-/** Executes the lines of stdin. */
+/**
+ * Executes the lines of stdin. Only a file is sure to end, so any other input is given up with the
+ * output, after the running command: `yes 'get /a' | meerkat shell | head -1`.
+ */
 async function runScript(shell: Shell, stopsAtFailure: boolean): Promise<void> {
+  const stop = fstatSync(0).isFile() ? new AbortController().signal : outputFailed;
   try {
-    for await (const line of readLines(process.stdin)) {
+    for await (const line of readLines(addAbortSignal(stop, process.stdin))) {
+      stop.throwIfAborted();
       await shell.executeLine(line);
       if (shell.hasQuit || (stopsAtFailure && shell.exitCode !== 0)) return;
     }
   } catch (error) {
+    if (stop.aborted && (error as Error).name === 'AbortError') {
+      shell.exitCode = 0;
+      return;
+    }
     if (!(error instanceof FileContentError)) throw error;
     process.stderr.write(`Cannot read the script: ${error.message}.\n`);
     shell.exitCode = invalidInvocation;
