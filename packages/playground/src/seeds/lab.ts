@@ -25,7 +25,7 @@ export const experiments: readonly Experiment[] = [
   },
   {
     fault: 'ack-before-fsync',
-    seed: 1,
+    seed: 2,
     title: { en: 'Acknowledge before fsync', zh: '先 ACK，后落盘' },
     change: {
       en: 'A follower acknowledges a proposal while its disk is still writing it. That saves a few milliseconds.',
@@ -75,7 +75,7 @@ export const experiments: readonly Experiment[] = [
   },
   {
     fault: 'parent-not-told',
-    seed: 9,
+    seed: 3,
     title: { en: 'Delete in silence', zh: '悄悄删除' },
     change: {
       en: 'Deleting a znode does not fire the watches on the children of its parent.',
