@@ -185,7 +185,7 @@ const ownWords = new Set(
   [
     'Meerkat ZooKeeper Java English zk zkCli Leader Follower epoch zxid myid Stat',
     'VOTE FOLLOWERINFO LEADERINFO ACKEPOCH DIFF SNAP NEWLEADER UPTODATE',
-    'REQUEST PROPOSAL ACK COMMIT',
+    'REQUEST PROPOSAL ACK COMMIT REVALIDATE',
     'createSession create setData set ls Created ensemble CONNECTING CONNECTED',
     'WATCHER WatchedEvent state SyncConnected Disconnected type None path null electionHoldMs',
   ].flatMap((line) => line.split(' ')),
