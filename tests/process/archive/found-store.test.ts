@@ -51,6 +51,16 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
     assert.match(await run(member, 'drill --source=', 1), /is empty/);
   });
 
+  await t.test('a folder without a store does not hide that of the member', async () => {
+    await run(operator, 'init plain');
+    const env = {
+      ...member,
+      MEERKAT_CLIENT_CONFIGURATION: 'plain/clients/admin/client.properties',
+    };
+    assert.match(await run(env, 'backup list'), /^Using the store of .*zoo.cfg/);
+    assert.match(await run(member, 'backup list --folder plain', 1), /no zoo.cfg in plain has one/);
+  });
+
   await t.test('the machine of the operator has the store and the key of its folder', async () => {
     assert.match(await run(operator, 'backup list', 1), /no member and no ensemble folder/);
     await run(operator, `init --backup ${store}`);

@@ -5,13 +5,13 @@ import { readSettings, valuesOf } from '../init/settings-file.ts';
 
 /**
  * Returns the store in the zoo.cfg files of an ensemble folder, with its key if that is on this
- * machine.
+ * machine. Returns undefined if they name none.
  *
- * @throws Error unless they name exactly one
+ * @throws Error if they name several
  */
 export async function storeOfFolder(
   folder: InitFolder,
-): Promise<{ readonly store: string; readonly keyFile?: string }> {
+): Promise<{ readonly store: string; readonly keyFile?: string } | undefined> {
   const found = (await folder.readManifest()).members.flatMap(({ id }) => {
     const file = folder.member(id, 'zoo.cfg');
     const values = valuesOf(existsSync(file) ? readSettings(file) : []);
@@ -19,14 +19,8 @@ export async function storeOfFolder(
     const keyFile = key && resolve(folder.member(id), key);
     return store ? [{ store, ...(keyFile && existsSync(keyFile) && { keyFile }) }] : [];
   });
-  const [first] = found;
-  if (first === undefined) {
-    throw new Error(
-      `No store is given, and no zoo.cfg in ${folder.path} has one. Pass --store with a folder or s3://bucket/folder, or turn the backup on with meerkat backup enable.`,
-    );
-  }
   const stores = [...new Set(found.map(({ store }) => store))];
-  if (stores.length === 1) return first;
+  if (stores.length <= 1) return found[0];
   throw new Error(
     `Cannot tell which store is meant: the members in ${folder.path} have ${stores.join(' and ')}. Name one with --store.`,
   );

@@ -47,11 +47,17 @@ export async function withStore<Options extends StoreOptions, Result>(
     return action({ ...found, ...options, store: found.store });
   };
   const isOnMember = path === undefined && findMemberFile(new Connection({})) !== undefined;
+  const file = path === undefined ? ownMemberFile() : undefined;
   if (!isOnMember) {
     const folder = path === undefined ? findFolder() : openFolder({ folder: path });
-    if (folder !== undefined) return run(folder.path, await storeOfFolder(folder));
+    const found = folder && (await storeOfFolder(folder));
+    if (folder && found) return run(folder.path, found);
+    if (folder && file === undefined) {
+      throw new Error(
+        `No store is given, and no zoo.cfg in ${folder.path} has one. Pass --store with a folder or s3://bucket/folder, or turn the backup on with meerkat backup enable.`,
+      );
+    }
   }
-  const file = ownMemberFile();
   if (file === undefined) throw noStore('this user finds no member and no ensemble folder here');
   return asService(file, () => {
     const member = new LocalMember(file);
