@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { RevisionsPage, UndoReport } from '@meerkat/api';
@@ -13,8 +13,9 @@ import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user
 import { superuserKey } from '../../support/admin/superuser.ts';
 
 /** Runs `meerkat` as on an operator's machine, which knows only the admin server. */
-function operator(url: string, auth = '') {
+function operator(url: string, auth = '', variables = {}) {
   const env = {
+    ...variables,
     TZ: 'UTC',
     MEERKAT_ADMIN_URL: url,
     MEERKAT_AUTH: auth,
@@ -131,6 +132,20 @@ describe('history and undo through the admin server', () => {
       const command = /^To see the values.* (history diff .*)/m.exec(preview)?.[1] ?? preview;
       assert.match(await meerkat.output(command), /max.*1.*2/s);
     }
+  });
+
+  test('that command asks the members even if a variable names a store', async () => {
+    const file = join(temporaryDirectory('client'), 'client.properties');
+    writeFileSync(file, `meerkat.adminUrl=${admin.url}\n`);
+    const withStore = operator('', 'digest super:s3', {
+      MEERKAT_STORE: temporaryDirectory('store'),
+      MEERKAT_CLIENT_CONFIGURATION: file,
+    });
+    await zk.create('/fresh', '{"max":1}');
+    await zk.setData('/fresh', '{"max":2}');
+    const preview = await withStore.output('undo /fresh');
+    const command = /^To see the values.* (history diff .*)/m.exec(preview)?.[1] ?? preview;
+    assert.match(await withStore.output(command), /max.*1.*2/s);
   });
 
   test('a path whose latest change is undone already points to the earlier ones', async () => {

@@ -54,10 +54,11 @@ export async function askUndo(
   const output = { ...options, server: client.url };
   const plan = { ...preview.plan, skipped: [] };
   const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
-  // Not the store of a variable, which lags behind.
+  // Without an address, `history` would read the store of the variable, which lags behind.
+  const needsUrl = process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration);
   const place = {
     server: options.server,
-    url: options.url,
+    url: options.url ?? (needsUrl ? client.url : undefined),
     clientConfiguration: options.clientConfiguration,
   };
   const undone = { ...selection, subject, firstZxid, lastZxid, place };
