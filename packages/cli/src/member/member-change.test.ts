@@ -499,7 +499,7 @@ test('the dry run of a removal names the remaining voters and their quorum', asy
   };
   assert.equal(
     await preview(1),
-    'Would remove member 1 (zk1). That leaves 2 voters: 2 (zk2), 3 (zk3). A quorum needs 2, so none may fail.',
+    'Would remove member 1 (zk1). That leaves 2 voters: 2 (zk2), 3 (zk3). A quorum needs 2, so none may fail, unless they have an oracle.',
   );
   await ensemble.change.add('zk4', false);
   assert.match(await preview(4), /3 voters: .* needs 2, so 1 may fail/);

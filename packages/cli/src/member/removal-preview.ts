@@ -17,6 +17,6 @@ export function removalPreview(
   return [
     `Would remove member ${nameOf(leaving)}.`,
     `That leaves ${counted(voters.length, 'voter')}: ${voters.map(nameOf).join(', ')}.`,
-    `A quorum needs ${quorum}, so ${voters.length - quorum || 'none'} may fail.`,
+    `A quorum needs ${quorum}, so ${voters.length - quorum || 'none'} may fail${voters.length === 2 ? ', unless they have an oracle' : ''}.`,
   ].join(' ');
 }
