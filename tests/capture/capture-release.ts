@@ -44,6 +44,7 @@ const formats: readonly (readonly [string, string, Writer])[] = [
   ['record', 'rules', records.record],
   ['adopted-folder', 'rules', records.adoptedFolder],
   ['restore-claim', 'rules', operations.restoreClaim],
+  ['service-account', 'adopt', records.serviceAccount],
 ];
 
 const [checkout, name] = process.argv.slice(2);

@@ -2,6 +2,7 @@
 
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type * as Accounts from '#packages/cli/dist/init/account-file.js';
 import type * as Records from '#packages/cli/dist/init/ensemble-record.js';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
@@ -95,4 +96,12 @@ export async function adoptedFolder({ command }: Release, folder: string): Promi
   rmSync(join(folder, 'cluster/.gitignore'));
   keepOnly(folder, 'cluster');
   return {};
+}
+
+/** The user of an adopted service. The command writes this file only beside a unit of systemd. */
+export async function serviceAccount(release: Release, folder: string): Promise<Expected> {
+  const accounts = (await release.load('cli/dist/init/account-file.js')) as typeof Accounts;
+  const account = { user: 'kafka', group: 'streams' };
+  writeFileSync(join(folder, accounts.accountName), accounts.formatAccount(account));
+  return { facts: account };
 }

@@ -26,6 +26,7 @@ import {
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
+import { accountName, readAccount } from '#packages/cli/dist/init/account-file.js';
 import { readRevision } from '#packages/cli/dist/init/settings-record.js';
 import { Installation } from '#packages/cli/dist/set-up/installation.js';
 import { readMemberDirectory } from '#packages/cli/dist/set-up/member-directory.js';
@@ -90,6 +91,7 @@ const checks: Readonly<Record<string, Check>> = {
   record,
   'adopted-folder': adoptedFolder,
   'restore-claim': restoreClaim,
+  'service-account': serviceAccount,
 };
 
 const formatsOf = (release: string): string[] => readdirSync(join(storedDataPath, release));
@@ -405,6 +407,10 @@ async function restoreClaim(_: TestContext, folder: string, { facts }: Expected)
   const line = await (await openRepository(join(folder, 'store'))).currentLine();
   assert.ok(line);
   assert.equal(await RestoredLine.claim(line, 3), facts);
+}
+
+async function serviceAccount(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
+  assert.deepEqual(readAccount(join(folder, accountName)), facts);
 }
 
 async function drills(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
