@@ -59,7 +59,7 @@ export async function failuresPage(settings) {
  * @param {T[]} all
  * @param {string[] | undefined} names
  */
-function choose(option, all, names) {
+export function choose(option, all, names) {
   const known = new Set(all.flatMap(({ name, kind = name }) => [kind, name]));
   if (names?.some((name) => !known.has(name))) {
     throw new Error(

@@ -53,18 +53,18 @@ export async function startServer(options) {
 }
 
 /**
- * Starts three voters and the observers, and waits until all of them serve.
+ * Starts the voters, by default three, and the observers, and waits until all of them serve.
  * @param {Target} target
  * @param {string} directory gets a data directory for each member, named by its id
  * @param {(id: number) => Config} [configOf] further keys of zoo.cfg
- * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'> & { observers?: number }}
- * [options]
+ * @param {Pick<ServerOptions, 'heap' | 'executable' | 'environment'> &
+ * { voters?: number, observers?: number }} [options]
  */
 export async function startEnsemble(target, directory, configOf = () => ({}), options = {}) {
-  const { observers = 0, ...ofMembers } = options;
+  const { voters = 3, observers = 0, ...ofMembers } = options;
   const limits = { initLimit: 10, syncLimit: 5, maxSessionTimeout: undefined };
   const ensemble = await Ensemble.create({
-    voters: [target, target, target],
+    voters: Array.from({ length: voters }, () => target),
     observers: Array.from({ length: observers }, () => target),
     // An admin server asks the other members at these.
     hasClientAddresses: configOf(1)['admin.enableServer'] === 'true',

@@ -41,7 +41,7 @@ export function lossOf({ events }) {
 
 /**
  * A client that has found no member by the end of the trial has not kept its session either.
- * @param {HolderRecord} holder
+ * @param {{ events: HolderEvent[] }} holder
  */
 export function isLost(holder) {
   return lossOf(holder) !== undefined || !isConnected(holder);
@@ -68,9 +68,9 @@ export function figuresOf(trial) {
 
 /**
  * Returns the time in which at least one holder was connected after its lock had been taken.
- * @param {Trial} trial
+ * @param {{ holders: { events: HolderEvent[] }[], endMs: number }} trial
  */
-function twoHoldersMs({ holders, endMs }) {
+export function twoHoldersMs({ holders, endMs }) {
   const spans = holders.flatMap(({ events }) =>
     events.flatMap(({ atMs }, index) => {
       const past = { events: events.slice(0, index + 1) };

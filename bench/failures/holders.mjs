@@ -104,13 +104,16 @@ export async function takeLocks(holders) {
 }
 
 /**
- * Waits for all locks at one member until the process ends. As in the lock recipes, a contender has
+ * Waits for all locks at one member. As in the lock recipes, a contender has
  * a lock as soon as a list of children lacks the holder's znode.
  * @param {Holder[]} holders
  * @param {string} server
+ * @returns {() => void} closes the contender
  */
-export function contend(holders, server) {
-  const zk = open(server, { sessionTimeoutMs: 6000, reconnectJitterMs: 0, retryDelayMs: 200 });
+export function contend(holders, server, sessionTimeoutMs = 6000) {
+  const zk = open(server, { sessionTimeoutMs, reconnectJitterMs: 0, retryDelayMs: 200 });
+  /** @type {() => void} */
+  let close = () => void zk.close();
   const takeFreeLocks = (/** @type {readonly string[]} */ names) => {
     for (const holder of holders) {
       if (!names.includes(holder.lockName) && !holder.has('taken')) holder.record('taken');
@@ -120,6 +123,7 @@ export function contend(holders, server) {
   const watch = () => void zk.getChildren('/', { watch }).then(takeFreeLocks, () => {});
   zk.onState(({ status }) => {
     if (status === 'connected') watch();
-    if (status === 'expired') contend(holders, server);
+    if (status === 'expired') close = contend(holders, server, sessionTimeoutMs);
   });
+  return () => close();
 }

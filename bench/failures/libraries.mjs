@@ -46,11 +46,12 @@ export function meerkatLibrary(connectString) {
  * the session.
  * @param {Command} command
  * @param {string} connectString
- * @returns {Library}
+ * @returns {Library & { close: () => void }}
  */
 export function externalLibrary([program, ...args], connectString) {
   const child = spawn(program, [...args, connectString], { stdio: ['pipe', 'pipe', 'inherit'] });
   child.on('exit', (code, signal) => {
+    if (child.killed) return;
     throw new Error(`Cannot measure: ${args.at(-1)} has ended with ${signal ?? code}`);
   });
   /** @type {Listener[]} */
@@ -59,7 +60,8 @@ export function externalLibrary([program, ...args], connectString) {
     const [id, event, sessionId = 0] = line.split(' ');
     listeners[Number(id)]?.(/** @type {ClientEvent} */ (event), BigInt(sessionId));
   });
-  return (timeoutMs, listener) => {
+  /** @type {Library} */
+  const library = (timeoutMs, listener) => {
     const id = listeners.push(listener) - 1;
     child.stdin.write(`open ${id} ${timeoutMs}\n`);
     return {
@@ -67,4 +69,5 @@ export function externalLibrary([program, ...args], connectString) {
       close: () => void child.stdin.write(`close ${id}\n`),
     };
   };
+  return Object.assign(library, { close: () => void child.kill('SIGKILL') });
 }

@@ -98,9 +98,11 @@ async function createMember(machine) {
 /** @param {Member[]} members */
 async function openAllHolders(members) {
   const servers = connectStringOf(members);
-  const libraries = Object.entries(order.libraries)
-    .map(([name, command]) => ({ name, library: externalLibrary(command, servers) }))
-    .concat({ name: 'Meerkat', library: meerkatLibrary(servers) });
+  const external = Object.entries(order.libraries).map(([name, command]) => ({
+    name,
+    library: externalLibrary(command, servers),
+  }));
+  const libraries = [...external, { name: 'Meerkat', library: meerkatLibrary(servers) }];
   const groups = libraries.flatMap(({ name, library }) =>
     sessionTimeoutsMs.map((timeoutMs) => openHolders(name, library, timeoutMs, members.length)),
   );

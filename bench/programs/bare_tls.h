@@ -14,11 +14,12 @@ typedef unsigned char byte;
 enum { CHANGE_CIPHER = 20, ALERT, HANDSHAKE, DATA };
 enum { CLIENT_HELLO = 1, SERVER_HELLO, CERTIFICATE = 11, SERVER_KEY, HELLO_DONE = 14 };
 enum { CERTIFICATE_VERIFY = 15, CLIENT_KEY, FINISHED = 20 };
-enum { HEADER = 5, NONCE = 8, TAG = 16, BUFFER = 4096 };
+// A buffer has room for the longest record.
+enum { HEADER = 5, NONCE = 8, TAG = 16, BUFFER = HEADER + NONCE + 16384 + TAG };
 enum tls_event { TLS_WAITING, TLS_CLOSED, TLS_ESTABLISHED, TLS_DATA };
 
 struct tls {
-  int fd, is_encrypted, input_length;
+  int fd, is_encrypted, input_length, data_length;
   unsigned long sequence;
   SHA256_CTX transcript;
   byte server_random[32], server_key[32], input[BUFFER];
@@ -162,24 +163,31 @@ static void tls_write(struct tls *tls, const byte *data, int length) {
   flush(tls);
 }
 
-// OpenSSL sends each message of a handshake in a record of its own.
+// Java sends several messages of a handshake in one record. No server splits a message.
 static enum tls_event on_record(struct tls *tls, int type, const byte *body, int length, byte *data) {
   if (type == ALERT) return TLS_CLOSED;
   if (type == CHANGE_CIPHER) return TLS_WAITING;
   if (type == DATA) {
     start_cipher(tls, 1, body);
-    EVP_CipherUpdate(cipher, data, &(int){0}, body + NONCE, length - NONCE - TAG);
+    EVP_CipherUpdate(cipher, data, &tls->data_length, body + NONCE, length - NONCE - TAG);
     return TLS_DATA;
   }
   if (tls->is_encrypted) return TLS_ESTABLISHED;
   SHA256_Update(&tls->transcript, body, length);
-  if (body[0] == SERVER_HELLO) memcpy(tls->server_random, body + 6, 32);
-  if (body[0] == SERVER_KEY) memcpy(tls->server_key, body + 8, 32);
-  if (body[0] == HELLO_DONE) answer_server_hello(tls);
+  for (const byte *end = body + length; body < end; body += 4 + (body[2] << 8 | body[3])) {
+    if (body[0] == SERVER_HELLO) memcpy(tls->server_random, body + 6, 32);
+    if (body[0] == SERVER_KEY) memcpy(tls->server_key, body + 8, 32);
+    if (body[0] == HELLO_DONE) answer_server_hello(tls);
+  }
   return TLS_WAITING;
 }
 
-// Reads until the next event. With TLS_DATA, the content of one record is in `data`.
+// Whether a whole record has been read from the socket, so that no poll would report it.
+static inline int tls_has_record(const struct tls *tls) {
+  return tls->input_length >= HEADER + (tls->input[3] << 8 | tls->input[4]);
+}
+
+// Reads until the next event. With TLS_DATA, `data` has the `data_length` bytes of one record.
 static enum tls_event tls_read(struct tls *tls, byte data[BUFFER]) {
   for (byte *input = tls->input;;) {
     int end = HEADER + (input[3] << 8 | input[4]);
