@@ -20,6 +20,9 @@ import { buildAll, installWhenNeeded, root } from '../tools/set-up.mjs';
  * @property {string[] | undefined} systems
  * @property {string | undefined} logs
  * @property {string} results
+ * @property {number[] | undefined} sizes
+ * @property {string[] | undefined} transports
+ * @property {number[] | undefined} limits
  * @property {number | undefined} parallel
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
@@ -57,6 +60,9 @@ Scenarios (default: throughput):
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
   failures-page writes the saved results of failures into docs/internals/performance.md
+  crowd       thousands of sessions under load and after faults, beside Java (Linux)
+  crowd-idle  memory and processor time for 50,000 idle sessions, and a stopped follower (Linux)
+  crowd-page  writes the saved results of these two into docs/internals/performance.md
   busy        speed and closed connections of three saturated members, beside the newest release
   recipes     requests of each recipe, beside Curator
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
@@ -67,8 +73,9 @@ Scenarios (default: throughput):
 
 Options:
   --rounds <n>         rounds of each measurement (3; failures: 1)
-  --seconds <s>        measured in each (8; secure: 11; zones: 2; client: 1; pick: 0.1)
-  --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles
+  --seconds <s>        measured in each (8; crowd-idle: 10; secure: 11; zones: 2; client: 1; pick: 0.1)
+  --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles;
+                       of crowd: the longest time for that (20)
   --connections <n>    of the load (50)
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
@@ -79,12 +86,17 @@ Options:
   --failovers <n>      rounds of elections (10)
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
                        docs/internals/benchmarks.md; of recipes, such as Mutex;
-                       of zones: plain, observer, secure, one, many, lock, missed (all)
+                       of zones: plain, observer, secure, one, many, lock, missed (all);
+                       of crowd: reads, large, list, follower, leader, restart (all)
   --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
                        of secure: meerkat, java, etcd, plain, floor (all);
-                       of zones: java, meerkat, early (all)
-  --results <directory> where failures saves its trials (.build/failures)
+                       of zones: java, meerkat, early (all);
+                       of crowd and crowd-idle: meerkat, release, java (meerkat, java)
+  --results <directory> where failures and crowd save their results (.build/failures, .build/crowd)
+  --sizes <a,b>        sessions of crowd (1000,10000) and crowd-idle (50000)
+  --transports <a,b>   of crowd: plain, tls (both; crowd-idle: plain)
+  --limits <a,b>       of crowd: the cores that each member may use; 0 for no limit (0,0.25)
   --parallel <n>       trials of failures at a time (four for each core)
   --logs <directory>   keeps the logs of all rounds of failures and busy
   --floods <a,b>       large-writes, long-lists, reads, writes, multis, watches, connections (all)
@@ -114,7 +126,10 @@ const { values, positionals } = parseArgs({
     rows: { type: 'string' },
     systems: { type: 'string' },
     logs: { type: 'string' },
-    results: { type: 'string', default: resolve(root, '.build/failures') },
+    results: { type: 'string' },
+    sizes: { type: 'string' },
+    transports: { type: 'string' },
+    limits: { type: 'string' },
     parallel: { type: 'string' },
     floods: { type: 'string' },
     quota: { type: 'string' },
@@ -123,8 +138,12 @@ const { values, positionals } = parseArgs({
   },
 });
 
+const crowdResults = resolve(root, '.build/crowd');
 /** @type {Record<string, Partial<BenchSettings>>} */
-const shortTimes = {
+const ownDefaults = {
+  crowd: { warmUpSeconds: 20, results: crowdResults },
+  'crowd-idle': { seconds: 10, results: crowdResults },
+  'crowd-page': { results: crowdResults },
   failures: { rounds: 1 },
   zones: { seconds: 2, warmUpSeconds: 5 },
   client: { seconds: 1, warmUpSeconds: 1 },
@@ -153,6 +172,7 @@ async function runScenarios(names) {
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { failures, failuresPage } = await import('./failures.mjs');
+  const { crowdScenarios } = await import('./crowd/crowd.mjs');
   const { busy } = await import('./busy.mjs');
   const { linearizable } = await import('./linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
@@ -195,6 +215,7 @@ async function runScenarios(names) {
     ...scenarios,
     failures,
     'failures-page': failuresPage,
+    ...crowdScenarios,
     busy,
     recipes: recipeRequests,
     linearizable,
@@ -206,7 +227,7 @@ async function runScenarios(names) {
     const scenario = withOthers[name];
     if (scenario === undefined)
       throw new Error(`Cannot run "${name}": no such scenario\n\n${usage}`);
-    await scenario(readSettings(name === 'secure' ? secureTimes : shortTimes[name]));
+    await scenario(readSettings(name === 'secure' ? secureTimes : ownDefaults[name]));
   }
 }
 
@@ -214,7 +235,7 @@ async function runScenarios(names) {
  * @param {Partial<BenchSettings>} [defaults] of the scenario
  * @returns {BenchSettings}
  */
-function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3 } = {}) {
+function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3, results } = {}) {
   const { only } = values;
   if (only !== undefined && only !== 'java' && only !== 'meerkat') {
     throw new Error(`Cannot run the benchmarks: --only is ${only}, expected java or meerkat`);
@@ -234,7 +255,10 @@ function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3 } = {}) {
     rows: values.rows?.split(','),
     systems: values.systems?.split(','),
     logs: values.logs === undefined ? undefined : resolve(values.logs),
-    results: resolve(values.results),
+    results: resolve(values.results ?? results ?? resolve(root, '.build/failures')),
+    sizes: values.sizes?.split(',').map(Number),
+    transports: values.transports?.split(','),
+    limits: values.limits?.split(',').map(Number),
     parallel: values.parallel === undefined ? undefined : Number(values.parallel),
     floods: values.floods?.split(','),
     quota: values.quota,

@@ -78,6 +78,7 @@ export function soakAreas(seed, isRelease) {
     'zookeeper-3.8': beside('3.8'),
     upgrade: sampled(folder('upgrade', 2), { environment: { RELEASES: 'newest' } }),
     failures: folder('failures', 1),
+    crowd: folder('crowd', 1),
     memory: folder('memory', 1),
     server: folder('server', 3),
     security: folder('security', 3),

@@ -1,0 +1,170 @@
+// An ensemble with its crowd, its lock holders and its CPU limit.
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { open } from '@meerkat/client';
+import { javaArguments } from '../../tests/dist/harness/java-programs.js';
+import { freePort } from '../../tests/dist/harness/ports.js';
+import { inTime } from '../../tests/dist/harness/until.js';
+import { buildRelease, releases } from '../../tests/dist/support/releases.js';
+import { compile } from '../programs.mjs';
+import { startEnsemble } from '../servers.mjs';
+import { createTlsFiles } from '../tls-files.mjs';
+import { Load } from './load.mjs';
+import { Locks } from './locks.mjs';
+
+/** @import { Ensemble } from '../../tests/dist/harness/ensemble.js' */
+/** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
+
+/**
+ * @typedef {object} Configuration
+ * @property {number} members
+ * @property {number} sessions
+ * @property {readonly [number, number]} timeoutsMs each for half of the sessions
+ * @property {boolean} hasTls
+ * @property {number} cores that each member may use during a row; 0 for no limit
+ */
+
+/** @typedef {Awaited<ReturnType<typeof buildTools>>} Tools */
+
+const gatherMsMax = 180_000;
+/** Java's TLS copies each reply that waits to be sent. */
+const javaHeap = '3g';
+/** It would log each expiry as an error. */
+const quietClient = '-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper=off';
+
+/** @param {string} directory */
+export async function buildTools(directory) {
+  return {
+    crowd: compile('crowd', directory, ['-lcrypto', '-lm']),
+    cpuLimit: compile('cpu_limit', directory, ['-lm']),
+    holders: await javaArguments('JavaSessions'),
+    tls: createTlsFiles(directory),
+  };
+}
+
+export class Stage {
+  #cpuLimit;
+  /** @type {import('node:child_process').ChildProcess[]} */
+  #limiters = [];
+
+  /**
+   * @param {Ensemble} ensemble
+   * @param {number[]} ports of the crowd and the holders
+   * @param {Configuration} configuration
+   * @param {Tools} tools
+   */
+  constructor(ensemble, ports, configuration, tools) {
+    const { sessions, timeoutsMs, hasTls } = configuration;
+    const identity = hasTls ? join(tools.tls.user, 'client.pem') : '-';
+    this.ensemble = ensemble;
+    this.configuration = configuration;
+    /** By then, a session without a member has given up. */
+    this.waitMsMax = (Math.max(...timeoutsMs) * 4) / 3 + 6000;
+    this.load = new Load(tools.crowd, identity, sessions, timeoutsMs, ports);
+    this.locks = new Locks(
+      ['java', ...(hasTls ? tlsProperties(tools.tls.user) : []), quietClient, ...tools.holders],
+      ports.map((port) => `127.0.0.1:${port}`).join(),
+      ensemble.members.map(({ connectString }) => connectString),
+    );
+    this.#cpuLimit = tools.cpuLimit;
+  }
+
+  /**
+   * @param {string} system as in --systems
+   * @param {Configuration} configuration
+   * @param {Tools} tools
+   * @param {string} directory
+   */
+  static async start(system, configuration, tools, directory) {
+    const { members, hasTls } = configuration;
+    const securePorts = await Promise.all(Array.from({ length: members }, () => freePort()));
+    const release = system === 'release' ? await buildRelease(releases.at(-1) ?? '') : undefined;
+    const ensemble = await startEnsemble(
+      system === 'java' ? 'java' : 'meerkat',
+      directory,
+      (id) => (hasTls ? { ...tools.tls.config, secureClientPort: securePorts[id - 1] } : {}),
+      { voters: members, heap: javaHeap, executable: release?.at(-1) },
+    );
+    const ports = hasTls ? securePorts : ensemble.members.map(({ port }) => port);
+    return new Stage(ensemble, ports, configuration, tools);
+  }
+
+  /** Creates the znodes that programs/crowd.c reads. */
+  fill() {
+    return this.withClient(async (zk) => {
+      await zk.create('/crowd', '');
+      await zk.create('/crowd/small', Buffer.alloc(100));
+      await zk.create('/crowd/large', Buffer.alloc(500_000));
+      await zk.create('/crowd/parent', '');
+      const names = Array.from({ length: 1000 }, (_, index) => `child-${1000 + index}`);
+      await Promise.all(names.map((name) => zk.create(`/crowd/parent/${name}`, '')));
+    });
+  }
+
+  /** @param {(zk: ReturnType<typeof open>) => Promise<unknown>} use */
+  async withClient(use) {
+    const zk = open(this.ensemble.connectString, { sessionTimeoutMs: 40_000 });
+    try {
+      await inTime('the ensemble takes writes', use(zk));
+    } finally {
+      void zk.close();
+    }
+  }
+
+  /** Brings all members, sessions and watches back, without a limit. */
+  async gather() {
+    for (const member of this.ensemble.members) if (!member.isRunning) member.start();
+    await this.ensemble.untilServing();
+    await this.load.tell('gather');
+    const { astray, away, waiting } = await this.load.until(
+      (state) => state.astray + state.away + state.waiting === 0,
+      gatherMsMax,
+    );
+    if (astray + away + waiting === 0) return;
+    throw new Error(
+      `Cannot measure: ${astray + away + waiting} sessions are not ready after ${gatherMsMax} ms`,
+    );
+  }
+
+  /** @param {readonly ServerProcess[]} members */
+  limit(members) {
+    const { cores } = this.configuration;
+    if (cores === 0) return;
+    for (const { pid } of members) {
+      const args = [`${pid}`, `${cores}`];
+      this.#limiters.push(spawn(this.#cpuLimit, args, { stdio: ['pipe', 'ignore', 'inherit'] }));
+    }
+  }
+
+  liftLimits() {
+    for (const limiter of this.#limiters.splice(0)) limiter.stdin?.destroy();
+  }
+
+  /** The highest epoch that a member has entered. */
+  get epoch() {
+    const files = this.ensemble.members.map(({ dataDirectory }) =>
+      join(dataDirectory, 'version-2/currentEpoch'),
+    );
+    return Math.max(...files.map((file) => Number(readFileSync(file, 'utf8'))));
+  }
+
+  async close() {
+    this.liftLimits();
+    this.locks.close();
+    await this.ensemble.kill();
+    this.load.close();
+  }
+}
+
+/** @param {string} user its directory */
+function tlsProperties(user) {
+  return [
+    'client.secure=true',
+    'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
+    `ssl.keyStore.location=${join(user, 'client.pem')}`,
+    `ssl.trustStore.location=${join(user, 'ca.pem')}`,
+    // All members have the certificate of the first one.
+    'ssl.hostnameVerification=false',
+  ].map((property) => `-Dzookeeper.${property}`);
+}
