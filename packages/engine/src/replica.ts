@@ -28,6 +28,11 @@ export interface ReplicaHost extends SchemeHost {
   readonly authors?: AuthorTracker | null;
   /** Returns whether another session may be created or renewed now (`connection_throttle_…`). */
   admitSession(isRenewal: boolean): boolean;
+  /**
+   * Calls back as soon as due timers, ready sockets and new connections are handled. Default: a
+   * timer without a delay.
+   */
+  requestTurn?(run: () => void): void;
 }
 
 /**
@@ -48,18 +53,21 @@ export class Replica implements TimerListener {
   readonly member: Member | null;
   readonly #ports: Ports;
   readonly #events: ReplicaEvents;
+  readonly #host: ReplicaHost;
   readonly #database: Database;
   readonly #storage: ReplicaStorage;
   readonly #duties: LeaderDuties;
   readonly #beatMs: number;
   #pipeline: WritePipeline | null = null;
   #isClosed = false;
-  /** Whether another turn is scheduled, for work that the last one has left. */
-  #isNextTurnDue = false;
+  /** Whether another turn is scheduled for work that the last one has left: at once, by a timer. */
+  #isTurnRequested = false;
+  #isTurnDue = false;
 
   constructor(ports: Ports, config: ReplicaConfig, events: ReplicaEvents, host: ReplicaHost) {
     this.#ports = ports;
     this.#events = events;
+    this.#host = host;
     this.config = config;
     const schemes = createSchemes(config, host);
     this.state = createReplicaState(ports, config, events, schemes, host.audit, host.authors);
@@ -185,18 +193,34 @@ export class Replica implements TimerListener {
   }
 
   #scheduleNextTurn(): void {
-    if (!this.intake.hasMoreWork || this.#isNextTurnDue) return;
-    this.#isNextTurnDue = true;
-    this.#ports.clock.startTimer(1, this, TimerToken.turn);
+    if (this.#isTurnRequested || !this.intake.hasMoreWork) return;
+    if (this.intake.isBusy) {
+      this.#isTurnRequested = true;
+      if (this.#host.requestTurn !== undefined) this.#host.requestTurn(this.#onRequestedTurn);
+      else this.#ports.clock.startTimer(0, { onTimer: this.#onRequestedTurn }, 0);
+    } else if (!this.#isTurnDue) {
+      this.#isTurnDue = true;
+      this.#ports.clock.startTimer(1, this, TimerToken.turn);
+    }
+  }
+
+  readonly #onRequestedTurn = (): void => {
+    this.#isTurnRequested = false;
+    this.#runTurn();
+  };
+
+  #runTurn(): void {
+    if (this.#isClosed) return;
+    this.intake.runWaiting();
+    this.onTurnEnd();
   }
 
   /** Expires sessions and sign-ins, deletes containers, and resumes slow clients. */
   onTimer(token: number): void {
     if (this.#isClosed) return;
     if (token === TimerToken.turn) {
-      this.#isNextTurnDue = false;
-      this.intake.releaseOverQuota();
-      return this.onTurnEnd();
+      this.#isTurnDue = false;
+      return this.#isTurnRequested ? undefined : this.#runTurn();
     }
     const nowMs = this.#ports.clock.monotonicMs();
     this.intake.closeOverdue(nowMs);
@@ -229,6 +253,7 @@ export class Replica implements TimerListener {
     const closeStorage = (): void => {
       this.#storage.close((error) => {
         if (error === null) this.member?.onLogClosed();
+        this.intake.replies.flush();
         done();
       });
     };

@@ -373,6 +373,11 @@ export class Server implements RunningServer {
         audit: this.#audit?.writes,
         authors: this.#authors && new AuthorTracker(this.#authors),
         admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),
+        requestTurn: (run) =>
+          this.#turn.request(() => {
+            run();
+            this.#memoryWatch.onWork();
+          }),
       },
     );
   }
@@ -452,6 +457,7 @@ export class Server implements RunningServer {
     this.#peers.destroyAll();
     this.#security.close();
     this.#clock.cancelAll();
+    this.#turn.cancel();
   }
 
   /** Closes the ports at once, then the audit log, and releases the data directories. */

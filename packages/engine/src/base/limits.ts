@@ -44,10 +44,7 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * in ZooKeeper.
    */
   readonly unsentBytesMax: number;
-  /**
-   * The same for all slow clients together. The next one that gets a reply is cut. Not in
-   * ZooKeeper.
-   */
+  /** The same for all clients together (`UnsentReplies`). Not in ZooKeeper. */
   readonly unsentTotalBytesMax: number;
   /**
    * Size of the watch events and answers of a turn that are sent before its end, bytes. Not in
@@ -138,7 +135,7 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
   readonly longRequestCreditMs: number;
   /**
    * Memory for the unfinished frames of all connections, bytes; at least two frames. Above it, a
-   * connection is closed. Not in ZooKeeper.
+   * connection is closed. Their backlogs share the same amount. Not in ZooKeeper.
    */
   readonly unfinishedBytesMax: number;
   /**
@@ -307,7 +304,7 @@ export const fairServiceLimits = {
   burstMs: 4,
   /** The largest debt, as the time that it takes to pay, ms. */
   debtMsMax: 30_000,
-  /** Number of searches for a ping of a connection over its quota, per session timeout. */
+  /** Number of searches for a ping in the backlog of a connection, per session timeout. */
   pingSearchesPerTimeout: 16,
   /** @deprecated The default of `Limits.backlogBytesMax`. */
   backlogBytesMax: 131_072,
@@ -552,6 +549,14 @@ export const pathDepthMax = 10_000;
 
 /** Size that the send buffer of a socket can reach with the defaults of Linux, bytes. */
 export const sendBufferBytesMax: number = 4 * 1024 * 1024;
+
+/** The patience with a client that does not read while others wait for room (`UnsentReplies`). */
+export const unsentLimits = {
+  /** Time without a byte after which it is closed, ms. It allows for four lost packets in a row. */
+  stuckMsMax: 5000,
+  /** The part of a longer time between two checks that counts, ms. */
+  stepMsMax: 250,
+} as const;
 
 /** The room that is left when the memory or the tree is full. */
 export const spareLimits = {

@@ -14,27 +14,24 @@ export interface Thresholds {
   readonly longListsMax: number;
   /** Time until an unused list is removed, ms. */
   readonly longListKeptMs: number;
-  /** Size of the long requests of a turn, bytes. */
-  readonly longRequestTurnBytes: number;
-  /** Cost of their answers. */
-  readonly longAnswerTurnUnits: number;
-  /**
-   * Cost of the replays of watches during one pass over the sockets. A limit per turn would let a
-   * request wait for the replays of all connections that are read before its own.
-   */
-  readonly replayPassUnits: number;
-  /** Duration of these replays, ms. */
-  readonly replayPassMs: number;
+  /** Time in a turn for the requests of clients, for long ones, and for replies; each, ms. */
+  readonly turnMs: number;
+  /** Cost of the requests in that time. */
+  readonly turnUnits: number;
+  /** Cost of the long requests of a turn that run between the others. */
+  readonly longTurnUnits: number;
+  /** Size of an answer, or of the lists of a setWatches, above which a request is long, bytes. */
+  readonly shortReplyBytes: number;
   /** Number of waiting requests of a connection from which a long read blocks later writes. */
   readonly longReadDeferredMax: number;
   /** Number of waiting reads of a connection that its waiting writes pass at a time. */
   readonly passedReadsMax: number;
   /** Size of the lists in a part of a long setWatches, bytes. */
   readonly watchPartBytes: number;
-  /** Size of the answers to one connection in a turn, as a multiple of `unreadBytesMax`. */
-  readonly answerRoundsMax: number;
-  /** Size of the backlog of a connection from which no more is read to find a ping, bytes. */
+  /** Size of the backlog of a connection from which no more is read, bytes. */
   readonly backlogBytesMax: number;
+  /** Size of the buffer that an empty backlog keeps, bytes. */
+  readonly backlogKeptBytesMax: number;
   /** Size of the buffer that a connection keeps when none of its requests waits, bytes. */
   readonly deferredKeptBytesMax: number;
   /** Number of reply buffers that are kept for reuse. */
@@ -110,19 +107,18 @@ export const defaultThresholds: Thresholds = {
   longListBlockNames: 1024,
   longListsMax: 8,
   longListKeptMs: 1000,
-  // About a thousand watches, one or two milliseconds.
-  longRequestTurnBytes: 32 * 1024,
-  // Up to five milliseconds.
-  longAnswerTurnUnits: 10_000,
-  // About a millisecond.
-  replayPassUnits: 4000,
-  replayPassMs: 3,
-  longReadDeferredMax: 64,
+  turnMs: 2,
+  // Replies of 2.5 MB.
+  turnUnits: 10_000,
+  // About a thousand watches, one millisecond.
+  longTurnUnits: 1000,
+  shortReplyBytes: 4096,
+  longReadDeferredMax: 32,
   passedReadsMax: 8,
   // About a thousand watches, less than a millisecond.
   watchPartBytes: 24 * 1024,
-  answerRoundsMax: 16,
   backlogBytesMax: 131_072,
+  backlogKeptBytesMax: 512,
   deferredKeptBytesMax: 64 * 1024,
   spareOutboxesMax: 256,
   spareOutboxBytesMax: 256 * 1024,

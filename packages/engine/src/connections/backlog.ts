@@ -1,45 +1,56 @@
 import { JuteReader, OpCode } from '@meerkat/protocol';
 import { fairServiceLimits } from '../base/limits.ts';
-import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { frameLengthBytes, requestHeaderBytes } from './client-request.ts';
 
 /**
- * The bytes that were read from a waiting connection and are not decoded yet.
+ * The bytes that were read from a waiting connection and are not decoded yet: `bytes[start, end)`.
+ * A short buffer is kept, because each request of a busy server passes through here.
  *
  * They can take longer than a session timeout to run, and kazoo drops a connection whose ping is
- * late, even while other answers arrive. So a backlog is searched for a ping from time
- * to time, and may then grow up to a limit.
+ * late, even while other answers arrive. So a backlog is searched for a ping from time to time.
  */
 export class Backlog {
-  bytes: Uint8Array = new Uint8Array(0);
-  /** Whether the connection may be read, so that its next ping arrives. */
-  mayGrow = false;
-  readonly #intervalMs: number;
-  readonly #owner: BacklogOwner;
-  readonly #bytesMax: number;
+  bytes: Uint8Array = noBytes;
+  start = 0;
+  end = 0;
+  /** Monotonic time of the next search for a ping, ms. */
+  #searchMs = Number.NEGATIVE_INFINITY;
+  /** Whether it was empty at some time since the last search. */
+  #wasEmpty = true;
 
-  constructor(owner: BacklogOwner, nowMs: number, limits: Thresholds = defaultThresholds) {
-    this.#owner = owner;
-    this.#bytesMax = limits.backlogBytesMax;
-    this.#intervalMs = owner.sessionTimeoutMs / fairServiceLimits.pingSearchesPerTimeout;
-    // Short reads, such as TLS records, make a series of backlogs. They share one schedule.
-    if (nowMs > owner.pingSearchMs + this.#intervalMs)
-      owner.pingSearchMs = nowMs + this.#intervalMs;
+  get length(): number {
+    return this.end - this.start;
   }
 
-  /** Adds a copy of the bytes. */
-  append(added: Uint8Array): void {
-    const kept = this.bytes;
-    const length = kept.length + added.length;
-    if (kept.byteOffset + length <= kept.buffer.byteLength) {
-      this.bytes = new Uint8Array(kept.buffer, kept.byteOffset, length);
-    } else {
+  /** Adds a copy of `added[start, end)`. */
+  append(added: Uint8Array, start: number, end: number): void {
+    const length = this.length + end - start;
+    if (this.start + length > this.bytes.length) {
+      const kept = this.bytes.subarray(this.start, this.end);
       // With room to grow, or many short reads would each copy all earlier ones.
-      this.bytes = new Uint8Array(kept.length + length).subarray(0, length);
+      this.bytes = new Uint8Array(Math.max(kept.length + length, bufferBytesMin));
       this.bytes.set(kept);
+      this.start = 0;
+      this.end = kept.length;
     }
-    this.bytes.set(added, kept.length);
-    if (length >= this.#bytesMax) this.mayGrow = false;
+    const { bytes } = this;
+    if (end - start > bufferBytesMin) bytes.set(added.subarray(start, end), this.end);
+    else for (let at = start, to = this.end; at < end; ) bytes[to++] = added[at++] as number;
+    this.end += end - start;
+  }
+
+  /** Removes the bytes before the offset `at`. */
+  dropUpTo(at: number, keptBytesMax: number): void {
+    this.start = at;
+    if (at < this.end) return;
+    this.start = this.end = 0;
+    this.#wasEmpty = true;
+    if (this.bytes.length > keptBytesMax) this.bytes = noBytes;
+  }
+
+  /** Whether it has a request without a record of this type. It must begin with a frame. */
+  has(type: OpCode): boolean {
+    return this.#find(type) !== -1;
   }
 
   /**
@@ -47,36 +58,49 @@ export class Backlog {
    *
    * @returns the ping without its length, or null
    */
-  takePing(nowMs: number): Uint8Array | null {
-    if (nowMs < this.#owner.pingSearchMs) return null;
-    this.#owner.pingSearchMs = nowMs + this.#intervalMs;
-    const { bytes } = this;
-    this.mayGrow = bytes.length < this.#bytesMax;
-    const at = findPing(bytes);
+  takePing(nowMs: number, sessionTimeoutMs: number): Uint8Array | null {
+    if (nowMs < this.#searchMs) return null;
+    const intervalMs = sessionTimeoutMs / fairServiceLimits.pingSearchesPerTimeout;
+    // After a time without a backlog, a ping keeps its place for one interval.
+    const hasWaited = nowMs <= this.#searchMs + intervalMs || !this.#wasEmpty;
+    this.#searchMs = nowMs + intervalMs;
+    this.#wasEmpty = false;
+    if (!hasWaited) return null;
+    const at = this.#find(OpCode.ping);
     if (at === -1) return null;
-    const ping = bytes.slice(at + frameLengthBytes, at + pingBytes);
-    this.bytes = bytes.copyWithin(at, at + pingBytes).subarray(0, -pingBytes);
+    const ping = this.bytes.slice(at + frameLengthBytes, at + bareRequestBytes);
+    this.bytes.copyWithin(at, at + bareRequestBytes, this.end);
+    this.end -= bareRequestBytes;
     return ping;
   }
-}
 
-/** The fields of `ClientConnection` that its backlog uses. */
-interface BacklogOwner {
-  readonly sessionTimeoutMs: number;
-  pingSearchMs: number;
-}
-
-const pingBytes = frameLengthBytes + requestHeaderBytes;
-
-/** Returns the offset of the first ping, or -1. Stops at a frame without a header. */
-function findPing(bytes: Uint8Array): number {
-  const reader = new JuteReader();
-  for (let at = 0; at + pingBytes <= bytes.length; ) {
-    const length = reader.reset(bytes, at, at + pingBytes).readInt();
-    if (length < requestHeaderBytes) break;
-    reader.readInt();
-    if (length === requestHeaderBytes && reader.readInt() === OpCode.ping) return at;
-    at += frameLengthBytes + length;
+  /** Returns the offset of the first such request, or -1. Stops at a frame without a header. */
+  #find(type: OpCode): number {
+    for (let at = this.start; at + bareRequestBytes <= this.end; ) {
+      if (isBareRequest(type, this.bytes, at, at + bareRequestBytes)) return at;
+      const length = reader.reset(this.bytes, at, this.end).readInt();
+      if (length < requestHeaderBytes) break;
+      at += frameLengthBytes + length;
+    }
+    return -1;
   }
-  return -1;
 }
+
+/** Whether `bytes[start, end)` is one frame, with a request of this type that has no record. */
+export function isBareRequest(
+  type: OpCode,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): boolean {
+  if (end - start !== bareRequestBytes) return false;
+  if (reader.reset(bytes, start, end).readInt() !== requestHeaderBytes) return false;
+  reader.readInt();
+  return reader.readInt() === type;
+}
+
+const reader = new JuteReader();
+const bareRequestBytes = frameLengthBytes + requestHeaderBytes;
+const noBytes = new Uint8Array(0);
+/** Up to this length, a loop is also cheaper than creating a view. */
+const bufferBytesMin = 128;

@@ -69,7 +69,7 @@ export class ClientConnection {
   deferredWrites = 0;
   /** The round that its newest linearizable read waits for (`ReadRounds`). */
   readRound = 0;
-  /** Whether the first waiting request could run, but the client has to read first. */
+  /** Whether the first waiting request could run, but has to wait for another turn. */
   isStalled = false;
   /** Cuts received bytes into frames. */
   readonly frames: FrameDecoder;
@@ -91,10 +91,8 @@ export class ClientConnection {
   heavyUntilMs: number = Number.NEGATIVE_INFINITY;
   /** Whether it has used up its quota, so that its next request has to wait. */
   isOverQuota = false;
-  /** Bytes that were read while it was over its quota or held. Null when all are decoded. */
+  /** Bytes that were read and could not run at once; null until there are some. */
   backlog: Backlog | null = null;
-  /** Monotonic time of the next search for a ping in `backlog`, ms. */
-  pingSearchMs: number = Number.NEGATIVE_INFINITY;
   /** Replies of this turn; null while there are none. */
   outbox: JuteWriter | null = null;
   /** Whether its watches exceed a limit, so that it gets no more answers (`RefusedWatches`). */
@@ -113,7 +111,7 @@ export class ClientConnection {
   isExpiring = false;
   /** Whether reading from it is paused. */
   isPaused = false;
-  /** Bytes that wait to be sent, as last checked. */
+  /** Bytes that wait to be sent, as last checked; 0 for a few (`UnsentReplies`). */
   unsentBytes = 0;
   /** Monotonic time of its start, ms, for `cons`. */
   readonly openedMs: number;

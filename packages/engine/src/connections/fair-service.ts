@@ -1,6 +1,7 @@
 import { Budget } from '../base/budget.ts';
 import { defaultLimits, fairServiceLimits, type Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
+import type { TurnBudget } from './turn-budget.ts';
 import { WriteWindow } from './write-window.ts';
 
 /**
@@ -22,6 +23,7 @@ import { WriteWindow } from './write-window.ts';
 export class FairService {
   readonly #limits: Limits;
   readonly #clock: { readonly nowMs: number };
+  readonly #turn: TurnBudget;
   /** Cost at which a connection's requests are settled. */
   readonly #quota: number;
   readonly #growthMax: number;
@@ -39,10 +41,12 @@ export class FairService {
   constructor(
     limits: Limits,
     clock: { readonly nowMs: number },
+    turn: TurnBudget,
     onOverQuota: (connection: ClientConnection) => void,
   ) {
     this.#limits = limits;
     this.#clock = clock;
+    this.#turn = turn;
     this.#quota = limits.quotaUnits;
     this.#growthMax = limits.quotaGrowthMax ?? defaultLimits.quotaGrowthMax;
     this.#window = new WriteWindow(limits, clock);
@@ -65,11 +69,13 @@ export class FairService {
   }
 
   /**
-   * Charges work to a connection. May set `connection.isOverQuota`, like the methods below.
+   * Charges work to a connection and to the turn. May set `connection.isOverQuota`, like the
+   * methods below.
    *
    * @param longUnits by how much a request exceeds `longRequestUnits`
    */
   charge(connection: ClientConnection, units: number, longUnits = 0): void {
+    this.#turn.spend(units);
     connection.unsettledUnits += units;
     if (connection.unsettledUnits >= this.#quota || longUnits > 0) {
       this.#settle(connection, longUnits);

@@ -16,6 +16,9 @@ import { ConnectionTable } from '../connections/connection-table.ts';
 import { FairService } from '../connections/fair-service.ts';
 import type { ReplySink } from '../connections/reply-sink.ts';
 import { TouchedSessions } from '../connections/touched-sessions.ts';
+import { TurnBudget } from '../connections/turn-budget.ts';
+import { UnsentReplies } from '../connections/unsent-replies.ts';
+import { WaitingConnections } from '../connections/waiting-connections.ts';
 import type { Session } from '../sessions/session.ts';
 import { CloseXid, type ClosingSide } from '../sessions/session-observer.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
@@ -23,9 +26,10 @@ import type { CostObserver } from './dispatch-host.ts';
 import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
-import { type FlowHost, RequestFlow } from './request-flow.ts';
+import { RequestFlow } from './request-flow.ts';
 import { RuleEnforcement } from './rule-enforcement.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
+import { type TurnHost, TurnOrder } from './turn-order.ts';
 import { unwrapReply } from './writes/lone-keeper-write.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
@@ -48,15 +52,19 @@ export interface IntakeHost {
  * Handles client connections (`NIOServerCnxn`). Owns them, and delivers the answers to applied
  * transactions.
  *
- * `request-flow.ts` cuts their bytes into frames and decides when these run. `session-opening.ts`
- * opens a session with the first frame; `request-dispatcher.ts` handles the others.
+ * `turn-order.ts` decides when their bytes run, and `request-flow.ts` cuts them into frames.
+ * `session-opening.ts` opens a session with the first frame; `request-dispatcher.ts` handles the
+ * others.
  */
-export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost {
+export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost {
   readonly connections: ConnectionTable;
   readonly replies: ReplyWriter;
   readonly watchEvents: EventDelivery;
   readonly counters: ServerCounters = new ServerCounters();
   readonly clock: TurnClock;
+  readonly turn: TurnBudget;
+  readonly queues: WaitingConnections;
+  readonly unsent: UnsentReplies;
   readonly fairService: FairService;
   readonly ruleEnforcement: RuleEnforcement;
   costObserver: CostObserver | null = null;
@@ -69,11 +77,14 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   isServing = false;
   /** Whether the open connections are held through an election: they run and get nothing. */
   isHolding = false;
+  /** The lease under which sessions are served; null without one. */
+  lease: { check(connection: ClientConnection): boolean } | null = null;
   readonly #state: ReplicaState;
   readonly #host: IntakeHost;
   readonly #sessionReader = new JuteReader();
   #isReadOnly = false;
   readonly #flow: RequestFlow;
+  readonly #order: TurnOrder;
   readonly #dispatcher: RequestDispatcher;
 
   constructor(state: ReplicaState, host: IntakeHost) {
@@ -85,7 +96,10 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.touchedSessions = new TouchedSessions(state.sessions);
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
-    this.fairService = new FairService(state.limits, this.clock, (connection) => {
+    this.turn = new TurnBudget(host.clock, state.limits);
+    this.queues = new WaitingConnections(state.limits);
+    this.unsent = new UnsentReplies(host.network, state, (each, why) => this.#cut(each, why));
+    this.fairService = new FairService(state.limits, this.clock, this.turn, (connection) => {
       this.counters.fairServiceWaits++;
       if (connection.waitedMs >= fairServiceLimits.reportedWaitMs) host.onOverQuota(connection);
     });
@@ -94,6 +108,7 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.#dispatcher = new RequestDispatcher(state, this);
     this.opening = new SessionOpening(state, this, this.#dispatcher);
     this.#flow = new RequestFlow(state, host.network, this, this.#dispatcher, this.opening);
+    this.#order = new TurnOrder(this, this.#flow, this.#dispatcher.waiting);
   }
 
   /** Number of unanswered requests. */
@@ -199,18 +214,22 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
   onReceived(id: ConnectionId, bytes: Uint8Array, start: number, end: number): void {
     const connection = this.connections.get(id);
     if (connection === undefined || connection.phase === ConnectionPhase.closed) return;
-    this.#flow.receive(connection, bytes, start, end);
+    this.#order.receive(connection, bytes, start, end);
   }
 
   /** Handles the end of a connection. */
   onClosed(id: ConnectionId, by: ClosingSide = 'client', reason: string | null = null): void {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
+    if (by === 'client') this.#order.onLeaving(connection);
+    if (connection.phase === ConnectionPhase.closed) return;
     const { session } = connection;
     if (session !== null) this.#state.sessions.observer?.onDisconnected(session, by, reason);
     this.counters.connectionsEnded++;
     this.costObserver?.onClosed(connection);
     this.#flow.forget(connection);
+    this.queues.forget(connection);
+    this.unsent.forget(connection);
     this.opening.holder?.forget(connection);
     this.#dispatcher.waiting.remove(connection);
     this.sasl.forget(connection);
@@ -236,13 +255,9 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.clock.refresh();
   }
 
-  /**
-   * Lets connections over their quota continue. Call it from a timer, which fires once after all
-   * sockets were read. If every end of a turn did it, each request of another client would wait for
-   * a quota.
-   */
-  releaseOverQuota(): void {
-    this.#flow.releaseOverQuota();
+  /** Runs requests that have waited for this turn. Call it once, after the sockets were read. */
+  runWaiting(): void {
+    this.#order.runWaiting();
   }
 
   /** Begins a round for the linearizable reads of this turn. Call it before packets are sent. */
@@ -260,21 +275,27 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     this.ruleEnforcement.refresh(this.#host.clock.wallMs());
     this.#state.audit?.flush();
     this.#flow.endTurn();
+    this.#order.endTurn();
     this.#dispatcher.writes.submitted?.removeAnswered();
     const { longLists } = this.#state;
-    if (longLists.size > 0)
-      longLists.prune(this.clock.nowMs, this.#dispatcher.waiting.stalled.size > 0);
+    if (longLists.size > 0) longLists.prune(this.clock.nowMs, !this.queues.isEmpty);
     if (this.connections.hasWatchesOfClosed) this.connections.removeWatchesOfClosed();
   }
 
-  /** Whether work is left for another turn, which should follow at once. */
-  get hasMoreWork(): boolean {
-    return this.#flow.hasMoreWork || this.connections.hasWatchesOfClosed || this.#isRoundDue;
+  /** Whether requests or replies wait only for the next turn. */
+  get isBusy(): boolean {
+    return !this.isHolding && (this.#order.isBusy || this.replies.isFlushing);
   }
 
-  /** Whether a connection waits until its client has read more. Flush again soon. */
+  /** Whether work is left for another turn, which should follow within a millisecond. */
+  get hasMoreWork(): boolean {
+    if (this.isBusy || this.fairService.overQuotaCount > 0) return true;
+    return this.connections.hasWatchesOfClosed || this.#isRoundDue;
+  }
+
+  /** Whether a connection waits until a client has read more. Flush again soon. */
   get hasPausedClients(): boolean {
-    return this.#flow.hasPausedClients;
+    return this.#flow.hasPausedClients || !this.queues.isEmpty;
   }
 
   /** Closes a session on behalf of the server: it has expired, or an operator asked for it. */
@@ -391,13 +412,27 @@ export class ClientIntake implements ReplySink, FlowHost, OpeningHost, ReplyHost
     if (connection.phase === ConnectionPhase.closed) return;
     if (this.isHolding) this.replies.forget(connection);
     else this.replies.sendNow(connection);
+    if (this.connections.get(connection.id) === undefined) return;
     this.#host.network.close(connection.id);
     this.onClosed(connection.id, 'member', reason);
   }
 
   /** See `ReplyHost`. */
+  checkLease(connection: ClientConnection): boolean {
+    return this.lease === null || this.lease.check(connection);
+  }
+
+  /** See `ReplyHost`. */
   onSlowClient(connection: ClientConnection): void {
-    this.#flow.onSlowClient(connection);
+    this.unsent.onSent(connection);
+    if (this.unsent.isSlow(connection)) this.#flow.pause(connection);
+  }
+
+  #cut(connection: ClientConnection, detail: string): void {
+    this.counters.slowClientsCut++;
+    this.notice('slow-client', connection, detail);
+    this.#host.network.destroy(connection.id);
+    this.onClosed(connection.id, 'member', 'it did not read its replies');
   }
 
   #closeExcess(): void {

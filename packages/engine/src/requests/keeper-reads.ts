@@ -227,7 +227,7 @@ export class KeeperReads {
     const { connection } = entry.read;
     this.#running.set(connection, entry);
     this.#state.tree.reader = this;
-    this.#waiting.stall(connection);
+    this.#waiting.stallLong(connection);
     this.#host.replies.holdOutbox(connection);
   }
 
@@ -259,7 +259,7 @@ export class KeeperReads {
   #settle(entry: Entry): void {
     const units = Math.floor(entry.read.units - entry.paidUnits);
     entry.paidUnits += units;
-    this.#waiting.spend(0, units);
+    this.#host.queues.longUnits += units;
     this.#host.fairService.charge(entry.read.connection, units);
     this.#recount(entry);
   }

@@ -10,6 +10,7 @@ import { WatchTable } from '../watches/watch-table.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
 import { KeeperReads } from './keeper-reads.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
+import { expectedBytes } from './reads/expected-bytes.ts';
 import { isUnfiltered } from './reads/keeper-lists.ts';
 import { isAnswerReady, type ReadOperation } from './reads/read-operations.ts';
 import { describeRequest, watchesFullText } from './reads/request-text.ts';
@@ -20,8 +21,6 @@ import { deferInParts, watchPart } from './watch-parts.ts';
 
 /** Answers reads from the applied state (`FinalRequestProcessor`), now or when their turn comes. */
 export class ReadDispatcher {
-  /** Whether a part of an answer was prepared or sent in this turn. */
-  isPreparing = false;
   readonly keeper: KeeperReads;
   readonly refusedWatches: RefusedWatches;
   readonly #state: ReplicaState;
@@ -57,9 +56,19 @@ export class ReadDispatcher {
     // The request arrived before its session, and was not checked yet. `dispatch` refuses it.
     if (end - start < requestHeaderBytes) return true;
     const reader = this.#aheadReader.reset(bytes, start + 4, end);
-    const isReady = this.#prepare(connection, reader.readInt() as OpCode, reader);
-    if (!isReady) this.isPreparing = true;
-    return isReady;
+    const type = reader.readInt() as OpCode;
+    if (this.#mustQueue(connection, type, reader)) return false;
+    if (this.#prepare(connection, type, reader)) return true;
+    this.#host.turn.spend(this.#state.limits.longListPartNames);
+    return false;
+  }
+
+  /** Whether a request is long, and has to wait for other requests or for room for its answer. */
+  #mustQueue(connection: ClientConnection, type: OpCode, reader: JuteReader): boolean {
+    const { queues, unsent } = this.#host;
+    if (queues.admitsLong && unsent.hasRoomFor(connection)) return false;
+    const bytes = expectedBytes(this.#state, connection, type, reader);
+    return bytes > this.#state.limits.shortReplyBytes;
   }
 
   /** Prepares a part of the answer to the record at `reader`. Returns whether none is left. */
@@ -77,29 +86,42 @@ export class ReadDispatcher {
   #deferRead(connection: ClientConnection, request: ClientRequest): boolean {
     const { waiting } = this.#order;
     if (deferInParts(waiting, connection, request, this.#state.config)) return true;
-    const isLongRead = isLong(request.type);
     const isBehind = connection.pendingWrites > 0 || connection.deferredCount > 0;
     if (isBehind || this.#order.needsRound(request)) {
-      // The answers to writes cannot wait for many long reads, so the writes wait instead. One of
-      // Keeper's reads can take as long as many.
-      const isMany = connection.deferredCount >= this.#state.limits.longReadDeferredMax;
-      const isKeepers = isLongRead && this.keeper.handles(connection, request.type, request.reader);
-      const blocksWrites =
-        isLongRead && (isMany || (isKeepers && this.keeper.needsSlices(request)));
-      waiting.defer(connection, request, blocksWrites);
+      waiting.defer(connection, request, this.#blocksWrites(connection, request));
       return true;
     }
-    const mustWait =
-      waiting.mustReadFirst(connection) ||
-      (isLongRead && (waiting.isTurnSpent || !this.#isReadReady(connection, request)));
-    if (!mustWait) return false;
+    const mustReadFirst = this.#host.unsent.mustReadFirst(connection);
+    if (!mustReadFirst && this.#isReadReady(connection, request)) return false;
     waiting.defer(connection, request, false);
-    waiting.stall(connection);
+    if (mustReadFirst) waiting.stall(connection);
+    else waiting.stallLong(connection);
     return true;
   }
 
+  /**
+   * Whether later writes wait for a read that waits. Otherwise it has to be answered before them,
+   * however long that takes, and whether or not there is room.
+   */
+  #blocksWrites(connection: ClientConnection, request: ClientRequest): boolean {
+    const { type, reader } = request;
+    const { longReadDeferredMax, unsentBytesMax } = this.#state.limits;
+    const { unsent, connections } = this.#host;
+    if (isLong(type)) {
+      if (connection.deferredCount >= longReadDeferredMax) return true;
+      // One of Keeper's reads can take as long as many.
+      if (this.keeper.handles(connection, type, reader)) return this.keeper.needsSlices(request);
+    }
+    const bytes = expectedBytes(this.#state, connection, type, reader);
+    if (bytes <= this.#state.limits.shortReplyBytes) return false;
+    const shareBytes = Math.min(unsentBytesMax, unsent.roomBytes / connections.count) / 2;
+    return (connection.deferredCount + 1) * bytes > shareBytes;
+  }
+
   #isReadReady(connection: ClientConnection, request: ClientRequest): boolean {
-    return this.isAnswerReady(connection, request.reader.bytes, request.start, request.end);
+    const { type, reader, start, end } = request;
+    if (isLong(type)) return this.isAnswerReady(connection, reader.bytes, start, end);
+    return !this.#mustQueue(connection, type, reader);
   }
 
   #read(connection: ClientConnection, request: ClientRequest): void {
@@ -176,8 +198,7 @@ export class ReadDispatcher {
   #replay(connection: ClientConnection, request: ClientRequest): boolean {
     const { config, limits, tree } = this.#state;
     if (request.type !== OpCode.setWatches2 || !config.watchReplay) return false;
-    const { replies, counters, fairService, clock } = this.#host;
-    const startMs = clock.monotonicMs();
+    const { replies, counters, fairService, queues } = this.#host;
     const events = replies.outbox(connection);
     const before = events.length;
     this.#replayWatches ??= new WatchTable(limits, tree.hashSeed);
@@ -186,7 +207,7 @@ export class ReadDispatcher {
     const isComplete = !this.#order.pipeline.isReadOnly && replay.run(request.rewind());
     const units = Math.ceil(replay.units);
     connection.replayUnits += units;
-    this.#order.waiting.spendOnReplay(units, clock.monotonicMs() - startMs);
+    queues.longUnits += units;
     fairService.charge(connection, units);
     if (!isComplete) {
       counters.skippedWatchReplays++;
@@ -208,14 +229,15 @@ export class ReadDispatcher {
       units += this.#state.tree.ephemerals.countOf(session.idHi, session.idLo);
     }
     if (units === 0) return;
-    if (isLong(type)) this.#order.waiting.spend(0, units);
+    if (bytes > this.#state.limits.shortReplyBytes) this.#host.queues.longUnits += units;
     this.#host.fairService.charge(connection, units);
     this.#host.costObserver?.onCost(request, 0, units, bytes);
   }
 
   #setWatches(connection: ClientConnection, reader: JuteReader, listCount: 3 | 5): ErrorCode {
     const bytes = reader.remaining;
-    this.#order.waiting.spend(bytes, 0);
+    if (bytes > this.#state.limits.shortReplyBytes)
+      this.#host.queues.longUnits += watchListCost(bytes);
     this.#host.fairService.charge(connection, watchListCost(bytes));
     const events = this.#host.replies.outbox(connection);
     const error = setWatches(this.#state, connection, reader, events, listCount);

@@ -16,6 +16,8 @@ export interface ReplyHost {
   readonly fairService: FairService;
   /** Whether the replies may show uncommitted transactions, and must wait. */
   readonly isHolding: boolean;
+  /** Whether the lease of this member still covers a connection. If not, it is closed. */
+  checkLease(connection: ClientConnection): boolean;
   close(connection: ClientConnection): void;
   /** The network has not taken all replies of a connection. */
   onSlowClient(connection: ClientConnection): void;
@@ -25,7 +27,7 @@ export interface ReplyHost {
  * Collects replies for each connection, and sends them with one network operation per connection
  * and turn.
  *
- * Owns the reply buffers. Cuts a client that does not read its replies (`unsentBytesMax`).
+ * Owns the reply buffers. `UnsentReplies` limits those that the network has not taken.
  */
 export class ReplyWriter {
   /** Number of frames sent: `Sent` of `srvr`. */
@@ -41,8 +43,9 @@ export class ReplyWriter {
   #collectedBytes = 0;
   /** The error code of the last reply. */
   #lastError: ErrorCode = ErrorCode.ok;
-  #speaking: ClientConnection[] = [];
-  #flushing: ClientConnection[] = [];
+  /** The connections that may have an outbox, from the index `#next` on. */
+  readonly #speaking: ClientConnection[] = [];
+  #next = 0;
   /** The connections with `isOutboxHeld`. */
   readonly #held = new Set<ClientConnection>();
   readonly #host: ReplyHost;
@@ -206,17 +209,31 @@ export class ReplyWriter {
     if (this.#collectedBytes > this.#state.limits.collectedBytesMax) this.flush();
   }
 
-  /** Sends all collected replies, at the end of a turn. */
-  flush(): void {
-    this.#collectedBytes = 0;
+  /** Whether the last flush has left replies for another turn. */
+  get isFlushing(): boolean {
+    return this.#next < this.#speaking.length;
+  }
+
+  /**
+   * Sends the collected replies. One change can wake ten thousand watchers, so the end of a turn
+   * gives this a time limit.
+   */
+  flush(durationMs: number = Number.POSITIVE_INFINITY): void {
     // They are not sent, but have the same limits.
     if (this.#held.size > 0) for (const connection of this.#held) this.#send(connection);
-    if (this.#speaking.length === 0) return;
-    const connections = this.#speaking;
-    this.#speaking = this.#flushing;
-    this.#flushing = connections;
-    for (const connection of connections) this.#send(connection);
-    connections.length = 0;
+    const speaking = this.#speaking;
+    const { clock } = this.#host;
+    const endMs = speaking.length > 1 ? clock.monotonicMs() + durationMs : Number.POSITIVE_INFINITY;
+    while (this.#next < speaking.length) {
+      const connection = speaking[this.#next++] as ClientConnection;
+      if (connection.outbox === null) continue;
+      this.#send(connection);
+      if (this.#next < speaking.length && clock.monotonicMs() >= endMs) break;
+    }
+    if (this.#next === speaking.length) this.#collectedBytes = 0;
+    if (2 * this.#next < speaking.length) return;
+    speaking.copyWithin(0, this.#next).length -= this.#next;
+    this.#next = 0;
   }
 
   /** Sends the replies of one connection, before it is closed. */
@@ -236,6 +253,7 @@ export class ReplyWriter {
     if (writer.length === 0) return this.forget(connection);
     // During a hold, only a limit of memory asks for this.
     if (this.#host.isHolding) return this.#host.close(connection);
+    if (!this.#host.checkLease(connection)) return;
     if (connection.isOutboxHeld) return this.#host.onSlowClient(connection);
     connection.outbox = null;
     connection.transferredBytes += writer.length;

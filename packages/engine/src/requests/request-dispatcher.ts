@@ -35,7 +35,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   constructor(state: ReplicaState, host: DispatchHost) {
     this.#state = state;
     this.#host = host;
-    this.waiting = new WaitingRequests(this, state.limits);
+    this.waiting = new WaitingRequests(this, state.limits, host);
     this.reads = new ReadDispatcher(state, host, this);
     this.writes = new WriteDispatcher(state, host, this);
   }
@@ -105,7 +105,6 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   continueAnswer(connection: ClientConnection): void {
     // The pings of the client may not be read meanwhile.
     if (connection.session?.closing === false) this.touchSession(connection, connection.session);
-    this.reads.isPreparing = true;
     this.reads.keeper.continue(connection);
   }
 

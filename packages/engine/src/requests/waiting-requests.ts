@@ -1,8 +1,8 @@
 /**
  * Requests that cannot be answered yet (`CommitProcessor.java`, `NIOServerCnxn.enableRecv`). They
  * wait for an earlier write of the same connection, for the round of a linearizable read, until the
- * client has read earlier answers, because the connection has used up its quota, or because this
- * turn has spent its time on long requests.
+ * client has read earlier answers, because the connection has used up its quota, or for
+ * another turn (`TurnOrder`).
  *
  * Decides when they continue. `deferred-requests.ts` stores those of one connection.
  */
@@ -11,6 +11,7 @@ import { assert, ErrorCode } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
+import type { DispatchHost } from './dispatch-host.ts';
 import { ReadRounds } from './read-rounds.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { PendingTransactions } from './writes/pending-transactions.ts';
@@ -18,7 +19,7 @@ import type { PendingTransactions } from './writes/pending-transactions.ts';
 /** Runs the requests when they may continue. */
 export interface WaitingHost {
   readonly replies: ReplyWriter;
-  /** Whether a request can be answered now. If not, the call has prepared a part of the answer. */
+  /** Whether a request can be answered now. If not, it is a long one. */
   isAnswerReady(
     connection: ClientConnection,
     bytes: Uint8Array,
@@ -40,10 +41,6 @@ export interface WaitingHost {
 export class WaitingRequests {
   /** Number of waiting requests of all connections. */
   count = 0;
-  /** Connections that continue when their client has read more, or in another turn. */
-  readonly stalled: Set<ClientConnection> = new Set();
-  /** Cost of the replays of watches since all sockets were last read. */
-  replayUnits = 0;
   readonly rounds: ReadRounds = new ReadRounds((connections) => {
     for (const connection of connections) {
       const isOpen = connection.phase === ConnectionPhase.open;
@@ -52,12 +49,9 @@ export class WaitingRequests {
   });
   readonly #host: WaitingHost;
   readonly #limits: Limits;
+  readonly #intake: DispatchHost;
   #draining: ClientConnection | null = null;
   readonly #request = new ClientRequest();
-  /** Bytes of long requests in this turn. */
-  #longBytes = 0;
-  /** Cost of their answers. */
-  #longUnits = 0;
   readonly #isFirstReady = (bytes: Uint8Array, start: number, end: number): boolean => {
     const connection = this.#draining;
     assert(connection !== null, 'a connection is being drained');
@@ -78,44 +72,10 @@ export class WaitingRequests {
     return connection.newestPendingSequence;
   };
 
-  constructor(host: WaitingHost, limits: Limits) {
+  constructor(host: WaitingHost, limits: Limits, intake: DispatchHost) {
     this.#host = host;
     this.#limits = limits;
-  }
-
-  /**
-   * Whether this turn has spent its time on long requests. Clients that reconnect together, each
-   * with many watches, must not block the others. Neither must a client that lists the children of
-   * a huge znode a thousand times.
-   */
-  get isTurnSpent(): boolean {
-    return (
-      this.#longBytes >= this.#limits.longRequestTurnBytes ||
-      this.#longUnits >= this.#limits.longAnswerTurnUnits ||
-      this.replayUnits >= this.#limits.replayPassUnits
-    );
-  }
-
-  /** Starts a turn. */
-  beginTurn(): void {
-    this.#longBytes = 0;
-    this.#longUnits = 0;
-  }
-
-  /** Counts a long request of `bytes` length whose answer costs `units`. */
-  spend(bytes: number, units: number): void {
-    this.#longBytes += bytes;
-    this.#longUnits += units;
-  }
-
-  /**
-   * Counts a replay by its cost or by its duration, whichever is more. Replays are rare, so the
-   * first ones run before V8 has compiled their code, and take ten times as long.
-   */
-  spendOnReplay(units: number, elapsedMs: number): void {
-    const { replayPassMs, replayPassUnits } = this.#limits;
-    const timeUnits = Math.floor((elapsedMs / replayPassMs) * replayPassUnits);
-    this.replayUnits += Math.max(units, timeUnits);
+    this.#intake = intake;
   }
 
   /**
@@ -160,12 +120,11 @@ export class WaitingRequests {
     this.#drainUpTo(connection, this.#host.pending.oldestSequence - 1);
   }
 
-  /** Continues a connection whose client has read enough. */
+  /** Continues a stalled connection. */
   resume(connection: ClientConnection): void {
     connection.isStalled = false;
-    this.stalled.delete(connection);
     if (connection.isOutboxHeld) this.#host.continueAnswer(connection);
-    if (connection.isOutboxHeld) this.stall(connection);
+    if (connection.isOutboxHeld) this.stallLong(connection);
     else this.drainApplied(connection);
   }
 
@@ -191,35 +150,31 @@ export class WaitingRequests {
     connection.deferred = null;
     connection.deferredCount = 0;
     connection.isStalled = false;
-    this.stalled.delete(connection);
-  }
-
-  /** Whether a client has to read its answers before it gets more in this turn. */
-  mustReadFirst({ outbox, isOutboxHeld }: ClientConnection): boolean {
-    return isOutboxHeld || (outbox !== null && outbox.length > this.#limits.unreadBytesMax);
   }
 
   /** Stops answering a connection until its next turn. */
   stall(connection: ClientConnection): void {
     connection.isStalled = true;
-    this.stalled.add(connection);
+    this.#intake.queues.blocked.add(connection);
+  }
+
+  /** The same for a connection whose next request is long. */
+  stallLong(connection: ClientConnection): void {
+    connection.isStalled = true;
+    this.#intake.queues.long.add(connection);
   }
 
   #drainUpTo(connection: ClientConnection, sequence: number): void {
     const { deferred } = connection;
+    const { turn, unsent } = this.#intake;
     this.#draining = connection;
     const round = this.rounds.confirmed;
     while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence, round)) {
       if (connection.awaitsSasl) break;
-      const isAnswered = this.mustReadFirst(connection);
-      if (
-        connection.pendingWrites === 0 &&
-        (isAnswered ||
-          connection.isOverQuota ||
-          this.isTurnSpent ||
-          !deferred.peek(this.#isFirstReady))
-      ) {
-        return this.stall(connection);
+      const isAnswered = unsent.mustReadFirst(connection);
+      if (connection.pendingWrites === 0) {
+        if (isAnswered || connection.isOverQuota || turn.isSpent) return this.stall(connection);
+        if (!deferred.peek(this.#isFirstReady)) return this.stallLong(connection);
       }
       if (isAnswered) {
         // The answers to its transactions come next and cannot wait. Sends what there is, or cuts

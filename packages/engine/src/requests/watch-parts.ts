@@ -19,7 +19,7 @@ export function hasWatchLists(type: OpCode): boolean {
 }
 
 /**
- * Stores a request in parts if it is a long setWatches. The parts run in separate turns.
+ * Stores a request in parts if it is a long setWatches. Each part is a long request.
  *
  * @returns false for other requests, and for malformed ones
  */
@@ -47,7 +47,7 @@ export function deferInParts(
     return false;
   }
   const isOpen = connection.phase === ConnectionPhase.open;
-  if (isOpen && connection.pendingWrites === 0) waiting.stall(connection);
+  if (isOpen && connection.pendingWrites === 0) waiting.stallLong(connection);
   return true;
 }
 

@@ -23,6 +23,8 @@ export interface ServerLimits {
   readonly tlsHelloBytesMax: number;
   /** Number of TLS handshakes that wait or are in progress; further clients are disconnected. */
   readonly tlsQueueLengthMax: number;
+  /** Time for TLS handshakes in one turn of the engine's thread, ms. */
+  readonly tlsHandshakeBatchMs: number;
   /** The fraction of the time for TLS handshakes while there are requests in every turn. */
   readonly tlsHandshakeShare: number;
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
@@ -161,8 +163,8 @@ export interface ServerLimits {
   readonly listenRetryMs: number;
   /** Minimum time between two rate-limited warnings of one kind, ms. */
   readonly warningIntervalMs: number;
-  /** Duration of a turn of the event loop after which replies are sent before its end, ms. */
-  readonly turnMs: number;
+  /** Number of connections that a turn accepts before it serves the connected clients. */
+  readonly acceptsPerTurnMax: number;
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
   readonly wordSliceMs: number;
   /** Approximate number of characters of such an answer that are written at a time. */
@@ -338,6 +340,7 @@ export const serverLimits: ServerLimits = {
   listenBacklog: 4096,
   tlsHelloBytesMax: 17 * 1024,
   tlsQueueLengthMax: 10_000,
+  tlsHandshakeBatchMs: 2,
   tlsHandshakeShare: 0.25,
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
@@ -403,7 +406,7 @@ export const serverLimits: ServerLimits = {
   peerTokenBytesMax: 64 * 1024,
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
-  turnMs: 2,
+  acceptsPerTurnMax: 64,
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,
   stopTimeoutMs: 10_000,

@@ -1,41 +1,69 @@
-import { performance } from 'node:perf_hooks';
 import { serverLimits } from './limits.ts';
 
 /**
- * Calls the replica once at the end of each turn of the event loop, after the input of all sockets,
- * so that it can answer in batches. When thousands of sockets are ready, a turn takes long: the
- * replica is then also called in between, every `turnMs`.
+ * Ends each turn of the event loop, after the input of all sockets: the replica answers in batches,
+ * and then runs the requests that have waited (`engine/requests/turn-order.ts`).
+ *
+ * New connections come before both. libuv accepts only one for each poll of the sockets, so a turn
+ * that has accepted one polls again. The other clients wait for their replies, which keeps these
+ * polls short.
  */
 export class Turn {
   readonly #onTurnEnd: () => void;
-  readonly #run: () => void;
   #isScheduled = false;
-  #startMs = 0;
-  /** Number of turns in which `scheduleEnd` was called. */
+  #hasInput = false;
+  #runWaiting: (() => void) | null = null;
+  #hasAccepted = false;
+  #furtherPolls = 0;
+  /** Number of turns in which the replica had work. */
   count = 0;
 
   /** @param onTurnEnd called after each turn in which `scheduleEnd` was called */
   constructor(onTurnEnd: () => void) {
     this.#onTurnEnd = onTurnEnd;
-    this.#run = () => {
-      this.#isScheduled = false;
-      onTurnEnd();
-    };
   }
 
   /** Requests a call at the end of this turn. Cheap if there already was a request. */
   scheduleEnd(): void {
-    if (this.#isScheduled) {
-      const nowMs = performance.now();
-      if (nowMs - this.#startMs < serverLimits.turnMs) return;
-      this.#startMs = nowMs;
-      this.#onTurnEnd();
-      return;
-    }
-    this.#isScheduled = true;
-    this.count += 1;
-    this.#startMs = performance.now();
-    // Immediates run after the poll phase, in which the callbacks of all ready sockets run.
-    setImmediate(this.#run);
+    this.#hasInput = true;
+    this.#schedule();
   }
+
+  /** See `ReplicaHost.requestTurn`. */
+  request(run: () => void): void {
+    this.#runWaiting = run;
+    this.#schedule();
+  }
+
+  /** Notes that a client port has accepted a connection, so that more may wait. */
+  onAccepted(): void {
+    this.#hasAccepted = true;
+  }
+
+  /** Drops the requested call, because the replica's ports are closed. */
+  cancel(): void {
+    this.#runWaiting = null;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    // Immediates run after the poll phase, in which the callbacks of all ready sockets run.
+    setImmediate(this.#end);
+  }
+
+  readonly #end = (): void => {
+    const pollsAgain = this.#hasAccepted && this.#furtherPolls++ < serverLimits.acceptsPerTurnMax;
+    this.#hasAccepted = false;
+    this.#isScheduled = false;
+    if (pollsAgain) return this.#schedule();
+    const hasInput = this.#hasInput;
+    const runWaiting = this.#runWaiting;
+    this.#hasInput = false;
+    this.#runWaiting = null;
+    this.#furtherPolls = 0;
+    this.count += 1;
+    if (hasInput) this.#onTurnEnd();
+    runWaiting?.();
+  };
 }

@@ -176,6 +176,7 @@ export class ClientListener {
   }
 
   #onConnection(socket: Socket, portKind: PortKind): void {
+    this.#network.onAccepted();
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
       // The connection was reset after it was accepted.

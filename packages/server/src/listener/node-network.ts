@@ -101,6 +101,11 @@ export class NodeNetwork implements Network, ConnectionEvents {
     return this.#connections;
   }
 
+  /** Notes that a port has accepted a socket, even one that is refused. */
+  onAccepted(): void {
+    this.#options.turn.onAccepted();
+  }
+
   /** Takes over a stream that has not been started. */
   adopt(stream: ClientStream, peer: ClientPeer): ClientConnection {
     this.#lastId += 1;

@@ -182,7 +182,7 @@ test('removals that fail again and again get only small subtrees, until they pau
 });
 
 test("Keeper's reads in slices keep their connections through an election", () => {
-  const limits = { keeperSliceUnits: 1, answerRoundsMax: 1 };
+  const limits = { keeperSliceUnits: 1, turnUnits: 1 };
   const { cluster, open, untilServing } = running({ limits });
   const [begun, waiting] = [open(cluster.member(1)), open(cluster.member(1))];
   const reads = multi(new Array(200).fill(exists('/a')), OpCode.multiRead);

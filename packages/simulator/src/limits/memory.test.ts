@@ -53,7 +53,10 @@ test('unread replies that exceed the memory cut the address with the most', () =
   for (let i = 0; i < 40; i++) stalled('10.0.0.2', 1);
   const { connections, counters } = server.replica.intake;
   const unsentBytes = [...connections.all()].reduce((sum, each) => sum + each.unsentBytes, 0);
-  assert.ok(unsentBytes <= 1_000_000 && counters.slowClientsCut >= 20, `${unsentBytes} bytes`);
+  assert.ok(unsentBytes <= 1_000_000, `${unsentBytes} bytes`);
+  assert.equal(counters.slowClientsCut, 0);
+  server.advance(6000);
+  assert.ok(counters.slowClientsCut > 0);
   single.connection.setReading(true);
   server.advance(1000);
   assert.deepEqual(single.takeSummary().slice(1), ['#1', '#2', '#3', '#4']);
@@ -151,6 +154,9 @@ test("the kernel's buffers count as unread replies, but only for clients that do
     client.send(...getData('/'));
     server.advance(10);
   }
-  assert.equal(server.replica.intake.counters.slowClientsCut, 8);
+  const { connections, counters } = server.replica.intake;
+  assert.equal([...connections.all()].filter((each) => each.unsentBytes > 0).length, 1);
+  server.advance(6000);
+  assert.equal(counters.slowClientsCut, 1);
   assert.equal(reading.call(...exists('/')).err, ok);
 });

@@ -9,8 +9,8 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'a member answers its clients although no leader confirms their sessions',
     detectedBy: { violation: 'a client is disconnected before its session expires' },
     file: 'engine/replication/liveness/session-lease.js',
-    find: 'if (leftMs > 0)',
-    replace: 'if (true)',
+    find: 'if (leftMs > 0)\n            return leftMs;',
+    replace: 'return Math.max(leftMs, 1);',
     isOfLiveness,
   },
   {

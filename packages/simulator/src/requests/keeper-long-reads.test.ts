@@ -25,7 +25,7 @@ import { requestFrame } from '../testing/request-corpus.ts';
 
 const { ok, badArguments } = ErrorCode;
 /** One read in each turn. */
-const smallSlices = { keeperSliceUnits: 1, answerRoundsMax: 1, keeperShortRequestBytes: 100 };
+const smallSlices = { keeperSliceUnits: 1, turnUnits: 1, keeperShortRequestBytes: 100 };
 
 function start(limits: Partial<Limits> = {}, config: Partial<ReplicaConfig> = {}) {
   const server = new InProcessServer({

@@ -159,31 +159,33 @@ test('a connection cannot have the changes searched again and again', () => {
   assert.equal(missed()?.length, 100);
 });
 
-test('a read does not wait for the replays of all clients that reconnect before it', () => {
-  const { server, writer, write, startZxid } = start();
-  write(multi(changes(2000)));
+/** Lets ten clients ask for a replay. Returns how many get it before a later read is answered. */
+function replaysBeforeRead({ server, writer, startZxid }: ReturnType<typeof start>): number {
   const clients = Array.from({ length: 10 }, () => ScriptedClient.open(server));
-  const replayed = (): number => clients.filter(({ received }) => received.length > 2000).length;
+  const replayed = (): number => clients.filter(({ received }) => received.length > 10).length;
   for (const client of clients) client.send(...setWatches(startZxid, below));
-  writer.call(...exists('/a'));
-  assert.equal(replayed(), 3);
-  server.advance(20);
+  writer.take();
+  writer.send(...exists('/a'));
+  while (writer.received.length === 0) server.clock.step();
+  const before = replayed();
+  server.advance(100);
   assert.equal(replayed(), 10);
+  return before;
+}
+
+test('a read does not wait for the replays of all clients that reconnect before it', () => {
+  const started = start();
+  started.write(multi(changes(2000)));
+  assert.equal(replaysBeforeRead(started), 1);
 });
 
 test('a read waits for only one replay if that one is slow', (t) => {
-  const { server, writer, write, startZxid } = start();
-  write(...changes(10));
-  const clients = Array.from({ length: 10 }, () => ScriptedClient.open(server));
-  const replayed = (): number => clients.filter(({ received }) => received.length > 10).length;
-  let nowMs = 0;
-  const slowClock = t.mock.method(server.replica.intake.clock, 'monotonicMs', () => (nowMs += 5));
-  for (const client of clients) client.send(...setWatches(startZxid, below));
-  writer.call(...exists('/a'));
-  assert.equal(replayed(), 1);
-  slowClock.mock.restore();
-  server.advance(20);
-  assert.equal(replayed(), 10);
+  const started = start();
+  started.write(...changes(10));
+  const { clock, replica } = started.server;
+  const idleMs = clock.monotonicMs.bind(clock);
+  t.mock.method(clock, 'monotonicMs', () => idleMs() + 5 * replica.intake.counters.watchReplays);
+  assert.equal(replaysBeforeRead(started), 1);
 });
 
 test('a server without sessions keeps no changes', () => {

@@ -16,6 +16,9 @@
  * 3. **No clocks are compared.** A lease starts when the learner has sent its report, by its own
  *    clock. A delay only shortens it. The clocks have to run at about the same rate.
  *
+ * A timer closes the connections whose lease has ended. It can be late, so the member also looks at
+ * the clock before it sends anything to a client (`check`).
+ *
  * A leader has answered the handshake of each connection, so its lease starts no earlier than the
  * connection. A learner has no lease if its master runs ZooKeeper or an earlier release.
  */
@@ -32,6 +35,8 @@ export class SessionLease implements TimerListener {
   #startMs = Number.POSITIVE_INFINITY;
   /** When the leader has last heard this member, as far as its PINGs tell. */
   pingedMs = 0;
+  /** Number of connections that were closed since the last notice. */
+  #closedCount = 0;
   #timer = 0;
 
   constructor(context: MemberServices) {
@@ -60,7 +65,13 @@ export class SessionLease implements TimerListener {
     if (!hasLease) this.#startMs = Number.POSITIVE_INFINITY;
     else if (this.#startMs === Number.POSITIVE_INFINITY) this.#startMs = this.pingedMs;
     this.pingedMs = this.#context.clock.monotonicMs();
+    this.#context.intake.lease = hasLease ? this : null;
     if (hasLease) this.#checkAfter(0);
+  }
+
+  /** Returns whether the lease covers a connection now. If not, closes it without its replies. */
+  check(connection: ClientConnection): boolean {
+    return this.#closeIfOverdue(connection, this.#context.clock.monotonicMs()) > 0;
   }
 
   renew(startMs: number): void {
@@ -86,23 +97,36 @@ export class SessionLease implements TimerListener {
   /** Returns the time until the next check, ms. */
   #closeOverdue(): number {
     const { clock, intake, timeouts } = this.#context;
-    const ageMs = clock.monotonicMs() - this.#startMs;
-    const shortestMs = leasedShare * Math.max(timeouts.leasedSessionMs, this.leaderShortestMs);
+    const nowMs = clock.monotonicMs();
+    const [ageMs, shortestMs] = [nowMs - this.#startMs, this.#shortestMs];
     if (ageMs < shortestMs) return shortestMs - ageMs;
     let nextMs = shortestMs;
-    let closed = 0;
-    for (const connection of Array.from(intake.connections.all()).filter(dependsOnLeader)) {
-      const servedMs = Math.max(leasedShare * timeoutOf(connection), shortestMs);
-      const leftMs = Math.max(0, connection.openedMs - this.#startMs) + servedMs - ageMs;
+    for (const connection of Array.from(intake.connections.all())) {
+      const leftMs = this.#closeIfOverdue(connection, nowMs);
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
-      else {
-        closed++;
-        intake.close(connection, 'the leader has not confirmed the session in time');
-      }
     }
+    const closed = this.#closedCount;
+    this.#closedCount = 0;
     if (closed > 0) this.#context.notice('lease expired', null, expiredText(ageMs, closed));
     // Each check reads all connections, so it does not follow each of their deadlines.
     return Math.max(nextMs, timeouts.roundMs / 8);
+  }
+
+  /** Returns for how much longer the lease covers a connection, ms. */
+  #closeIfOverdue(connection: ClientConnection, nowMs: number): number {
+    if (!dependsOnLeader(connection)) return Number.POSITIVE_INFINITY;
+    const servedMs = Math.max(leasedShare * timeoutOf(connection), this.#shortestMs);
+    const leftMs = Math.max(connection.openedMs, this.#startMs) + servedMs - nowMs;
+    if (leftMs > 0) return leftMs;
+    const { intake } = this.#context;
+    this.#closedCount++;
+    intake.replies.forget(connection);
+    intake.close(connection, 'the leader has not confirmed the session in time');
+    return 0;
+  }
+
+  get #shortestMs(): number {
+    return leasedShare * Math.max(this.#context.timeouts.leasedSessionMs, this.leaderShortestMs);
   }
 
   #checkAfter(delayMs: number): void {

@@ -38,7 +38,7 @@ test('one handshake starts per turn, and addresses take turns', async () => {
 test('a turn runs eight quick steps, or one slow one', async () => {
   for (const [costMs, steps] of [
     [0, 8],
-    [serverLimits.turnMs, 1],
+    [serverLimits.tlsHandshakeBatchMs, 1],
   ] as const) {
     const { queue, started, stepped, named } = setUp({ costMs });
     const all = Array.from({ length: 20 }, () => named('a'));
@@ -51,7 +51,7 @@ test('a turn runs eight quick steps, or one slow one', async () => {
 });
 
 test('started handshakes come first, but cannot keep a new one out', async () => {
-  const { queue, started, stepped, named } = setUp({ costMs: serverLimits.turnMs });
+  const { queue, started, stepped, named } = setUp({ costMs: serverLimits.tlsHandshakeBatchMs });
   const all = Array.from({ length: 20 }, () => named('a'));
   for (const handshake of all) queue.add(handshake);
   while (started.length < all.length) await nextTurn();

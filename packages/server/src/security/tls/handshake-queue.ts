@@ -33,7 +33,7 @@ export class HandshakeQueue implements TimerListener {
     clock: Clock,
     stepsMax: number,
     busyTurns: () => number,
-    batch: HandshakeBatch = { durationMs: serverLimits.turnMs, startsMax: 1 },
+    batch: HandshakeBatch = { durationMs: serverLimits.tlsHandshakeBatchMs, startsMax: 1 },
   ) {
     this.#batch = batch;
     this.#clock = clock;

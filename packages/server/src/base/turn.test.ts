@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextPoll } from 'node:timers/promises';
+import { serverLimits } from './limits.ts';
+import { Turn } from './turn.ts';
+
+function start() {
+  const calls: string[] = [];
+  const turn = new Turn(() => calls.push('end'));
+  turn.request(() => calls.push('waiting'));
+  turn.scheduleEnd();
+  return { turn, calls };
+}
+
+test('a turn handles its input before the requests that have waited', async () => {
+  const { calls } = start();
+  await nextPoll();
+  assert.deepEqual(calls, ['end', 'waiting']);
+});
+
+test('a turn that has accepted a connection polls again before it ends', async () => {
+  const { turn, calls } = start();
+  turn.onAccepted();
+  await nextPoll();
+  assert.deepEqual(calls, []);
+  await nextPoll();
+  assert.deepEqual(calls, ['end', 'waiting']);
+});
+
+test('a flood of connections does not keep a turn from ending', async () => {
+  const { turn, calls } = start();
+  let polls = 0;
+  for (; calls.length === 0; polls++) {
+    turn.onAccepted();
+    await nextPoll();
+  }
+  assert.equal(polls, serverLimits.acceptsPerTurnMax + 1);
+});
