@@ -91,5 +91,7 @@ function compare(own, java) {
     const memory = ratioOf(({ memberBytes = [] }) => Math.max(...memberBytes));
     return `memory ${memory}, cores ${ratioOf(({ memberCores = [] }) => Math.max(...memberCores))}`;
   }
+  // The time of the remaining sessions would look like an advantage.
+  if (own.lost > java.lost) return 'loses more';
   return `time ${ratioOf((one) => one.doneMs)}`;
 }
