@@ -149,7 +149,8 @@ static void dial(struct session *session) {
   epoll_ctl(poller, EPOLL_CTL_ADD, fd, &(struct epoll_event){EPOLLOUT, {session}});
   session->state = DIALLING;
   session->received = 0;
-  session->due_ms = now_ms + session->timeout_ms / member_count;
+  // Nothing is measured while gathering, and a slow member would only get abandoned handshakes.
+  session->due_ms = now_ms + session->timeout_ms / (is_gathering ? 1 : member_count);
 }
 
 static void hang_up(struct session *session) {
