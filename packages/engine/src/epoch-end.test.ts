@@ -25,7 +25,12 @@ function prepareWrites(lastZxid: Zxid, count: number, proposals: ProposalListene
     cancelRecord() {},
   };
   const applier = new TransactionApplier(state, { deliver() {}, disconnect() {} });
-  const replies = { onWriteApplied() {}, onSessionEnding() {}, revalidated() {} };
+  const replies = {
+    onWriteApplied() {},
+    onSessionEnding() {},
+    onMoveConfirmed() {},
+    revalidated() {},
+  };
   const pipeline = new WritePipeline(state, log, applier, replies, proposals);
   const request = { ...newWriteRequest(), type: OpCode.delete };
   const record = new JuteWriter(16);
@@ -44,6 +49,7 @@ test('writes beyond the last zxid of an epoch stay pending, and are not logged o
     requestRound: () => 0,
     confirmReads() {},
     logMove() {},
+    confirmQuorum() {},
     outstandingBytes: 0,
     reconfigure: () => '',
   });

@@ -31,7 +31,7 @@ export class RequiredIdentity {
 
   /** Returns whether a request may run. If not, answers it and closes the connection. */
   admits(connection: ClientConnection, { type, xid }: ClientRequest): boolean {
-    if (this.#check(connection) || type === OpCode.auth) return true;
+    if (this.hasSignedIn(connection) || type === OpCode.auth) return true;
     this.#host.replies.header(connection, xid, 0, ErrorCode.sessionClosedRequireSaslAuth);
     this.#refuse(connection, 'before its first request');
     return false;
@@ -41,7 +41,7 @@ export class RequiredIdentity {
   closeOverdue(nowMs: number): void {
     for (const connection of this.#unchecked) {
       if (nowMs - connection.openedMs < this.#timeoutMs) return;
-      if (!this.#check(connection)) this.#refuse(connection, `within ${this.#timeoutMs} ms`);
+      if (!this.hasSignedIn(connection)) this.#refuse(connection, `within ${this.#timeoutMs} ms`);
     }
   }
 
@@ -51,7 +51,8 @@ export class RequiredIdentity {
   }
 
   /** Identities are never removed, so a connection that has passed needs no further checks. */
-  #check(connection: ClientConnection): boolean {
+  hasSignedIn(connection: ClientConnection): boolean {
+    if (!connection.mustSignIn) return true;
     if (!connection.authIds.some(({ scheme }) => this.#schemes.includes(scheme))) return false;
     connection.mustSignIn = false;
     this.#unchecked.delete(connection);

@@ -10,7 +10,7 @@ import { DeferredRequests } from './deferred-requests.ts';
 export const ConnectionPhase = {
   /** Waits for a ConnectRequest. */
   handshake: 0,
-  /** Waits for the createSession to be committed. Nothing is read. */
+  /** Its requests wait until its session is created, or has moved here (`SessionOpening`). */
   establishing: 1,
   /** Runs requests. */
   open: 2,
@@ -151,6 +151,12 @@ export class ClientConnection {
   /** Whether its ConnectRequest waits until the member serves again. */
   get isHandshakeHeld(): boolean {
     return this.phase === ConnectionPhase.handshake && this.connectRequest !== null;
+  }
+
+  /** Whether its handshake is answered, while its requests still wait for the move. */
+  get isResuming(): boolean {
+    const isEstablishing = this.phase === ConnectionPhase.establishing;
+    return isEstablishing && this.session !== null && !this.hasCreatedSession;
   }
 
   /** Returns the queue of waiting requests, and creates it on the first call. */

@@ -72,7 +72,6 @@ export class ConnectionTable {
    */
   attach(connection: ClientConnection, session: Session): void {
     connection.session = session;
-    session.hasMoved = false;
     this.#bySession.set(session, connection);
   }
 

@@ -23,6 +23,11 @@ export interface ReplySink {
    * closed.
    */
   onSessionEnding(sessionHi: number, sessionLo: number): void;
+  /**
+   * A leader with a quorum has moved a session to this connection. The answer to
+   * `WriteRoute.revalidate` still waits for a commit.
+   */
+  onMoveConfirmed(connection: ClientConnection, session: Session | undefined): void;
   /** The answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
   revalidated(connection: ClientConnection, session: Session | null): void;
 }

@@ -24,7 +24,7 @@ export class TouchedSessions {
     this.#own.push(session);
   }
 
-  /** Adds a session to each report until its handshake is answered: its client is waiting. */
+  /** Adds a session to each report until its requests may run: its client is waiting. */
   addOpening(connection: ClientConnection, session: Session): void {
     this.#opening.set(connection, session);
   }

@@ -370,6 +370,11 @@ export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost
     return connection.expectsKeeperWrites && !this.#state.offersKeeperWrites();
   }
 
+  /** See `ReplySink`. */
+  onMoveConfirmed(connection: ClientConnection, session: Session | undefined): void {
+    this.opening.onMoveConfirmed(connection, session);
+  }
+
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
   revalidated(connection: ClientConnection, session: Session | null): void {
     this.opening.revalidated(connection, session);

@@ -182,9 +182,32 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   /** Stores a request that arrives before its connection has a session, or its identity. */
   keep(connection: ClientConnection, request: ClientRequest): void {
     const { config } = this.#state;
+    if (connection.isResuming && this.#answerWithoutTree(connection, request)) return;
     if (request.hasHeader && deferInParts(this.waiting, connection, request, config)) return;
     const mayBeWrite = true;
     this.waiting.defer(connection, request, mayBeWrite);
+  }
+
+  /**
+   * Answers a ping, or a sign-in that no request precedes, while the session moves. Clients give a
+   * connection up without these answers. Returns false for a request that has to wait, also one
+   * that `dispatch` may refuse.
+   */
+  #answerWithoutTree(connection: ClientConnection, request: ClientRequest): boolean {
+    const { session, deferredCount, awaitsSasl, rules } = connection;
+    if (!request.hasHeader || session === null || session.closing) return false;
+    if (rules?.isBlocked === true) return false;
+    this.touchSession(connection, session);
+    const { replies, requiredIdentity, sasl } = this.#host;
+    if (request.type === OpCode.ping && requiredIdentity.hasSignedIn(connection)) {
+      // With a zxid, a client could skip the events that its waiting setWatches has yet to report.
+      replies.header(connection, SpecialXid.ping, 0, ErrorCode.ok);
+      replies.answered(connection, request);
+    } else if (deferredCount > 0 || awaitsSasl) return false;
+    else if (request.type === OpCode.auth) this.#authenticate(connection, request);
+    else if (request.type === OpCode.sasl) sasl.handle(connection, request);
+    else return false;
+    return true;
   }
 
   /**

@@ -92,7 +92,8 @@ export class RequestFlow implements FrameReceiver {
   /** Lets a ping overtake a backlog, as it overtakes writes, but not a required sign-in. */
   answerPing(connection: ClientConnection): void {
     const { backlog, phase, mustSignIn, frames, sessionTimeoutMs } = connection;
-    if (phase !== ConnectionPhase.open || mustSignIn || !frames.isBetweenFrames) return;
+    const isAnswered = phase === ConnectionPhase.open || connection.isResuming;
+    if (!isAnswered || mustSignIn || !frames.isBetweenFrames) return;
     const ping = backlog?.takePing(this.#host.clock.nowMs, sessionTimeoutMs) ?? null;
     if (ping === null) return;
     this.#current = connection;

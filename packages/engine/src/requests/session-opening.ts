@@ -1,10 +1,18 @@
 /**
  * Opens the session of a connection (`ZooKeeperServer.processConnectRequest`, `finishSessionInit`).
- * The first frame asks for a new session, or for one that this member or the leader knows. The
- * client is answered once the session is committed.
+ * The first frame asks for a new session, or for one that this member or the leader knows.
+ * `handshake.ts` has its rules.
  *
- * A new connection of a session waits for the transactions of the old one. `handshake.ts` has the
- * rules for the first frame.
+ * The start and the end of a session are writes, so a client learns of them only when they are
+ * committed. A session that lives is resumed in two steps, of which only the second needs a disk:
+ *
+ * 1. **The handshake is answered** when the leader has moved the session here, and a quorum has
+ *    confirmed that leader. From then on, the leader refuses the writes of other connections. The
+ *    client can ping and sign in, which shows nothing of the tree (`RequestDispatcher.keep`).
+ * 2. **Requests run** when this member has applied the move and all earlier transactions. So the
+ *    first reply shows which writes of the older connections have taken effect, for good.
+ *
+ * If the leader is lost between the two, the connection closes, and none of its requests has run.
  */
 import {
   assert,
@@ -176,7 +184,7 @@ export class SessionOpening {
     const session = this.#state.sessions.get(idHi, idLo);
     if (mayBeLocal && session === undefined) this.#askedEarly.add(connection);
     if (session?.closing === false && this.#dispatcher.pipeline.ownsSessions) {
-      // The answer waits for a commit, which can take longer than the client waits.
+      // The answer waits for a quorum, which can take longer than the client waits.
       const { nowMs } = this.#host.clock;
       this.#state.sessions.expiry.touch(session, nowMs, connection.sessionTimeoutMs);
     }
@@ -188,6 +196,16 @@ export class SessionOpening {
     connection.phase = ConnectionPhase.establishing;
     if (session === undefined || session.isLocal || this.#dispatcher.pipeline.ownsSessions) return;
     this.#host.touchedSessions.addOpening(connection, session);
+  }
+
+  /** See `ReplySink`. */
+  onMoveConfirmed(connection: ClientConnection, session: Session | undefined): void {
+    // A question about an unknown session has not closed its older connections, and is repeated.
+    if (connection.phase !== ConnectionPhase.establishing || this.#askedEarly.has(connection))
+      return;
+    if (session === undefined || !session.committed || session.closing) return;
+    this.#host.clock.refresh();
+    this.#resume(connection, session);
   }
 
   /** Receives the answer to `WriteRoute.revalidate`: the session, or null when it has ended. */
@@ -206,31 +224,37 @@ export class SessionOpening {
       }
       return;
     }
-    this.#answerExpired(connection);
+    if (connection.isResuming) this.#host.close(connection);
+    else this.#answerExpired(connection);
   }
 
   #isOpen({ phase }: ClientConnection): boolean {
     return phase === ConnectionPhase.open;
   }
 
-  #renew(connection: ClientConnection, session: Session): void {
+  /** Takes the first step: gives the session to the connection, and answers its handshake. */
+  #resume(connection: ClientConnection, session: Session): void {
+    if (connection.isResuming) return;
     const older = this.#host.connections.bySession(session);
     if (older !== undefined) this.#host.close(older);
     this.#host.connections.attach(connection, session);
-    session.owner = this.#dispatcher.pipeline;
-    session.connectionTimeoutMs = connection.sessionTimeoutMs;
-    if (!session.wasTouched) this.#dispatcher.reportSession(session);
-    this.#state.sessions.expiry.touch(session, this.#host.clock.nowMs, connection.sessionTimeoutMs);
-    session.heardMs = this.#host.clock.nowMs;
-    const { newestPendingSequence } = session;
-    if (newestPendingSequence < this.#dispatcher.pipeline.pending.oldestSequence) {
-      this.establish(connection);
-      return;
-    }
-    // The client wants to find out the outcome of its requests, so the pending ones are applied
-    // first.
     connection.phase = ConnectionPhase.establishing;
-    connection.newestPendingSequence = newestPendingSequence;
+    connection.connectRequest = null;
+    session.connectionTimeoutMs = connection.sessionTimeoutMs;
+    this.#dispatcher.touchSession(connection, session);
+    this.#answer(connection);
+  }
+
+  /** Takes both steps. The second waits for the session's pending writes at this member. */
+  #renew(connection: ClientConnection, session: Session): void {
+    this.#resume(connection, session);
+    const { pipeline } = this.#dispatcher;
+    session.owner = pipeline;
+    session.hasMoved = false;
+    const { newestPendingSequence } = session;
+    const isApplied = newestPendingSequence < pipeline.pending.oldestSequence;
+    if (isApplied) connection.phase = ConnectionPhase.open;
+    else connection.newestPendingSequence = newestPendingSequence;
   }
 
   /**
@@ -241,14 +265,19 @@ export class SessionOpening {
     if (successor === undefined || successor.phase !== ConnectionPhase.establishing) return;
     if (successor.newestPendingSequence !== this.#dispatcher.pipeline.pending.oldestSequence)
       return;
-    this.establish(successor);
+    successor.phase = ConnectionPhase.open;
     if (successor.deferredCount > 0) this.#dispatcher.waiting.drain(successor);
   }
 
-  /** Answers the client: its session is committed. */
+  /** Answers the client: its new session is committed. */
   establish(connection: ClientConnection): void {
-    assert(connection.session !== null, 'a session was attached');
+    assert(connection.hasCreatedSession, 'a resumed session is answered before its requests run');
     connection.phase = ConnectionPhase.open;
+    this.#answer(connection);
+  }
+
+  #answer(connection: ClientConnection): void {
+    assert(connection.session !== null, 'a session was attached');
     this.#state.sessions.observer?.onClient(connection.session, connection);
     const writer = this.#host.replies.outbox(connection);
     writeHandshakeAnswer(writer, connection, connection.session, this.#host.isReadOnly);

@@ -141,7 +141,7 @@ export class WaitingRequests {
   resumeAfterSasl(connection: ClientConnection): void {
     connection.awaitsSasl = false;
     this.count += connection.deferredCount;
-    if (connection.deferredCount > 0) this.drainApplied(connection);
+    if (connection.deferredCount > 0 && !connection.isResuming) this.drainApplied(connection);
   }
 
   /** Removes the requests of a closed connection. */

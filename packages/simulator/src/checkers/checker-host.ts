@@ -18,6 +18,8 @@ export interface CheckerHost {
   acknowledgedZxid: number;
   /** The newest zxid that a linearizable read has shown, or that a serving member has applied. */
   readZxid?: number;
+  /** The zxid of the newest transaction that a leader has proposed. */
+  proposedZxid?(): number;
   /** Whether all reads of a member are linearizable. */
   hasLinearizableReads?(host: string): boolean;
   /** Whether a voter cannot lead with Keeper's writes, for the whole run. */

@@ -57,6 +57,9 @@ export class ConnectionChecker implements ConnectionTap {
   askedMs = 0;
   /** When the client learned that the session was accepted. */
   establishedMs: number = Number.POSITIVE_INFINITY;
+  askedZxid = 0;
+  establishedZxid: number = Number.POSITIVE_INFINITY;
+  isServed = false;
   /** The stream id at the client's end. */
   stream = 0;
   /** The server; '' if unknown. */
@@ -161,6 +164,7 @@ export class ConnectionChecker implements ConnectionTap {
     if (!this.#isGreeted) {
       this.#isGreeted = true;
       this.askedMs = this.#host.nowMs();
+      this.askedZxid = this.#host.proposedZxid?.() ?? 0;
       this.session.moves.asked(this);
       const { sessionIdHi, sessionIdLo, lastZxidSeen } = readConnectRequest(reader);
       const { seenZxid } = this.session;
@@ -201,9 +205,10 @@ export class ConnectionChecker implements ConnectionTap {
       const { isGreedy, moves } = this.session;
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);
       const mayHaveMoved = (): boolean => this.serverHost === '' || moves.mayHaveMovedFrom(this);
-      const isAbandoned = (): boolean => this.serverHost !== '' && moves.hasLeft(this);
+      const isLate = (zxid: number, movedZxid: number): boolean =>
+        this.serverHost !== '' && moves.isLate(this, zxid, movedZxid);
       const sentMs = nowMs;
-      const sent = { write, caller, sentMs, isGreedy, isBehindFollower, mayHaveMoved, isAbandoned };
+      const sent = { write, caller, sentMs, isGreedy, isBehindFollower, mayHaveMoved, isLate };
       this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
@@ -227,6 +232,8 @@ export class ConnectionChecker implements ConnectionTap {
       return;
     }
     const { xid, zxid, err } = readReplyHeader(reader);
+    // A ping shows nothing, unless its zxid tells the client how far it has come.
+    this.isServed ||= zxid !== 0 || (xid !== SpecialXid.ping && xid !== SpecialXid.auth);
     if (xid === SpecialXid.ping) {
       this.#onAnswered(this.#pings.shift() ?? 0);
     } else if (xid === SpecialXid.notification) {
@@ -282,6 +289,7 @@ export class ConnectionChecker implements ConnectionTap {
       },
     );
     this.establishedMs = this.#host.nowMs();
+    this.establishedZxid = this.#host.proposedZxid?.() ?? 0;
     session.name = name;
     session.granted(timeOut, this.establishedMs);
     session.answered(this.askedMs);

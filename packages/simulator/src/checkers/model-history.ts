@@ -66,8 +66,8 @@ export interface SentWrite {
   readonly isBehindFollower: boolean;
   /** Whether its session may have moved from the member that it was sent to. */
   readonly mayHaveMoved: () => boolean;
-  /** Whether its client is connected again by now, and may have looked for its effect. */
-  readonly isAbandoned?: () => boolean;
+  /** Whether its client has reconnected too early for this commit (`SessionMoves.isLate`). */
+  readonly isLate?: (zxid: number, movedZxid: number) => boolean;
   /** The last committed transaction when the request was sent. */
   readonly afterZxid: number;
 }
@@ -87,6 +87,7 @@ export class ModelHistory {
   readonly #createdBy = new Map<string, number>();
   readonly #timeouts = new Map<string, number>();
   readonly #newestCxid = new Map<string, number>();
+  readonly #newestMoves = new Map<string, number>();
   readonly #maxNeverUsedMs: number;
   /** Whether a leader may refuse any write while too many are uncommitted. */
   mayThrottle = false;
@@ -323,6 +324,7 @@ export class ModelHistory {
     const txnErr = isError ? reader.readInt() : 0;
     // A leader logs that a session has a new connection.
     if (cxid === moveXid && txnErr === ErrorCode.sessionMoved) {
+      this.#newestMoves.set(session, zxid);
       return unchanged(before, header, session);
     }
     demand(sent !== undefined, 'every transaction was asked for', () => {
@@ -363,7 +365,7 @@ export class ModelHistory {
     if (!isError) {
       this.#checkOrder(session, cxid, what);
       demand(
-        sent.isAbandoned?.() !== true,
+        sent.isLate?.(zxid, this.#newestMoves.get(session) ?? 0) !== true,
         'no write happens after its client has reconnected',
         what,
       );

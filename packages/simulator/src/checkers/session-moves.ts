@@ -1,3 +1,5 @@
+import { asZxid, epochOf } from '@meerkat/protocol';
+
 /** A connection on which a client asks a member to accept its session. */
 export interface AskingConnection {
   /** The stream id at the client's end. */
@@ -7,6 +9,12 @@ export interface AskingConnection {
   readonly askedMs: number;
   /** When the client learned that the member accepted the session, ms; `Infinity` until then. */
   readonly establishedMs: number;
+  /** The newest proposal of any leader at `askedMs`. */
+  readonly askedZxid: number;
+  /** The same at `establishedMs`; `Infinity` until then. */
+  readonly establishedZxid: number;
+  /** Whether its client has had an event or a reply, other than to a ping or a sign-in. */
+  readonly isServed: boolean;
 }
 
 /**
@@ -35,9 +43,20 @@ export class SessionMoves {
     this.#arrived.push(connection);
   }
 
-  /** Whether a member has accepted the session on a later connection, as its client knows. */
-  hasLeft({ askedMs }: AskingConnection): boolean {
-    return this.#arrived.some((other) => other.askedMs > askedMs && other.establishedMs < Infinity);
+  /**
+   * Whether a write of a connection comes too late, if it is committed now as `zxid`. It does if a
+   * later connection has been served. It also does if it was proposed after the answer to a later
+   * handshake, unless an election has lost that move.
+   *
+   * @param movedZxid the newest move of the session in the history; 0 for none
+   */
+  isLate({ askedMs }: AskingConnection, zxid: number, movedZxid: number): boolean {
+    return this.#arrived.some((other) => {
+      if (other.askedMs <= askedMs) return false;
+      const hasNewLeader = epochOf(asZxid(zxid)) > epochOf(asZxid(other.askedZxid));
+      const isMoveLost = hasNewLeader && movedZxid <= other.askedZxid;
+      return other.isServed || (zxid > other.establishedZxid && !isMoveLost);
+    });
   }
 
   /**

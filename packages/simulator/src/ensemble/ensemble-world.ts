@@ -173,6 +173,11 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     return this.#exhaustedEpochs;
   }
 
+  proposedZxid(): number {
+    const { recent } = this.leader?.replica?.member?.context ?? {};
+    return Math.max(this.agreed.lastZxid, recent?.outstandingCount ? recent.newestZxid : 0);
+  }
+
   isBehindFollower(host: string): boolean {
     const member = this.members.find((each) => each.host === host);
     const masterId = member?.replica?.member?.learnerMasterId ?? null;

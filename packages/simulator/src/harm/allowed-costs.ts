@@ -57,6 +57,13 @@ export function silentLearner({ silenceMs }: Circumstances): AllowedCost {
   };
 }
 
+export const slowSyncMs = 1500;
+
+/** Its clients move at once. A write may wait for a sync under way, a new log file, and its own. */
+export function movesBesideSlowDisks(): AllowedCost {
+  return { ...changedLearner(), withoutWritesMs: 500 + 4 * slowSyncMs };
+}
+
 export function lostLeader(circumstances: Circumstances): AllowedCost {
   return {
     keepSession: silentLearner(circumstances).keepSession,

@@ -30,10 +30,6 @@ export const clientsHost = 'clients';
 export const permanentMs = 35_000;
 
 export const singleFaults: Readonly<Record<string, SingleFault>> = {
-  'paused leader': { of: 'leader', cost: costs.pausedLeader, inject: pause },
-  'leader cut off': { of: 'leader', cost: costs.silentLeader, inject: cutOff },
-  'leader without power': { of: 'leader', cost: costs.lostLeader, inject: powerOff },
-  'killed leader': { of: 'leader', cost: costs.lostLeader, inject: kill },
   'paused learner': { of: 'learner', cost: costs.silentLearner, inject: pause },
   'learner cut off': { of: 'learner', cost: costs.silentLearner, inject: cutOff },
   'learner without power': { of: 'learner', cost: costs.silentLearner, inject: powerOff },
@@ -66,6 +62,15 @@ export const singleFaults: Readonly<Record<string, SingleFault>> = {
     // Some streams then resume at once, and others just before the usual `syncLimit`.
     drawDurationMs: (random) => 4500 + random.below(2000),
   },
+  'killed learner beside slow disks': {
+    of: 'learner',
+    cost: costs.movesBesideSlowDisks,
+    inject: killBesideSlowDisks,
+  },
+  'paused leader': { of: 'leader', cost: costs.pausedLeader, inject: pause },
+  'leader cut off': { of: 'leader', cost: costs.silentLeader, inject: cutOff },
+  'leader without power': { of: 'leader', cost: costs.lostLeader, inject: powerOff },
+  'killed leader': { of: 'leader', cost: costs.lostLeader, inject: kill },
 };
 
 function pause({ member }: Target): () => void {
@@ -114,6 +119,17 @@ function slowDiskDown({ member }: Target): () => void {
   member.syncMs = 1200;
   return () => {
     member.syncMs = 0;
+  };
+}
+
+/** A sync then takes longer than a client with a short session waits for its handshake. */
+function killBesideSlowDisks(target: Target): () => void {
+  const { members } = target.world;
+  for (const member of members) member.syncMs = costs.slowSyncMs;
+  const restart = kill(target);
+  return () => {
+    for (const member of members) member.syncMs = 0;
+    restart();
   };
 }
 

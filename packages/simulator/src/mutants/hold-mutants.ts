@@ -49,6 +49,28 @@ export const holdMutants: readonly Mutant[] = [
     replace: 'if (true)',
   },
   {
+    name: 'handshake-waits-for-the-move',
+    fault: 'a client that reconnects gets no answer until slow disks have logged its move',
+    detectedBy: {
+      script: 'resumed-sessions.test.ts',
+      test: 'only requests wait for the disks when a session resumes at another follower',
+    },
+    file: 'engine/requests/client-intake.js',
+    find: 'this.opening.onMoveConfirmed(connection, session);',
+    replace: '',
+  },
+  {
+    name: 'requests-overtake-the-move',
+    fault: 'a new connection is served before the writes of the old one are applied',
+    detectedBy: {
+      script: 'resumed-sessions.test.ts',
+      test: 'only requests wait for the disks when a session resumes at another follower',
+    },
+    file: 'engine/requests/client-intake.js',
+    find: 'this.opening.onMoveConfirmed(connection, session);',
+    replace: 'if (session !== undefined) this.opening.revalidated(connection, session);',
+  },
+  {
     name: 'hold-counted-from-its-start',
     fault: 'a member that was cut off holds its connections while their sessions expire',
     detectedBy: {

@@ -58,6 +58,7 @@ class World {
     };
     this.requests = new LearnerRequests(context, pipeline, new QuorumRounds(), {
       logMove() {},
+      confirmQuorum() {},
     });
   }
 

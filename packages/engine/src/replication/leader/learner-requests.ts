@@ -45,6 +45,7 @@ interface RequestsContext {
 }
 
 type Preparer = Pick<WritePipeline, 'prepare' | 'prepareForwarded'>;
+type Proposer = Pick<ProposalListener, 'logMove' | 'confirmQuorum'>;
 
 export class LearnerRequests {
   readonly #context: RequestsContext;
@@ -53,7 +54,7 @@ export class LearnerRequests {
   readonly #request: WriteRequest;
   readonly #ids = new PacketIds();
   readonly #rounds: QuorumRounds;
-  readonly #proposals: Pick<ProposalListener, 'logMove'>;
+  readonly #proposals: Proposer;
   /** Answers to learners that wait for transactions or a round, in order. */
   readonly #waiting: Queue<WaitingAnswer> = new Queue();
   /** The newest of them that is for syncs, by learner. */
@@ -65,7 +66,7 @@ export class LearnerRequests {
     context: RequestsContext,
     pipeline: Preparer,
     rounds: QuorumRounds,
-    proposals: Pick<ProposalListener, 'logMove'>,
+    proposals: Proposer,
   ) {
     this.#proposals = proposals;
     this.#rounds = rounds;
@@ -110,7 +111,8 @@ export class LearnerRequests {
   /**
    * Revalidates the session of a client that has reconnected through a learner, and moves the
    * session to it. The answer waits until it is certain: a session is called expired only after its
-   * closeSession is committed, by a leader that a quorum follows.
+   * closeSession is committed, by a leader that a quorum follows. The move is confirmed before
+   * that, without a disk, so that the learner can answer the handshake (`SessionOpening`).
    *
    * @returns why the learner has to be disconnected; null when it has not
    */
@@ -128,7 +130,15 @@ export class LearnerRequests {
     }
     this.#proposals.logMove(sessionHi, sessionLo);
     const wasLocal = session?.isLocal ?? true;
-    return this.#answerWhenConfirmed(link, { sessionHi, sessionLo, wasLocal });
+    const question = { sessionHi, sessionLo, wasLocal, isAnswered: false };
+    const refusal = this.#answerWhenConfirmed(link, question);
+    if (refusal !== null || question.isAnswered || session?.committed !== true) return refusal;
+    // Even a learner that is a quorum with this leader waits, so that both have the move.
+    this.#proposals.confirmQuorum(() => {
+      if (question.isAnswered || session.closing) return;
+      link.sendRevalidation({ sessionHi, sessionLo, result: 'confirmed' });
+    });
+    return null;
   }
 
   /**
@@ -245,6 +255,7 @@ export class LearnerRequests {
 
   #answerQuestion(link: LearnerHandler, question: SessionQuestion): void {
     const { sessionHi, sessionLo } = question;
+    question.isAnswered = true;
     const session = this.#context.state.sessions.get(sessionHi, sessionLo);
     if (question.wasLocal === true && session?.isLocal === false) session.owner = link;
     // Its closeSession is pending and may never be committed.
@@ -295,6 +306,8 @@ interface SessionQuestion {
    * time of the answer, the learner becomes its owner only then.
    */
   readonly wasLocal?: boolean;
+  /** Whether its turn has come. A later confirmation would be taken for that of the next one. */
+  isAnswered: boolean;
 }
 
 /**

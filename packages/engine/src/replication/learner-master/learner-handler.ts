@@ -325,8 +325,11 @@ export class LearnerHandler implements PacketReceiver {
     for (let i = 0; i < count; i++) writeBarePacket(this.outbox, PacketType.sync, 0);
   }
 
-  /** Answers a revalidation or reports a move, unless it has left. */
+  /** Answers a revalidation, or reports or confirms a move, unless it has left. */
   sendRevalidation(revalidation: Revalidation): void {
+    // Any other learner would take a confirmation for the answer, and run requests too early.
+    const takesIt = this.addition?.capabilities.answersEarly === true;
+    if (revalidation.result === 'confirmed' && !takesIt) return;
     if (this.#stage === LearnerStage.serving) writeRevalidation(this.outbox, revalidation);
   }
 

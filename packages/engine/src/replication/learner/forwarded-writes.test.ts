@@ -45,6 +45,7 @@ class World {
         touchedSessions: new TouchedSessions(sessions),
         onWriteApplied: ({ id }: ClientConnection, xid: number) => this.seen.push(`${id}#${xid}`),
         onSessionEnding: (hi: number) => this.seen.push(`end ${hi}`),
+        onMoveConfirmed: ({ id }: ClientConnection) => this.seen.push(`${id} confirmed`),
         revalidated: ({ id }: ClientConnection, session: object | null) =>
           this.seen.push(`${id} ${session === null ? 'gone' : 'lives'}`),
       },
@@ -175,6 +176,14 @@ test('the answer to a revalidation goes to the connection that asked, once', () 
     world.route.onRevalidated({ sessionHi, sessionLo: 0, result: 'lives' });
   }
   assert.deepEqual(world.seen, ['2 gone', '1 lives']);
+});
+
+test('each revalidation of a session is confirmed at most once, and before its answer', () => {
+  const world = new World();
+  for (const id of [1, 2, 3]) world.route.revalidate(clientOf(id), 1, 0);
+  const results = ['confirmed', 'confirmed', 'lives', 'confirmed', 'confirmed', 'lives'] as const;
+  for (const result of results) world.route.onRevalidated({ sessionHi: 1, sessionLo: 0, result });
+  assert.deepEqual(world.seen, ['1 confirmed', '2 confirmed', '1 lives', '3 confirmed', '2 lives']);
 });
 
 test('thousands of requests leave no memory in use', () => {

@@ -242,16 +242,20 @@ export class ForwardedWrites implements WriteRoute {
   }
 
   /**
-   * Passes the leader's answer to a revalidation on to the client or observer that asked. Closes
+   * Passes the leader's answer or confirmation on to the client or observer that asked. Closes
    * the connection of a session that has moved.
    */
   onRevalidated(revalidation: Revalidation): void {
     const { sessionHi: hi, sessionLo: lo, result } = revalidation;
     if (result === 'moved') return this.#intake.onSessionEnding(hi, lo);
-    const asker = this.#revalidations.take(hi, lo);
+    const revalidations = this.#revalidations;
+    const asker =
+      result === 'confirmed' ? revalidations.confirm(hi, lo) : revalidations.take(hi, lo);
     if (asker === undefined) return;
     if (asker instanceof LearnerHandler) {
       asker.sendRevalidation(revalidation);
+    } else if (result === 'confirmed') {
+      this.#intake.onMoveConfirmed(asker, this.#sessions.get(hi, lo));
     } else {
       // The createSession may still be on its way here, if the client comes from a member that is
       // ahead.

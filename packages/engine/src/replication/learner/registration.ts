@@ -25,6 +25,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
         renewsLease: true,
         leavesEarly: true,
         commitsEarly: ensemble.earlyCommits === true,
+        answersEarly: true,
       },
       priority: ensemble.leaderPriority ?? 0,
       neededZxid: backoff.isActive ? backoff.neededZxid(state.lastProcessedZxid) : undefined,

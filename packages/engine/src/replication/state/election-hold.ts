@@ -18,7 +18,7 @@
  * 2. **Each write takes effect once.** The member has to serve in a later epoch. The history of the
  *    old one is final then, and a write that is not in it can never be committed.
  * 3. **No write of an abandoned connection comes late.** A client may have moved to another member
- *    without this one noticing. So a leader logs each move before the client gets its answer
+ *    without this one noticing. So a leader logs each move before the client's requests run
  *    (`LeaderBroadcast.logMove`), and a move in the history closes the held connection. A move that
  *    is later than the synchronisation makes the leader refuse the write as usual. Therefore the
  *    lost leader must be one that logs moves, and no unknown leader may come between it and the new

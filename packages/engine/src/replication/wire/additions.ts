@@ -19,6 +19,8 @@ export interface LearnerCapabilities {
   readonly leavesEarly: boolean;
   /** It takes offers of early commits (`EarlyCommits`). */
   readonly commitsEarly: boolean;
+  /** It answers a handshake when the move is confirmed, before its commit (`SessionOpening`). */
+  readonly answersEarly: boolean;
 }
 
 /** The extensions that a leader supports. */
@@ -79,6 +81,7 @@ export function readLearnerAddition(reader: JuteReader): LearnerAddition | null 
       renewsLease: fields.renewsLease === true,
       leavesEarly: fields.leavesEarly === true,
       commitsEarly: fields.commitsEarly === true,
+      answersEarly: fields.answersEarly === true,
     },
     priority: typeof priority === 'number' ? priority : 0,
     neededZxid: typeof neededZxid === 'number' ? neededZxid : undefined,

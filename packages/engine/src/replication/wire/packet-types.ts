@@ -101,7 +101,10 @@ const toLearner = {
   // session-packets.ts
   /** Zxid: the leader's last. Data: [for how long reports of sessions are overdue]. */
   ping: 5,
-  /** Answers a REVALIDATE. Zxid: -1. Data: session, whether it lives, [whether it has moved]. */
+  /**
+   * Answers a REVALIDATE. Zxid: -1. Data: session, whether it lives, [whether it has moved,
+   * [whether this is only a confirmation]].
+   */
   revalidate: 6,
 } as const;
 

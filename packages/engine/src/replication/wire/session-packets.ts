@@ -87,8 +87,11 @@ export function readRevalidate(packet: ReceivedPacket): SessionReport | null {
  * Java's observers do not read its additional byte, and ignore answers that they have not asked
  * for. One that has asked meanwhile takes it for its answer, so it also says that the session
  * lives.
+ *
+ * `confirmed` precedes an answer that waits for a commit: the session lives, and a leader with a
+ * quorum has moved it to the learner. Only a learner with `answersEarly` gets it.
  */
-export type RevalidationResult = 'lives' | 'expired' | 'moved';
+export type RevalidationResult = 'lives' | 'expired' | 'moved' | 'confirmed';
 
 export interface Revalidation {
   readonly sessionHi: number;
@@ -101,7 +104,8 @@ export function writeRevalidation(writer: JuteWriter, revalidation: Revalidation
   const packet = beginPacket(writer, PacketType.revalidate, -1);
   writer.writeLong(sessionHi, sessionLo);
   writer.writeBoolean(result !== 'expired');
-  if (result === 'moved') writer.writeBoolean(true);
+  if (result === 'moved' || result === 'confirmed') writer.writeBoolean(result === 'moved');
+  if (result === 'confirmed') writer.writeBoolean(true);
   endPacket(writer, packet, null);
 }
 
@@ -113,6 +117,8 @@ export function readRevalidation(packet: ReceivedPacket): Revalidation | null {
   const sessionLo = data.readInt();
   const answer = data.readBoolean() ? 'lives' : 'expired';
   const hasMoved = data.remaining > 0 && data.readBoolean();
+  if (data.remaining > 0 && data.readBoolean())
+    return { sessionHi, sessionLo, result: 'confirmed' };
   return { sessionHi, sessionLo, result: hasMoved ? 'moved' : answer };
 }
 

@@ -65,6 +65,8 @@ export interface ProposalListener {
    * @returns its number
    */
   requestRound(): number;
+  /** Calls back when a quorum has answered such a round, behind all present proposals. */
+  confirmQuorum(onConfirmed: () => void): void;
   /** See `WriteRoute`. */
   confirmReads(onConfirmed: () => void): void;
   /** Proposes a transaction which says that a session has a new connection (`ElectionHold`). */
@@ -327,6 +329,10 @@ export class WritePipeline implements WriteRoute {
     const round = this.#proposals?.requestRound() ?? 0;
     this.#syncs.addRevalidation(connection, sessionHi, sessionLo, round);
     if (round === 0) this.#answerSyncs(0);
+    if (session?.committed !== true) return;
+    this.#proposals?.confirmQuorum(() => {
+      this.#replies.onMoveConfirmed(connection, this.#state.sessions.get(sessionHi, sessionLo));
+    });
   }
 
   /** See `WriteRoute`. */

@@ -61,7 +61,8 @@ export interface WriteRoute {
   prepare(request: WriteRequest, reader: JuteReader, wallMs: number): number;
   /**
    * Finds out whether the session of a client that reconnects still lives. The answer arrives in
-   * `ReplySink.revalidated`. A session is called expired only after its closeSession is committed.
+   * `ReplySink.revalidated`, after all earlier transactions. `onMoveConfirmed` may precede it.
+   * A session is called expired only after its closeSession is committed.
    * A member that loses its leader does not answer.
    */
   revalidate(connection: ClientConnection, sessionHi: number, sessionLo: number): void;
