@@ -51,10 +51,8 @@ export const holdMutants: readonly Mutant[] = [
   {
     name: 'handshake-waits-for-the-move',
     fault: 'a client that reconnects gets no answer until slow disks have logged its move',
-    detectedBy: {
-      script: 'resumed-sessions.test.ts',
-      test: 'only requests wait for the disks when a session resumes at another follower',
-    },
+    detectedBy: { violation: 'no session is lost needlessly' },
+    isOfHarm: true,
     file: 'engine/requests/client-intake.js',
     find: 'this.opening.onMoveConfirmed(connection, session);',
     replace: '',
