@@ -114,26 +114,27 @@ for (const [learner, leader] of pairs) {
     );
   }
 
-  for (const sync of ['TRUNC', 'SNAP'] as const) {
+  for (const later of ['without', 'with'] as const) {
     peerTest(
-      `a ${learner} member discards transactions unknown to a ${leader} leader, by ${sync}`,
+      `a ${learner} member discards transactions unknown to a ${leader} leader ${later} later ones`,
       peers,
-      (t) => giveUp(t, learner, leader, sync),
+      (t) => giveUp(t, learner, leader, later === 'with'),
     );
   }
 }
 
 /**
  * The member is the first leader because it has the highest id, and logs a transaction that no
- * other member receives. After a transaction of the others in a new epoch, its log cannot be
- * truncated to a common one, so it receives a snapshot.
+ * other member receives. After a transaction of the others in a new epoch, ZooKeeper neither
+ * sends nor gets a TRUNC, but a snapshot.
  */
 async function giveUp(
   t: TestContext,
   learner: Target,
   leader: Target,
-  sync: 'TRUNC' | 'SNAP',
+  hasLaterWrites: boolean,
 ): Promise<void> {
+  const sync = hasLaterWrites && [learner, leader].includes('java') ? 'SNAP' : 'TRUNC';
   const voters = [leader, leader, learner];
   const ensemble = await Ensemble.of(t, { voters, config: withoutRepair });
   await ensemble.start(3);
@@ -162,7 +163,7 @@ async function giveUp(
   one.start();
   two.start();
   await Promise.all([one.untilServing(), two.untilServing()]);
-  if (sync === 'SNAP') await write(ensemble, '/other', 10);
+  if (hasLaterWrites) await write(ensemble, '/other', 10);
   three.start();
   await three.untilMode('follower');
   assert.equal(await three.untilSync(), sync);

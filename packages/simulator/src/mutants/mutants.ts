@@ -140,8 +140,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'a DIFF begins one transaction too late',
     detectedBy: { violation: 'members accept the packets of other members' },
     file: 'engine/replication/learner-master/sync-plan.js',
-    find: 'return diffFrom(next + 1, last);',
-    replace: 'return diffFrom(Math.min(next + 2, recent.committedEnd), last);',
+    find: 'recent.numberFrom(asZxid(peer + 1))',
+    replace: 'Math.min(recent.numberFrom(asZxid(peer + 1)) + 1, end)',
   },
   {
     name: 'snapshot-onto-old-tree',

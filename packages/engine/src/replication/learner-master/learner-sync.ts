@@ -19,7 +19,7 @@ import type { LearnerHandler } from './learner-handler.ts';
 import type { SyncStream } from './learner-outbox.ts';
 import { isUnreadableLog, LogRange } from './log-range.ts';
 import { LogSearch } from './log-search.ts';
-import { planSync, type SyncPlan, wholeState } from './sync-plan.ts';
+import { canCutLastEpoch, planSync, type SyncPlan, wholeState } from './sync-plan.ts';
 import { LogStream, RecentStream, SnapshotStream, StreamSequence } from './sync-streams.ts';
 
 export class LearnerSync {
@@ -51,11 +51,10 @@ export class LearnerSync {
     if (isLost) this.#lost.add(link);
     else this.#lost.delete(link);
     if (this.#found.has(link) || this.#snapshotOnly.has(link.sid)) return false;
-    const { state, recent, clock, ensemble, config } = this.#context;
-    const peer = this.#startOf(link);
+    const { clock, ensemble, config } = this.#context;
     let range: LogRange | null = null;
-    planSync(peer, asZxid(state.lastProcessedZxid), recent, () => {
-      range = this.#openRange(peer);
+    this.#plan(link, (after) => {
+      range = this.#openRange(after);
       return false;
     });
     if (range === null || !this.#isAllowed(link, 'DIFF')) {
@@ -96,12 +95,14 @@ export class LearnerSync {
     assert(!this.isSearching(link), 'a stream starts after the search', link.sid);
     let range: LogRange | null = null;
     const lastZxid = asZxid(state.lastProcessedZxid);
-    let plan = planSync(this.#startOf(link), lastZxid, recent, () => {
-      range = this.#snapshotOnly.delete(link.sid) ? null : this.#takeFound(link);
+    let plan = this.#plan(link, (after) => {
+      range = this.#snapshotOnly.delete(link.sid) ? null : this.#takeFound(link, after);
       return range !== null;
     });
     this.#forgetFound(link);
-    const digest = this.#digestAt(plan.kind === 'TRUNC' ? plan.zxid : link.peerLastZxid);
+    const digest =
+      (range as LogRange | null)?.afterDigest ??
+      this.#digestAt(plan.kind === 'TRUNC' ? plan.zxid : link.peerLastZxid);
     // The digest of a place on disk was compared in `#takeFound`.
     if (plan.kind !== 'SNAP' && !plan.disk && !this.#mayKeepHistory(link, plan.kind, digest)) {
       plan = wholeState(lastZxid, recent);
@@ -130,6 +131,13 @@ export class LearnerSync {
     streams.push(new RecentStream(recent, plan.from, end, streamPieceBytes));
     link.startStream(new StreamSequence(streams));
     return plan.kind;
+  }
+
+  #plan(link: LearnerHandler, isOnDisk: (after: Zxid) => boolean): SyncPlan {
+    const { state, recent, trust } = this.#context;
+    const peer = this.#startOf(link);
+    const canCut = canCutLastEpoch(peer, link.claim, trust.claim);
+    return planSync(peer, asZxid(state.lastProcessedZxid), recent, isOnDisk, canCut);
   }
 
   /**
@@ -267,9 +275,10 @@ export class LearnerSync {
   }
 
   /**
-   * Returns the result of a search, if it reaches the transactions in memory and is not too long.
+   * Returns the result of a search, if it leads from `after` to the transactions in memory and is
+   * not too long.
    */
-  #takeFound(link: LearnerHandler): LogRange | null {
+  #takeFound(link: LearnerHandler, after: Zxid): LogRange | null {
     const { storage, recent, durableZxid } = this.#context;
     const { directories } = storage;
     const found = this.#found.get(link) ?? null;
@@ -280,13 +289,14 @@ export class LearnerSync {
     const through = asZxid(recent.zxidOf(recent.first) - 1);
     let range = found;
     try {
-      if (durableZxid >= through) {
+      if (durableZxid >= through && found.lastZxid === after) {
         range = found.reopened(through);
         const isShort = range.isJoined && range.sizeBytes <= this.#bytesMax(directories.snapshots);
         // Records before a gap do not determine the digest after it.
         const isKnown = range.digestZxid >= storage.unbrokenFrom;
         const digest = isKnown ? range.afterDigest : 'unknown';
-        if (isShort && this.#mayKeepHistory(link, 'DIFF', digest)) return range;
+        const kind = after === link.peerLastZxid ? 'DIFF' : 'TRUNC';
+        if (isShort && this.#mayKeepHistory(link, kind, digest)) return range;
       }
     } catch (error) {
       // A snapshot does not need the logs.

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { asZxid, makeZxid } from '@meerkat/protocol';
 import { RecentTransactions } from '../state/recent-transactions.ts';
-import { planSync } from './sync-plan.ts';
+import { canCutLastEpoch, planSync } from './sync-plan.ts';
 
 const z = makeZxid;
 const body = new Uint8Array(40);
 
 /** Transactions in memory. The last `proposed` of them are not committed. */
-function recentOf(zxids: readonly number[], proposed = 0): RecentTransactions {
-  const recent = new RecentTransactions(500, 1e9);
+function recentOf(zxids: readonly number[], proposed = 0, countMax = 500): RecentTransactions {
+  const recent = new RecentTransactions(countMax, 1e9);
   for (const zxid of zxids) recent.add(body, 0, body.length, asZxid(zxid));
   for (let i = 0; i < zxids.length - proposed; i++) recent.commitNext();
   return recent;
@@ -19,7 +19,7 @@ function recentOf(zxids: readonly number[], proposed = 0): RecentTransactions {
 function plan(
   peer: number,
   recent: RecentTransactions,
-  options: { lastProcessed?: number; isOnDisk?: boolean } = {},
+  options: { lastProcessed?: number; isOnDisk?: boolean; canCut?: boolean } = {},
 ): string {
   const last = recent.hasCommitted ? recent.zxidOf(recent.committedEnd - 1) : 0;
   const lastProcessed = asZxid(options.lastProcessed ?? last);
@@ -28,6 +28,7 @@ function plan(
     lastProcessed,
     recent,
     () => options.isOnDisk ?? false,
+    options.canCut ?? true,
   );
   const next = from === recent.end ? 'nothing' : recent.zxidOf(from).toString(16);
   return `${kind} ${zxid.toString(16)}, ${disk ? 'the logs, ' : ''}then ${next}`;
@@ -72,9 +73,30 @@ test('a learner at the start of an epoch has everything before it', () => {
   assert.equal(plan(z(2, 0), recent), 'DIFF 300000002, then 300000001');
 });
 
-test('a learner with an unknown transaction of an earlier epoch gets a snapshot, because no TRUNC crosses epochs', () => {
-  const recent = recentOf([z(1, 1), z(1, 2), z(1, 3), z(2, 1)]);
-  assert.equal(plan(z(1, 4), recent), 'SNAP 200000001, then nothing');
+test('a learner cuts the proposals that a later epoch has left out, or gets a snapshot if it cannot', () => {
+  const recent = recentOf([z(1, 1), z(1, 2), z(1, 3), z(3, 1)]);
+  for (const peer of [z(1, 4), z(2, 7)]) {
+    assert.equal(plan(peer, recent), 'TRUNC 100000003, then 300000001');
+    assert.equal(plan(peer, recent, { canCut: false }), 'SNAP 300000001, then nothing');
+  }
+});
+
+test('the logs follow a cut that is before the transactions in memory', () => {
+  const zxids = [z(1, 2), z(1, 3), z(2, 1), z(2, 2), z(2, 3)];
+  const [recent, onDisk] = [recentOf(zxids, 0, 2), { isOnDisk: true }];
+  assert.equal(plan(z(1, 4), recent, onDisk), 'TRUNC 100000003, the logs, then 200000002');
+  assert.equal(plan(z(1, 4), recent), 'SNAP 200000003, then nothing');
+  for (const peer of [z(1, 2), z(1, 3), z(2, 0), z(2, 1)]) {
+    assert.equal(plan(peer, recent, onDisk), 'DIFF 200000003, the logs, then 200000002');
+  }
+});
+
+test('an earlier epoch is not cut by ZooKeeper, after a later one was entered, or across a fork', () => {
+  const own = { marks: [] };
+  assert.equal(canCutLastEpoch(z(1, 4), { ...own, epoch: 1 }, own), true);
+  assert.equal(canCutLastEpoch(z(1, 4), null, own), false);
+  assert.equal(canCutLastEpoch(z(1, 4), { ...own, epoch: 2 }, own), false);
+  assert.equal(canCutLastEpoch(z(1, 4), { ...own, epoch: 1 }, { marks: [[42, 'f0']] }), false);
 });
 
 test('a learner at the start of the first epoch in memory gets all transactions in memory', () => {
@@ -97,7 +119,7 @@ test('a learner behind the transactions in memory gets the logs if they are comp
 test('the logs are read only when the transactions in memory are not enough', () => {
   const refuse = (): boolean => assert.fail('the logs were looked at');
   for (const peer of [z(2, 1), z(2, 4), z(2, 9), z(3, 0), -1]) {
-    planSync(asZxid(peer), z(2, 4), epochTwo, refuse);
+    planSync(asZxid(peer), z(2, 4), epochTwo, refuse, true);
   }
 });
 

@@ -1,6 +1,7 @@
 /** Chooses how a learner is brought to the leader's history (`LearnerHandler.syncFollower`). */
-import { counterOf, epochOf, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, epochOf, type Zxid } from '@meerkat/protocol';
 import type { RecentTransactions } from '../state/recent-transactions.ts';
+import type { HistoryClaim } from '../wire/history-claim.ts';
 
 /** The first packet to a learner, and the data that follows it. */
 export type SyncPlan =
@@ -10,21 +11,23 @@ export type SyncPlan =
    */
   | { readonly kind: 'DIFF'; readonly zxid: Zxid; readonly from: number; readonly disk: boolean }
   /** The learner cuts its history after `zxid`, then gets transactions as for a DIFF. */
-  | { readonly kind: 'TRUNC'; readonly zxid: Zxid; readonly from: number; readonly disk: false }
+  | { readonly kind: 'TRUNC'; readonly zxid: Zxid; readonly from: number; readonly disk: boolean }
   /** The learner gets a snapshot, then the transactions in memory from number `from` on. */
   | { readonly kind: 'SNAP'; readonly zxid: Zxid; readonly from: number; readonly disk: false };
 
 /**
  * @param peer the last zxid in the learner's log; -1 without a database
  * @param lastProcessed the leader's last applied zxid, or the first zxid of its epoch
- * @param isOnDisk whether the leader's logs on disk contain everything between `peer` and the
- *   transactions in memory
+ * @param isOnDisk whether the leader's logs on disk contain everything between a transaction and
+ *   those in memory
+ * @param canCut see `canCutLastEpoch`
  */
 export function planSync(
   peer: Zxid,
   lastProcessed: Zxid,
   recent: RecentTransactions,
-  isOnDisk: (peer: Zxid) => boolean,
+  isOnDisk: (after: Zxid) => boolean,
+  canCut: boolean,
 ): SyncPlan {
   const end = recent.committedEnd;
   const whole = wholeState(lastProcessed, recent);
@@ -38,30 +41,38 @@ export function planSync(
   // The start of an epoch is in no log, so the learner cannot cut there.
   if (peer > last && isBeginningOfEpoch) return whole;
   if (peer > last) return { kind: 'TRUNC', zxid: last, from: end, disk: false };
-  if (peer >= first) return withinRecent(peer, recent, last, whole);
-  return isOnDisk(peer) ? { kind: 'DIFF', zxid: last, from: recent.first, disk: true } : whole;
+  // The start of an epoch is no transaction: a learner at it has everything before it.
+  const shared = isBeginningOfEpoch ? peer : recent.lastUpTo(peer);
+  if (shared !== peer && !canCut) return whole;
+  const disk = peer < first;
+  if (disk && !isOnDisk(shared)) return whole;
+  const from = recent.numberFrom(asZxid(peer + 1));
+  if (shared === peer) return { kind: 'DIFF', zxid: last, from, disk };
+  return { kind: 'TRUNC', zxid: shared, from, disk };
+}
+
+/**
+ * Whether a learner can cut proposals that a later epoch has left out. They are of an epoch that
+ * has begun with a quorum, so both histories are equal up to the leader's last transaction before
+ * them. But the learner also needs files that lead to that transaction:
+ *
+ * - ZooKeeper keeps snapshots that are newer than the cut, and stops if its logs lack the place. So
+ *   it gets a snapshot, as from its own leaders.
+ * - A member that has entered a later epoch may have got the proposals in a snapshot.
+ * - Across a fork, such as an accepted loss, they may be committed, and in any number of snapshots.
+ *
+ * @param claim null from ZooKeeper
+ */
+export function canCutLastEpoch(
+  peer: Zxid,
+  claim: Pick<HistoryClaim, 'epoch' | 'marks'> | null,
+  own: Pick<HistoryClaim, 'marks'>,
+): boolean {
+  if (peer <= 0 || claim?.epoch !== epochOf(peer)) return false;
+  return claim.marks.at(-1)?.[1] === own.marks.at(-1)?.[1];
 }
 
 /** The plan for a learner that shares no history with the leader. */
 export function wholeState(lastProcessed: Zxid, recent: RecentTransactions): SyncPlan {
   return { kind: 'SNAP', zxid: lastProcessed, from: recent.committedEnd, disk: false };
-}
-
-function withinRecent(
-  peer: Zxid,
-  recent: RecentTransactions,
-  last: Zxid,
-  whole: SyncPlan,
-): SyncPlan {
-  const next = recent.numberFrom(peer);
-  if (recent.zxidOf(next) === peer) return diffFrom(next + 1, last);
-  // The start of an epoch is no transaction: a learner at it has everything before it.
-  if (counterOf(peer) === 0) return diffFrom(next, last);
-  // A cut never goes back beyond the start of an epoch.
-  if (epochOf(recent.zxidOf(next)) !== epochOf(peer) || next === recent.first) return whole;
-  return { kind: 'TRUNC', zxid: recent.zxidOf(next - 1), from: next, disk: false };
-}
-
-function diffFrom(from: number, last: Zxid): SyncPlan {
-  return { kind: 'DIFF', zxid: last, from, disk: false };
 }

@@ -40,6 +40,8 @@ export class RecentTransactions implements ReplayListener {
   #changedBlock: Uint8Array | null = null;
   #changedStart = 0;
   #changedEnd = 0;
+  /** The last removed transaction that has ended an epoch, and the one after it. */
+  readonly #epochChange = { before: 0 as Zxid, after: 0 as Zxid };
 
   /**
    * @param countMax number of committed transactions to keep: `commitLogCount`
@@ -102,6 +104,17 @@ export class RecentTransactions implements ReplayListener {
       else high = middle;
     }
     return low;
+  }
+
+  /**
+   * Returns `zxid`, or the transaction before it if the history is known to skip it. That is known
+   * back to the last change of the epoch before the oldest transaction.
+   */
+  lastUpTo(zxid: Zxid): Zxid {
+    const next = this.numberFrom((zxid + 1) as Zxid);
+    if (next > this.#head) return this.zxidOf(next - 1);
+    const { before, after } = this.#epochChange;
+    return before < zxid && zxid < after ? before : zxid;
   }
 
   /**
@@ -188,6 +201,7 @@ export class RecentTransactions implements ReplayListener {
       this.#bytes -= length;
       this.#committedBytes -= length;
       this.#keepChange(this.#head);
+      this.#keepEpochChange(this.#head);
       this.#blocks[this.#head & this.#mask] = null;
       this.#head++;
     }
@@ -208,6 +222,7 @@ export class RecentTransactions implements ReplayListener {
     this.#bytes = 0;
     this.#committedBytes = 0;
     this.#changedBlock = null;
+    this.#epochChange.after = 0 as Zxid;
   }
 
   /** See `ReplayListener`. */
@@ -229,6 +244,14 @@ export class RecentTransactions implements ReplayListener {
     this.#changedBlock = block;
     this.#changedStart = start;
     this.#changedEnd = this.bodyEnd(number);
+  }
+
+  #keepEpochChange(number: number): void {
+    const before = this.zxidOf(number);
+    const after = this.zxidOf(number + 1);
+    if (after === before + 1) return;
+    this.#epochChange.before = before;
+    this.#epochChange.after = after;
   }
 
   #lengthOf(number: number): number {
