@@ -65,14 +65,10 @@ test('the API of an ensemble shows each committed change, and no other', async (
       await Promise.all([one.kill(), other.kill(), lost]);
       await zk.close();
       assert.deepEqual(await stream.next('end'), { reason: 'unavailable' });
-      await leader.until('the proposal is applied', async () => {
-        const { status, text } = await api.send('GET', '/znodes/p/a');
-        assert.doesNotMatch(text, /"data":"uncommitted"/);
-        return status === 503;
-      });
-      for (const path of ['/znodes/p/b?children', '/znodes/p/b/c', '/events']) {
-        await refused(api.send('GET', path), 503, 'NOTSERVING');
-      }
+      // The proposal stays out of the tree.
+      assert.equal((await api.get<Znode>('/znodes/p/a')).data, 'old');
+      await api.get<Znode>('/znodes/p/b/c');
+      await refused(api.send('GET', '/events'), 503, 'NOTSERVING');
       await refused(api.send('GET', `/changes/0x${(zxid + 1).toString(16)}/1`), 404, 'NOTFOUND');
       const pastOf = (at: string) => `/past/znodes/p/a?at=${at}`;
       await refused(api.send('GET', pastOf(`0x${(zxid + 1).toString(16)}`)), 404, 'NOTFOUND');
@@ -84,7 +80,7 @@ test('the API of an ensemble shows each committed change, and no other', async (
       await leader.kill();
       leader.start();
       await leader.untilUp();
-      for (const path of ['/znodes/p/a', '/changes']) {
+      for (const path of ['/znodes/p/a', '/znodes/p/b?children', '/znodes/p/b/c', '/changes']) {
         await refused(api.send('GET', path), 503, 'NOTSERVING');
       }
 

@@ -202,20 +202,20 @@ export class ReplicaStorage {
     return report;
   }
 
-  /** Opens a log after the last transaction of the database. */
-  open(): TransactionLog {
+  /** Opens a log after the last transaction of the files, by default that of the database. */
+  open(lastZxid: Zxid = asZxid(this.#state.lastProcessedZxid)): TransactionLog {
     assert(
       this.#log === null && this.#directories !== null,
       'a log is opened once, after recovery',
     );
     const { txnLog, limits } = this.#config;
     this.#areFilesBehind = false;
-    this.#openedZxid = this.#state.lastProcessedZxid;
+    this.#openedZxid = lastZxid;
     this.#log = new TransactionLog(
       this.#ports.disk,
       {
         directory: this.#directories.logs,
-        lastZxid: asZxid(this.#state.lastProcessedZxid),
+        lastZxid,
         preAllocBytes: txnLog.preAllocSizeKb * 1024,
         sync: txnLog.forceSync,
         sizeLimitBytes: txnLog.txnLogSizeLimitKb * 1024,
@@ -306,10 +306,12 @@ export class ReplicaStorage {
   }
 
   /**
-   * Begins to cut the closed log after `zxid`. Call `reload` when `files` is idle. If it cannot
-   * be cut there, the member has no history any more, and the log is open again.
+   * Begins to cut the closed log after `zxid`. When `files` is idle, call `reload`, or `open` if
+   * the database has nothing that is cut.
+   *
+   * @returns why it cannot be cut there, for `giveUp`; else null
    */
-  truncate(zxid: Zxid): void {
+  truncate(zxid: Zxid): StorageError | null {
     assert(this.#log === null, 'a log is closed before it is cut');
     const { disk } = this.#ports;
     const { snapshots, logs } = this.#mustHaveDirectories();
@@ -317,12 +319,20 @@ export class ReplicaStorage {
       const point = cutPoint(disk, snapshots, logs, zxid);
       this.history.beforeCut(zxid);
       this.history.changeLater((changer) => truncateLog(disk, snapshots, logs, point, changer));
+      return null;
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      // A stale history must not return to the ensemble [ZOOKEEPER-3701].
-      this.#distrust(error);
-      this.open();
+      return error;
     }
+  }
+
+  /**
+   * Continues without a history, and opens the log. One that cannot be cut must not return to the
+   * ensemble [ZOOKEEPER-3701].
+   */
+  giveUp(error: StorageError): void {
+    this.#distrust(error);
+    this.open();
   }
 
   /** Recovers the database from disk, replacing the state in memory, and opens the log. */

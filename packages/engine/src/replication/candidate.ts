@@ -32,9 +32,9 @@ export function candidateStateOf(
   context: MemberContext,
   reason: RoleEndReason | null,
 ): CandidateState {
-  const { epochs, state, trust, backoff } = context;
+  const { epochs, lastZxid, trust, backoff } = context;
   const { history, reserve } = trust.candidacy(backoff.isActive);
-  const ownZxid = backoff.neededZxid(epochs.historyEnd(state.lastProcessedZxid));
+  const ownZxid = backoff.neededZxid(epochs.historyEnd(lastZxid));
   return {
     learnerType: isObserver(context) ? 'observer' : 'participant',
     lastZxid: { own: ownZxid, empty: 0, none: -1 }[history],
@@ -53,10 +53,10 @@ export function claimTextOf(
   context: MemberContext,
   suspectsLeader = false,
 ): string {
-  const { trust, view, ensemble, state } = context;
+  const { trust, view, ensemble, lastZxid } = context;
   const observes = view.member(ensemble.myId)?.type === 'observer' && !view.isVoter(ensemble.myId);
   const fields = observes
-    ? { lastZxid: state.lastProcessedZxid }
+    ? { lastZxid }
     : { proposed: proposalFor(vote, context), suspectsLeader: suspectsLeader || undefined };
   return JSON.stringify({ ...trust.storedClaim, ...fields });
 }

@@ -338,13 +338,13 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   }
 
   #becomeElecting(): void {
-    const { clock, recent, trust } = this.context;
+    const { clock, trust } = this.context;
     const from = this.#state;
     assert(
       from.kind === 'settling' || from.kind === 'pausing' || from.kind === 'electing',
       'an election runs between two roles',
     );
-    assert(recent.outstandingCount === 0, 'a member stands for election with a settled history');
+    assert(this.context.isSettled, 'a member stands for election with a settled history');
     const nextLeader = from.kind === 'settling' ? from.nextLeader : null;
     const electing = { kind: 'electing', sinceMs: clock.monotonicMs() } as const;
     this.#state = electing;
@@ -370,7 +370,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #becomeJoining({ vote, state, isDesignated }: Election): void {
     const { context } = this;
     assert(this.#state.kind === 'electing', 'a role follows an election');
-    assert(context.recent.outstandingCount === 0, 'a role begins with a settled history');
+    assert(context.isSettled, 'a role begins with a settled history');
     this.#readOnlyMode.stop();
     context.joinTimeout.onAttempt(vote);
     context.backoff.onElected(vote);

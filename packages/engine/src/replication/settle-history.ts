@@ -1,9 +1,12 @@
 import type { MemberContext } from './state/member-context.ts';
 
 /**
- * Brings memory and disk to the same history after a role has ended: makes the files durable and
- * applies all of the log, or loads memory from disk if it has anything else. A member stands for
- * election only with that history [ZOOKEEPER-4712].
+ * Brings memory and disk to the same history after a role has ended: makes the files durable, or
+ * loads memory from disk if it has anything else. A member stands for election only with that
+ * history [ZOOKEEPER-4712].
+ *
+ * Its proposals are part of it, but stay out of the tree until a leader confirms them
+ * (`MemberContext.applyProposals`). So if the next leader lacks them, only the log is cut.
  *
  * @param mustReload whether memory differs from the files by more than unapplied proposals
  */
@@ -17,8 +20,9 @@ export function settleHistory(
     if (events.isClosed()) return;
     context.attempt(() => {
       if (mustReload || storage.log === null) reload(context);
-      else applyProposals(context);
-      // Only a recovery can tell whether the digests of the proposals or the tree are wrong.
+      // A leader's snapshot may contain parts of them already.
+      else if (context.applier.isFuzzy) context.applyProposals();
+      // Only a recovery can tell whether the digests or the tree are wrong.
       if (!mustReload && context.applier.isContradicted)
         return settleHistory(context, true, events);
       context.settleTree();
@@ -49,19 +53,4 @@ function reload(context: MemberContext): void {
   // disk, this member would rank below older histories and could help to elect one of them.
   context.loadEpochs();
   context.onHistoryReplaced();
-}
-
-/**
- * Applies all proposals: they are part of this member's history, committed or not
- * (`ZKDatabase.fastForwardDataBase`).
- */
-function applyProposals({ recent, applier, hold }: MemberContext): void {
-  while (recent.outstandingCount > 0) {
-    const number = recent.committedEnd;
-    const block = recent.blockOf(number);
-    recent.commitNext();
-    const [start, end] = [recent.bodyStart(number), recent.bodyEnd(number)];
-    if (hold.route === null) applier.apply(block, start, end, null);
-    else hold.route.apply(block, start, end);
-  }
 }

@@ -15,7 +15,8 @@ export interface TruncatedLog {
 
 /**
  * Cuts the logs after transaction `zxid`, when a leader tells a learner that is ahead to do so. The
- * log must be closed, and the state has to be recovered afterwards.
+ * log must be closed. A state that has any of the later transactions has to be recovered
+ * afterwards.
  *
  * If `zxid` itself is missing, `FileTxnLog.truncate` keeps the next larger transaction. This
  * function refuses, and the caller then needs a snapshot. Everything that is cut is set aside,

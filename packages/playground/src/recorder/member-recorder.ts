@@ -56,11 +56,11 @@ export class MemberRecorder {
   }
 
   #reasonFor({ leader, peerEpoch, zxid }: Candidate): Vote['reason'] {
-    const { id, replica, lastProcessedZxid } = this.member;
-    const epochs = replica?.member?.context.epochs;
+    const { id, replica } = this.member;
+    const { epochs, lastZxid = 0 } = replica?.member?.context ?? {};
     if (leader === id) return 'self';
     if (peerEpoch !== epochs?.currentEpoch) return 'epoch';
-    return zxid === epochs.historyEnd(lastProcessedZxid) ? 'id' : 'zxid';
+    return zxid === epochs.historyEnd(lastZxid) ? 'id' : 'zxid';
   }
 
   #read(): MemberState {

@@ -54,7 +54,7 @@ export function offerIn(value: unknown): LossOffer | null {
  * @throws DiskError, StorageError when damaged files cannot be read
  */
 export function offerOf(member: Member, others: readonly number[]): LossOffer | null {
-  const { trust, storage, epochs, ensemble, state } = member.context;
+  const { trust, storage, epochs, ensemble, lastZxid } = member.context;
   const id = ensemble.myId;
   if (member.role !== 'looking' || !member.view.isVoter(id)) return null;
   const canJoin = (other: number): boolean =>
@@ -73,7 +73,7 @@ export function offerOf(member: Member, others: readonly number[]): LossOffer | 
     };
   }
   if (trust.claim.files === 'none' || trust.claim.files === 'empty') return null;
-  const [epoch, zxid] = [epochs.currentEpoch, state.lastProcessedZxid];
+  const [epoch, zxid] = [epochs.currentEpoch, lastZxid];
   const isPreferred = trust.mayLead && trust.candidacy(false).reserve !== 'unlisted';
   return { id, isUndamaged: true, epoch, zxid, isPreferred };
 }

@@ -140,7 +140,7 @@ test('a minority answers nothing, not even pings, and closes each connection in 
   assert.deepEqual(notKept(near), { timeout: 2 });
 });
 
-test('a proposal that is cut from the history is neither answered nor reported', () => {
+test('a proposal that is cut from the history is neither answered nor reported, but submitted again', () => {
   const { cluster, leader, near } = running({ voters: 5 });
   const client = open(cluster, near);
   client.call(...exists('/a', true));
@@ -152,11 +152,16 @@ test('a proposal that is cut from the history is neither answered nor reported',
   cluster.isolate(near);
   killWithPackets(cluster, leader);
   cluster.until(() => others.every(({ isServing, epoch }) => isServing && epoch > lostEpoch));
+  assert.equal(open(cluster, cluster.leader).call(...create('/a')).err, ErrorCode.ok);
+  assert.deepEqual(client.takeSummary(), []);
   cluster.fabric.heal();
   cluster.until(() => near.isServing);
   cluster.advance(20);
-  assert.deepEqual([client.isClosed, client.takeSummary()], [true, []]);
-  assert.deepEqual(notKept(near), { history: 1 });
+  const outcomes = client
+    .take()
+    .map((each) => (each.kind === 'reply' ? each.reply.err : each.kind));
+  assert.deepEqual([client.isClosed, outcomes], [false, ['event', ErrorCode.nodeExists]]);
+  assert.deepEqual(notKept(near), {});
 });
 
 for (const isNoticed of [false, true]) {

@@ -74,7 +74,7 @@ export function lostLeader(circumstances: Circumstances): AllowedCost {
   };
 }
 
-export function silentLeader(circumstances: Circumstances): AllowedCost {
+function replacedLeader(circumstances: Circumstances): AllowedCost {
   const isBrief = circumstances.silenceMs <= 0.7 * circumstances.tickTimeMs;
   const cost = { ...lostLeader(circumstances), leaderStaysMs: isBrief ? Infinity : 0 };
   // A leader can be heard again on one stream while TCP backs off on the other (`guarantees.md`).
@@ -82,10 +82,10 @@ export function silentLeader(circumstances: Circumstances): AllowedCost {
 }
 
 /** A client leaves by itself if the answer to its ping takes more than a third of the timeout. */
-export function pausedLeader(circumstances: Circumstances): AllowedCost {
+export function silentLeader(circumstances: Circumstances): AllowedCost {
   const { silenceMs, roundTripsMs } = circumstances;
   const own = silenceMs > 6000 ? none : Math.max(longSessionMs, 3 * (silenceMs + roundTripsMs));
-  return { ...silentLeader(circumstances), stayConnected: { own, others: longSessionMs } };
+  return { ...replacedLeader(circumstances), stayConnected: { own, others: longSessionMs } };
 }
 
 /**

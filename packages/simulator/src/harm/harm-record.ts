@@ -18,6 +18,8 @@ export class HarmRecord {
   newLeaders = 0;
   readonly #world: EnsembleWorld;
   readonly #beganMs: number;
+  /** The processes that run at the start, and when each has last loaded a tree. */
+  readonly #trees: { member: EnsembleMember; lives: number; loadedMs: number | null }[];
   #leaderStayedMs = Infinity;
   #withoutWritesMs = 0;
 
@@ -25,6 +27,9 @@ export class HarmRecord {
     const { leader } = world;
     this.#world = world;
     this.#beganMs = world.nowMs();
+    this.#trees = world.members
+      .filter(({ isServing }) => isServing)
+      .map((member) => ({ member, lives: member.lives, loadedMs: loadedMsOf(member) }));
     world.onMoment = (member, moment) => {
       const isNewLeader = moment === 'role begun' && member.role === 'leading';
       if (isNewLeader) this.newLeaders++;
@@ -56,6 +61,9 @@ export class HarmRecord {
   check(fault: string, allowed: AllowedCost, roundTripsMs: number): void {
     const [leastLeaders, mostLeaders] = allowed.newLeaders;
     const [stayedMs, waitedMs] = [this.#leaderStayedMs, this.#withoutWritesMs];
+    const loader = this.#trees.find(({ member, lives, loadedMs }) => {
+      return member.isUp && member.lives === lives && loadedMsOf(member) !== loadedMs;
+    })?.member;
     const findings = {
       'no session is lost needlessly': describeCovered(this.lostSessions, allowed.keepSession),
       'a working leader stays': stayedMs < allowed.leaderStaysMs && `it ends after ${stayedMs} ms`,
@@ -63,6 +71,8 @@ export class HarmRecord {
       'a handover has a successor': this.newLeaders < leastLeaders && 'no new leader',
       'writes succeed again in time':
         waitedMs > allowed.withoutWritesMs + roundTripsMs && `none for ${waitedMs} ms`,
+      'a member keeps its tree':
+        loader !== undefined && `${loader.id} has loaded a snapshot or its files`,
       'no client is disconnected needlessly': describeCovered(
         this.lostConnections,
         allowed.stayConnected,
@@ -73,6 +83,10 @@ export class HarmRecord {
     const texts = [first[1], ...others.map(([rule, text]) => `${rule}: ${text}`)];
     throw new Violation(`${first[0]} (${fault})`, texts.join('\n  '));
   }
+}
+
+function loadedMsOf({ replica }: EnsembleMember): number | null {
+  return replica?.member?.context.database.loadedMs ?? null;
 }
 
 /** Describes the losses that break a promise; false if there is none. */

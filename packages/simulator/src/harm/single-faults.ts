@@ -67,7 +67,7 @@ export const singleFaults: Readonly<Record<string, SingleFault>> = {
     cost: costs.movesBesideSlowDisks,
     inject: killBesideSlowDisks,
   },
-  'paused leader': { of: 'leader', cost: costs.pausedLeader, inject: pause },
+  'paused leader': { of: 'leader', cost: costs.silentLeader, inject: pause },
   'leader cut off': { of: 'leader', cost: costs.silentLeader, inject: cutOff },
   'leader without power': { of: 'leader', cost: costs.lostLeader, inject: powerOff },
   'killed leader': { of: 'leader', cost: costs.lostLeader, inject: kill },

@@ -4,6 +4,7 @@
  * - As a follower, it keeps proposals in a queue while its disk is busy, and applies commits
  *   meanwhile. The queue is lost when the link ends [ZOOKEEPER-4409, 4712]. It then votes and
  *   reconnects with the zxid of its tree.
+ * - It applies the proposals in its log when a role has ended.
  * - It writes a snapshot before it leads.
  * - It has no history id, and does not prove its tree. It never backs off, and waits for
  *   `initLimit`.
@@ -54,6 +55,7 @@ export function behaveLikeJava(
   storage.open = () => queue.attach(open());
   precede(member, 'onDurable', () => queue.write());
   precede(member, 'onRoleEnded', () => queue.lose());
+  precede(member.context, 'settleTree', () => member.context.applyProposals());
   precede(member, 'close', () => queue.clear());
   precede(epochs, 'enter', () => {
     if (member.leaderId === ensemble.myId) writeSnapshot(member);

@@ -6,7 +6,7 @@ export const holdMutants: readonly Mutant[] = [
     name: 'held-write-applied-twice',
     fault: 'a pending write is submitted again although it is in the history',
     detectedBy: { violation: "a session's writes happen once, in its order" },
-    file: 'engine/replication/settle-history.js',
+    file: 'engine/replication/state/member-context.js',
     find: 'if (hold.route === null)',
     replace: 'if (true)',
   },

@@ -189,10 +189,13 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'proposals-dropped',
     fault: 'logged proposals do not count in the vote of a member',
-    detectedBy: { violation: 'a member stands for election with a settled history' },
-    file: 'engine/replication/settle-history.js',
-    find: 'while (recent.outstandingCount > 0) {',
-    replace: 'while (recent.outstandingCount < 0) {',
+    detectedBy: {
+      script: 'short-cuts.test.ts',
+      test: 'a proposal that is not applied counts in the election, and is answered once',
+    },
+    file: 'engine/replication/candidate.js',
+    find: 'epochs.historyEnd(lastZxid)',
+    replace: 'epochs.historyEnd(context.state.lastProcessedZxid)',
   },
   {
     name: 'replay-one-short',

@@ -40,13 +40,11 @@ import { writeBarePacket } from '../wire/quorum-packet.ts';
 import { agreedZxid } from './commit-rule.ts';
 import { EarlyCommits } from './early-commits.ts';
 import type { FollowerWait } from './follower-wait.ts';
-import { LeaderLog } from './leader-log.ts';
 import { LeaderMembership } from './leader-membership.ts';
 import { LearnerRequests } from './learner-requests.ts';
 import { QuorumRounds } from './quorum-rounds.ts';
 
 export class LeaderBroadcast implements ProposalListener {
-  readonly log: LeaderLog;
   readonly earlyCommits: EarlyCommits;
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
@@ -76,7 +74,6 @@ export class LeaderBroadcast implements ProposalListener {
     this.#master = master;
     this.#followers = followers;
     this.#context = context;
-    this.log = new LeaderLog(context, this);
     this.earlyCommits = new EarlyCommits(context);
     this.#rounds = new QuorumRounds(context.config.limits.quorumRoundsUnderWayMax);
     this.#membership = new LeaderMembership(context);
@@ -140,7 +137,7 @@ export class LeaderBroadcast implements ProposalListener {
   }
 
   /** See `ProposalListener`. */
-  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean {
+  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void {
     const { recent, epochs } = this.#context;
     const { proposalSizes } = this;
     const size = end - start;
@@ -160,7 +157,6 @@ export class LeaderBroadcast implements ProposalListener {
       recent.packetStart(number),
       recent.packetEnd(number),
     );
-    return this.log.admit();
   }
 
   /** See `ProposalListener`. */
@@ -231,7 +227,6 @@ export class LeaderBroadcast implements ProposalListener {
       const number = recent.committedEnd;
       const zxid = recent.zxidOf(number);
       if (zxid > agreed) break;
-      if (this.log.lacksNextCommit) this.log.catchUp();
       if (zxid === this.#membership.zxid) {
         membership.store(membership.lastSeen);
         // A follower ends its link at this commit if the leader or its own role changes.

@@ -82,8 +82,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   constructor(context: MemberContext, isDesignated: boolean) {
     this.#context = context;
     this.#isDesignated = isDesignated;
-    const { ensemble, trust, epochs, state, clock } = context;
-    this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(state.lastProcessedZxid) };
+    const { ensemble, trust, epochs, lastZxid, clock } = context;
+    this.#own = { epoch: epochs.currentEpoch, zxid: epochs.historyEnd(lastZxid) };
     this.#electedMs = clock.monotonicMs();
     this.#agreement = new EpochAgreement(ensemble.myId, (sids) => trust.admit(sids));
     this.#master = new LearnerMaster(context, this, {
@@ -379,12 +379,13 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
 
   #synchroniseWhenAccepted(): void {
     if (this.#state.kind !== 'promise') return;
-    const { trust } = this.#context;
+    const { trust, applier } = this.#context;
     for (const [sid, reason] of this.#ahead) if (trust.isEligible(sid)) return this.#end(reason);
     if (!this.#agreement.isAccepted) return this.#agreement.askToConfirm();
     if (this.#watch.diskWait.mustWait(this.#agreement.acceptors)) return;
-    if (trust.mayLead) this.#becomeSync();
-    else this.#end({ code: 'historyLost' });
+    if (!trust.mayLead) return this.#end({ code: 'historyLost' });
+    if (this.#context.applyProposals()) this.#becomeSync();
+    else this.#end({ code: 'treeDifferent', zxid: applier.differingZxid });
   }
 
   #serveWhenSynced(): void {
@@ -503,7 +504,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   }
 
   #becomeEnded(): void {
-    const { clock, duties } = this.#context;
+    const { clock, duties, state } = this.#context;
     assert(this.#state.kind !== 'ended', 'a leader ends once');
     const handover = this.#handover;
     this.#state = { kind: 'ended' };
@@ -512,7 +513,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#context.runningClock.stop();
     this.#followers.wait.end();
     this.#leases.close();
-    this.broadcast.log.close();
+    // The next leader may lack a closeSession. One that it has removes its session anyway.
+    for (const session of state.sessions.all()) session.closing = false;
     handover?.wait.end();
     this.#master.close();
   }

@@ -8,7 +8,10 @@
  * history that is not trusted, and snapshots beyond a size or time limit.
  *
  * - A takeover begins once. A log is cut, or a snapshot loaded, only after the log was closed.
- * - When the history is reported as taken, memory matches the disk.
+ * - When the history is reported as taken, memory matches the disk, and has no proposals: those of
+ *   earlier roles are applied if the leader has them.
+ * - A cut of such proposals leaves the tree and the held connections alone. Any other cut loads the
+ *   files again.
  */
 import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';
@@ -133,6 +136,7 @@ export class HistoryTakeover implements TimerListener {
       else {
         this.#kind = 'SNAP';
         const sharedZxid = readSharedZxid(packet);
+        this.#context.hold.abandon('history');
         this.#closeLog(() => this.#receive({ zxid, sharedZxid, epoch }));
       }
     } else return false;
@@ -187,7 +191,14 @@ export class HistoryTakeover implements TimerListener {
       storage.createDatabase();
       this.#context.onHistoryReplaced();
       this.#whenStored(() => this.#resumeAt(asZxid(0)));
-    } else this.#succeed(ownZxid);
+    } else if (this.#applyProposals()) this.#succeed(ownZxid);
+  }
+
+  /** Returns false if the takeover has failed. */
+  #applyProposals(): boolean {
+    if (this.#context.applyProposals()) return true;
+    this.#fail({ code: 'treeDifferent', zxid: this.#context.applier.differingZxid });
+    return false;
   }
 
   /** Continues with `next` when the files are durable, unless the takeover is over by then. */
@@ -198,7 +209,6 @@ export class HistoryTakeover implements TimerListener {
   /** Closes the log, then continues with `next`. */
   #closeLog(next: () => void): void {
     this.#stage = 'clearing';
-    this.#context.hold.abandon('history');
     this.#context.storage.close((error) => {
       if (this.#stage !== 'clearing') return;
       if (error !== null) return this.#fail({ code: 'historyNotWritten', cause: error.message });
@@ -209,23 +219,53 @@ export class HistoryTakeover implements TimerListener {
 
   /** @param digest digest of the leader's tree at `zxid`; null when it is unknown */
   #truncate(zxid: Zxid, digest: TreeDigest | null): void {
-    const { storage, recent } = this.#context;
-    assert(recent.outstandingCount === 0, 'a history is cut before new proposals arrive');
+    const { storage, hold } = this.#context;
+    const keepsTree = this.#cutsOnlyProposals(zxid);
+    if (!keepsTree) hold.abandon('history');
     this.#isMemoryStale = true;
-    storage.truncate(zxid);
-    if (storage.log !== null) return this.#checkCut(zxid, digest);
+    const error = storage.truncate(zxid);
+    if (error !== null) {
+      this.#replaceTree(() => storage.giveUp(error));
+      return this.#checkCut(zxid, digest);
+    }
     this.#whenStored(() => {
-      storage.reload();
+      if (keepsTree) this.#dropProposals(zxid);
+      else this.#replaceTree(() => storage.reload());
       this.#checkCut(zxid, digest);
     });
   }
 
-  #checkCut(zxid: Zxid, digest: TreeDigest | null): void {
-    const { config, state, storage } = this.#context;
+  /** Whether `zxid` is the last applied transaction, or a proposal. */
+  #cutsOnlyProposals(zxid: Zxid): boolean {
+    const { recent, state } = this.#context;
+    if (recent.outstandingCount === 0) return false;
+    // The zxid of a former leader's tree can be the start of its epoch, which is no transaction.
+    const number = recent.numberFrom(zxid);
+    const isKept = number >= recent.committedEnd - 1 && recent.zxidOf(number) === zxid;
+    return isKept || zxid === state.lastProcessedZxid;
+  }
+
+  #dropProposals(zxid: Zxid): void {
+    const { storage, recent } = this.#context;
+    recent.cutAfter(zxid);
+    storage.open(zxid);
+    this.#context.durableZxid = zxid;
+    this.#context.settleTree();
+    this.#isMemoryStale = false;
+  }
+
+  #replaceTree(replace: () => void): void {
+    this.#context.hold.abandon('history');
+    replace();
     this.#context.onHistoryReplaced();
     this.#context.settleTree();
     this.#isMemoryStale = false;
+  }
+
+  #checkCut(zxid: Zxid, digest: TreeDigest | null): void {
+    const { config, state, storage } = this.#context;
     if (storage.isDistrusted) return this.#fail({ code: 'truncateFailed' });
+    if (!this.#applyProposals()) return;
     const end = state.lastProcessedZxid;
     assert(end <= zxid || counterOf(asZxid(end)) === 0, 'a log that was cut ends there', zxid, end);
     const { hi, lo } = state.tree.digest;

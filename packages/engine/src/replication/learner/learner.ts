@@ -374,11 +374,10 @@ export class Learner
 
   /** Handles DIFF, TRUNC or SNAP. */
   #beginSynchronising(packet: ReceivedPacket): void {
-    const { state, keeperMembers } = this.#context;
+    const { lastZxid, keeperMembers } = this.#context;
     // ZooKeeper sends no claim. That of every leader with Keeper's writes allows reports.
     if (!this.#reports.isAllowed) keeperMembers.hearLeader();
-    const ownZxid = asZxid(state.lastProcessedZxid);
-    if (!this.#takeover.begin(packet, ownZxid, this.#epoch)) this.refuse(packet);
+    if (!this.#takeover.begin(packet, lastZxid, this.#epoch)) this.refuse(packet);
   }
 
   #handlePacket(packet: ReceivedPacket): void {

@@ -1,6 +1,7 @@
 /** A learner's two packets before the history (`Learner.registerWithLeader`). */
-import { asZxid, counterOf } from '@meerkat/protocol';
+import { counterOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
+import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import { schemeList } from '../wire/scheme-list.ts';
 import { type AckEpoch, type LearnerInfo, zabVersion } from '../wire/sync-packets.ts';
@@ -28,15 +29,14 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
         answersEarly: true,
       },
       priority: ensemble.leaderPriority ?? 0,
-      neededZxid: backoff.isActive ? backoff.neededZxid(state.lastProcessedZxid) : undefined,
+      neededZxid: backoff.isActive ? backoff.neededZxid(context.lastZxid) : undefined,
     },
   };
 }
 
 /** @param isNew whether the epoch was accepted just now. Counted twice, it could get two leaders */
 export function ackEpochOf(context: MemberContext, isNew: boolean): AckEpoch {
-  const { config, epochs, state, view, ensemble } = context;
-  const lastZxid = asZxid(state.lastProcessedZxid);
+  const { config, epochs, lastZxid, view, ensemble } = context;
   // A voter whose history ends at the start of its epoch has everything that the epoch began with.
   // A Java leader whose last transaction is older would take that for a longer history and refuse
   // the voter, unless its answer is one that does not count.
@@ -44,6 +44,16 @@ export function ackEpochOf(context: MemberContext, isNew: boolean): AckEpoch {
   return {
     lastZxid,
     currentEpoch: isNew && mayCount ? epochs.currentEpoch : -1,
-    digest: config.digestEnabled ? state.tree.digest : null,
+    digest: config.digestEnabled ? lastDigestOf(context) : null,
   };
+}
+
+/**
+ * The digest at the end of a history. A proposal has its own, which is compared with the tree when
+ * it is applied. Null if its leader has logged none.
+ */
+function lastDigestOf({ recent, state }: MemberContext): TreeDigest | null {
+  const digest = recent.proposedDigest;
+  if (digest === 'unknown') return state.tree.digest;
+  return digest === 'off' ? null : digest;
 }

@@ -2,9 +2,10 @@
  * Keeps the connections of a member through an election, so that its clients see only a pause.
  *
  * While it holds them, the member runs no new request and sends nothing. It still applies
- * transactions: its own uncommitted proposals, then the DIFF of the new leader. Their events, the
- * replies to pending writes among them (`HeldRoute`), and the reads that waited for these collect
- * in the outboxes. When the member serves again, it sends them, and submits the other writes again.
+ * transactions: the proposals that the new leader has too, then the rest of its history. Their
+ * events, the replies to pending writes among them (`HeldRoute`), and the reads that waited for
+ * these collect in the outboxes. When the member serves again, it sends them, and submits the other
+ * writes again.
  *
  * Handshakes wait as long, because a refused client finds no leader elsewhere either, and sleeps.
  * They have had no effect, so they go on whatever happens to the history. Their connections are
@@ -13,8 +14,8 @@
  * This is safe because of six rules:
  *
  * 1. **Nothing uncommitted is seen.** The outboxes are sent only if the member serves with a
- *    history that extends everything it has applied. A TRUNC, a SNAP or a reload closes all
- *    connections.
+ *    history that extends everything it has applied. A SNAP or a reload closes all connections.
+ *    A TRUNC needs no reload if it cuts only proposals that were not applied.
  * 2. **Each write takes effect once.** The member has to serve in a later epoch. The history of the
  *    old one is final then, and a write that is not in it can never be committed.
  * 3. **No write of an abandoned connection comes late.** A client may have moved to another member

@@ -155,6 +155,41 @@ export class MemberContext implements MemberServices {
     return this.membership.view;
   }
 
+  /** The end of this member's history: its newest proposal, or else the zxid of its tree. */
+  get lastZxid(): Zxid {
+    const { recent, state } = this;
+    return recent.outstandingCount > 0 ? recent.newestZxid : asZxid(state.lastProcessedZxid);
+  }
+
+  /** Whether the log has all proposals, durably. */
+  get isSettled(): boolean {
+    return this.recent.outstandingCount === 0 || this.recent.newestZxid === this.durableZxid;
+  }
+
+  /**
+   * Applies the proposals of earlier roles (`ZKDatabase.fastForwardDataBase`). Call it when a
+   * leader's history has them: that of its own epoch, or the one that a DIFF or TRUNC continues.
+   *
+   * @returns false if the tree contradicts their digests, so that the files have to be loaded again
+   */
+  applyProposals(): boolean {
+    const { recent, applier, hold } = this;
+    if (recent.outstandingCount === 0) return true;
+    assert(!this.intake.isServing, 'no client sees the proposals of an earlier role');
+    assert(this.isSettled, 'the proposals of an earlier role are durable', this.durableZxid);
+    while (recent.outstandingCount > 0) {
+      const number = recent.committedEnd;
+      const block = recent.blockOf(number);
+      const [start, end] = [recent.bodyStart(number), recent.bodyEnd(number)];
+      recent.commitNext();
+      if (hold.route === null) applier.apply(block, start, end, null);
+      else hold.route.apply(block, start, end);
+    }
+    // A reconfiguration among them need not be in force.
+    this.writeConfigNode();
+    return !applier.isContradicted;
+  }
+
   /**
    * Reports that the log was cut or the history replaced: the durable history ends with the tree.
    */

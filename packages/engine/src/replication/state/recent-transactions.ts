@@ -147,12 +147,14 @@ export class RecentTransactions implements ReplayListener {
 
   /** The digest of the tree before transaction `number`, taken from the records of earlier ones. */
   digestBefore(number: number): RecordedDigest {
-    for (let i = number - 1; i >= this.#head; i--) {
-      const digest = digestIn(this.blockOf(i), this.bodyStart(i), this.bodyEnd(i));
-      if (digest !== 'unknown') return digest;
-    }
-    if (this.#changedBlock === null) return 'unknown';
+    const digest = this.#lastDigestIn(this.#head, number);
+    if (digest !== 'unknown' || this.#changedBlock === null) return digest;
     return digestIn(this.#changedBlock, this.#changedStart, this.#changedEnd);
+  }
+
+  /** The digest of the tree after all proposals; `unknown` if none of them changes it. */
+  get proposedDigest(): RecordedDigest {
+    return this.#lastDigestIn(this.#committed, this.#tail);
   }
 
   /** Adds a copy of the proposal `bytes[start, end)`: header, record and digest. */
@@ -207,10 +209,13 @@ export class RecentTransactions implements ReplayListener {
     }
   }
 
-  removeNewest(): void {
-    assert(this.#committed < this.#tail, 'only a proposal is taken back', this.#tail);
-    this.#bytes -= this.#lengthOf(--this.#tail);
-    this.#blocks[this.#tail & this.#mask] = null;
+  /** Removes the proposals after `zxid`. */
+  cutAfter(zxid: Zxid): void {
+    while (this.newestZxid > zxid) {
+      assert(this.#committed < this.#tail, 'only a proposal is taken back', this.#tail);
+      this.#bytes -= this.#lengthOf(--this.#tail);
+      this.#blocks[this.#tail & this.#mask] = null;
+    }
   }
 
   /** Removes everything, because another history begins. */
@@ -235,6 +240,14 @@ export class RecentTransactions implements ReplayListener {
     if (!this.isNextZxid(zxid)) this.clear();
     this.add(bytes, start, end, zxid);
     this.commitNext();
+  }
+
+  #lastDigestIn(from: number, end: number): RecordedDigest {
+    for (let i = end - 1; i >= from; i--) {
+      const digest = digestIn(this.blockOf(i), this.bodyStart(i), this.bodyEnd(i));
+      if (digest !== 'unknown') return digest;
+    }
+    return 'unknown';
   }
 
   #keepChange(number: number): void {

@@ -41,7 +41,7 @@ interface Listener {
   readonly ensemble: { readonly myId: number };
   readonly view: QuorumView;
   readonly clock: Clock;
-  readonly state: { readonly lastProcessedZxid: number };
+  readonly lastZxid: number;
   readonly trust: { readonly claim: HistoryClaim; isFormerVoter(sid: number): boolean };
 }
 
@@ -151,12 +151,12 @@ export class HeardVoters {
    * @param lastZxid null while a learner has not sent it
    */
   hearFormerVoter(sid: number, claim: HistoryClaim | null, lastZxid: number | null): void {
-    const { view, trust, state } = this.#member;
+    const { view, trust } = this.#member;
     assert(!view.isVoter(sid), 'a former voter has no vote', sid);
     if (claim?.files !== 'marked' || !claim.ownEpoch) return this.#update(sid, unheard);
     this.#update(sid, { claim: { ...claim, acceptsLoss: false }, isPresent: true });
     if (lastZxid === null) return;
-    const own = { ...trust.claim, lastZxid: state.lastProcessedZxid };
+    const own = { ...trust.claim, lastZxid: this.#member.lastZxid };
     this.#update(sid, { isAhead: mayHaveMoreWrites({ ...claim, lastZxid }, own) });
   }
 

@@ -54,10 +54,8 @@ export interface ProposalListener {
   /**
    * A transaction is prepared: header, record and digest are `bytes[start, end)`, valid during the
    * call.
-   *
-   * @returns false if the listener logs it itself
    */
-  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): boolean;
+  onPrepared(bytes: Uint8Array, start: number, end: number, zxid: Zxid): void;
   /** A multi or a closeSession is about to be prepared or applied. A large one takes long. */
   beforeStep(isLarge: boolean): void;
   /**
@@ -239,10 +237,8 @@ export class WritePipeline implements WriteRoute {
 
   #endRecord(start: number, zxid: Zxid): void {
     const { writer } = this.#log;
-    const bodyStart = start + recordHeadBytes;
-    const isLogged = this.#proposals?.onPrepared(writer.bytes, bodyStart, writer.length, zxid);
-    if (isLogged === false) this.#log.cancelRecord(start);
-    else this.#log.endRecord(start, zxid);
+    this.#proposals?.onPrepared(writer.bytes, start + recordHeadBytes, writer.length, zxid);
+    this.#log.endRecord(start, zxid);
   }
 
   /** Writes another closeSession for the paths that the first one had no room for. */

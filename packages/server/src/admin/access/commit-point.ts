@@ -4,7 +4,7 @@ import { ApiError } from '../base/api-error.ts';
 
 /**
  * Tells which part of the tree is committed. While a member has a leader, all of it is. A member
- * that loses its leader or restarts also applies its proposals, which the next leader may discard.
+ * that restarts, or joins an epoch that fails, also applies proposals that a leader may discard.
  * Clients do not notice that, because they are disconnected. Visitors would.
  */
 export class CommitPoint {

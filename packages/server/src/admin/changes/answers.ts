@@ -81,7 +81,7 @@ export interface LogHead {
   readonly zxid: number;
   /** Later than `zxid` while a follower writes transactions that others have committed. */
   readonly committedZxid: number;
-  /** Changes when the history is cut or replaced. */
+  /** Changes when applied transactions are cut or replaced. No reader has seen any others. */
   readonly generation: number;
   /** Whether further transactions can be committed. */
   readonly isLive: boolean;

@@ -37,7 +37,9 @@ export const zabState: Command = (context) => {
   const current = member?.view.current.config.members.get(config.serverId);
   const self = current ?? config.ensemble?.members.members.get(config.serverId);
   if (member === null || self === undefined) return { voting: false, zabstate: '' };
-  const zxid = asZxid(Math.max(0, state.lastProcessedZxid));
+  // Without a leader, ZooKeeper has applied its whole log, and operators compare members by that.
+  const lastZxid = member.role === 'looking' ? member.context.lastZxid : state.lastProcessedZxid;
+  const zxid = asZxid(Math.max(0, lastZxid));
   return {
     myid: self.id,
     is_leader: member.role === 'leading',
