@@ -5,6 +5,7 @@ export { onUnhandledRejection, settlePromises } from './base/event-loop.ts';
 export { digestIdOf, sha1 } from './base/sha1.ts';
 export { ByteArena } from './ports/byte-arena.ts';
 export type { Obstacles, PeerFabricOptions } from './ports/fabric-options.ts';
+export { LoopClock, type LoopOptions } from './ports/loop-clock.ts';
 export { ManualClock } from './ports/manual-clock.ts';
 export type { Arrival, Route } from './ports/peer-pipe.ts';
 export type { Departure } from './ports/peer-stream.ts';

@@ -69,6 +69,21 @@ export class ProcessClock implements Clock {
     return handle;
   }
 
+  /** Runs `action` for the input of a socket. Only a `LoopClock` tells the sockets apart. */
+  onInput(_socket: number, action: () => void): void {
+    this.after(0, action);
+  }
+
+  /** Runs `accept` for a connection that waits at a listening socket. */
+  onConnection(_socket: number, accept: () => void): void {
+    this.after(0, accept);
+  }
+
+  /** Runs `action` after the events that are due. */
+  atTurnEnd(action: () => void): void {
+    this.after(0, action);
+  }
+
   /**
    * Pauses the process for `ms`, like SIGSTOP. Actions that are due run after the pause. `Infinity`
    * lasts until `resume`.

@@ -314,6 +314,8 @@ export class SimulatedPeerNetwork implements PeerNetwork {
   readonly #listeners = new Map<PeerListenerId, Listener>();
   #isDown = false;
   #isTurnOpen = false;
+  #hasInput = false;
+  #runWaiting: (() => void) | null = null;
 
   constructor(fabric: PeerFabric, host: string, clock: ProcessClock) {
     this.#fabric = fabric;
@@ -332,10 +334,16 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     this.#fabric.removeHost(this);
   }
 
+  /** See `ReplicaHost.requestTurn`. As in the server, `run` follows `onTurnEnd`. */
+  requestTurn(run: () => void): void {
+    this.#runWaiting = run;
+    this.#openTurn();
+  }
+
   listen(address: NetworkAddress, events: PeerListenerEvents): PeerListenerId {
     const listener = { id: this.#fabric.nextId(), network: this, port: address.port, events };
     this.#listeners.set(listener.id, listener);
-    this.#later(() => {
+    this.#later(listener.id, () => {
       if (!this.#listeners.has(listener.id)) return;
       const error = this.#fabric.obstacles?.onListen(this.host, address.port) ?? null;
       if (error === null && this.#fabric.addListener(listener)) {
@@ -394,7 +402,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
 
   /** The operating system has accepted a stream. The process is notified later. */
   accept(listener: Listener, end: StreamEnd, stream: Stream, from: NetworkAddress): void {
-    this.#later(() => {
+    const accept = this.#inTurn(() => {
       if (!this.#ends.has(end.id)) return;
       // Closing a port resets the streams that it has not accepted yet.
       if (!this.#listeners.has(listener.id)) return stream.cut();
@@ -402,6 +410,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
       end.events = listener.events.onPeerAccepted(listener.id, end.id, from);
       end.opened(stream);
     });
+    this.#clock.onConnection(listener.id, accept);
   }
 
   /** Notifies the process in a separate event, if it still runs. */
@@ -410,7 +419,7 @@ export class SimulatedPeerNetwork implements PeerNetwork {
     action: (events: PeerStreamEvents) => void,
     arrival: Arrival | null = null,
   ): void {
-    this.#later(() => {
+    this.#later(end.id, () => {
       if (!this.#ends.has(end.id) || end.events === null) return;
       const isRead = !end.isClosed;
       action(end.events);
@@ -419,25 +428,34 @@ export class SimulatedPeerNetwork implements PeerNetwork {
   }
 
   forgetEnd(end: StreamEnd, reason: string): void {
-    this.#later(() => {
+    this.#later(end.id, () => {
       if (this.#ends.delete(end.id)) end.events?.onPeerClosed(end.id, reason);
     });
   }
 
-  #later(action: () => void): void {
-    this.#clock.after(0, () => {
-      if (this.#isDown) return;
-      this.#armTurn();
-      action();
-    });
+  #later(socket: number, action: () => void): void {
+    this.#clock.onInput(socket, this.#inTurn(action));
   }
 
-  #armTurn(): void {
-    if (this.#isTurnOpen || this.onTurnEnd === null) return;
+  #inTurn(action: () => void): () => void {
+    return () => {
+      if (this.#isDown) return;
+      this.#hasInput = this.onTurnEnd !== null;
+      if (this.#hasInput) this.#openTurn();
+      action();
+    };
+  }
+
+  #openTurn(): void {
+    if (this.#isTurnOpen) return;
     this.#isTurnOpen = true;
-    this.#clock.after(0, () => {
+    this.#clock.atTurnEnd(() => {
+      const [hasInput, runWaiting] = [this.#hasInput, this.#runWaiting];
       this.#isTurnOpen = false;
-      if (!this.#isDown) this.onTurnEnd?.();
+      this.#hasInput = false;
+      this.#runWaiting = null;
+      if (hasInput && !this.#isDown) this.onTurnEnd?.();
+      if (!this.#isDown) runWaiting?.();
     });
   }
 }
