@@ -1,5 +1,4 @@
 import {
-  type AuditSink,
   DiskError,
   type MemberRole,
   parseQuorumConfig,
@@ -9,9 +8,11 @@ import {
   type RoleDetail,
   StorageError,
 } from '@meerkat/engine';
-import { assert, formatLong, formatZxid, JuteWriter } from '@meerkat/protocol';
+import { assert, formatLong, formatZxid } from '@meerkat/protocol';
 import {
   type DiskOperation,
+  LoopClock,
+  type LoopOptions,
   type ManualClock,
   type PeerFabric,
   ProcessClock,
@@ -26,7 +27,8 @@ import {
 import type { Electorate } from '../model/electorate.ts';
 import { ClientPort } from './client-port.ts';
 import { ConfigurationFiles } from './configuration-files.ts';
-import { describeReason } from './describe-reason.ts';
+import { describeReason, linkLosses } from './describe-reason.ts';
+import { discardedAudit } from './discarded-audit.ts';
 import type { behaveLikeJava } from './java-member.ts';
 
 /** How a member crashes: a power failure, which loses unsynced data, or only its process. */
@@ -157,6 +159,9 @@ export class EnsembleMember {
    */
   diskDelayMs = 0;
   clockOptions: ProcessClockOptions = {};
+  /** Gives its next lives an event loop, in place of `clockOptions`. */
+  loopOptions: LoopOptions | null = null;
+  loop: LoopClock | null = null;
   /** The time that a unit of work for clients takes, ms. */
   unitMs = 0;
   /** The time that it takes to handle a read from the network, and each further kilobyte, ms. */
@@ -277,7 +282,8 @@ export class EnsembleMember {
     this.role = 'looking';
     this.historyZxid = 0;
     this.#readMembers();
-    const process = new ProcessClock(this.#shared, this.clockOptions);
+    this.loop = this.loopOptions && new LoopClock(this.#shared, this.loopOptions);
+    const process = this.loop ?? new ProcessClock(this.#shared, this.clockOptions);
     const peers = this.#fabric.networkOf(this.host, process);
     const network = new ClientPort(peers);
     let owedMs = 0;
@@ -359,6 +365,12 @@ export class EnsembleMember {
   /** Pauses the process, like SIGSTOP. */
   pause(ms: number): void {
     this.#process?.pause(ms);
+    this.#notePause(this.#shared.monotonicMs() + ms, ms);
+  }
+
+  /** See `LoopClock`. For the deadlines of the checkers, it is a pause. */
+  holdTimers(ms: number): void {
+    this.loop?.holdTimers(ms);
     this.#notePause(this.#shared.monotonicMs() + ms, ms);
   }
 
@@ -477,6 +489,7 @@ export class EnsembleMember {
         digestHash: sha1,
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(process) : null,
         admitSession: () => true,
+        requestTurn: (run) => peers.requestTurn(run),
       },
     );
   }
@@ -575,9 +588,6 @@ export class EnsembleMember {
   }
 }
 
-/** Notices that say that a link was closed. */
-const linkLosses = new Set(['learner lost', 'learner refused', 'refused stream']);
-
 /** The ports for clients, learners and elections. */
 export const clientPort = 2181;
 /** The number of client ports that a reconfiguration chooses from, starting at the usual one. */
@@ -586,15 +596,3 @@ export const quorumPort = 2888;
 export const electionPort = 3888;
 /** The port on which followers accept observers, if enabled. */
 export const observerMasterPort = 2191;
-
-/**
- * Makes a member record its writes, so that all faults test the assertion that each result meets
- * the record of its request.
- */
-const discardedAudit: AuditSink = {
-  records: new JuteWriter(),
-  isBlocking: false,
-  onRecorded() {
-    this.records.clear();
-  },
-};
