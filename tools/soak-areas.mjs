@@ -47,6 +47,7 @@ const seriesBudgets = {
   STANDALONE_SEEDS: { seconds: 10, count: 100 },
   LIVENESS_SEEDS: { seconds: 60, count: 500 },
   HARM_SEEDS: { seconds: 30, count: 1600 },
+  CROWD_SEEDS: { seconds: 30, count: 400 },
   BACKUP_SEEDS: { seconds: 40, count: 60 },
   SUBTREE_SEEDS: { seconds: 30, count: 300 },
   RECIPE_SIMULATION_SEEDS: { seconds: 40, count: 500 },

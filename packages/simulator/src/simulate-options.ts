@@ -15,6 +15,7 @@ export const simulateOptions = {
   backup: { type: 'boolean', default: false },
   liveness: { type: 'boolean', default: false },
   harm: { type: 'boolean', default: false },
+  crowd: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },

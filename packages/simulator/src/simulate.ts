@@ -29,6 +29,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --subtree                                restore --path and undo, beside other clients
   --liveness                               permanent faults outside of a healthy quorum, which has to serve in time
   --harm                                   one fault, which may cost no session, election or time needlessly
+  --crowd                                  the same for more input than a member can handle, and for late timers
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
@@ -61,14 +62,14 @@ function runWithFault(name: string): number {
 
 function chosenSimulation(): SimulationOptions {
   const { recipe, hashes } = values;
-  const flags = ['liveness', 'harm', 'subtree', 'backup', 'recipes'] as const;
+  const flags = ['liveness', 'harm', 'crowd', 'subtree', 'backup', 'recipes'] as const;
   const flag = flags.find((name) => values[name]);
   const kind = flag ?? (recipe === undefined ? 'ensemble' : 'recipes');
   // Refuses an unknown name once, instead of in each seed.
   if (recipe !== undefined) factoryOf(recipe);
   if (hashes && kind !== 'ensemble') {
     throw new Error(
-      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --liveness or --harm',
+      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --liveness, --harm or --crowd',
     );
   }
   return { kind, recipe, overrides: chosenSettings(values), tracesTraffic: hashes };

@@ -26,6 +26,8 @@ export interface Circumstances {
   readonly tickTimeMs: number;
   /** The round trips of an election and a write between distant members; 0 for near ones. */
   readonly roundTripsMs: number;
+  /** The time in which a member can answer each reader of its crowd once; 0 without crowds. */
+  readonly crowdMs: number;
 }
 
 const all = 0;
@@ -134,6 +136,42 @@ export function handoverBesideBadLink(): AllowedCost {
     keepSession: { own: longSessionMs, others: all },
     stayConnected: { own: none, others: none },
   };
+}
+
+/** A packet of a member waits for one turn at most, but a write takes several in a row. */
+export function load(): AllowedCost {
+  return { ...nothing(), withoutWritesMs: 1000 };
+}
+
+export function stoppedBesideLoad(circumstances: Circumstances): AllowedCost {
+  const withoutWritesMs = load().withoutWritesMs + behindCrowdMs(circumstances);
+  return { ...changedLearner(), withoutWritesMs };
+}
+
+export function lostLeaderBesideLoad(circumstances: Circumstances): AllowedCost {
+  const cost = lostLeader(circumstances);
+  return { ...cost, withoutWritesMs: cost.withoutWritesMs + behindCrowdMs(circumstances) };
+}
+
+/**
+ * A request at a busy member waits until each reader has been answered once. A `Writer` needs two
+ * in a row if it opens a session or reads before its write.
+ */
+function behindCrowdMs({ crowdMs }: Circumstances): number {
+  return 2 * crowdMs;
+}
+
+/**
+ * It begins no round, so no member has a lease. An idle one is silent. One that sends proposals is
+ * left only after `syncLimit` (`guarantees.md`).
+ */
+export function leaderWithoutTimers(circumstances: Circumstances): AllowedCost {
+  const [idle, sending] = [silentLeader(circumstances), noQuorum(circumstances)];
+  const either = (kind: 'keepSession' | 'stayConnected'): CoveredSessions => ({
+    own: Math.max(idle[kind].own, sending[kind].own),
+    others: Math.max(idle[kind].others, sending[kind].others),
+  });
+  return { ...idle, keepSession: either('keepSession'), stayConnected: either('stayConnected') };
 }
 
 /** The timeout of which two thirds last from the last confirmation to the end of a silence. */

@@ -2,7 +2,8 @@
  * Checks that a fault does no needless harm. A seed gives a healthy ensemble one fault
  * (`single-faults.ts`), while each member has lock holders that behave like the real libraries. It
  * then compares the lost sessions and connections, the elections and the time without writes with
- * `allowed-costs.ts`. All checkers of safety run meanwhile.
+ * `allowed-costs.ts`. All checkers of safety run meanwhile. With the faults of `crowd-faults.ts`,
+ * the members run an event loop, and some have a crowd of readers.
  */
 import { defaultEnsembleConfig } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
@@ -24,14 +25,9 @@ import {
   quietSettings,
 } from '../members/ensemble-settings.ts';
 import { superCredentials, superDigest } from '../model/model-reconfig.ts';
+import { Crowd, type CrowdScale, drawCrowdScale } from './crowd.ts';
 import { HarmRecord } from './harm-record.ts';
-import {
-  allDirections,
-  clientsHost,
-  permanentMs,
-  type SingleFault,
-  singleFaults,
-} from './single-faults.ts';
+import { allDirections, clientsHost, permanentMs, type SingleFault } from './single-faults.ts';
 
 export class HarmSimulation extends EnsembleWorld {
   readonly faultName: string;
@@ -42,16 +38,21 @@ export class HarmSimulation extends EnsembleWorld {
   readonly #distanceMs: number;
   readonly #syncLimitMs: number;
   readonly #holders: LockHolder[] = [];
+  readonly #crowds: Crowd[] = [];
   /** The first one writes through a healthy follower. */
   #writers: readonly Writer[] = [];
 
   /** @param overrides settings that are not drawn */
-  constructor(seed: number, overrides: Partial<EnsembleSettings> = {}) {
+  constructor(
+    seed: number,
+    table: Readonly<Record<string, SingleFault>>,
+    overrides: Partial<EnsembleSettings> = {},
+  ) {
     const random = new SeededRandom(seed);
     const drawn = { ...drawSettings(random), earlyCommits: drawEarlyCommits(seed) };
     super({ ...drawn, ...overrides }, random, { backsOff: true, resetMs: 20 });
     // Seeds take the faults in turn, so that a short series has them all.
-    const faults = Object.entries(singleFaults);
+    const faults = Object.entries(table);
     [this.faultName, this.#fault] = faults[seed % faults.length] as [string, SingleFault];
     this.#random = random;
     this.#network = this.fabric.networkOf(clientsHost, new ProcessClock(this.clock));
@@ -65,15 +66,18 @@ export class HarmSimulation extends EnsembleWorld {
   /** @throws Violation when a guarantee was broken */
   run(): HarmRecord {
     const random = this.#random;
+    const scale = this.#fault.crowdAt === undefined ? null : drawCrowdScale(random);
+    for (const member of this.members) member.loopOptions = scale;
     const faulty = this.#startMembers();
     this.#connectClients();
+    if (scale !== null) this.#connectCrowds(faulty, scale);
     // Only writes keep a preferred follower behind.
     const load = this.#fault.leaderPriority ? 'busy' : pick(random, loads);
     if (load === 'busy') this.#startWriters(faulty);
     this.#passTime(2000 + random.below(2000));
     if (load === 'idle until the fault') this.#startWriters(faulty);
     this.logEvent(`the members are ${load}, and ${this.#distanceMs} ms apart`);
-    const harm = this.#sufferFault(faulty);
+    const harm = this.#sufferFault(faulty, scale?.roundMs ?? 0);
     this.#finish();
     return harm;
   }
@@ -107,16 +111,33 @@ export class HarmSimulation extends EnsembleWorld {
     }
     for (const member of this.#belonging) {
       for (const timeoutMs of sessionTimeoutsMs) {
-        // Each client shuffles the members once, and then tries them in turn.
-        const order: EnsembleMember[] = [];
-        for (const each of this.#belonging) order.splice(random.below(order.length + 1), 0, each);
-        const next = (last: EnsembleMember): EnsembleMember =>
-          order[(order.indexOf(last) + 1) % order.length] ?? last;
-        const timing = drawLibrary(random, timeoutMs, order.length);
-        this.#holders.push(new LockHolder(this, this.#network, member, timing, next));
+        this.#addHolder(member, timeoutMs);
         this.#passTime(random.below(400));
       }
     }
+  }
+
+  #connectCrowds(faulty: EnsembleMember, scale: CrowdScale): void {
+    this.logEvent(`crowds: ${JSON.stringify(scale)}`);
+    const others = this.#belonging.filter((each) => each !== faulty);
+    for (const member of this.#fault.crowdAt === 'it' ? [faulty] : others) {
+      const connect = (): LockHolder =>
+        this.#addHolder(member, pick(this.#random, readerTimeoutsMs));
+      this.#crowds.push(new Crowd(member, scale, connect));
+    }
+  }
+
+  #addHolder(member: EnsembleMember, timeoutMs: number): LockHolder {
+    const random = this.#random;
+    // Each client shuffles the members once, and then tries them in turn.
+    const order: EnsembleMember[] = [];
+    for (const each of this.#belonging) order.splice(random.below(order.length + 1), 0, each);
+    const next = (last: EnsembleMember): EnsembleMember =>
+      order[(order.indexOf(last) + 1) % order.length] ?? last;
+    const timing = drawLibrary(random, timeoutMs, order.length);
+    const holder = new LockHolder(this, this.#network, member, timing, next);
+    this.#holders.push(holder);
+    return holder;
   }
 
   #startWriters(faulty: EnsembleMember): void {
@@ -127,7 +148,7 @@ export class HarmSimulation extends EnsembleWorld {
     );
   }
 
-  #sufferFault(member: EnsembleMember): HarmRecord {
+  #sufferFault(member: EnsembleMember, crowdMs: number): HarmRecord {
     const [random, syncLimitMs, beganMs] = [this.#random, this.#syncLimitMs, this.nowMs()];
     const { inject, cost, drawDurationMs = drawAnyDurationMs } = this.#fault;
     const durationMs = drawDurationMs(random);
@@ -135,7 +156,7 @@ export class HarmSimulation extends EnsembleWorld {
     demand(areConnected, 'all clients are served without faults', () => this.describeMembers());
     const harm = new HarmRecord(this, member, this.#holders);
     this.logEvent(`fault of ${member.id} for ${durationMs} ms: ${this.faultName}`);
-    const endFault = inject({ world: this, member, random });
+    const endFault = inject({ world: this, member, random, durationMs, crowds: this.#crowds });
     const isPassing = durationMs < permanentMs;
     let silenceMs = Infinity;
     this.#passTime(durationMs, harm);
@@ -146,7 +167,8 @@ export class HarmSimulation extends EnsembleWorld {
       this.#passTime(silenceMs - durationMs + syncLimitMs + 3000, harm);
     }
     const roundTripsMs = electionRoundTrips * 2 * this.#distanceMs;
-    const allowed = cost({ silenceMs, syncLimitMs, tickTimeMs: this.tickTimeMs, roundTripsMs });
+    const { tickTimeMs } = this;
+    const allowed = cost({ silenceMs, syncLimitMs, tickTimeMs, roundTripsMs, crowdMs });
     harm.check(this.faultName, allowed, roundTripsMs);
     if (!isPassing) endFault();
     return harm;
@@ -206,6 +228,8 @@ function drawAnyDurationMs(random: SeededRandom): number {
 const roles = { leader: ['leading'], follower: ['following'], learner: ['following', 'observing'] };
 const loads = ['idle', 'idle until the fault', 'busy'] as const;
 const sessionTimeoutsMs = [4000, 6000, 10_000, 18_000, 30_000];
+/** A reader has to outwait a round of its crowd. */
+const readerTimeoutsMs = [10_000, 18_000, 30_000];
 /**
  * Those of the votes, the connection to the winner, its epoch and history, a session and a write.
  */

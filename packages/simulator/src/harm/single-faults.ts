@@ -6,6 +6,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
 import { changedMembers, type ModelReconfig } from '../model/model-reconfig.ts';
 import * as costs from './allowed-costs.ts';
+import type { Crowd } from './crowd.ts';
 
 export interface SingleFault {
   /** The member that has it. A learner is a follower or an observer. */
@@ -17,12 +18,16 @@ export interface SingleFault {
   readonly drawDurationMs?: (random: SeededRandom) => number;
   /** That of the member. Default: none. */
   readonly leaderPriority?: number;
+  /** Whether the member has a crowd, or each other one. All members then run an event loop. */
+  readonly crowdAt?: 'it' | 'others';
 }
 
-interface Target {
+export interface Target {
   readonly world: EnsembleWorld;
   readonly member: EnsembleMember;
   readonly random: SeededRandom;
+  readonly durationMs: number;
+  readonly crowds: readonly Crowd[];
 }
 
 export const clientsHost = 'clients';
@@ -78,7 +83,7 @@ function pause({ member }: Target): () => void {
   return () => member.resume();
 }
 
-function kill({ world, member }: Target): () => void {
+export function kill({ world, member }: Target): () => void {
   world.crash(member, 'kill');
   return () => world.start(member);
 }
@@ -96,7 +101,7 @@ function powerOff(target: Target): () => void {
 }
 
 /** Its clients still reach it. */
-function cutOff({ world, member }: Target): () => void {
+export function cutOff({ world, member }: Target): () => void {
   return block(world, bothWays(member.host, hostsOf(world)));
 }
 

@@ -4,6 +4,7 @@ import { shareToMove } from '../checkers/expiry-checker.ts';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { getChildren } from '../model/operations.ts';
 import type { ClientTiming } from './client-libraries.ts';
 
 /**
@@ -14,6 +15,8 @@ import type { ClientTiming } from './client-libraries.ts';
 export class LockHolder {
   readonly timing: ClientTiming;
   readonly firstMember: EnsembleMember;
+  /** Whether it also reads in a loop, while it is connected to its first member. */
+  isReading = false;
   /** Called with a description when it loses a connection that had its session. */
   onDisconnected: (text: string) => void = () => {};
   /** Called with a description when its session has expired, or it has given that up. */
@@ -25,6 +28,7 @@ export class LockHolder {
   #client: ScriptedClient<ClusterConnection> | null = null;
   #session: { readonly name: string; readonly response: ConnectResponse } | null = null;
   #isConnected = false;
+  #isReadPending = false;
   /** The attempts to connect that have failed in a row, and the time of the next one. */
   #attempts = { failures: 0, nextMs: 0 };
   #sentMs = 0;
@@ -62,6 +66,7 @@ export class LockHolder {
     this.#client?.disconnect();
     this.#client = null;
     this.#isConnected = false;
+    this.#isReadPending = false;
   }
 
   #connect(nowMs: number): void {
@@ -76,7 +81,10 @@ export class LockHolder {
   #useConnection(client: ScriptedClient<ClusterConnection>, nowMs: number): void {
     const { timeoutMs, connectMs, pingMs } = this.timing;
     const response = client.session;
-    if (client.take().length > 0 && response !== null && response.timeOut > 0) {
+    const received = client.take();
+    if (received.some((each) => each.kind === 'reply' && each.reply.xid > 0))
+      this.#isReadPending = false;
+    if (received.length > 0 && response !== null && response.timeOut > 0) {
       this.#session ??= { name: formatLong(response.sessionIdHi, response.sessionIdLo), response };
       this.#heardMs = nowMs;
       if (!this.#isConnected) this.#log('is connected');
@@ -85,10 +93,19 @@ export class LockHolder {
     const readDeadlineMs = this.#heardMs + (2 * timeoutMs) / 3;
     const deadlineMs = this.#isConnected ? readDeadlineMs : this.#sentMs + connectMs;
     if (client.isClosed || nowMs > deadlineMs) this.#leaveMember(client.isClosed, nowMs);
-    else if (this.#isConnected && nowMs - this.#sentMs >= pingMs) {
+    else if (this.#isReadDue) {
+      this.#sentMs = nowMs;
+      this.#isReadPending = true;
+      client.send(...getChildren('/zookeeper'));
+    } else if (this.#isConnected && nowMs - this.#sentMs >= pingMs) {
       this.#sentMs = nowMs;
       client.send(OpCode.ping, undefined, SpecialXid.ping);
     }
+  }
+
+  get #isReadDue(): boolean {
+    const isAtHome = this.#isConnected && this.#member === this.firstMember;
+    return this.isReading && isAtHome && !this.#isReadPending;
   }
 
   #leaveMember(isClosed: boolean, nowMs: number): void {
@@ -114,6 +131,15 @@ export class LockHolder {
 
   #onExpired(nowMs: number): void {
     const text = this.#log('has expired');
+    // A lease ends a third of the timeout before the session, however late the member's timers are.
+    const unansweredMs = nowMs - this.#heardMs;
+    demand(
+      unansweredMs >= shareToMove * this.timing.timeoutMs,
+      'no answer comes after the end of a lease',
+      () => {
+        return `${text} ${unansweredMs} ms after an answer`;
+      },
+    );
     const { ms, isByRunningMember } = this.#disconnected;
     const toldMs = this.#isConnected ? nowMs : ms;
     // A member that is paused or down cannot tell its client.

@@ -40,6 +40,10 @@ test('a single fault does no needless harm', async (t) => {
   await assertPasses(t, { kind: 'harm' }, seedRange('HARM_SEEDS', 320));
 });
 
+test('a crowd and late timers do no needless harm, and extend no lease', async (t) => {
+  await assertPasses(t, { kind: 'crowd' }, seedRange('CROWD_SEEDS', 80));
+});
+
 test('backups keep their guarantees under faults', async (t) => {
   await assertPasses(t, { kind: 'backup' }, seedRange('BACKUP_SEEDS', 20));
 });

@@ -1,7 +1,14 @@
 /** The messages between a series of seeds and its threads. */
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
-export type SimulationKind = 'ensemble' | 'liveness' | 'harm' | 'backup' | 'subtree' | 'recipes';
+export type SimulationKind =
+  | 'ensemble'
+  | 'liveness'
+  | 'harm'
+  | 'crowd'
+  | 'backup'
+  | 'subtree'
+  | 'recipes';
 
 /** Selects a simulation. With a seed, it determines a run. */
 export interface SimulationOptions {

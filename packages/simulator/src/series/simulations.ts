@@ -4,7 +4,9 @@ import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { RestoreSimulation } from '../backup/restore-simulation.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
+import { crowdFaults } from '../harm/crowd-faults.ts';
 import { HarmSimulation } from '../harm/harm-simulation.ts';
+import { singleFaults } from '../harm/single-faults.ts';
 import { LivenessSimulation } from '../liveness/liveness-simulation.ts';
 import { factoryOf, scenarioOf } from '../recipes/recipe-scenarios.ts';
 import { RecipeSimulation } from '../recipes/recipe-simulation.ts';
@@ -19,7 +21,7 @@ export interface Simulation {
 }
 
 export function createSimulation(job: SeedJob): Simulation {
-  return { ensemble, liveness, harm, backup, subtree, recipes }[job.options.kind](job);
+  return { ensemble, liveness, harm, crowd: harm, backup, subtree, recipes }[job.options.kind](job);
 }
 
 function ensemble({ seed, options }: SeedJob): Simulation {
@@ -50,7 +52,8 @@ function liveness({ seed, options }: SeedJob): Simulation {
 }
 
 function harm({ seed, options }: SeedJob): Simulation {
-  const simulation = new HarmSimulation(seed, options.overrides);
+  const faults = options.kind === 'crowd' ? crowdFaults : singleFaults;
+  const simulation = new HarmSimulation(seed, faults, options.overrides);
   const run = async (): Promise<SeedReport> => {
     const { lostSessions, lostConnections, newLeaders } = simulation.run();
     return {
