@@ -7,7 +7,7 @@ export interface Mutation {
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
   /** A package and a path in its `dist`. */
-  readonly file: `${'engine' | 'client' | 'archive'}/${string}.js`;
+  readonly file: `${'engine' | 'client' | 'archive' | 'world'}/${string}.js`;
   /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
@@ -32,17 +32,20 @@ export interface Mutant extends Mutation {
   readonly isOfLiveness?: true;
   /** Whether the simulation of needless harm must detect it instead. */
   readonly isOfHarm?: true;
+  /** Whether the simulation of crowds must detect it instead. */
+  readonly isOfCrowd?: true;
   /** Options of `simulate` for its seeds, if few would draw the settings that the fault needs. */
   readonly choices?: Choices;
 }
 
 /** Returns the simulation whose seeds must detect a mutant. */
 export function simulationOf(mutant: Mutant): SimulationOptions {
-  const { file, recipe, isOfLiveness, isOfHarm, choices = {} } = mutant;
+  const { file, recipe, isOfLiveness, isOfHarm, isOfCrowd, choices = {} } = mutant;
   if (file.startsWith('archive/subtree/')) return { kind: 'subtree' };
   if (file.startsWith('archive/')) return { kind: 'backup' };
   if (recipe !== undefined) return { kind: 'recipes', recipe };
   if (isOfHarm) return { kind: 'harm' };
+  if (isOfCrowd) return { kind: 'crowd' };
   return { kind: isOfLiveness ? 'liveness' : 'ensemble', overrides: chosenSettings(choices) };
 }
 

@@ -1,5 +1,6 @@
 import { backupMutants } from './backup-mutants.ts';
 import { boundMutants } from './bound-mutants.ts';
+import { crowdMutants } from './crowd-mutants.ts';
 import { deadlineMutants } from './deadline-mutants.ts';
 import { earlyCommitMutants } from './early-commit-mutants.ts';
 import { endlessMutants } from './endless-mutants.ts';
@@ -330,6 +331,7 @@ export const mutants: readonly Mutant[] = [
   ...slowMutants,
   ...javaMutants,
   ...boundMutants,
+  ...crowdMutants,
   ...deadlineMutants,
   ...membershipMutants,
   ...endlessMutants,
