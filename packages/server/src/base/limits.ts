@@ -87,6 +87,8 @@ export interface ServerLimits {
   readonly ioRecordBytesMin: number;
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
+  /** Time per turn of an I/O thread for the replies to its clients, ms. */
+  readonly ioReplySliceMs: number;
   /**
    * The nice value of I/O threads for TLS, relative to that of the engine's thread. A higher one
    * shields the engine better from handshakes, but starves TLS clients on a busy machine, and their
@@ -241,6 +243,8 @@ const sendQueue = {
   chunkBytesMax: 65_536,
   /** Size of the joined writes that the socket gets at a time, bytes. */
   flushBytes: 1_048_576,
+  /** The same for the socket of a client, and for its single writes. */
+  clientPieceBytes: 262_144,
 } as const;
 
 /** The division of the memory (`MemoryBudget`). */
@@ -369,6 +373,7 @@ export const serverLimits: ServerLimits = {
   ioCreditBytes: 32 * 1024,
   ioRecordBytesMin: 128,
   ioSliceMs: 1,
+  ioReplySliceMs: 10,
   ioNiceness: 5,
   ioCheckMs: 1000,
   ioSuspectChecks: 2,

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import { serverLimits } from '../base/limits.ts';
 import { resetSocket } from '../runtime/reset-socket.ts';
 import { SendQueue } from '../runtime/send-queue.ts';
 import { startReading, usesStaticBuffer } from '../runtime/static-buffer-socket.ts';
@@ -37,11 +38,24 @@ export class SocketStream implements ClientStream {
     startReading(this.#socket, receiver);
   }
 
+  /**
+   * Node counts a write as unsent until the kernel has all of it. So the socket gets a long reply in
+   * pieces, and `unsentBytes` shows that a slow client reads.
+   */
   send(bytes: Buffer): boolean {
+    if (bytes.length <= pieceBytes) return this.#sendPiece(bytes);
+    let isReusable = true;
+    for (let at = 0; at < bytes.length; at += pieceBytes) {
+      if (!this.#sendPiece(bytes.subarray(at, at + pieceBytes))) isReusable = false;
+    }
+    return isReusable;
+  }
+
+  #sendPiece(bytes: Buffer): boolean {
     const socket = this.#socket;
     if (socket.destroyed) return true;
     if (socket.writableLength > 0)
-      this.#queue ??= new SendQueue(socket, (each) => this.write(each));
+      this.#queue ??= new SendQueue(socket, (each) => this.write(each), pieceBytes);
     return this.#queue?.take(bytes) === true || this.write(bytes);
   }
 
@@ -72,4 +86,5 @@ export class SocketStream implements ClientStream {
   }
 }
 
+const pieceBytes = serverLimits.sendQueue.clientPieceBytes;
 const noIdentities: readonly Id[] = [];

@@ -12,6 +12,7 @@ export class SendQueue {
   length = 0;
   readonly #socket: Socket;
   readonly #write: (bytes: Buffer) => void;
+  readonly #heldBytesMax: number;
   /** All are full but the last one, which has `#freeBytes` left. */
   readonly #chunks: Buffer[] = [];
   #freeBytes = 0;
@@ -19,8 +20,12 @@ export class SendQueue {
   #waitingWrites = 0;
   #end: (() => void) | null = null;
 
-  /** @param write passes bytes to the socket, which may keep them */
-  constructor(socket: Socket, write: (bytes: Buffer) => void) {
+  /**
+   * @param write passes bytes to the socket, which may keep them
+   * @param heldBytesMax about how much the socket may hold; default: any number of dense bytes
+   */
+  constructor(socket: Socket, write: (bytes: Buffer) => void, heldBytesMax: number = Infinity) {
+    this.#heldBytesMax = heldBytesMax;
     this.#socket = socket;
     this.#write = write;
   }
@@ -32,9 +37,10 @@ export class SendQueue {
       this.#waitingWrites = isIdle ? 0 : this.#waitingWrites + 1;
       // TLS counts each write as unsent until the next turn, so a few are no sign of a slow peer.
       const isDense = bytes.buffer.byteLength <= Math.max(4 * bytes.length, chunkBytesMin);
-      if (isIdle || bytes.length === 0 || (isDense && this.#waitingWrites <= socketWritesMax)) {
-        return false;
-      }
+      const fits =
+        this.#waitingWrites <= socketWritesMax &&
+        this.#socket.writableLength + bytes.length <= this.#heldBytesMax;
+      if (isIdle || bytes.length === 0 || (isDense && fits)) return false;
       this.#awaitSocket();
     }
     for (let at = 0; at < bytes.length; ) {
@@ -74,7 +80,7 @@ export class SendQueue {
   #awaitSocket(): void {
     if (!this.#socket.writable) return;
     this.#socket.write(noBytes, () => {
-      this.#flush(this.#socket.writable ? flushBytes : Infinity);
+      this.#flush(this.#socket.writable ? Math.min(flushBytes, this.#heldBytesMax) : Infinity);
       if (this.length > 0) this.#awaitSocket();
       else if (this.#end !== null) this.#end();
       // Node reports a drain only after a write that it has buffered itself.
