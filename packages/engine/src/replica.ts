@@ -180,6 +180,7 @@ export class Replica implements TimerListener {
   }
 
   onClientClosed(connection: ConnectionId): void {
+    if (!this.#isClosed) this.intake.onLeaving(connection);
     this.intake.onClosed(connection);
   }
 

@@ -331,6 +331,7 @@ export class Server implements RunningServer {
         argumentBytes: (code) => this.#words.argumentBytes(code),
         onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
       },
+      isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),
       onHandshakeTimeout: (connection) => this.#listener.onHandshakeTimeout(connection),

@@ -49,6 +49,11 @@ export interface Network {
   /** Returns the number of bytes that the peer's socket has not taken yet. */
   unsentBytes(connection: ConnectionId): number;
   /**
+   * Whether the port itself is behind with long replies, as when an I/O thread has yet to encrypt
+   * them. More would delay the short replies of other connections. Default: false.
+   */
+  readonly isCongested?: boolean;
+  /**
    * Closes a connection after everything was sent. `Replica.onClientClosed` follows as a later
    * event.
    */

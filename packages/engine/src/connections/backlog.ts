@@ -48,11 +48,6 @@ export class Backlog {
     if (this.bytes.length > keptBytesMax) this.bytes = noBytes;
   }
 
-  /** Whether it has a request without a record of this type. It must begin with a frame. */
-  has(type: OpCode): boolean {
-    return this.#find(type) !== -1;
-  }
-
   /**
    * Removes the first ping, if a search is due. The backlog must begin with a frame.
    *
@@ -66,18 +61,18 @@ export class Backlog {
     this.#searchMs = nowMs + intervalMs;
     this.#wasEmpty = false;
     if (!hasWaited) return null;
-    const at = this.#find(OpCode.ping);
+    const at = this.#findPing();
     if (at === -1) return null;
-    const ping = this.bytes.slice(at + frameLengthBytes, at + bareRequestBytes);
-    this.bytes.copyWithin(at, at + bareRequestBytes, this.end);
-    this.end -= bareRequestBytes;
+    const ping = this.bytes.slice(at + frameLengthBytes, at + pingBytes);
+    this.bytes.copyWithin(at, at + pingBytes, this.end);
+    this.end -= pingBytes;
     return ping;
   }
 
-  /** Returns the offset of the first such request, or -1. Stops at a frame without a header. */
-  #find(type: OpCode): number {
-    for (let at = this.start; at + bareRequestBytes <= this.end; ) {
-      if (isBareRequest(type, this.bytes, at, at + bareRequestBytes)) return at;
+  /** Returns the offset of the first ping, or -1. Stops at a frame without a header. */
+  #findPing(): number {
+    for (let at = this.start; at + pingBytes <= this.end; ) {
+      if (isPing(this.bytes, at, at + pingBytes)) return at;
       const length = reader.reset(this.bytes, at, this.end).readInt();
       if (length < requestHeaderBytes) break;
       at += frameLengthBytes + length;
@@ -86,21 +81,16 @@ export class Backlog {
   }
 }
 
-/** Whether `bytes[start, end)` is one frame, with a request of this type that has no record. */
-export function isBareRequest(
-  type: OpCode,
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-): boolean {
-  if (end - start !== bareRequestBytes) return false;
+/** Whether `bytes[start, end)` is one frame with a ping. */
+export function isPing(bytes: Uint8Array, start: number, end: number): boolean {
+  if (end - start !== pingBytes) return false;
   if (reader.reset(bytes, start, end).readInt() !== requestHeaderBytes) return false;
   reader.readInt();
-  return reader.readInt() === type;
+  return reader.readInt() === OpCode.ping;
 }
 
 const reader = new JuteReader();
-const bareRequestBytes = frameLengthBytes + requestHeaderBytes;
+const pingBytes = frameLengthBytes + requestHeaderBytes;
 const noBytes = new Uint8Array(0);
 /** Up to this length, a loop is also cheaper than creating a view. */
 const bufferBytesMin = 128;

@@ -38,18 +38,12 @@ export class Backpressure {
 
   /** Pauses a connection that has sent something, if it is over a limit. */
   check(connection: ClientConnection): void {
-    if (this.#host.load.isBlocked) return this.pause(connection);
-    const outstanding = connection.pendingWrites + connection.deferredCount;
-    if (outstanding === 0) return;
-    if (!this.#hasRoom() || this.#isOverfull(connection)) this.pause(connection);
+    if (this.#host.load.isBlocked || this.#hasTooMuch(connection)) this.pause(connection);
   }
 
   /** Whether the backlog of a connection has its share of the memory for all of them. */
   isBacklogFull({ backlog }: ClientConnection): boolean {
-    if (backlog === null || backlog.length === 0) return false;
-    const { state, connections } = this.#host;
-    const allBytes = Math.min(state.limits.unfinishedBytesMax, state.memory.queueBytesMax / 2);
-    return backlog.length >= Math.min(state.limits.backlogBytesMax, allBytes / connections.count);
+    return backlog !== null && backlog.length > 0 && backlog.length >= this.#shareBytes;
   }
 
   /** Stops reading from a connection until it has caught up. */
@@ -67,13 +61,10 @@ export class Backpressure {
    */
   resume(onUnread: (connection: ClientConnection) => void): void {
     if (this.#paused.size === 0 || this.#host.load.isBlocked) return;
-    const hasRoom = this.#hasRoom();
     for (const connection of this.#paused) {
       if (this.#host.unsent.isSlow(connection)) continue;
       onUnread(connection);
-      const idle = connection.pendingWrites + connection.deferredCount === 0;
-      if ((!hasRoom && !idle) || this.#isOverfull(connection)) continue;
-      if (this.isBacklogFull(connection)) continue;
+      if (this.#hasTooMuch(connection) || this.isBacklogFull(connection)) continue;
       connection.isPaused = false;
       this.#paused.delete(connection);
       this.#network.setReading(connection.id, true);
@@ -90,14 +81,21 @@ export class Backpressure {
     this.#paused.delete(connection);
   }
 
-  #hasRoom(): boolean {
-    const { outstandingRequestsMax, pendingBytesMax } = this.#host.state.limits;
-    const { inProcess, pendingBytes } = this.#host.load;
-    return inProcess <= outstandingRequestsMax && pendingBytes <= pendingBytesMax;
+  get #shareBytes(): number {
+    const { state, connections } = this.#host;
+    const allBytes = Math.min(state.limits.unfinishedBytesMax, state.memory.queueBytesMax / 2);
+    return Math.min(state.limits.backlogBytesMax, allBytes / connections.count);
   }
 
-  #isOverfull(connection: ClientConnection): boolean {
-    const { deferred, keeperReadBytes } = connection;
-    return (deferred?.size ?? 0) + keeperReadBytes > this.#host.state.limits.deferredBytesMax;
+  #hasTooMuch(connection: ClientConnection): boolean {
+    const { pendingWrites, deferredCount, deferred, keeperReadBytes, isStalled } = connection;
+    if (pendingWrites + deferredCount === 0) return false;
+    const { deferredBytesMax, outstandingRequestsMax, pendingBytesMax } = this.#host.state.limits;
+    const waitingBytes = (deferred?.size ?? 0) + keeperReadBytes;
+    if (waitingBytes > deferredBytesMax) return true;
+    const { inProcess, pendingBytes } = this.#host.load;
+    if (inProcess <= outstandingRequestsMax && pendingBytes <= pendingBytesMax) return false;
+    // Long requests can wait for longer than a session lasts, so the pings must be read.
+    return !isStalled || waitingBytes >= this.#shareBytes;
   }
 }

@@ -93,7 +93,9 @@ export class ClientConnection {
   isOverQuota = false;
   /** Bytes that were read and could not run at once; null until there are some. */
   backlog: Backlog | null = null;
-  /** Replies of this turn; null while there are none. */
+  /** Whether its client has closed it, so that its last reads need no answer. */
+  hasLeft = false;
+  /** Replies that the network has not got yet; null while there are none. */
   outbox: JuteWriter | null = null;
   /** Whether its watches exceed a limit, so that it gets no more answers (`RefusedWatches`). */
   hasRefusedWatches = false;

@@ -15,6 +15,8 @@ import { largestOfHeaviestAddress } from './heaviest-address.ts';
  * with the most of them is closed.
  */
 export class UnsentReplies {
+  /** See `Network`. There is no room meanwhile, but no client is blamed. */
+  isCongested = false;
   readonly #network: Network;
   readonly #state: { readonly limits: Limits; readonly memory: MemoryGuard };
   readonly #cut: (connection: ClientConnection, detail: string) => void;
@@ -43,7 +45,7 @@ export class UnsentReplies {
 
   /** Whether no connection has room. */
   get isFull(): boolean {
-    return this.#behind.size > 0 && this.#bytes + this.#kernelBytes >= this.roomBytes;
+    return this.isCongested || (this.#behind.size > 0 && this.#isMemoryFull);
   }
 
   /** Size of the room, bytes. */
@@ -52,11 +54,9 @@ export class UnsentReplies {
     return Math.min(limits.unsentTotalBytesMax, memory.queueBytesMax) / 2;
   }
 
-  /** Whether a connection may get a long reply. */
-  hasRoomFor({ address }: ClientConnection): boolean {
-    if (this.#behind.size === 0) return true;
-    const ownBytes = this.#byAddress.get(address) * (1 + this.#kernelBytes / this.#bytes);
-    return !this.isFull && ownBytes < this.roomBytes / 2;
+  /** Whether the connections of an address may get long replies. */
+  hasRoomAt(address: string): boolean {
+    return !this.isCongested && this.#hasMemoryAt(address);
   }
 
   /** Whether the client reads its replies more slowly than it asks. */
@@ -70,7 +70,21 @@ export class UnsentReplies {
     const { shortReplyBytes, unreadBytesMax } = this.#state.limits;
     const newBytes = connection.outbox?.length ?? 0;
     if (newBytes > unreadBytesMax) return true;
-    return newBytes + connection.unsentBytes > shortReplyBytes && !this.hasRoomFor(connection);
+    return (
+      newBytes + connection.unsentBytes > shortReplyBytes && !this.hasRoomAt(connection.address)
+    );
+  }
+
+  /** Whether a connection waits until its client has read more. */
+  isBlocking(connection: ClientConnection): boolean {
+    if (connection.unsentBytes === 0) return false;
+    if (this.isSlow(connection)) return true;
+    return !connection.isOutboxHeld && !this.hasRoomAt(connection.address);
+  }
+
+  /** Asks the network whether it is congested. The answer holds for a turn, so all get a share. */
+  checkNetwork(): void {
+    this.isCongested = this.#network.isCongested === true;
   }
 
   /** Counts the replies that a connection has got. May close connections. */
@@ -85,7 +99,10 @@ export class UnsentReplies {
         ([{ address }]) => address,
         ([, arrears]) => arrears.excessBytes,
       ) as [ClientConnection, Arrears];
-      this.#cut(largest, `memory is short, and it has not read ${excessBytes} bytes of events`);
+      this.#cut(
+        largest,
+        `memory is short, and it has not read ${excessBytes} bytes that could not wait`,
+      );
     }
   }
 
@@ -97,7 +114,8 @@ export class UnsentReplies {
     for (const [connection, arrears] of this.#behind) {
       arrears.stuckMs += stepMs;
       this.#recount(connection);
-      if (arrears.stuckMs < unsentLimits.stuckMsMax || this.hasRoomFor(connection)) continue;
+      if (arrears.stuckMs < unsentLimits.stuckMsMax || this.#hasMemoryAt(connection.address))
+        continue;
       const detail = `memory is short, and it has read none of ${connection.unsentBytes} bytes for ${Math.round(arrears.stuckMs)} ms`;
       this.#cut(connection, detail);
     }
@@ -107,6 +125,16 @@ export class UnsentReplies {
   forget(connection: ClientConnection): void {
     const arrears = this.#behind.get(connection);
     if (arrears !== undefined) this.#set(connection, arrears, 0);
+  }
+
+  get #isMemoryFull(): boolean {
+    return this.#bytes + this.#kernelBytes >= this.roomBytes;
+  }
+
+  #hasMemoryAt(address: string): boolean {
+    if (this.#behind.size === 0) return true;
+    const ownBytes = this.#byAddress.get(address) * (1 + this.#kernelBytes / this.#bytes);
+    return !this.#isMemoryFull && ownBytes < this.roomBytes / 2;
   }
 
   /** Replies wait here only when the kernel's buffer is full, and that takes memory too. */
@@ -127,7 +155,7 @@ export class UnsentReplies {
   #set(connection: ClientConnection, arrears: Arrears, bytes: number): void {
     const addedBytes = bytes - connection.unsentBytes;
     if (addedBytes === 0) return;
-    const isExcess = addedBytes > 0 && !this.hasRoomFor(connection);
+    const isExcess = addedBytes > 0 && !this.#hasMemoryAt(connection.address);
     const excessBytes = Math.min(bytes, arrears.excessBytes + (isExcess ? addedBytes : 0));
     this.#excessBytes += excessBytes - arrears.excessBytes;
     arrears.excessBytes = excessBytes;

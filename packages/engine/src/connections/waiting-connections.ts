@@ -1,5 +1,6 @@
 import type { Thresholds } from '../base/thresholds.ts';
 import type { ClientConnection } from './client-connection.ts';
+import type { UnsentReplies } from './unsent-replies.ts';
 
 /**
  * The connections whose requests wait for another turn, each set in the order of arrival.
@@ -8,35 +9,88 @@ import type { ClientConnection } from './client-connection.ts';
 export class WaitingConnections {
   /** They wait only for time. */
   readonly ready: Set<ClientConnection> = new Set();
-  /** Their next request is long. They wait for time, and for room for the reply. */
-  readonly long: Set<ClientConnection> = new Set();
   /** They wait for their quota, for their client to read, or for a leader. */
   readonly blocked: Set<ClientConnection> = new Set();
-  /** Whether the connection that runs was taken from `long`. */
+  /** Whether the connection that runs came from `takeLong`. */
   isServingLong = false;
   /** Cost of the long requests of this turn. */
   longUnits = 0;
+  /**
+   * Their next request is long, and waits for time and for room. Addresses take turns, so that one
+   * without room costs a turn no more than one connection does.
+   */
+  readonly #long = new Map<string, Set<ClientConnection>>();
   readonly #limits: Thresholds;
+  readonly #unsent: UnsentReplies;
 
-  constructor(limits: Thresholds) {
+  constructor(limits: Thresholds, unsent: UnsentReplies) {
     this.#limits = limits;
+    this.#unsent = unsent;
   }
 
   /** Whether a long request may run now. A few may if they overtake no other. */
   get admitsLong(): boolean {
     if (this.isServingLong) return true;
-    return this.ready.size + this.long.size === 0 && this.longUnits < this.#limits.longTurnUnits;
+    return this.ready.size + this.#long.size === 0 && this.longUnits < this.#limits.longTurnUnits;
   }
 
   /** Whether no connection waits. */
   get isEmpty(): boolean {
-    return this.ready.size + this.long.size + this.blocked.size === 0;
+    return this.ready.size + this.#long.size + this.blocked.size === 0;
+  }
+
+  /** Whether a request waits only for the next turn. */
+  get isBusy(): boolean {
+    return this.ready.size > 0 || this.#nextKey() !== undefined;
+  }
+
+  /** Adds a connection whose next request is long. */
+  addLong(connection: ClientConnection): void {
+    const key = keyOf(connection);
+    this.#long.set(key, (this.#long.get(key) ?? new Set()).add(connection));
+  }
+
+  /** Whether a connection was added, and not taken since. */
+  hasLong(connection: ClientConnection): boolean {
+    return this.#long.get(keyOf(connection))?.has(connection) === true;
+  }
+
+  /** Removes and returns the next such connection that has room for its reply. */
+  takeLong(): ClientConnection | undefined {
+    const key = this.#nextKey();
+    if (key === undefined) return undefined;
+    const connections = this.#long.get(key) as Set<ClientConnection>;
+    const connection = connections.values().next().value as ClientConnection;
+    connections.delete(connection);
+    this.#long.delete(key);
+    if (connections.size > 0) this.#long.set(key, connections);
+    return connection;
   }
 
   /** Removes a closed connection. */
   forget(connection: ClientConnection): void {
     this.ready.delete(connection);
-    this.long.delete(connection);
     this.blocked.delete(connection);
+    for (const key of [connection.address, begunAnswers]) {
+      const connections = this.#long.get(key);
+      if (connections?.delete(connection) && connections.size === 0) this.#long.delete(key);
+    }
   }
+
+  #nextKey(): string | undefined {
+    if (this.#long.size === 0) return undefined;
+    if (this.#unsent.isFull) return this.#long.has(begunAnswers) ? begunAnswers : undefined;
+    for (const key of this.#long.keys()) if (this.#unsent.hasRoomAt(key)) return key;
+    return undefined;
+  }
+}
+
+/**
+ * Takes the place of the address for answers that are sent in slices. They need no room: their
+ * memory is taken already, and so is that of the events behind them.
+ */
+const begunAnswers = 'begun';
+
+function keyOf({ address, isOutboxHeld }: ClientConnection): string {
+  return isOutboxHeld ? begunAnswers : address;
 }

@@ -22,14 +22,14 @@ import { WaitingConnections } from '../connections/waiting-connections.ts';
 import type { Session } from '../sessions/session.ts';
 import { CloseXid, type ClosingSide } from '../sessions/session-observer.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import type { CostObserver } from './dispatch-host.ts';
+import type { CostObserver, DispatchHost } from './dispatch-host.ts';
 import { EventDelivery } from './event-delivery.ts';
 import { type ReplyHost, ReplyWriter } from './reply-writer.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { RequestFlow } from './request-flow.ts';
 import { RuleEnforcement } from './rule-enforcement.ts';
 import { type OpeningHost, SessionOpening } from './session-opening.ts';
-import { type TurnHost, TurnOrder } from './turn-order.ts';
+import { TurnOrder } from './turn-order.ts';
 import { unwrapReply } from './writes/lone-keeper-write.ts';
 import type { WriteRoute } from './writes/write-route.ts';
 
@@ -56,7 +56,7 @@ export interface IntakeHost {
  * `session-opening.ts` opens a session with the first frame; `request-dispatcher.ts` handles the
  * others.
  */
-export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost {
+export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, ReplyHost {
   readonly connections: ConnectionTable;
   readonly replies: ReplyWriter;
   readonly watchEvents: EventDelivery;
@@ -97,8 +97,8 @@ export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost
     this.replies = new ReplyWriter(state, host.network, this);
     this.clock = new TurnClock(host.clock);
     this.turn = new TurnBudget(host.clock, state.limits);
-    this.queues = new WaitingConnections(state.limits);
     this.unsent = new UnsentReplies(host.network, state, (each, why) => this.#cut(each, why));
+    this.queues = new WaitingConnections(state.limits, this.unsent);
     this.fairService = new FairService(state.limits, this.clock, this.turn, (connection) => {
       this.counters.fairServiceWaits++;
       if (connection.waitedMs >= fairServiceLimits.reportedWaitMs) host.onOverQuota(connection);
@@ -217,12 +217,16 @@ export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost
     this.#order.receive(connection, bytes, start, end);
   }
 
+  /** Runs the writes that a client has sent before it closed its connection. */
+  onLeaving(id: ConnectionId): void {
+    const connection = this.connections.get(id);
+    if (connection !== undefined) this.#order.onLeaving(connection);
+  }
+
   /** Handles the end of a connection. */
   onClosed(id: ConnectionId, by: ClosingSide = 'client', reason: string | null = null): void {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
-    if (by === 'client') this.#order.onLeaving(connection);
-    if (connection.phase === ConnectionPhase.closed) return;
     const { session } = connection;
     if (session !== null) this.#state.sessions.observer?.onDisconnected(session, by, reason);
     this.counters.connectionsEnded++;
@@ -284,12 +288,12 @@ export class ClientIntake implements ReplySink, TurnHost, OpeningHost, ReplyHost
 
   /** Whether requests or replies wait only for the next turn. */
   get isBusy(): boolean {
-    return !this.isHolding && (this.#order.isBusy || this.replies.isFlushing);
+    return !this.isHolding && (this.queues.isBusy || this.replies.isFlushing);
   }
 
   /** Whether work is left for another turn, which should follow within a millisecond. */
   get hasMoreWork(): boolean {
-    if (this.isBusy || this.fairService.overQuotaCount > 0) return true;
+    if (this.isBusy || this.fairService.overQuotaCount > 0 || this.unsent.isCongested) return true;
     return this.connections.hasWatchesOfClosed || this.#isRoundDue;
   }
 

@@ -35,6 +35,8 @@ export interface DispatchHost {
   readonly touchedSessions: TouchedSessions;
   /** Reports a client's behaviour that deserves a log line, once per kind. */
   notice(kind: string, connection: ClientConnection, detail: string): void;
+  /** Whether the lease of this member still covers a connection. If not, it is closed. */
+  checkLease(connection: ClientConnection): boolean;
   /** Closes a connection after sending its pending replies. */
   close(connection: ClientConnection): void;
   /** Closes a connection without an answer, counts it, and reports the reason once. */

@@ -227,8 +227,8 @@ export class KeeperReads {
     const { connection } = entry.read;
     this.#running.set(connection, entry);
     this.#state.tree.reader = this;
-    this.#waiting.stallLong(connection);
     this.#host.replies.holdOutbox(connection);
+    if (connection.isOutboxHeld) this.#waiting.stallLong(connection);
   }
 
   #end(connection: ClientConnection): void {

@@ -41,6 +41,7 @@ export class ReadDispatcher {
 
   /** Answers a read, or stores it if it has to wait. */
   dispatch(connection: ClientConnection, request: ClientRequest): void {
+    if (connection.hasLeft) return;
     if (request.wasDeferred || !this.#deferRead(connection, request)) {
       this.#read(connection, request);
     }
@@ -66,7 +67,7 @@ export class ReadDispatcher {
   /** Whether a request is long, and has to wait for other requests or for room for its answer. */
   #mustQueue(connection: ClientConnection, type: OpCode, reader: JuteReader): boolean {
     const { queues, unsent } = this.#host;
-    if (queues.admitsLong && unsent.hasRoomFor(connection)) return false;
+    if (queues.admitsLong && unsent.hasRoomAt(connection.address)) return false;
     const bytes = expectedBytes(this.#state, connection, type, reader);
     return bytes > this.#state.limits.shortReplyBytes;
   }

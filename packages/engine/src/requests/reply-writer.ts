@@ -57,7 +57,7 @@ export class ReplyWriter {
     this.#host = host;
   }
 
-  /** Returns the buffer for this turn's replies to a connection. */
+  /** Returns the buffer for the next replies to a connection. */
   outbox(connection: ClientConnection): JuteWriter {
     if (connection.outbox === null) {
       connection.outbox = this.#pool.take();
@@ -236,7 +236,7 @@ export class ReplyWriter {
     this.#next = 0;
   }
 
-  /** Sends the replies of one connection, before it is closed. */
+  /** Sends the replies of one connection. */
   sendNow(connection: ClientConnection): void {
     this.#send(connection);
   }

@@ -103,6 +103,8 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
 
   /** See `WaitingHost`. */
   continueAnswer(connection: ClientConnection): void {
+    // The slices go to the network without an outbox.
+    if (!this.#host.checkLease(connection)) return;
     // The pings of the client may not be read meanwhile.
     if (connection.session?.closing === false) this.touchSession(connection, connection.session);
     this.reads.keeper.continue(connection);

@@ -79,7 +79,7 @@ export class RequestFlow implements FrameReceiver {
     if (connection.phase === ConnectionPhase.open) this.#touchBeforeWait(connection);
     connection.backlog ??= new Backlog();
     connection.backlog.append(bytes, start, end);
-    // Reading goes on until then, for the pings, and to see when the client leaves.
+    // A shorter backlog does not stop the reading: pings follow, or the end of the connection.
     if (this.#backpressure.isBacklogFull(connection)) this.#backpressure.pause(connection);
   }
 
@@ -105,7 +105,7 @@ export class RequestFlow implements FrameReceiver {
     this.#backpressure.pause(connection);
   }
 
-  /** Sends the replies of this turn, and resumes connections that have caught up. */
+  /** Sends replies for the time of a turn, and resumes connections that have caught up. */
   endTurn(): void {
     const { isHolding, unsent, replies, clock } = this.#host;
     if (this.#throttle.size > 0 && !isHolding) this.#runThrottled();

@@ -10,43 +10,28 @@
  *
  * Three kinds of requests are set apart:
  *
- * - A handshake and a ping never wait, because a client gives up without their answer.
+ * - A handshake and a ping wait for no other connection, because a client gives up without their
+ *   answer. A ping behind requests of its own connection overtakes them after a while (`Backlog`).
  * - A long request (`expectedBytes`) waits behind other long ones, with a budget of their own. So a
  *   crowd that reads a large znode does not delay the short requests. Long requests also wait for
  *   room for their replies (`UnsentReplies`).
  * - The requests of a client that floods the server wait for their quota (`FairService`).
  */
-import { OpCode } from '@meerkat/protocol';
-import { isBareRequest } from '../connections/backlog.ts';
+import { isPing } from '../connections/backlog.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import type { DispatchHost } from './dispatch-host.ts';
 import type { RequestFlow } from './request-flow.ts';
 import type { WaitingRequests } from './waiting-requests.ts';
 
-/** Services of `ClientIntake` that `TurnOrder` uses. */
-export interface TurnHost extends DispatchHost {
-  /** See `ReplyHost`. */
-  checkLease(connection: ClientConnection): boolean;
-}
-
 export class TurnOrder {
-  readonly #host: TurnHost;
+  readonly #host: DispatchHost;
   readonly #flow: RequestFlow;
   readonly #waiting: WaitingRequests;
 
-  constructor(host: TurnHost, flow: RequestFlow, waiting: WaitingRequests) {
+  constructor(host: DispatchHost, flow: RequestFlow, waiting: WaitingRequests) {
     this.#host = host;
     this.#flow = flow;
     this.#waiting = waiting;
-  }
-
-  /** Whether a request waits only for the next turn. */
-  get isBusy(): boolean {
-    const { queues, unsent } = this.#host;
-    if (queues.ready.size > 0) return true;
-    if (queues.long.size === 0 || unsent.isFull) return false;
-    for (const connection of queues.long) if (unsent.hasRoomFor(connection)) return true;
-    return false;
   }
 
   /** Handles bytes of a client, which are valid during the call. */
@@ -63,13 +48,13 @@ export class TurnOrder {
     }
     if (at === end) return;
     this.#flow.keep(connection, bytes, at, end);
-    if (isBehind) this.#answerPing(connection);
-    else this.#enqueue(connection);
+    this.#answerPing(connection);
+    if (!isBehind) this.#enqueue(connection);
   }
 
   /** Runs waiting requests for one budget, and long ones for another. */
   runWaiting(): void {
-    const { clock, turn, queues, unsent, fairService, isHolding } = this.#host;
+    const { clock, turn, queues, fairService, isHolding } = this.#host;
     clock.refresh();
     if (fairService.overQuotaCount > 0) fairService.releaseDue();
     if (isHolding) return;
@@ -81,31 +66,34 @@ export class TurnOrder {
       if (turn.isSpent) break;
     }
     turn.renew();
-    for (const connection of queues.long) {
-      if (turn.isSpent || unsent.isFull) break;
-      if (!unsent.hasRoomFor(connection)) continue;
-      queues.long.delete(connection);
+    while (!turn.isSpent) {
+      const connection = queues.takeLong();
+      if (connection === undefined) break;
       this.#serveLong(connection);
     }
   }
 
   /** Renews the budget, and finds the connections that can continue. */
   endTurn(): void {
-    const { turn, queues, isHolding } = this.#host;
+    const { turn, queues, unsent, isHolding } = this.#host;
     turn.renew();
+    unsent.checkNetwork();
     queues.longUnits = 0;
     if (!isHolding) this.#unblock();
   }
 
   /**
-   * Runs the backlog of a client that has closed its connection, if that ends its session. Not all
-   * clients wait for the answer, and their ephemeral znodes would stay for another timeout.
+   * Runs the waiting writes of a client that has closed its connection. Not all clients wait for
+   * answers, and without its closeSession, ephemeral znodes would stay for another timeout.
    */
   onLeaving(connection: ClientConnection): void {
-    const { backlog, frames } = connection;
-    if (backlog === null || !frames.isBetweenFrames || !backlog.has(OpCode.closeSession)) return;
+    const { backlog, phase, isOutboxHeld } = connection;
+    if (phase !== ConnectionPhase.open || isOutboxHeld || this.#isHeld(connection)) return;
+    connection.hasLeft = true;
     this.#host.clock.refresh();
-    while (backlog.length > 0 && !this.#isHeld(connection)) {
+    if (connection.isStalled) this.#waiting.resume(connection);
+    while (backlog !== null && backlog.length > 0 && !this.#isHeld(connection)) {
+      if (connection.phase === ConnectionPhase.closed) return;
       this.#flow.runBacklog(connection, backlog);
     }
   }
@@ -126,8 +114,6 @@ export class TurnOrder {
   #serveLong(connection: ClientConnection): void {
     const { queues, unsent } = this.#host;
     if (this.#isBlocked(connection)) return this.#enqueue(connection);
-    // The slices of an answer go to the network without an outbox.
-    if (!this.#host.checkLease(connection)) return;
     this.#begin();
     queues.isServingLong = true;
     this.#waiting.resume(connection);
@@ -160,7 +146,7 @@ export class TurnOrder {
     const { ready, blocked } = this.#host.queues;
     if (blocked.size === 0) return;
     for (const connection of blocked) {
-      if (connection.isOverQuota) this.#answerPing(connection);
+      this.#answerPing(connection);
       if (this.#isBlocked(connection)) continue;
       blocked.delete(connection);
       ready.add(connection);
@@ -172,7 +158,7 @@ export class TurnOrder {
   }
 
   #mayResume(connection: ClientConnection): boolean {
-    return connection.isStalled && !this.#host.queues.long.has(connection);
+    return connection.isStalled && !this.#host.queues.hasLong(connection);
   }
 
   /** Whether a connection waits for its quota or for a leader. */
@@ -184,10 +170,7 @@ export class TurnOrder {
 
   /** Whether it waits for these, or for its client to read. */
   #isBlocked(connection: ClientConnection): boolean {
-    if (this.#isHeld(connection)) return true;
-    const { unsent } = this.#host;
-    if (connection.unsentBytes === 0) return false;
-    return unsent.isSlow(connection) || !unsent.hasRoomFor(connection);
+    return this.#isHeld(connection) || this.#host.unsent.isBlocking(connection);
   }
 }
 
@@ -203,5 +186,5 @@ function isUrgent(
   end: number,
 ): boolean {
   if (phase === ConnectionPhase.handshake) return true;
-  return frames.isBetweenFrames && isBareRequest(OpCode.ping, bytes, start, end);
+  return frames.isBetweenFrames && isPing(bytes, start, end);
 }

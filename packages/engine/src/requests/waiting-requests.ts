@@ -161,7 +161,7 @@ export class WaitingRequests {
   /** The same for a connection whose next request is long. */
   stallLong(connection: ClientConnection): void {
     connection.isStalled = true;
-    this.#intake.queues.long.add(connection);
+    this.#intake.queues.addLong(connection);
   }
 
   #drainUpTo(connection: ClientConnection, sequence: number): void {
@@ -172,7 +172,7 @@ export class WaitingRequests {
     while (deferred !== null && connection.deferredCount > 0 && deferred.isReady(sequence, round)) {
       if (connection.awaitsSasl) break;
       const isAnswered = unsent.mustReadFirst(connection);
-      if (connection.pendingWrites === 0) {
+      if (connection.pendingWrites === 0 && !connection.hasLeft) {
         if (isAnswered || connection.isOverQuota || turn.isSpent) return this.stall(connection);
         if (!deferred.peek(this.#isFirstReady)) return this.stallLong(connection);
       }

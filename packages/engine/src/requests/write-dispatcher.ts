@@ -91,11 +91,12 @@ export class WriteDispatcher {
 
   /**
    * Submits a waiting write while earlier requests are unanswered. Returns false for one that may
-   * be answered without a transaction, or that ends the session.
+   * be answered without a transaction, or that ends the session of a client that waits for them.
    */
   submitEarly(connection: ClientConnection, session: Session, request: ClientRequest): boolean {
     const { type, reader } = request;
-    if (type === OpCode.closeSession || this.#order.pipeline.isReadOnly) return false;
+    if (this.#order.pipeline.isReadOnly) return false;
+    if (type === OpCode.closeSession && (session.isLocal || !connection.hasLeft)) return false;
     if (session.isLocal && createsEphemeral(type, reader)) return false;
     if (connection.rules?.isBlocked || connection.rules?.mayWrite(type, reader) === false)
       return false;

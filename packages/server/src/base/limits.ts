@@ -85,6 +85,10 @@ export interface ServerLimits {
   readonly ioCreditBytes: number;
   /** A shorter read counts as this many bytes of the window, because holding it costs an object. */
   readonly ioRecordBytesMin: number;
+  /** Size of the long replies that wait for an I/O thread, above which long requests wait, bytes. */
+  readonly ioBacklogBytesMax: number;
+  /** Size above which a reply counts for that, bytes. A crowd always has short ones waiting. */
+  readonly ioLongRecordBytes: number;
   /** Time per turn of the engine's thread for the records of one I/O thread, ms. */
   readonly ioSliceMs: number;
   /** Time per turn of an I/O thread for the replies to its clients, ms. */
@@ -372,6 +376,8 @@ export const serverLimits: ServerLimits = {
   ioWindowBytes: 64 * 1024,
   ioCreditBytes: 32 * 1024,
   ioRecordBytesMin: 128,
+  ioBacklogBytesMax: 2 * 1024 * 1024,
+  ioLongRecordBytes: 8192,
   ioSliceMs: 1,
   ioReplySliceMs: 10,
   ioNiceness: 5,

@@ -49,6 +49,8 @@ export interface NodeNetworkOptions {
   readonly turn: Turn;
   readonly events: ClientEvents;
   readonly words: WordListener;
+  /** See `Network`. Default: never. */
+  readonly isCongested?: () => boolean;
   /** Time limit for the connect request, ms. */
   readonly handshakeTimeoutMs: number;
   /** Called after a connection was closed. */
@@ -99,6 +101,10 @@ export class NodeNetwork implements Network, ConnectionEvents {
   /** Connections in all phases, including those of four-letter words. */
   get connections(): ReadonlyMap<ConnectionId, ClientConnection> {
     return this.#connections;
+  }
+
+  get isCongested(): boolean {
+    return this.#options.isCongested?.() === true;
   }
 
   /** Notes that a port has accepted a socket, even one that is refused. */

@@ -25,6 +25,12 @@ export class IoThreadPool<Types extends ProgramTypes> {
     return [...this.#threads].filter((thread) => thread.isResponsive);
   }
 
+  /** Whether any thread is behind with long replies. */
+  get isCongested(): boolean {
+    for (const thread of this.#threads) if (thread.isCongested) return true;
+    return false;
+  }
+
   /** Number of open streams. */
   get streamCount(): number {
     return [...this.#threads].reduce((sum, thread) => sum + thread.streamCount, 0);

@@ -72,6 +72,11 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     return this.isReady && !isSilent;
   }
 
+  /** See `Network.isCongested`. A stuck thread must not stop the clients of the others. */
+  get isCongested(): boolean {
+    return this.#link.longBacklogBytes > serverLimits.ioBacklogBytesMax && this.isResponsive;
+  }
+
   /** Time that its event loop has not been idle so far, ms. */
   get busyMs(): number {
     return this.#worker?.performance.eventLoopUtilization().active ?? 0;

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { serverLimits } from '../base/limits.ts';
 import { Kind } from './records.ts';
 import { type RecordReceiver, Ring } from './ring.ts';
 
@@ -7,6 +8,8 @@ import { type RecordReceiver, Ring } from './ring.ts';
  * any length arrive in the order in which they were sent.
  */
 export class Link<Sent, Received> implements RecordReceiver, RecordSender {
+  /** Size of the long records that wait for room in the ring, bytes. */
+  longBacklogBytes = 0;
   readonly #options: LinkOptions<Received>;
   readonly #outgoing: Ring;
   readonly #incoming: Ring;
@@ -40,8 +43,10 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
     let start = 0;
     do {
       const next = Math.min(end, start + this.#outgoing.payloadBytesMax);
-      if (this.#backlog.size > 0 || !this.#outgoing.write(kind, stream, bytes, start, next))
+      if (this.#backlog.size > 0 || !this.#outgoing.write(kind, stream, bytes, start, next)) {
         this.#backlog.add({ kind, stream, bytes: Buffer.from(bytes.subarray(start, next)) });
+        this.longBacklogBytes += longBytes(next - start);
+      }
       start = next;
     } while (start < end);
     this.#scheduleWake();
@@ -60,6 +65,7 @@ export class Link<Sent, Received> implements RecordReceiver, RecordSender {
       const { kind, stream, bytes } = record;
       if (!this.#outgoing.write(kind, stream, bytes, 0, bytes.length)) break;
       this.#backlog.delete(record);
+      this.longBacklogBytes -= longBytes(bytes.length);
       this.#scheduleWake();
     }
     this.#sliceEndMs = performance.now() + this.#options.sliceMs;
@@ -132,6 +138,10 @@ interface WaitingRecord {
   readonly kind: number;
   readonly stream: number;
   readonly bytes: Uint8Array;
+}
+
+function longBytes(length: number): number {
+  return length > serverLimits.ioLongRecordBytes ? length : 0;
 }
 
 const noBytes = new Uint8Array(0);

@@ -27,8 +27,8 @@ export class ThreadHost<Types extends ProgramTypes> {
       outgoing: this.#data.fromThread,
       incoming: this.#data.toThread,
       receiver: this,
-      // Replies come before new requests and handshakes.
-      sliceMs: Number.POSITIVE_INFINITY,
+      // The replies to a crowd must not keep handshakes and pings waiting.
+      sliceMs: serverLimits.ioReplySliceMs,
       wake: () => parentPort?.postMessage(null),
       // Immediates run after the callbacks of all sockets that are ready.
       afterBatch: setImmediate,

@@ -32,6 +32,7 @@ function start(limits: Partial<Limits> = {}, config: Partial<ReplicaConfig> = {}
     config: { keeperExtensions: true, ...config },
     limits,
     network: { systemBytesMax: 65_536 },
+    turnMs: 1,
   }).start();
   const open = (address?: string): ScriptedClient => {
     const client = ScriptedClient.open(server, { timeOut: 30_000 }, address);

@@ -4,7 +4,8 @@ import type { Limits } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
-import { create, ephemeral, exists, getData } from '../model/operations.ts';
+import { flagsPath } from '../model/keeper-operations.ts';
+import { create, ephemeral, exists, getData, multi, setData } from '../model/operations.ts';
 
 /* The order and the budget of a turn (`engine/requests/turn-order.ts`). */
 
@@ -26,7 +27,7 @@ function slowServer(t: TestContext, clientCount: number, limits: Partial<Limits>
   t.mock.method(clock, 'monotonicMs', () => idleMs() + counters.received - before);
   const answered = (): number => clients.filter(({ received }) => received.length > 0).length;
   const stepUntil = (isDone: () => boolean): void => {
-    while (!isDone()) assert.ok(clock.step());
+    for (let steps = 0; !isDone(); steps++) assert.ok(clock.step() && steps < 100_000);
   };
   return { server, first, clients, answered, stepUntil };
 }
@@ -95,14 +96,78 @@ test('the waiting requests of a connection take a bounded amount of memory', (t)
   stepUntil(() => connection?.isPaused === false);
 });
 
-test('a session ends if its client leaves while the request for that waits', (t) => {
-  const { server, first, clients } = slowServer(t, 50);
-  first.call(...ephemeral('/lock'));
-  for (const client of clients.slice(1)) client.send(...exists('/'));
-  first.send(OpCode.closeSession);
-  first.disconnect();
-  server.advance(100);
-  assert.equal((clients[1] as ScriptedClient).call(...exists('/lock')).err, ErrorCode.noNode);
+for (const [name, before] of [
+  ['a short read', exists('/')],
+  ['a long read', getData('/large')],
+] as const) {
+  test(`the writes of a client that leaves still run, also behind ${name} that waits`, (t) => {
+    const { server, first, clients, stepUntil } = slowServer(t, 50);
+    Object.assign(server.network, { isCongested: true });
+    first.call(...ephemeral('/lock'));
+    const other = clients[1] as ScriptedClient;
+    const [connection] = server.replica.intake.connections.all();
+    for (const client of clients.slice(1)) client.send(...exists('/'));
+    first.send(...before);
+    first.send(...create('/last'));
+    first.send(OpCode.closeSession);
+    stepUntil(() => connection?.isStalled === true || name === 'a short read');
+    first.disconnect();
+    server.advance(100);
+    assert.deepEqual(
+      [other.call(...exists('/lock')).err, other.call(...exists('/last')).err],
+      [ErrorCode.noNode, ErrorCode.ok],
+    );
+  });
+}
+
+test('long requests wait while the network is congested, and short ones do not', () => {
+  const { server, light, askWithoutReading } = serverWithLittleRoom();
+  const stuck = askWithoutReading();
+  const reader = ScriptedClient.open(server, { timeOut: 40_000 });
+  Object.assign(server.network, { isCongested: true });
+  server.advance(1000);
+  reader.take();
+  reader.send(...getData('/large'));
+  server.advance(6000);
+  assert.equal(light.call(...exists('/')).err, ErrorCode.ok);
+  assert.deepEqual([reader.takeSummary(), stuck.isClosed], [[], false]);
+  Object.assign(server.network, { isCongested: false });
+  server.advance(2);
+  assert.deepEqual(reader.takeSummary(), ['#1']);
+});
+
+test('pings are answered while more long requests wait than globalOutstandingLimit', () => {
+  const server = new InProcessServer({ limits: { outstandingRequestsMax: 10 } }).start();
+  ScriptedClient.open(server).call(...create('/large', { data: new Uint8Array(100_000) }));
+  Object.assign(server.network, { isCongested: true });
+  const crowd = Array.from({ length: 30 }, () => ScriptedClient.open(server));
+  for (const client of crowd) {
+    client.take();
+    client.send(...getData('/large'));
+    client.send(...getData('/large'));
+  }
+  server.advance(3000);
+  for (const client of crowd) client.send(OpCode.ping, undefined, -2);
+  server.settle();
+  for (const client of crowd) assert.deepEqual(client.takeSummary(), ['#-2']);
+});
+
+test('readers are not closed for a multiRead between two writes', () => {
+  const { server } = serverWithLittleRoom();
+  const crowd = Array.from({ length: 40 }, (_, i) =>
+    ScriptedClient.open(server, {}, `10.0.0.${i}`),
+  );
+  for (const client of crowd) {
+    client.take();
+    client.connection.setReading(false);
+    client.send(...setData('/', 'x'));
+    client.send(...multi([getData('/large')], OpCode.multiRead));
+    client.send(...setData('/', 'y'));
+  }
+  server.advance(50);
+  for (const client of crowd) client.connection.setReading(true);
+  server.advance(1000);
+  for (const client of crowd) assert.deepEqual(client.takeSummary(), ['#1', '#2', '#3']);
 });
 
 /** A server whose room for replies takes eight of `/large`, or four for one address. */
@@ -166,4 +231,50 @@ test('the clients of one address cannot take the room of the others', () => {
   const xid = light.send(...getData('/large'));
   server.advance(10);
   assert.deepEqual(light.takeSummary(), [`#${xid}`]);
+});
+
+/** A client that expects Keeper's multiRead, whose answer is sent in slices. */
+function keeperClient(server: InProcessServer): ScriptedClient {
+  const client = ScriptedClient.open(server, { timeOut: 40_000 }, '10.0.0.1');
+  client.call(...getData(flagsPath));
+  client.take();
+  return client;
+}
+
+test('the rest of an answer in slices is not sent after the end of the lease', () => {
+  const server = new InProcessServer({ config: { keeperExtensions: true } }).start();
+  const client = keeperClient(server);
+  client.call(...create('/large', { data: new Uint8Array(megabyte / 2) }));
+  client.connection.setReading(false);
+  client.send(...multi(Array(20).fill(getData('/large')), OpCode.multiRead));
+  server.advance(500);
+  const { intake } = server.replica;
+  const [connection] = intake.connections.all();
+  const sentBytes = connection?.transferredBytes;
+  intake.lease = {
+    check(each) {
+      intake.close(each);
+      return false;
+    },
+  };
+  client.connection.setReading(true);
+  server.advance(500);
+  assert.deepEqual([connection?.transferredBytes, client.isClosed], [sentBytes, true]);
+});
+
+test('an answer in slices does not wait for the room that the events behind it take', () => {
+  const limits = { unsentTotalBytesMax: megabyte, keeperSliceUnits: 1, turnUnits: 1 };
+  const config = { keeperExtensions: true };
+  const server = new InProcessServer({ config, limits, turnMs: 1 }).start();
+  const writer = ScriptedClient.open(server);
+  const client = keeperClient(server);
+  const path = `/${'x'.repeat(300_000)}`;
+  client.call(...exists(path, true));
+  client.send(...multi(Array(2000).fill(exists('/')), OpCode.multiRead));
+  writer.send(...create(path));
+  server.advance(4000);
+  assert.deepEqual(
+    client.take().map(({ kind }) => kind),
+    ['reply', 'event'],
+  );
 });

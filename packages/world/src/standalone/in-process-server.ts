@@ -34,6 +34,8 @@ export interface InProcessServerOptions {
   readonly audit?: AuditSink;
   readonly disk?: SimulatedDiskOptions;
   readonly network?: SimulatedNetworkOptions;
+  /** Time until the next turn while requests wait for one, ms. Default: 0. */
+  readonly turnMs?: number;
 }
 
 /** A notice from the replica. */
@@ -137,6 +139,7 @@ export class InProcessServer {
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(clock) : null,
         admitSession: () => true,
+        requestTurn: (run) => clock.after(this.#options.turnMs ?? 0, run),
       },
     );
     this.#replica.start();

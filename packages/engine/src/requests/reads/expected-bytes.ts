@@ -6,7 +6,8 @@ import { findReadable } from './read-operations.ts';
 
 /**
  * Estimates the size of a request's answer, or of the lists of a setWatches, without any effect. An
- * error, and a request that is always short, count as 0.
+ * error, and a request that is always short, count as 0. A size that shows only when the answer is
+ * written counts as infinite.
  *
  * @param reader positioned at the record; it is not advanced
  */
@@ -20,10 +21,13 @@ export function expectedBytes(
   switch (type) {
     case OpCode.getData:
     case OpCode.getChildren:
-    case OpCode.getChildren2: {
-      // The record has the length of the path, the path, and a byte for the watch.
-      if (end - position < 5) return 0;
-      const node = findReadable(state, connection, bytes, { start: position + 4, end: end - 1 });
+    case OpCode.getChildren2:
+    case OpCode.filteredList: {
+      // The record has the length of the path, the path, and a byte each for a watch and a filter.
+      path.start = position + 4;
+      path.end = end - (type === OpCode.filteredList ? 2 : 1);
+      if (path.end < path.start) return 0;
+      const node = findReadable(state, connection, bytes, path);
       if (node < 0) return 0;
       return type === OpCode.getData
         ? znodes.dataLength(node)
@@ -36,12 +40,15 @@ export function expectedBytes(
     case OpCode.setWatches:
     case watchPart:
       return end - position;
-    case OpCode.setWatches2:
+    case OpCode.setWatches2: {
+      // The record ends with the two lists of persistent watches, whose events are replayed.
+      const hasPersistent = bytes.subarray(end - 8, end).some((byte) => byte !== 0);
+      return hasPersistent && state.config.watchReplay ? Infinity : end - position;
+    }
     case OpCode.multiRead:
-    case OpCode.filteredList:
     case OpCode.listWithStatsAndData:
     case OpCode.listRecursive:
-      return unknownBytes;
+      return Infinity;
     default:
       return 0;
   }
@@ -49,5 +56,4 @@ export function expectedBytes(
 
 /** The usual size of a name in a list. */
 const nameBytes = 32;
-/** Stands for an answer whose size shows only when it is written. */
-const unknownBytes = 16 * 1024;
+const path = { start: 0, end: 0 };

@@ -49,6 +49,11 @@ export class Placement implements TimerListener {
     if (this.#options.threadsMax > 0) this.#scheduleSample();
   }
 
+  /** Whether a thread with lent sockets is behind with long replies. */
+  get isCongested(): boolean {
+    return this.#pool.isCongested;
+  }
+
   /** The values of `mntr` about all I/O threads, including those for TLS. */
   metrics(tls: PoolCounters | null): [string, number][] {
     const sum = (name: keyof PoolCounters): number => this.#pool[name] + (tls?.[name] ?? 0);
