@@ -550,14 +550,6 @@ export const pathDepthMax = 10_000;
 /** Size that the send buffer of a socket can reach with the defaults of Linux, bytes. */
 export const sendBufferBytesMax: number = 4 * 1024 * 1024;
 
-/** The patience with a client that does not read while others wait for room (`UnsentReplies`). */
-export const unsentLimits = {
-  /** Time without a byte after which it is closed, ms. It allows for four lost packets in a row. */
-  stuckMsMax: 5000,
-  /** The part of a longer time between two checks that counts, ms. */
-  stepMsMax: 250,
-} as const;
-
 /** The room that is left when the memory or the tree is full. */
 export const spareLimits = {
   /** For the watches of each connection, bytes. A watch that it has already counts as a new one. */

@@ -22,6 +22,10 @@ export interface Thresholds {
   readonly longTurnUnits: number;
   /** Size of an answer, or of the lists of a setWatches, above which a request is long, bytes. */
   readonly shortReplyBytes: number;
+  /** Time without a byte after which a connection is closed if replies have no room, ms. */
+  readonly stuckMsMax: number;
+  /** The part of a longer time between two checks that counts for that, ms. */
+  readonly stuckStepMsMax: number;
   /** Number of waiting requests of a connection from which a long read blocks later writes. */
   readonly longReadDeferredMax: number;
   /** Number of waiting reads of a connection that its waiting writes pass at a time. */
@@ -113,6 +117,9 @@ export const defaultThresholds: Thresholds = {
   // About a thousand watches, one millisecond.
   longTurnUnits: 1000,
   shortReplyBytes: 4096,
+  // Four lost packets in a row.
+  stuckMsMax: 5000,
+  stuckStepMsMax: 250,
   longReadDeferredMax: 32,
   passedReadsMax: 8,
   // About a thousand watches, less than a millisecond.

@@ -1,4 +1,4 @@
-import { type Limits, sendBufferBytesMax, unsentLimits } from '../base/limits.ts';
+import { type Limits, sendBufferBytesMax } from '../base/limits.ts';
 import type { MemoryGuard } from '../base/memory-guard.ts';
 import type { Network } from '../base/ports.ts';
 import { Tally } from '../base/tally.ts';
@@ -108,14 +108,14 @@ export class UnsentReplies {
 
   /** Counts what the clients have read, and closes those that keep others waiting. */
   update(nowMs: number): void {
+    const { stuckMsMax, stuckStepMsMax } = this.#state.limits;
     // A longer step is a pause of this process, in which no socket could take a byte.
-    const stepMs = Math.min(nowMs - this.#updatedMs, unsentLimits.stepMsMax);
+    const stepMs = Math.min(nowMs - this.#updatedMs, stuckStepMsMax);
     this.#updatedMs = nowMs;
     for (const [connection, arrears] of this.#behind) {
       arrears.stuckMs += stepMs;
       this.#recount(connection);
-      if (arrears.stuckMs < unsentLimits.stuckMsMax || this.#hasMemoryAt(connection.address))
-        continue;
+      if (arrears.stuckMs < stuckMsMax || this.#hasMemoryAt(connection.address)) continue;
       const detail = `memory is short, and it has read none of ${connection.unsentBytes} bytes for ${Math.round(arrears.stuckMs)} ms`;
       this.#cut(connection, detail);
     }

@@ -8,9 +8,9 @@ import {
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { WatchTable } from '../watches/watch-table.ts';
 import type { DispatchHost, RequestOrder } from './dispatch-host.ts';
+import { expectedBytes } from './expected-bytes.ts';
 import { KeeperReads } from './keeper-reads.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
-import { expectedBytes } from './reads/expected-bytes.ts';
 import { isUnfiltered } from './reads/keeper-lists.ts';
 import { isAnswerReady, type ReadOperation } from './reads/read-operations.ts';
 import { describeRequest, watchesFullText } from './reads/request-text.ts';

@@ -11,7 +11,9 @@ import { assert, ErrorCode } from '@meerkat/protocol';
 import type { Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
 import { ClientRequest } from '../connections/client-request.ts';
-import type { DispatchHost } from './dispatch-host.ts';
+import type { TurnBudget } from '../connections/turn-budget.ts';
+import type { UnsentReplies } from '../connections/unsent-replies.ts';
+import type { WaitingConnections } from '../connections/waiting-connections.ts';
 import { ReadRounds } from './read-rounds.ts';
 import type { ReplyWriter } from './reply-writer.ts';
 import type { PendingTransactions } from './writes/pending-transactions.ts';
@@ -38,6 +40,13 @@ export interface WaitingHost {
   submitEarly(connection: ClientConnection, request: ClientRequest): boolean;
 }
 
+/** The parts of `ClientIntake` that decide whether a request has to wait for another turn. */
+interface TurnState {
+  readonly turn: TurnBudget;
+  readonly queues: WaitingConnections;
+  readonly unsent: UnsentReplies;
+}
+
 export class WaitingRequests {
   /** Number of waiting requests of all connections. */
   count = 0;
@@ -49,7 +58,7 @@ export class WaitingRequests {
   });
   readonly #host: WaitingHost;
   readonly #limits: Limits;
-  readonly #intake: DispatchHost;
+  readonly #intake: TurnState;
   #draining: ClientConnection | null = null;
   readonly #request = new ClientRequest();
   readonly #isFirstReady = (bytes: Uint8Array, start: number, end: number): boolean => {
@@ -72,7 +81,7 @@ export class WaitingRequests {
     return connection.newestPendingSequence;
   };
 
-  constructor(host: WaitingHost, limits: Limits, intake: DispatchHost) {
+  constructor(host: WaitingHost, limits: Limits, intake: TurnState) {
     this.#host = host;
     this.#limits = limits;
     this.#intake = intake;

@@ -85,7 +85,7 @@ export interface ServerLimits {
   readonly ioCreditBytes: number;
   /** A shorter read counts as this many bytes of the window, because holding it costs an object. */
   readonly ioRecordBytesMin: number;
-  /** Size of the long replies that wait for an I/O thread, above which long requests wait, bytes. */
+  /** Size of the long replies before an I/O thread above which long requests wait, bytes. */
   readonly ioBacklogBytesMax: number;
   /** Size above which a reply counts for that, bytes. A crowd always has short ones waiting. */
   readonly ioLongRecordBytes: number;

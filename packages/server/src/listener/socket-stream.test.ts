@@ -19,7 +19,7 @@ test('the unsent bytes of one long reply fall while its client reads', async (t)
   const received: Buffer[] = [];
   const unsentBytes = new Set<number>();
   for await (const bytes of client) {
-    received.push(bytes);
+    received.push(bytes as Buffer);
     unsentBytes.add(stream.unsentBytes);
   }
   assert.ok(Buffer.concat(received).equals(reply));

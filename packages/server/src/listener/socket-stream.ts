@@ -39,8 +39,8 @@ export class SocketStream implements ClientStream {
   }
 
   /**
-   * Node counts a write as unsent until the kernel has all of it. So the socket gets a long reply in
-   * pieces, and `unsentBytes` shows that a slow client reads.
+   * Node counts a write as unsent until the kernel has all of it. So the socket gets a long reply
+   * in pieces, and `unsentBytes` shows that a slow client reads.
    */
   send(bytes: Buffer): boolean {
     if (bytes.length <= pieceBytes) return this.#sendPiece(bytes);

@@ -175,7 +175,9 @@ for (const id of [1, 3]) {
     const cluster = started({ electionHoldMs: 2000 });
     const holder = new Holder(cluster, cluster.member(2), 4000);
     holder.client.disconnect();
-    for (const member of cluster.members) member.syncMs = 2000;
+    // A handshake waits for a quorum, whose answers now take longer than an attempt.
+    for (const { host: from } of cluster.members)
+      for (const { host: to } of cluster.members) cluster.fabric.setSlow(from, to, 700);
     for (let attempts = 0; attempts < 12; attempts++) {
       const client = new ScriptedClient(cluster.server(cluster.member(id)));
       client.sendHandshake({ timeOut: 4000, session: holder.client.session });

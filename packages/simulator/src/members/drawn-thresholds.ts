@@ -11,7 +11,7 @@ export function drawThresholds(random: SeededRandom): Thresholds {
   drawInto(drawn, ranges, random);
   // A generator of their own, so that these do not shift the other draws of a seed.
   const seed = Object.keys(ranges).reduce((sum, name) => sum + drawn[name as Name], 0);
-  drawInto(drawn, keeperRanges, new SeededRandom(seed));
+  drawInto(drawn, furtherRanges, new SeededRandom(seed));
   return drawn;
 }
 
@@ -26,13 +26,15 @@ function drawInto(drawn: Record<Name, number>, some: Partial<Ranges>, random: Se
 type Name = keyof Thresholds;
 type Ranges = Record<Name, readonly [least: number, most: number]>;
 
-const keeperRanges = {
+const furtherRanges = {
   keeperSliceUnits: [1, 6],
   keeperShortRequestBytes: [4, 100],
+  stuckMsMax: [1000, 5000],
+  stuckStepMsMax: [50, 250],
 } as const;
 
 /** Values that ordinary runs exceed. The type demands a range for each new threshold. */
-const ranges: Omit<Ranges, keyof typeof keeperRanges> = {
+const ranges: Omit<Ranges, keyof typeof furtherRanges> = {
   longListChildrenMin: [1, 8],
   longListPartNames: [1, 6],
   longListBlockNames: [1, 6],

@@ -73,41 +73,49 @@ test('no snapshot begins while the znode of the configuration is older than the 
   ensemble.until(() => follower.replica?.member?.view.lastSeen !== null, 60_000);
   ensemble.crash(others);
   for (const member of others) member.diskDelayMs = 0;
-  // Until the proposal is applied.
-  ensemble.until(() => follower.replica?.member?.proposal !== null, 60_000);
+  applyByRestart(ensemble, follower);
   assert.equal(follower.replica?.beginSnapshot(), false);
   ensemble.start(...others).untilServing();
   assert.equal(follower.replica?.beginSnapshot(), true);
   ensemble.finish();
 });
 
-test('a new leader sends a snapshot with the reconfiguration that it has applied', () => {
-  const ensemble = new ScriptedCluster({
-    ...withSpare,
-    snapshotSizeFactor: -1,
-    commitLogCount: 2,
-  }).start();
-  const leader = ensemble.leader;
-  const [follower, behind] = ensemble.followers;
-  const admin = adminOf(ensemble, leader);
-  ensemble.crash([behind]);
-  ensemble.write(admin, 'missed', 10);
-  leader.diskDelayMs = 500;
-  propose(ensemble, admin, joining(leader, 'participant', 10));
-  // Until the proposal arrives.
-  ensemble.until(() => follower.replica?.member?.view.lastSeen !== null, 60_000);
-  ensemble.crash([leader]);
-  // Until the proposal is applied.
-  ensemble.until(() => follower.replica?.member?.isConfigBehind === true, 60_000);
-  ensemble.start(behind);
-  const { disk, snapshotDirectory } = behind;
-  const snapshots = listSnapshots(disk, snapshotDirectory);
-  const bytes = Buffer.from(disk.durableContent(snapshots.at(-1)?.path ?? '') ?? []);
-  assert.ok(bytes.includes('/missed9'));
-  assert.ok(bytes.includes(memberLine(leader.id, 'participant', 10)));
-  leader.diskDelayMs = 0;
-  ensemble.start(leader).finish();
-});
+for (const by of ['its recovery', 'its election']) {
+  test(`a new leader sends a snapshot with the reconfiguration that ${by} has applied`, () => {
+    const ensemble = new ScriptedCluster({
+      ...withSpare,
+      snapshotSizeFactor: -1,
+      commitLogCount: 2,
+    }).start();
+    const leader = ensemble.leader;
+    const [follower, behind] = ensemble.followers;
+    const admin = adminOf(ensemble, leader);
+    ensemble.crash([behind]);
+    ensemble.write(admin, 'missed', 10);
+    leader.diskDelayMs = 500;
+    propose(ensemble, admin, joining(leader, 'participant', 10));
+    // Until the proposal arrives.
+    ensemble.until(() => follower.replica?.member?.view.lastSeen !== null, 60_000);
+    ensemble.crash([leader]);
+    if (by === 'its recovery') applyByRestart(ensemble, follower);
+    ensemble.start(behind);
+    const { disk, snapshotDirectory } = behind;
+    const snapshots = listSnapshots(disk, snapshotDirectory);
+    const bytes = Buffer.from(disk.durableContent(snapshots.at(-1)?.path ?? '') ?? []);
+    assert.ok(bytes.includes('/missed9'));
+    assert.ok(bytes.includes(memberLine(leader.id, 'participant', 10)));
+    leader.diskDelayMs = 0;
+    ensemble.start(leader).finish();
+  });
+}
+
+/** Restarts a member without a leader, because only a recovery applies proposals without one. */
+function applyByRestart(ensemble: ScriptedCluster, member: EnsembleMember): void {
+  ensemble.until(() => member.replica?.member?.proposal !== null, 60_000);
+  ensemble.crash([member]);
+  ensemble.world.start(member);
+  ensemble.until(() => member.replica?.member?.isConfigBehind === true, 60_000);
+}
 
 /** Returns the configuration in a member's `/zookeeper/config`. */
 function membersInTree({ replica }: EnsembleMember): string {

@@ -8,7 +8,10 @@ export interface Claimant {
   readonly ensemble: { readonly myId: number };
   readonly epochs: { readonly currentEpoch: number; readonly storedEpoch: number };
   readonly storage: ReplicaStorage;
-  readonly state: { readonly tree: { readonly isUnchanged: boolean } };
+  readonly state: {
+    readonly lastProcessedZxid: number;
+    readonly tree: { readonly isUnchanged: boolean };
+  };
   readonly durableZxid: number;
   readonly ownAddress: string;
 }
@@ -52,10 +55,10 @@ export class Claims {
   #claim(record: HistoryRecord, currentEpoch: number): HistoryClaim {
     const { durableZxid, ensemble, state, ownAddress } = this.#member;
     const hasData = durableZxid >= 0;
-    // The id of a standalone server protects nothing while it has only had sessions.
-    if (hasData && currentEpoch === 0 && (durableZxid === 0 || state.tree.isUnchanged)) {
-      return emptyClaim;
-    }
+    // The id of a standalone server protects nothing while it has only had sessions. The tree does
+    // not show that for proposals that wait for a leader.
+    const isUnchanged = state.tree.isUnchanged && durableZxid <= state.lastProcessedZxid;
+    if (hasData && currentEpoch === 0 && (durableZxid === 0 || isUnchanged)) return emptyClaim;
     const epoch = Math.max(record.epoch, currentEpoch);
     // Under a ZooKeeper leader a member gets no id, so its address has to show that the files are
     // its own.

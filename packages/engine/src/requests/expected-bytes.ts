@@ -1,8 +1,8 @@
 import { type JuteReader, OpCode } from '@meerkat/protocol';
-import type { ClientConnection } from '../../connections/client-connection.ts';
-import type { ReplicaState } from '../../transactions/replica-state.ts';
-import { watchPart } from '../watch-parts.ts';
-import { findReadable } from './read-operations.ts';
+import type { ClientConnection } from '../connections/client-connection.ts';
+import type { ReplicaState } from '../transactions/replica-state.ts';
+import { findReadable } from './reads/read-operations.ts';
+import { watchPart } from './watch-parts.ts';
 
 /**
  * Estimates the size of a request's answer, or of the lists of a setWatches, without any effect. An
