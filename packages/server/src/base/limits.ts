@@ -27,6 +27,8 @@ export interface ServerLimits {
   readonly tlsHandshakeBatchMs: number;
   /** The fraction of the time for TLS handshakes while there are requests in every turn. */
   readonly tlsHandshakeShare: number;
+  /** The wait after which a TLS handshake is late, and the number of starts for each late one. */
+  readonly tlsLate: { readonly afterMs: number; readonly startsPerLate: number };
   /** Steps of started TLS handshakes after which a new one starts, even if more steps wait. */
   readonly tlsStepsPerStartMax: number;
   /** Time for TLS handshakes in one turn after which all of them take a break, ms. */
@@ -349,7 +351,8 @@ export const serverLimits: ServerLimits = {
   tlsHelloBytesMax: 17 * 1024,
   tlsQueueLengthMax: 10_000,
   tlsHandshakeBatchMs: 2,
-  tlsHandshakeShare: 0.25,
+  tlsHandshakeShare: 0.5,
+  tlsLate: { afterMs: 1000, startsPerLate: 4 },
   tlsStepsPerStartMax: 4,
   tlsLongTurnMs: 30,
   tlsBreakMs: 10,

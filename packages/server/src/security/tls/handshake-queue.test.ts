@@ -75,17 +75,26 @@ test('a batch starts several handshakes, but only one while others wait for a st
   assert.deepEqual([stepped.length, started.length], [8, 13]);
 });
 
-test('handshakes get a quarter of the time of a busy server, and all of an idle one', async () => {
+test('handshakes get half of the time of a busy server, and all of an idle one', async () => {
   let busyTurns = 0;
   const { clock, queue, started, named } = setUp({ costMs: 2, busyTurns: () => busyTurns });
-  for (let count = 0; count < 20; count++) queue.add(named('a'));
+  for (let count = 0; count < 30; count++) queue.add(named('a'));
   for (const endMs = clock.monotonicMs() + 80; clock.monotonicMs() < endMs; clock.advance(1)) {
     busyTurns += 1;
     await nextTurn();
   }
-  assert.equal(started.length, 10);
-  for (let turn = 0; turn < 10; turn++) await nextTurn();
   assert.equal(started.length, 20);
+  for (let turn = 0; turn < 10; turn++) await nextTurn();
+  assert.equal(started.length, 30);
+});
+
+test('new handshakes overtake late ones, but cannot keep them out', async () => {
+  const { clock, queue, started, named } = setUp();
+  for (const name of ['a1', 'b1', 'c1']) queue.add(named(name));
+  clock.advance(serverLimits.tlsLate.afterMs);
+  for (const name of ['d1', 'd2', 'd3', 'd4']) queue.add(named(name));
+  while (started.length < 7) await nextTurn();
+  assert.deepEqual(started, ['d1', 'd2', 'd3', 'a1', 'd4', 'b1', 'c1']);
 });
 
 test('after a very long step, all handshakes take a break', async () => {
