@@ -174,6 +174,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   proposedZxid(): number {
+    const alone = this.members[0]?.replica;
+    if (alone?.member === null) return Math.max(this.agreed.lastZxid, alone.log?.lastZxid ?? 0);
     const { recent } = this.leader?.replica?.member?.context ?? {};
     return Math.max(this.agreed.lastZxid, recent?.outstandingCount ? recent.newestZxid : 0);
   }
