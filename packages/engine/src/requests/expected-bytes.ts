@@ -15,26 +15,23 @@ export function expectedBytes(
   state: ReplicaState,
   connection: ClientConnection,
   type: OpCode,
-  { bytes, position, end }: JuteReader,
+  reader: JuteReader,
 ): number {
-  const { znodes, ephemerals } = state.tree;
+  const { bytes, position, end } = reader;
   switch (type) {
     case OpCode.getData:
     case OpCode.getChildren:
     case OpCode.getChildren2:
-    case OpCode.filteredList: {
+    case OpCode.filteredList:
       // The record has the length of the path, the path, and a byte each for a watch and a filter.
       path.start = position + 4;
       path.end = end - (type === OpCode.filteredList ? 2 : 1);
-      if (path.end < path.start) return 0;
-      const node = findReadable(state, connection, bytes, path);
-      if (node < 0) return 0;
-      return type === OpCode.getData
-        ? znodes.dataLength(node)
-        : znodes.childCount(node) * nameBytes;
-    }
+      return path.end < path.start ? 0 : znodeBytes(state, connection, type, bytes);
+    case OpCode.multiRead:
+      return multiReadBytes(state, connection, reader);
     case OpCode.getEphemerals: {
       const { session } = connection;
+      const { ephemerals } = state.tree;
       return session === null ? 0 : ephemerals.countOf(session.idHi, session.idLo) * nameBytes;
     }
     case OpCode.setWatches:
@@ -45,7 +42,6 @@ export function expectedBytes(
       const hasPersistent = bytes.subarray(end - 8, end).some((byte) => byte !== 0);
       return hasPersistent && state.config.watchReplay ? Infinity : end - position;
     }
-    case OpCode.multiRead:
     case OpCode.listWithStatsAndData:
     case OpCode.listRecursive:
       return Infinity;
@@ -54,6 +50,39 @@ export function expectedBytes(
   }
 }
 
+/** Sums up a few reads of ZooKeeper's two kinds. Each has a header, a path and a watch. */
+function multiReadBytes(
+  state: ReplicaState,
+  connection: ClientConnection,
+  { bytes, view, position, end }: JuteReader,
+): number {
+  let sum = 0;
+  for (let at = position, reads = 0; at + multiHeaderBytes + 4 < end; at = path.end + 1) {
+    const type = view.getInt32(at);
+    if (type !== OpCode.getData && type !== OpCode.getChildren) return Infinity;
+    if (++reads > state.limits.longReadDeferredMax) return Infinity;
+    path.start = at + multiHeaderBytes + 4;
+    path.end = path.start + view.getInt32(at + multiHeaderBytes);
+    if (path.end < path.start || path.end > end) break;
+    sum += znodeBytes(state, connection, type, bytes);
+  }
+  return sum;
+}
+
+/** The size of the data or the list of the znode at `path`. */
+function znodeBytes(
+  state: ReplicaState,
+  connection: ClientConnection,
+  type: OpCode,
+  bytes: Uint8Array,
+): number {
+  const { znodes } = state.tree;
+  const node = findReadable(state, connection, bytes, path);
+  if (node < 0) return 0;
+  return type === OpCode.getData ? znodes.dataLength(node) : znodes.childCount(node) * nameBytes;
+}
+
+const multiHeaderBytes = 9;
 /** The usual size of a name in a list. */
 const nameBytes = 32;
 const path = { start: 0, end: 0 };

@@ -108,7 +108,7 @@ export const missingRules: readonly MissingRule[] = [
     name: 'sessions-are-data',
     fault: 'servers that were tried alone by clients that only read form no ensemble',
     file: claims,
-    find: ' || state.tree.isUnchanged',
+    find: ' || isUnchanged',
     replace: '',
     plan: '3; steps alone; disks 3; depth 4; from new',
     finding: 'a new ensemble does not form',
