@@ -38,12 +38,14 @@ const speedMin = 0.9;
 const loads = [
   { name: 'getData, 50 pipelined', mix: 'get', depth: 50 },
   { name: 'setData, 50 pipelined', mix: 'set', depth: 50 },
+  { name: 'getData, one at a time', mix: 'get', depth: 1 },
   { name: 'setData, one at a time', mix: 'set', depth: 1 },
+  { name: 'getData, one client', mix: 'get', depth: 1, connections: 1 },
+  { name: 'setData, one client', mix: 'set', depth: 1, connections: 1 },
 ];
 const warmUpTurns = 5;
 const measuredTurns = 8;
 const turnOptions = {
-  connections: 50,
   payloadBytes: 100,
   keys: 1000,
   warmUpMs: 50,
@@ -92,14 +94,14 @@ function addRow(name, unit, results) {
  * @param {(typeof loads)[number]} load
  * @param {number} round
  */
-async function measureRound(started, { name, mix, depth }, round) {
+async function measureRound(started, { name, mix, depth, connections = 50 }, round) {
   const rates = builds.map(() => 0);
   // The turns are numbered from the round, so that the build which begins changes with it.
   const turns = turnsOf(indexes, round - warmUpTurns, round + measuredTurns);
   for (const { subject: build, round: turn } of turns) {
     const hosts = (started[build]?.ports ?? []).map((port) => ({ host: '127.0.0.1', port }));
     const { dial } = started[build] ?? {};
-    const options = { ...turnOptions, hosts, mix: parseMix(mix), depth };
+    const options = { ...turnOptions, hosts, mix: parseMix(mix), depth, connections };
     const result = await runLoad(options, dial ? { dial } : {});
     if (result.errorCount + result.connectionsLost > 0) {
       const cause = result.lastLoss || JSON.stringify(result.errors);
