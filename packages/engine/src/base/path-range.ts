@@ -7,4 +7,9 @@
 export class PathRange {
   start = 0;
   end = 0;
+
+  constructor(start = 0, end = 0) {
+    this.start = start;
+    this.end = end;
+  }
 }

@@ -1,4 +1,5 @@
 import { type JuteReader, OpCode } from '@meerkat/protocol';
+import { PathRange } from '../base/path-range.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import { findReadable } from './reads/read-operations.ts';
@@ -85,4 +86,4 @@ function znodeBytes(
 const multiHeaderBytes = 9;
 /** The usual size of a name in a list. */
 const nameBytes = 32;
-const path = { start: 0, end: 0 };
+const path = new PathRange();

@@ -66,11 +66,13 @@ export class ReadDispatcher {
 
   /** Whether a request is long, and has to wait for other requests or for room for its answer. */
   #mustQueue(connection: ClientConnection, type: OpCode, reader: JuteReader): boolean {
-    const { queues, unsent } = this.#host;
-    if (queues.admitsLong && unsent.hasRoomAt(connection.address)) return false;
+    if (this.#admitsLong(connection)) return false;
     const bytes = expectedBytes(this.#state, connection, type, reader);
     return bytes > this.#state.limits.shortReplyBytes;
   }
+
+  readonly #admitsLong = ({ address }: ClientConnection): boolean =>
+    this.#host.queues.admitsLong && this.#host.unsent.hasRoomAt(address);
 
   /** Prepares a part of the answer to the record at `reader`. Returns whether none is left. */
   #prepare(connection: ClientConnection, type: OpCode, reader: JuteReader): boolean {
@@ -122,7 +124,8 @@ export class ReadDispatcher {
   #isReadReady(connection: ClientConnection, request: ClientRequest): boolean {
     const { type, reader, start, end } = request;
     if (isLong(type)) return this.isAnswerReady(connection, reader.bytes, start, end);
-    return !this.#mustQueue(connection, type, reader);
+    // A getData asks when it has found its znode, which saves the commonest read a second lookup.
+    return type === OpCode.getData || !this.#mustQueue(connection, type, reader);
   }
 
   #read(connection: ClientConnection, request: ClientRequest): void {
@@ -167,7 +170,13 @@ export class ReadDispatcher {
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
         const { watchCount } = this.#state.watches;
-        error = operation(this.#state, connection, reader, writer);
+        const admitsLong = request.wasDeferred ? undefined : this.#admitsLong;
+        error = operation(this.#state, connection, reader, writer, true, admitsLong);
+        if (error === ErrorCode.throttledOp) {
+          writer.length = before;
+          this.#order.waiting.defer(connection, request, false);
+          return this.#order.waiting.stallLong(connection);
+        }
         const added = this.#state.watches.watchCount - watchCount;
         if (added !== 0 || error === ErrorCode.systemError) {
           this.#host.fairService.charge(connection, Math.max(1, added) * watchCost);

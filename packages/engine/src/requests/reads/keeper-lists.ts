@@ -1,5 +1,6 @@
 /** Keeper's lists. They are generators that yield after each child, so they can run in slices. */
 import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { readPath } from '../../transactions/request-path.ts';
@@ -40,7 +41,7 @@ export function* listChildren(
   const withStats = hasDetails && reader.readBoolean();
   const withData = hasDetails && reader.readBoolean();
   if (filter < Filter.all || filter > Filter.ephemeral) return ErrorCode.badArguments;
-  const parent = findReadable(state, connection, bytes, { start, end });
+  const parent = findReadable(state, connection, bytes, new PathRange(start, end));
   if (parent < 0) return parent as ErrorCode;
   const { znodes, encoder } = state.tree;
   const isShown = (child: NodeId): boolean =>

@@ -11,7 +11,7 @@ import {
 } from '@meerkat/protocol';
 import { writeAclVector } from '../../access/acl-wire.ts';
 import { maskedEntry, userName } from '../../access/masking.ts';
-import type { PathRange } from '../../base/path-range.ts';
+import { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, readPath } from '../../transactions/request-path.ts';
@@ -30,6 +30,8 @@ export type ReadOperation = (
   reply: JuteWriter,
   /** False within a multiRead, which ignores watches. */
   mayWatch?: boolean,
+  /** Whether a long answer may be written now. Default: always. */
+  admitsLong?: (connection: ClientConnection) => boolean,
 ) => ErrorCode;
 
 /** exists: the Stat, or NONODE. Sets the watch in both cases. */
@@ -57,18 +59,21 @@ export function exists(
   return ErrorCode.ok;
 }
 
-/** getData: data and Stat. */
+/** getData: data and Stat. THROTTLEDOP, without any effect, if the answer is long and must wait. */
 export function getData(
   state: ReplicaState,
   connection: ClientConnection,
   reader: JuteReader,
   reply: JuteWriter,
   mayWatch = true,
+  admitsLong?: (connection: ClientConnection) => boolean,
 ): ErrorCode {
   const path = readPath(reader);
   const watch = reader.readBoolean();
   const node = findReadable(state, connection, reader.bytes, path);
   if (node < 0) return node as ErrorCode;
+  const isLong = state.tree.znodes.dataLength(node) > state.limits.shortReplyBytes;
+  if (isLong && admitsLong?.(connection) === false) return ErrorCode.throttledOp;
   if (watch && mayWatch) {
     if (!state.watches.hasRoomFor(connection.slot, path.end - path.start))
       return ErrorCode.systemError;
@@ -150,7 +155,7 @@ export function isAnswerReady(
   // Length, path and watch. Anything else is an error, which is answered quickly.
   const pathEnd = end - 1;
   if (pathEnd < start + 4) return true;
-  const node = findReadable(state, connection, bytes, { start: start + 4, end: pathEnd });
+  const node = findReadable(state, connection, bytes, new PathRange(start + 4, pathEnd));
   if (node < 0 || state.longLists.exceeds(node, state.memory.queueBytesMax)) return true;
   return state.longLists.prepare(node, nowMs, state.limits.responseBytesMax);
 }

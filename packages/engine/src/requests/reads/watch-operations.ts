@@ -11,6 +11,7 @@ import {
   type JuteWriter,
   WatcherType,
 } from '@meerkat/protocol';
+import { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import { writeNotification } from '../../connections/notification.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
@@ -102,7 +103,7 @@ export function setWatches(
   const missed = (bytes: Uint8Array, start: number, end: number, change: EventType): EventType =>
     missedEvent(
       state,
-      findReadable(state, connection, bytes, { start, end }),
+      findReadable(state, connection, bytes, new PathRange(start, end)),
       change,
       relativeZxid,
     );
