@@ -39,7 +39,11 @@ export function startEngine(directory, settings) {
     { clock, network, disk, random: new NodeRandom() },
     readConfigurationFile(file).config.replica,
     events,
-    { digestHash: () => new Uint8Array(0), admitSession: () => true },
+    {
+      digestHash: () => new Uint8Array(0),
+      admitSession: () => true,
+      requestTurn: (run) => pending.push(run),
+    },
   );
   replica.start();
   replica.onClientOpened(1, { address: '127.0.0.1', port: 1, secure: false });
