@@ -63,8 +63,6 @@ export async function runServer(
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   try {
     const { config, notices } = readConfiguration(args, options.define);
-    // The budget doubles the work of compiling Node's TLS, just when all clients reconnect.
-    if (config.listener.secure === null && !config.listener.portUnification) raiseInliningBudget();
     // On a terminal, the messages of an ensemble are useful: they show its leader.
     const isQuiet = format === 'pretty' && config.replica.ensemble === null;
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });
@@ -77,6 +75,7 @@ export async function runServer(
       const server = await startServer(config, log, backups, options.launcher);
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
+      if (!expectsStorm(server, config)) raiseInliningBudget();
       announce(server, config, format, log, options.commandName);
       void announceConsole(server, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
@@ -95,6 +94,15 @@ export async function runServer(
   } finally {
     log.flush();
   }
+}
+
+/**
+ * Whether the clients that reconnect after the start need the processor more than V8's compiler
+ * does: they are many, or each has a TLS handshake.
+ */
+function expectsStorm({ replica }: RunningServer, { listener }: ServerConfig): boolean {
+  if (listener.secure !== null || listener.portUnification) return true;
+  return replica.state.sessions.count >= serverLimits.stormSessionsMin;
 }
 
 async function stop(server: RunningServer, signal: NodeJS.Signals, log: Log): Promise<ExitCode> {

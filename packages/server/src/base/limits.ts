@@ -173,6 +173,10 @@ export interface ServerLimits {
   readonly warningIntervalMs: number;
   /** Number of connections that a turn accepts before it serves the connected clients. */
   readonly acceptsPerTurnMax: number;
+  /** Bytes that are read when a client is accepted, to see whether it has left. A hello fits. */
+  readonly readAtAcceptBytesMax: number;
+  /** Number of stored sessions from which a server keeps V8's compiler cheap for their return. */
+  readonly stormSessionsMin: number;
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
   readonly wordSliceMs: number;
   /** Approximate number of characters of such an answer that are written at a time. */
@@ -421,6 +425,8 @@ export const serverLimits: ServerLimits = {
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   acceptsPerTurnMax: 64,
+  readAtAcceptBytesMax: 4096,
+  stormSessionsMin: 1000,
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,
   stopTimeoutMs: 10_000,

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { ManualClock } from '@meerkat/world';
 import { serverLimits } from '../base/limits.ts';
@@ -134,6 +138,30 @@ test('the replica receives the connection, the bytes and the end of a client', a
     'bytes 1 "more"',
     'closed 1',
   ]);
+});
+
+test('the handshake of a client that has left before it was accepted does not run', async (t) => {
+  const { recorder, listener, client } = await setUp(t);
+  const bytes = `Buffer.from('${handshake(5).toString('hex')}', 'hex')`;
+  const socket = `require('net').connect(${portOf(listener)}, '127.0.0.1')`;
+  execFileSync(process.execPath, ['-e', `${socket}.end(${bytes}, () => process.exit())`]);
+  (await client()).write(handshake(3));
+  await recorder.until(`bytes 1 ${greeting}`);
+  const told = recorder.events.filter((event) => event !== 'turn end');
+  assert.deepEqual(told, ['opened 1 127.0.0.1', `bytes 1 ${greeting}`]);
+});
+
+test('a four-letter word is answered although its sender has closed its side', async (t) => {
+  const { listener } = await setUp(t);
+  const peer = `const socket = require('net').connect(${portOf(listener)}, '127.0.0.1');
+    socket.end('ruok', () => require('fs').writeFileSync(process.argv[1], '')).pipe(process.stdout)`;
+  const directory = mkdtempSync(join(tmpdir(), 'meerkat-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const child = spawn(process.execPath, ['-e', peer, join(directory, 'sent')]);
+  // Nothing is accepted before the word and the end have arrived.
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (!existsSync(join(directory, 'sent'))) Atomics.wait(sleeper, 0, 0, 10);
+  assert.equal(Buffer.concat(await child.stdout.toArray()).toString(), 'imok');
 });
 
 test('a connect request can arrive byte by byte', async (t) => {

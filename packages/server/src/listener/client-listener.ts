@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
-import type { ClientStream } from '../base/client-stream.ts';
+import { type ClientStream, tlsFirstByte } from '../base/client-stream.ts';
 import type {
   ListeningAddress,
   PortKind,
@@ -10,7 +10,6 @@ import type {
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
 import { Fallbacks } from '../runtime/fallbacks.ts';
-import { adoptSocket } from '../runtime/static-buffer-socket.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
@@ -78,7 +77,8 @@ export class ClientListener {
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
-        onConnection: (socket) => this.#onConnection(socket, kind),
+        wants: (received, hasEnded) => this.#wants(received, hasEnded),
+        onSocket: (socket, received) => this.#onSocket(socket, received, kind),
         onAcceptError: (error) => this.#onAcceptError(error),
       });
     this.#sockets = { client: socketFor('client'), secureClient: socketFor('secureClient') };
@@ -175,8 +175,17 @@ export class ClientListener {
     );
   }
 
-  #onConnection(socket: Socket, portKind: PortKind): void {
+  /**
+   * Drops a client that has given up while it waited to be accepted. It is trying another member by
+   * now, and its handshake would take the session away from there. A four-letter word is answered
+   * even so, because `nc` closes its side after sending.
+   */
+  #wants(received: Buffer, hasEnded: boolean): boolean {
     this.#network.onAccepted();
+    return !hasEnded || this.#network.beginsWithWord(received);
+  }
+
+  #onSocket(socket: Socket, received: Buffer, portKind: PortKind): void {
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
       // The connection was reset after it was accepted.
@@ -191,20 +200,28 @@ export class ClientListener {
       return;
     }
     this.#countByAddress.set(address, count + 1);
-    const stream = this.#streamOf(socket, address, portKind);
-    this.#network.adopt(stream, { address, port: remotePort, portKind });
+    this.#fallbacks.checkAccepted(socket);
+    socket.setNoDelay(true).setKeepAlive(this.#config.tcpKeepAlive);
+    const peer = { address, port: remotePort, portKind };
+    if (this.#isPlain(portKind, received)) {
+      const connection = this.#network.adopt(new SocketStream(socket), peer);
+      if (received.length > 0) this.#network.onBytes(connection, received, received.length);
+    } else this.#network.adopt(this.#negotiate(socket, received, peer), peer);
   }
 
-  #streamOf(accepted: Socket, address: string, portKind: PortKind): ClientStream {
-    const allowsPlain = portKind === 'client';
-    if (allowsPlain && !this.#config.portUnification)
-      return new SocketStream(this.#fallbacks.checkAccepted(adoptSocket(accepted)));
+  #isPlain(portKind: PortKind, received: Buffer): boolean {
+    if (portKind === 'secureClient') return false;
+    return !this.#config.portUnification || (received.length > 0 && received[0] !== tlsFirstByte);
+  }
+
+  /** Returns the stream of a client that uses TLS, or may still do so. */
+  #negotiate(socket: Socket, received: Buffer, { address, portKind }: ClientPeer): ClientStream {
     const tls = this.#tls;
     assert(tls !== null, 'a port accepts TLS only with certificates');
-    if (!allowsPlain) return tls.accept(accepted, address, noBytes);
-    const socket = this.#fallbacks.checkAccepted(adoptSocket(accepted));
+    if (portKind === 'secureClient' || received.length > 0)
+      return tls.accept(socket, address, received);
     return new NegotiatingStream(
-      new PortUnification(socket, (received) => tls.accept(socket, address, received)),
+      new PortUnification(socket, (first) => tls.accept(socket, address, first)),
     );
   }
 
@@ -253,8 +270,6 @@ export class ClientListener {
     });
   }
 }
-
-const noBytes = Buffer.alloc(0);
 
 function ignoreError(): void {}
 

@@ -1,4 +1,4 @@
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import type { Clock, TimerListener } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { isLoopback } from '../base/loopback.ts';
@@ -8,10 +8,10 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { hostNames } from '../ports/host-names.ts';
+import { type Acceptor, acceptSockets } from '../runtime/accept-sockets.ts';
 
 /** Receives connections and errors. */
-export interface ListeningSocketEvents {
-  onConnection(socket: Socket): void;
+export interface ListeningSocketEvents extends Acceptor {
   onAcceptError(error: Error): void;
 }
 
@@ -113,11 +113,10 @@ export class ListeningSocket implements TimerListener {
     onOpen: () => void,
     onFailed: (error: Error) => void,
   ): void {
-    const { tcpKeepAlive, backlog } = this.#config;
-    const server = createServer({ noDelay: true, keepAlive: tcpKeepAlive, pauseOnConnect: true });
+    const { backlog } = this.#config;
+    const server = createServer({ pauseOnConnect: true });
     this.#server = server;
     this.#port = port;
-    server.on('connection', (socket) => this.#events.onConnection(socket));
     const fail = (error: Error): void => {
       // Otherwise, the address has changed again.
       if (this.#server === server) onFailed(error);
@@ -130,6 +129,7 @@ export class ListeningSocket implements TimerListener {
       server.off('error', fail);
       server.on('error', (error) => this.#events.onAcceptError(error));
       if (!isWanted()) return void server.close();
+      acceptSockets(server, this.#events);
       const address = server.address();
       if (address !== null && typeof address === 'object') {
         this.#port = address.port;

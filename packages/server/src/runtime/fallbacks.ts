@@ -15,13 +15,12 @@ export class Fallbacks {
     this.#log = log;
   }
 
-  /** Checks a result of `adoptSocket`, and returns it. */
-  checkAccepted(socket: Socket): Socket {
+  /** Checks a socket of `acceptSockets`. */
+  checkAccepted(socket: Socket): void {
     if (!this.#hasCheckedAccepted && !usesStaticBuffer(socket)) {
       this.#warn('read into a shared buffer', 'Each read allocates memory, which is slower');
     }
     this.#hasCheckedAccepted = true;
-    return socket;
   }
 
   /** Checks the parts that TLS uses. Call it once. */

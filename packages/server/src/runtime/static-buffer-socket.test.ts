@@ -5,7 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { TLSSocket } from 'node:tls';
 import { silentLog } from '../logging/log.ts';
 import { Fallbacks } from './fallbacks.ts';
-import { adoptSocket, startReading } from './static-buffer-socket.ts';
+import { shareReadBuffer } from './static-buffer-socket.ts';
 import { writeAtOnce } from './write-at-once.ts';
 
 /** Returns an accepted socket that has not been read from, and its peer. */
@@ -24,40 +24,6 @@ async function acceptOne(t: TestContext): Promise<{ accepted: Socket; peer: Sock
   });
   return { accepted, peer };
 }
-
-async function readsAndEnds(socket: Socket, peer: Socket): Promise<void> {
-  let text = '';
-  const allRead = new Promise<void>((resolve) => {
-    const onBytes = (bytes: Uint8Array, end: number): void => {
-      text += Buffer.from(bytes.subarray(0, end)).toString();
-      if (text.length === 9) resolve();
-    };
-    startReading(socket, { onBytes, onDrain() {}, onClose() {} });
-  });
-  peer.write('some');
-  peer.write('bytes');
-  await allRead;
-  assert.equal(text, 'somebytes');
-  const closed = once(socket, 'close');
-  peer.end();
-  await closed;
-}
-
-test('adoptSocket() returns a socket that reads into the shared buffer', async (t) => {
-  const { accepted, peer } = await acceptOne(t);
-  const socket = adoptSocket(accepted);
-  t.after(() => socket.destroy());
-  assert.notEqual(socket, accepted);
-  await readsAndEnds(socket, peer);
-});
-
-test('adoptSocket() returns the accepted socket if Node does not support user buffers', async (t) => {
-  const { accepted, peer } = await acceptOne(t);
-  const { _handle: handle } = accepted as unknown as { _handle: object };
-  Object.defineProperty(handle, 'useUserBuffer', { value: undefined });
-  assert.equal(adoptSocket(accepted), accepted);
-  await readsAndEnds(accepted, peer);
-});
 
 test('writeAtOnce() keeps the order of bytes when the kernel takes only a part', async (t) => {
   const { accepted, peer } = await acceptOne(t);
@@ -92,7 +58,7 @@ test('this Node.js needs no fallback, and one that does is logged once for each'
   const log = { ...silentLog, warn: (text: string) => warnings.push(text.split(':')[0] ?? '') };
   const { accepted, peer } = await acceptOne(t);
   const present = new Fallbacks(log);
-  present.checkAccepted(adoptSocket(accepted)).destroy();
+  present.checkAccepted(shareReadBuffer(accepted));
   present.checkTls();
   assert.deepEqual(warnings, []);
 

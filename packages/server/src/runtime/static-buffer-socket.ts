@@ -26,20 +26,9 @@ interface ReadingSocket extends Socket {
 }
 
 /**
- * Replaces an accepted, paused socket by one that reads into the shared buffer. Node has an option
- * for that (`onread`), but only for sockets that connect, so the new socket takes over the handle
- * of the accepted one. If a version of Node has no such handle, the accepted socket is returned.
+ * Creates a socket that reads from a handle into the shared buffer. Node has an option for that
+ * (`onread`), but a server does not pass it to its sockets.
  */
-export function adoptSocket(accepted: Socket): Socket {
-  const holder = accepted as ReadingSocket;
-  if (holder.hasStaticBuffer === true) return accepted;
-  const handle = holder._handle;
-  if (handle === null || typeof handle?.useUserBuffer !== 'function') return accepted;
-  holder._handle = null;
-  return socketOver(handle);
-}
-
-/** Creates a socket that reads from a handle into the shared buffer. */
 export function socketOver(handle: StreamHandle): Socket {
   handle.reading = false;
   const options = { handle, onread: { buffer: readBuffer, callback: onBytes } };

@@ -7,8 +7,8 @@ import { runInNewContext } from 'node:vm';
 
 /**
  * Raises V8's inlining budget. A request runs through about fifty short functions; the default
- * budget covers only half of them, and calling the others costs more than their bodies. Call
- * this before the first request.
+ * budget covers only half of them, and calling the others costs more than their bodies. It
+ * triples the work of compiling. Call this before the first request.
  */
 export function raiseInliningBudget(): void {
   for (const flag of inliningFlags) setFlagsFromString(flag);

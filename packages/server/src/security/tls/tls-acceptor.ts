@@ -4,7 +4,6 @@ import type { ClientStream } from '../../base/client-stream.ts';
 import { serverLimits } from '../../base/limits.ts';
 import { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
-import { adoptSocket } from '../../runtime/static-buffer-socket.ts';
 import { ClientHandshake, type HandshakeHost } from './client-handshake.ts';
 import type { HandshakeQueue } from './handshake-queue.ts';
 import type { Handshaker } from './handshaker.ts';
@@ -53,6 +52,6 @@ export class TlsAcceptor implements HandshakeHost {
 
   /** See `TlsLayer.accept`. */
   accept(socket: Socket, address: string, received: Buffer): ClientStream {
-    return new NegotiatingStream(new ClientHandshake(this, adoptSocket(socket), address, received));
+    return new NegotiatingStream(new ClientHandshake(this, socket, address, received));
   }
 }

@@ -7,7 +7,11 @@ import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
 import { NegotiatingStream } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
 import { HandFedTls } from '../../runtime/hand-fed-tls.ts';
-import { adoptSocket } from '../../runtime/static-buffer-socket.ts';
+import {
+  type StreamHandle,
+  socketOver,
+  usesStaticBuffer,
+} from '../../runtime/static-buffer-socket.ts';
 import { HandshakeGate } from '../../security/tls/handshake-gate.ts';
 import { TlsStream } from '../../security/tls/tls-stream.ts';
 
@@ -56,7 +60,7 @@ export function useRelayedTls(t: TestContext): void {
 
 /** Makes a stream in this thread. */
 export function localStream(accepted: Socket, transport: Transport): ClientStream {
-  const socket = adoptSocket(accepted);
+  const socket = usesStaticBuffer(accepted) ? accepted : takeOver(accepted);
   if (transport === 'plain') return new SocketStream(socket);
   const gate: HandshakeGate = new HandshakeGate(socket, acceptTls, Buffer.alloc(0), {
     bytesMax: 4096,
@@ -70,4 +74,11 @@ export function localStream(accepted: Socket, transport: Transport): ClientStrea
     secured.once('secure', () => stream.admit(receiver, tlsIdentities));
   };
   return new NegotiatingStream({ stream, listen });
+}
+
+/** Returns a socket like those of `acceptSockets` for one of `socketPair`. */
+function takeOver(accepted: Socket): Socket {
+  const handle = Reflect.get(accepted, '_handle') as StreamHandle;
+  Reflect.set(accepted, '_handle', null);
+  return socketOver(handle);
 }
