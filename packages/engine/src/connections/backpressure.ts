@@ -95,7 +95,8 @@ export class Backpressure {
     if (waitingBytes > deferredBytesMax) return true;
     const { inProcess, pendingBytes } = this.#host.load;
     if (inProcess <= outstandingRequestsMax && pendingBytes <= pendingBytesMax) return false;
-    // Long requests can wait for longer than a session lasts, so the pings must be read.
-    return !isStalled || waitingBytes >= this.#shareBytes;
+    // Long requests, and those of a session that moves, can wait for longer than a session lasts.
+    const needsPings = isStalled || connection.phase === ConnectionPhase.establishing;
+    return !needsPings || waitingBytes >= this.#shareBytes;
   }
 }

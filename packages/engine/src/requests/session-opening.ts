@@ -204,6 +204,7 @@ export class SessionOpening {
     if (connection.phase !== ConnectionPhase.establishing || this.#askedEarly.has(connection))
       return;
     if (session === undefined || !session.committed || session.closing) return;
+    if (this.#hasMovedOn(session)) return this.#host.close(connection);
     this.#host.clock.refresh();
     this.#resume(connection, session);
   }
@@ -217,6 +218,7 @@ export class SessionOpening {
     }
     connection.connectRequest = null;
     if (session !== null) {
+      if (this.#hasMovedOn(session)) return this.#host.close(connection);
       this.#host.clock.refresh();
       this.#renew(connection, session);
       if (this.#isOpen(connection) && connection.deferredCount > 0) {
@@ -226,6 +228,12 @@ export class SessionOpening {
     }
     if (connection.isResuming) this.#host.close(connection);
     else this.#answerExpired(connection);
+  }
+
+  /** Whether this member leads, and has given the session to a learner since it was asked. */
+  #hasMovedOn({ owner }: Session): boolean {
+    const { pipeline } = this.#dispatcher;
+    return pipeline.ownsSessions && owner !== pipeline;
   }
 
   #isOpen({ phase }: ClientConnection): boolean {

@@ -101,6 +101,20 @@ test('a session can move again before its first move is logged', () => {
   assert.ok(clients.every(({ isClosed, received }) => isClosed && received.length === 0));
 });
 
+test('a handshake at the leader does not take the session back from a later one', () => {
+  const { cluster, resume } = slowCluster();
+  const links = cluster.followers.map(({ host }) => [cluster.leader.host, host] as const);
+  for (const link of links) cluster.fabric.setBlocked(...link, true);
+  const [earlier, later] = [resume(cluster.leader), resume(follower(cluster))];
+  earlier.send(...create('/once', { data: 'earlier' }));
+  for (const link of links) cluster.fabric.setBlocked(...link, false);
+  cluster.until(() => later.received.length > 0);
+  assert.deepEqual(later.takeSummary(), [welcome]);
+  later.send(...create('/once', { data: 'later' }));
+  assert.deepEqual(pingUntil(cluster, later, 1), ['#1']);
+  assert.deepEqual([earlier.isClosed, earlier.takeSummary()], [true, []]);
+});
+
 test('a ping names no zxid before the watches are restored', () => {
   const { cluster, old, resume } = slowCluster();
   const seenZxid = ping(cluster, old);
@@ -128,6 +142,15 @@ for (const [name, target] of Object.entries({ leader, follower })) {
     cluster.advance(2 * saslStepMs);
     assert.deepEqual(client.takeSummary(), ['#1', '#2']);
     assert.deepEqual(pingUntil(cluster, client, 2), ['#3', '#4']);
+  });
+
+  test(`the ${name} reads the pings of a moving session beyond globalOutstandingLimit`, () => {
+    const { cluster, resume } = slowCluster({ limits: { outstandingRequestsMax: 1 } });
+    const client = resume(target(cluster));
+    client.take();
+    client.send(...exists('/a'));
+    client.send(...exists('/a'));
+    assert.deepEqual(pingUntil(cluster, client, 2), ['#1', '#2']);
   });
 
   test(`the ${name} answers no handshake without a quorum`, () => {
