@@ -76,12 +76,14 @@ export async function controlPort(): Promise<Target> {
 function exchange(port: number, input: Buffer): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';
-    connect(port, '127.0.0.1')
+    // A server drops the handshake of a client that has left before the accept.
+    const endLater = (): void => void setImmediate(() => setImmediate(() => socket.end()));
+    const socket = connect(port, '127.0.0.1')
       .on('data', (bytes) => (answer += bytes.toString('latin1')))
       .on('error', (error: NodeJS.ErrnoException) => {
         if (error.syscall === 'connect') reject(error);
       })
-      .on('close', () => resolve(answer))
-      .end(input);
+      .on('close', () => resolve(answer));
+    socket.write(input, endLater);
   });
 }

@@ -171,7 +171,7 @@ test('clients that read neither replies nor events are cut', async (t) => {
   }
   for (let i = 0; i < 100; i++)
     await writer.succeed(multi(Array.from({ length: 100 }, () => setData(path, ''))));
-  assert.match(small.log, /it has not read \d+ bytes/);
+  await until('a client is cut', () => /has (not read|read none of) \d+ bytes/.test(small.log));
   await writer.succeed(remove('/large'));
   assertWithinCap(t, small);
 });

@@ -12,7 +12,7 @@ import { expectedBytes } from './expected-bytes.ts';
 import { KeeperReads } from './keeper-reads.ts';
 import { answerCost, findReadOperation, isLong, watchCost, watchListCost } from './operations.ts';
 import { isUnfiltered } from './reads/keeper-lists.ts';
-import { isAnswerReady, type ReadOperation } from './reads/read-operations.ts';
+import { isAnswerReady, mustWait, type ReadOperation } from './reads/read-operations.ts';
 import { describeRequest, watchesFullText } from './reads/request-text.ts';
 import { setWatches } from './reads/watch-operations.ts';
 import { WatchReplay } from './reads/watch-replay.ts';
@@ -172,7 +172,7 @@ export class ReadDispatcher {
         const { watchCount } = this.#state.watches;
         const admitsLong = request.wasDeferred ? undefined : this.#admitsLong;
         error = operation(this.#state, connection, reader, writer, true, admitsLong);
-        if (error === ErrorCode.throttledOp) {
+        if (error === mustWait) {
           writer.length = before;
           this.#order.waiting.defer(connection, request, false);
           return this.#order.waiting.stallLong(connection);

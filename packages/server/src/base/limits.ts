@@ -175,7 +175,7 @@ export interface ServerLimits {
   readonly acceptsPerTurnMax: number;
   /** Bytes that are read when a client is accepted, to see whether it has left. A hello fits. */
   readonly readAtAcceptBytesMax: number;
-  /** Number of stored sessions from which a server keeps V8's compiler cheap for their return. */
+  /** Number of stored sessions from which a starting server does not raise V8's inlining budget. */
   readonly stormSessionsMin: number;
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
   readonly wordSliceMs: number;

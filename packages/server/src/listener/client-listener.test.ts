@@ -140,7 +140,9 @@ test('the replica receives the connection, the bytes and the end of a client', a
   ]);
 });
 
-test('the handshake of a client that has left before it was accepted does not run', async (t) => {
+test('the handshake of a client that has left before it was accepted does not run', {
+  skip: process.platform === 'win32' && 'its sockets have no descriptors',
+}, async (t) => {
   const { recorder, listener, client } = await setUp(t);
   const bytes = `Buffer.from('${handshake(5).toString('hex')}', 'hex')`;
   const socket = `require('net').connect(${portOf(listener)}, '127.0.0.1')`;

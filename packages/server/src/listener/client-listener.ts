@@ -176,13 +176,15 @@ export class ClientListener {
   }
 
   /**
-   * Drops a client that has given up while it waited to be accepted. It is trying another member by
-   * now, and its handshake would take the session away from there. A four-letter word is answered
-   * even so, because `nc` closes its side after sending.
+   * Counts an accept for the turn, and drops a client that has given up while it waited for that.
+   * It is trying another member by now, and its handshake would take the session away from there.
+   * Text is still answered or logged, because `nc` closes its side after a four-letter word.
    */
   #wants(received: Buffer, hasEnded: boolean): boolean {
     this.#network.onAccepted();
-    return !hasEnded || this.#network.beginsWithWord(received);
+    // The length of a connect request begins with a zero.
+    const first = received[0] ?? 0;
+    return !hasEnded || (first !== 0 && first !== tlsFirstByte);
   }
 
   #onSocket(socket: Socket, received: Buffer, portKind: PortKind): void {

@@ -112,11 +112,6 @@ export class NodeNetwork implements Network, ConnectionEvents {
     this.#options.turn.onAccepted();
   }
 
-  /** Whether the first bytes of a connection are a four-letter word. */
-  beginsWithWord(bytes: Buffer): boolean {
-    return bytes.length >= 4 && this.#options.words.isWord(bytes.readInt32BE(0));
-  }
-
   /** Takes over a stream that has not been started. */
   adopt(stream: ClientStream, peer: ClientPeer): ClientConnection {
     this.#lastId += 1;

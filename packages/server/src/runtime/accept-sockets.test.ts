@@ -40,6 +40,8 @@ function runPeer(port: number, action: string): void {
   execFileSync(process.execPath, ['-e', script]);
 }
 
+const readsAtOnce = { skip: process.platform === 'win32' && 'its sockets have no descriptors' };
+
 for (const hasPrivateParts of [true, false]) {
   test(`a socket has all bytes ${hasPrivateParts ? 'with' : 'without'} Node's private parts`, async (t) => {
     const { port, accepted } = await listen(t, hasPrivateParts);
@@ -52,21 +54,25 @@ for (const hasPrivateParts of [true, false]) {
   });
 }
 
-test('the acceptor learns of a peer that has closed or reset its connection', async (t) => {
-  const { port, asked, accepted } = await listen(t);
-  runPeer(port, "socket.write('hello', () => socket.destroy())");
-  runPeer(port, 'socket.resetAndDestroy()');
-  const peer = connect(port, '127.0.0.1');
-  (await accepted).socket.destroy();
-  peer.destroy();
-  assert.deepEqual(asked, [
-    ['hello', true],
-    ['', true],
-    ['', false],
-  ]);
-});
+test(
+  'the acceptor learns of a peer that has closed or reset its connection',
+  readsAtOnce,
+  async (t) => {
+    const { port, asked, accepted } = await listen(t);
+    runPeer(port, "socket.write('hello', () => socket.destroy())");
+    runPeer(port, 'socket.resetAndDestroy()');
+    const peer = connect(port, '127.0.0.1');
+    (await accepted).socket.destroy();
+    peer.destroy();
+    assert.deepEqual(asked, [
+      ['hello', true],
+      ['', true],
+      ['', false],
+    ]);
+  },
+);
 
-test('bytes beyond those that are read at once stay in the socket', async (t) => {
+test('bytes beyond those that are read at once stay in the socket', readsAtOnce, async (t) => {
   const { port, accepted } = await listen(t);
   runPeer(port, "socket.write('0123456789'.repeat(1000), () => socket.destroy())");
   const { socket, received } = await accepted;

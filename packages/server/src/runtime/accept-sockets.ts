@@ -52,7 +52,7 @@ function readArrived(descriptor: number): { received: Buffer; hasEnded: boolean 
       hasEnded = count === 0;
     }
   } catch (error) {
-    hasEnded = (error as NodeJS.ErrnoException).code !== 'EAGAIN';
+    hasEnded = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
   }
   return { received: scratch.subarray(0, length), hasEnded };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CreateFlag, ErrorCode, OpCode, toHex } from '@meerkat/protocol';
-import type { ScriptedClient, ScriptedConnection } from '@meerkat/world';
+import { type ScriptedClient, type ScriptedConnection, SimulatedPeerNetwork } from '@meerkat/world';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
@@ -181,17 +181,25 @@ test('removals that fail again and again get only small subtrees, until they pau
   assert.equal(client.call(...removeRecursive('/t')).err, ErrorCode.ok);
 });
 
-test("Keeper's reads in slices keep their connections through an election", () => {
+test("Keeper's reads in slices keep their connections through an election", (t) => {
   const limits = { keeperSliceUnits: 1, turnUnits: 1 };
   const { cluster, open, untilServing } = running({ limits });
+  // Each slice takes a millisecond, so that the reads outlast the leader.
+  const { prototype } = SimulatedPeerNetwork;
+  const { requestTurn } = prototype;
+  t.mock.method(prototype, 'requestTurn', function (this: SimulatedPeerNetwork, run: () => void) {
+    cluster.clock.after(1, () => requestTurn.call(this, run));
+  });
   const [begun, waiting] = [open(cluster.member(1)), open(cluster.member(1))];
   const reads = multi(new Array(200).fill(exists('/a')), OpCode.multiRead);
   for (const client of [begun, waiting]) flagsOf(client);
+  begun.take();
   begun.send(...reads);
   cluster.advance(5);
   waiting.send(...create('/a'));
   waiting.send(...reads);
   cluster.until(() => cluster.leader.replica?.intake.inProcess !== 0);
+  assert.deepEqual(begun.received, []);
   cluster.leader.crash('kill');
   untilServing();
   cluster.advance(1000);

@@ -56,7 +56,8 @@ test('unread replies that exceed the memory cut the address with the most', () =
   assert.ok(unsentBytes <= 1_000_000, `${unsentBytes} bytes`);
   assert.equal(counters.slowClientsCut, 0);
   server.advance(6000);
-  assert.ok(counters.slowClientsCut > 0);
+  // Only these hold replies. The requests of the others have waited.
+  assert.equal(counters.slowClientsCut, 6);
   single.connection.setReading(true);
   server.advance(1000);
   assert.deepEqual(single.takeSummary().slice(1), ['#1', '#2', '#3', '#4']);

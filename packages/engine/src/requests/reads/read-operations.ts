@@ -34,6 +34,9 @@ export type ReadOperation = (
   admitsLong?: (connection: ClientConnection) => boolean,
 ) => ErrorCode;
 
+/** The result of a read that `admitsLong` has refused. It has had no effect, and gets no reply. */
+export const mustWait: ErrorCode = ErrorCode.throttledOp;
+
 /** exists: the Stat, or NONODE. Sets the watch in both cases. */
 export function exists(
   state: ReplicaState,
@@ -59,7 +62,7 @@ export function exists(
   return ErrorCode.ok;
 }
 
-/** getData: data and Stat. THROTTLEDOP, without any effect, if the answer is long and must wait. */
+/** getData: data and Stat. */
 export function getData(
   state: ReplicaState,
   connection: ClientConnection,
@@ -73,7 +76,7 @@ export function getData(
   const node = findReadable(state, connection, reader.bytes, path);
   if (node < 0) return node as ErrorCode;
   const isLong = state.tree.znodes.dataLength(node) > state.limits.shortReplyBytes;
-  if (isLong && admitsLong?.(connection) === false) return ErrorCode.throttledOp;
+  if (isLong && admitsLong?.(connection) === false) return mustWait;
   if (watch && mayWatch) {
     if (!state.watches.hasRoomFor(connection.slot, path.end - path.start))
       return ErrorCode.systemError;
