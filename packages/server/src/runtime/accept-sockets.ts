@@ -31,7 +31,7 @@ export function acceptSockets(server: Server, acceptor: Acceptor): void {
   });
   const listening = (server as { _handle?: ListeningHandle | null })._handle;
   const ordinary = listening?.onconnection;
-  if (listening == null || typeof ordinary !== 'function') return;
+  if (!listening || typeof ordinary !== 'function') return;
   listening.onconnection = (error, handle) => {
     if (typeof handle?.useUserBuffer !== 'function') return ordinary.call(listening, error, handle);
     const { received, hasEnded } = readArrived(handle.fd);

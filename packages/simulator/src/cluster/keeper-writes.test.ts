@@ -186,7 +186,7 @@ test("Keeper's reads in slices keep their connections through an election", (t) 
   const { cluster, open, untilServing } = running({ limits });
   // Each slice takes a millisecond, so that the reads outlast the leader.
   const { prototype } = SimulatedPeerNetwork;
-  const { requestTurn } = prototype;
+  const requestTurn = Reflect.get(prototype, 'requestTurn');
   t.mock.method(prototype, 'requestTurn', function (this: SimulatedPeerNetwork, run: () => void) {
     cluster.clock.after(1, () => requestTurn.call(this, run));
   });
