@@ -28,6 +28,7 @@ import { Locks } from './locks.mjs';
 /** @typedef {Awaited<ReturnType<typeof buildTools>>} Tools */
 
 const gatherMsMax = 180_000;
+const stalledMsMax = 15_000;
 /** Java's TLS copies each reply that waits to be sent. */
 const javaHeap = '3g';
 /** It would log each expiry as an error. */
@@ -112,19 +113,33 @@ export class Stage {
     }
   }
 
-  /** Brings all members, sessions and watches back, without a limit. */
+  /**
+   * Brings all members, sessions and watches back, without a limit. A follower of ZooKeeper that
+   * has lost its leader during a request can stay without its request processor. So the members
+   * start again if the sessions make no progress.
+   */
   async gather() {
+    if ((await this.#tryToGather(stalledMsMax)) === 0) return;
+    await this.ensemble.kill();
+    const missing = await this.#tryToGather(gatherMsMax);
+    if (missing > 0) throw new Error(`Cannot measure: ${missing} sessions do not get ready`);
+  }
+
+  /**
+   * Returns the number of sessions that are not ready.
+   * @param {number} patienceMs the time without progress after which it gives up
+   */
+  async #tryToGather(patienceMs) {
     for (const member of this.ensemble.members) if (!member.isRunning) member.start();
     await this.ensemble.untilServing();
     await this.load.tell('gather');
-    const { astray, away, waiting } = await this.load.until(
-      (state) => state.astray + state.away + state.waiting === 0,
-      gatherMsMax,
-    );
-    if (astray + away + waiting === 0) return;
-    throw new Error(
-      `Cannot measure: ${astray + away + waiting} sessions are not ready after ${gatherMsMax} ms`,
-    );
+    let [least, progressMs] = [Number.POSITIVE_INFINITY, performance.now()];
+    await this.load.until(({ astray, away, waiting }) => {
+      const missing = astray + away + waiting;
+      if (missing <= 0.99 * least) [least, progressMs] = [missing, performance.now()];
+      return missing === 0 || performance.now() > progressMs + patienceMs;
+    }, gatherMsMax);
+    return least;
   }
 
   /** @param {readonly ServerProcess[]} members */
