@@ -171,10 +171,19 @@ export interface ServerLimits {
   readonly listenRetryMs: number;
   /** Minimum time between two rate-limited warnings of one kind, ms. */
   readonly warningIntervalMs: number;
-  /** Number of connections that a turn accepts before it serves the connected clients. */
-  readonly acceptsPerTurnMax: number;
-  /** Bytes that are read when a client is accepted, to see whether it has left. A hello fits. */
-  readonly readAtAcceptBytesMax: number;
+  /** New connections of clients (`ArrivalQueue`). */
+  readonly arrivals: {
+    /** Number that a turn takes from the kernel. */
+    readonly acceptsPerTurnMax: number;
+    /** Number that a turn admits before it serves the connected clients. */
+    readonly admissionsPerTurnMax: number;
+    /** Number that wait; beyond it, the first ones are admitted at once. */
+    readonly waitingMax: number;
+    /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
+    readonly readBytesMax: number;
+    /** The session timeout that is assumed while the real one is unknown, ms. */
+    readonly usualTimeoutMs: number;
+  };
   /** Number of stored sessions from which a starting server does not raise V8's inlining budget. */
   readonly stormSessionsMin: number;
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
@@ -424,8 +433,13 @@ export const serverLimits: ServerLimits = {
   peerTokenBytesMax: 64 * 1024,
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
-  acceptsPerTurnMax: 64,
-  readAtAcceptBytesMax: 4096,
+  arrivals: {
+    acceptsPerTurnMax: 512,
+    admissionsPerTurnMax: 64,
+    waitingMax: 8192,
+    readBytesMax: 4096,
+    usualTimeoutMs: 10_000,
+  },
   stormSessionsMin: 1000,
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,

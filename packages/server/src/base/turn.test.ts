@@ -20,7 +20,7 @@ test('a turn handles its input before the requests that have waited', async () =
 
 test('a turn that has accepted a connection polls again before it ends', async () => {
   const { turn, calls } = start();
-  turn.onAccepted();
+  turn.onAccepted(() => false);
   await nextPoll();
   assert.deepEqual(calls, []);
   await nextPoll();
@@ -31,8 +31,16 @@ test('a flood of connections does not keep a turn from ending', async () => {
   const { turn, calls } = start();
   let polls = 0;
   for (; calls.length === 0; polls++) {
-    turn.onAccepted();
+    turn.onAccepted(() => false);
     await nextPoll();
   }
-  assert.equal(polls, serverLimits.acceptsPerTurnMax + 1);
+  assert.equal(polls, serverLimits.arrivals.acceptsPerTurnMax + 1);
+});
+
+test('each turn admits connections before its end, until none is left', async () => {
+  const { turn, calls } = start();
+  let left = 2;
+  turn.onAccepted(() => calls.push('admit') > 0 && --left > 0);
+  for (let i = 0; i < 5; i++) await nextPoll();
+  assert.deepEqual(calls, ['admit', 'end', 'waiting', 'admit']);
 });

@@ -6,7 +6,7 @@ import { serverLimits } from './limits.ts';
  *
  * New connections come before both. libuv accepts only one for each poll of the sockets, so a turn
  * that has accepted one polls again. The other clients wait for their replies, which keeps these
- * polls short.
+ * polls short. Then it admits some of them (`ArrivalQueue`).
  */
 export class Turn {
   readonly #onTurnEnd: () => void;
@@ -14,6 +14,7 @@ export class Turn {
   #hasInput = false;
   #runWaiting: (() => void) | null = null;
   #hasAccepted = false;
+  #admit: (() => boolean) | null = null;
   #furtherPolls = 0;
   /** Number of turns in which the replica had work. */
   count = 0;
@@ -35,9 +36,15 @@ export class Turn {
     this.#schedule();
   }
 
-  /** Notes that a client port has accepted a connection, so that more may wait. */
-  onAccepted(): void {
+  /**
+   * Notes that a client port has accepted a connection, so that more may wait.
+   *
+   * @param admit called once in each turn, until it returns that no connection is left
+   */
+  onAccepted(admit: () => boolean): void {
     this.#hasAccepted = true;
+    this.#admit = admit;
+    this.#schedule();
   }
 
   /** Drops the requested call, because the replica's ports are closed. */
@@ -53,16 +60,19 @@ export class Turn {
   }
 
   readonly #end = (): void => {
-    const pollsAgain = this.#hasAccepted && this.#furtherPolls++ < serverLimits.acceptsPerTurnMax;
+    const { acceptsPerTurnMax } = serverLimits.arrivals;
+    const pollsAgain = this.#hasAccepted && this.#furtherPolls++ < acceptsPerTurnMax;
     this.#hasAccepted = false;
+    if (!pollsAgain && this.#admit?.() === false) this.#admit = null;
     this.#isScheduled = false;
-    if (pollsAgain) return this.#schedule();
+    if (pollsAgain || this.#admit !== null) this.#schedule();
+    if (pollsAgain) return;
     const hasInput = this.#hasInput;
     const runWaiting = this.#runWaiting;
     this.#hasInput = false;
     this.#runWaiting = null;
     this.#furtherPolls = 0;
-    this.count += 1;
+    if (hasInput || runWaiting !== null) this.count += 1;
     if (hasInput) this.#onTurnEnd();
     runWaiting?.();
   };

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { type ClientStream, tlsFirstByte } from '../base/client-stream.ts';
+import { serverLimits } from '../base/limits.ts';
 import type {
   ListeningAddress,
   PortKind,
@@ -9,7 +10,9 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { logRefusal } from '../logging/security-events.ts';
+import type { Arrival } from '../runtime/accept-sockets.ts';
 import { Fallbacks } from '../runtime/fallbacks.ts';
+import { ArrivalQueue } from './arrival-queue.ts';
 import type { ClientConnection, ClientPeer } from './client-connection.ts';
 import type { ListenerCounters } from './listener-counters.ts';
 import { ListeningSocket } from './listening-socket.ts';
@@ -43,6 +46,7 @@ export class ClientListener {
   readonly #fallbacks: Fallbacks;
   readonly #tls: TlsLayer | null;
   readonly #sockets: Readonly<Record<PortKind, ListeningSocket>>;
+  readonly #arrivals: ArrivalQueue;
   readonly #countByAddress = new Map<string, number>();
   readonly #connectionsMax: number;
   /** False until both ports are open, because the replica starts only then. */
@@ -75,10 +79,12 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
+    this.#arrivals = new ArrivalQueue(clock, (arrival, kind) =>
+      this.#onSocket(arrival.open(), arrival.received, kind),
+    );
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
-        wants: (received, hasEnded) => this.#wants(received, hasEnded),
-        onSocket: (socket, received) => this.#onSocket(socket, received, kind),
+        onArrival: (arrival) => this.#onArrival(arrival, kind),
         onAcceptError: (error) => this.#onAcceptError(error),
       });
     this.#sockets = { client: socketFor('client'), secureClient: socketFor('secureClient') };
@@ -125,6 +131,7 @@ export class ClientListener {
   remove(kind: PortKind): void {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
+    this.#arrivals.admit(this.#arrivals.size);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -133,6 +140,7 @@ export class ClientListener {
   /** Stops accepting clients. Connected clients stay connected. */
   close(): void {
     for (const socket of Object.values(this.#sockets)) socket.close();
+    this.#arrivals.clear();
   }
 
   /** Takes over a stream within this process. Returns false if a limit is reached. */
@@ -175,17 +183,20 @@ export class ClientListener {
     );
   }
 
-  /**
-   * Counts an accept for the turn, and drops a client that has given up while it waited for that.
-   * It is trying another member by now, and its handshake would take the session away from there.
-   * Text is still answered or logged, because `nc` closes its side after a four-letter word.
-   */
-  #wants(received: Buffer, hasEnded: boolean): boolean {
-    this.#network.onAccepted();
-    // The length of a connect request begins with a zero.
-    const first = received[0] ?? 0;
-    return !hasEnded || (first !== 0 && first !== tlsFirstByte);
+  #onArrival(arrival: Arrival, portKind: PortKind): void {
+    const arrivals = this.#arrivals;
+    arrivals.add(arrival, portKind);
+    this.#network.onAccepted(this.#admitSome);
+    // Those that wait have descriptors too.
+    const used = this.#network.connections.size + this.lentDescriptors + arrivals.size;
+    if (used >= this.#connectionsMax) arrivals.admit(arrivals.size);
+    else if (arrivals.size > serverLimits.arrivals.waitingMax) this.#admitSome();
   }
+
+  readonly #admitSome = (): boolean => {
+    this.#arrivals.admit(serverLimits.arrivals.admissionsPerTurnMax);
+    return this.#arrivals.size > 0;
+  };
 
   #onSocket(socket: Socket, received: Buffer, portKind: PortKind): void {
     const { remoteAddress, remotePort } = socket;

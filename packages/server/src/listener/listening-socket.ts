@@ -8,10 +8,11 @@ import type {
 } from '../configuration/settings/server-config.ts';
 import type { Log } from '../logging/log.ts';
 import { hostNames } from '../ports/host-names.ts';
-import { type Acceptor, acceptSockets } from '../runtime/accept-sockets.ts';
+import { type Arrival, acceptSockets } from '../runtime/accept-sockets.ts';
 
 /** Receives connections and errors. */
-export interface ListeningSocketEvents extends Acceptor {
+export interface ListeningSocketEvents {
+  onArrival(arrival: Arrival): void;
   onAcceptError(error: Error): void;
 }
 
@@ -129,7 +130,7 @@ export class ListeningSocket implements TimerListener {
       server.off('error', fail);
       server.on('error', (error) => this.#events.onAcceptError(error));
       if (!isWanted()) return void server.close();
-      acceptSockets(server, this.#events);
+      acceptSockets(server, (arrival) => this.#events.onArrival(arrival));
       const address = server.address();
       if (address !== null && typeof address === 'object') {
         this.#port = address.port;

@@ -107,9 +107,9 @@ export class NodeNetwork implements Network, ConnectionEvents {
     return this.#options.isCongested?.() === true;
   }
 
-  /** Notes that a port has accepted a socket, even one that is refused. */
-  onAccepted(): void {
-    this.#options.turn.onAccepted();
+  /** See `Turn.onAccepted`. */
+  onAccepted(admit: () => boolean): void {
+    this.#options.turn.onAccepted(admit);
   }
 
   /** Takes over a stream that has not been started. */

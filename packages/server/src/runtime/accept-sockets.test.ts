@@ -14,9 +14,11 @@ async function listen(t: TestContext, hasPrivateParts = true) {
   const asked: [string, boolean][] = [];
   const accepted = new Promise<{ socket: Socket; received: Buffer }>((resolve) => {
     if (!hasPrivateParts) Reflect.set(server, '_handle', {});
-    acceptSockets(server, {
-      wants: (received, hasEnded) => asked.push([received.toString(), hasEnded]) > 0 && !hasEnded,
-      onSocket: (socket, received) => resolve({ socket, received }),
+    acceptSockets(server, (arrival) => {
+      const hasEnded = arrival.hasEnded();
+      asked.push([arrival.received.toString(), hasEnded]);
+      if (hasEnded) arrival.close();
+      else resolve({ socket: arrival.open(), received: arrival.received });
     });
     Reflect.set(server, '_handle', handle);
   });
@@ -55,7 +57,7 @@ for (const hasPrivateParts of [true, false]) {
 }
 
 test(
-  'the acceptor learns of a peer that has closed or reset its connection',
+  'an arrival tells whether its peer has closed or reset its connection',
   readsAtOnce,
   async (t) => {
     const { port, asked, accepted } = await listen(t);

@@ -3,58 +3,77 @@ import type { Server, Socket } from 'node:net';
 import { serverLimits } from '../base/limits.ts';
 import { type StreamHandle, socketOver } from './static-buffer-socket.ts';
 
-/** Receives the connections of a server, each in two steps. */
-export interface Acceptor {
-  /**
-   * Returns whether the connection is worth a socket. Otherwise it is closed.
-   *
-   * @param received the bytes that the peer has sent so far, valid during the call
-   * @param hasEnded whether the peer has closed its side behind them, or reset the connection
-   */
-  wants(received: Buffer, hasEnded: boolean): boolean;
-  /** Takes over a socket and the bytes that were read from it. It may read on after this tick. */
-  onSocket(socket: Socket, received: Buffer): void;
+/** A connection that has been accepted. It ends with either `open` or `close`. */
+export interface Arrival {
+  /** The bytes that were read from it. */
+  readonly received: Buffer;
+  /** Reads on, and returns whether the peer has closed its side or reset the connection. */
+  hasEnded(): boolean;
+  /** Returns its socket, which may read the further bytes after this tick. */
+  open(): Socket;
+  close(): void;
 }
 
 /**
- * Passes the connections of a listening server to an acceptor. A `Socket` is the dearest part of a
- * new connection, and Node's own cannot read into the shared buffer. So this takes each handle
- * before Node does. If a version of Node lacks the private parts for that, its sockets are passed,
- * with nothing read.
+ * Passes on the connections of a listening server before they have a `Socket`. That is the dearest
+ * part of a new connection, and Node's own cannot read into the shared buffer. If a version of Node
+ * lacks the private parts for this, its sockets are used, and nothing is read before `open`.
  *
  * @param server created with `pauseOnConnect`
  */
-export function acceptSockets(server: Server, acceptor: Acceptor): void {
+export function acceptSockets(server: Server, onArrival: (arrival: Arrival) => void): void {
   server.on('connection', (socket) => {
-    if (acceptor.wants(noBytes, false)) acceptor.onSocket(socket, noBytes);
-    else socket.destroy();
+    socket.on('error', () => {});
+    const close = (): void => void socket.destroy();
+    onArrival({ received: noBytes, hasEnded: () => socket.destroyed, open: () => socket, close });
   });
   const listening = (server as { _handle?: ListeningHandle | null })._handle;
   const ordinary = listening?.onconnection;
   if (!listening || typeof ordinary !== 'function') return;
   listening.onconnection = (error, handle) => {
-    if (typeof handle?.useUserBuffer !== 'function') return ordinary.call(listening, error, handle);
-    const { received, hasEnded } = readArrived(handle.fd);
-    if (acceptor.wants(received, hasEnded))
-      acceptor.onSocket(socketOver(handle), Buffer.from(received));
-    else handle.close();
+    if (typeof handle?.useUserBuffer === 'function') onArrival(new ArrivedHandle(handle));
+    else ordinary.call(listening, error, handle);
   };
 }
 
-/** Reads what has arrived, as far as it fits. Sockets on Windows have no descriptors to read. */
-function readArrived(descriptor: number): { received: Buffer; hasEnded: boolean } {
-  let length = 0;
-  let hasEnded = false;
-  try {
-    while (descriptor >= 0 && !hasEnded && length < scratch.length) {
-      const count = readSync(descriptor, scratch, length, scratch.length - length, null);
-      length += count;
-      hasEnded = count === 0;
-    }
-  } catch (error) {
-    hasEnded = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+class ArrivedHandle implements Arrival {
+  received: Buffer = noBytes;
+  readonly #handle: AcceptedHandle;
+  #hasEnded = false;
+
+  constructor(handle: AcceptedHandle) {
+    this.#handle = handle;
+    this.#read();
   }
-  return { received: scratch.subarray(0, length), hasEnded };
+
+  hasEnded(): boolean {
+    while (this.#read());
+    return this.#hasEnded;
+  }
+
+  open(): Socket {
+    return socketOver(this.#handle);
+  }
+
+  close(): void {
+    this.#handle.close();
+  }
+
+  /** Returns whether bytes have arrived. Sockets on Windows have no descriptors to read. */
+  #read(): boolean {
+    const { fd } = this.#handle;
+    const room = scratch.length - this.received.length;
+    if (fd < 0 || room === 0 || this.#hasEnded) return false;
+    try {
+      const count = readSync(fd, scratch, 0, room, null);
+      this.received = Buffer.concat([this.received, scratch.subarray(0, count)]);
+      this.#hasEnded = count === 0;
+      return count > 0;
+    } catch (error) {
+      this.#hasEnded = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+      return false;
+    }
+  }
 }
 
 interface ListeningHandle {
@@ -67,5 +86,5 @@ interface AcceptedHandle extends StreamHandle {
   close(): void;
 }
 
-const scratch = Buffer.alloc(serverLimits.readAtAcceptBytesMax);
+const scratch = Buffer.alloc(serverLimits.arrivals.readBytesMax);
 const noBytes = Buffer.alloc(0);
