@@ -173,10 +173,8 @@ export interface ServerLimits {
   readonly warningIntervalMs: number;
   /** New connections of clients (`ArrivalQueue`). */
   readonly arrivals: {
-    /** Number that a turn takes from the kernel. */
-    readonly acceptsPerTurnMax: number;
-    /** Number that a turn admits before it serves the connected clients. */
-    readonly admissionsPerTurnMax: number;
+    /** Time in a turn for taking them from the kernel, and again for admitting them, ms. */
+    readonly turnMs: number;
     /** Number that wait; beyond it, the first ones are admitted at once. */
     readonly waitingMax: number;
     /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
@@ -434,8 +432,7 @@ export const serverLimits: ServerLimits = {
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   arrivals: {
-    acceptsPerTurnMax: 512,
-    admissionsPerTurnMax: 64,
+    turnMs: 10,
     waitingMax: 8192,
     readBytesMax: 4096,
     usualTimeoutMs: 10_000,

@@ -27,14 +27,15 @@ test('a turn that has accepted a connection polls again before it ends', async (
   assert.deepEqual(calls, ['end', 'waiting']);
 });
 
-test('a flood of connections does not keep a turn from ending', async () => {
+test('a flood of connections does not keep a turn from ending', async (t) => {
   const { turn, calls } = start();
   let polls = 0;
+  t.mock.method(performance, 'now', () => polls);
   for (; calls.length === 0; polls++) {
     turn.onAccepted(() => false);
     await nextPoll();
   }
-  assert.equal(polls, serverLimits.arrivals.acceptsPerTurnMax + 1);
+  assert.equal(polls, serverLimits.arrivals.turnMs + 1);
 });
 
 test('each turn admits connections before its end, until none is left', async () => {

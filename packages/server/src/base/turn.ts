@@ -15,7 +15,8 @@ export class Turn {
   #runWaiting: (() => void) | null = null;
   #hasAccepted = false;
   #admit: (() => boolean) | null = null;
-  #furtherPolls = 0;
+  /** Until when this turn polls again. */
+  #acceptEndMs = Number.POSITIVE_INFINITY;
   /** Number of turns in which the replica had work. */
   count = 0;
 
@@ -59,9 +60,14 @@ export class Turn {
     setImmediate(this.#end);
   }
 
+  #hasTimeToAccept(): boolean {
+    const nowMs = performance.now();
+    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + serverLimits.arrivals.turnMs);
+    return nowMs < this.#acceptEndMs;
+  }
+
   readonly #end = (): void => {
-    const { acceptsPerTurnMax } = serverLimits.arrivals;
-    const pollsAgain = this.#hasAccepted && this.#furtherPolls++ < acceptsPerTurnMax;
+    const pollsAgain = this.#hasAccepted && this.#hasTimeToAccept();
     this.#hasAccepted = false;
     if (!pollsAgain && this.#admit?.() === false) this.#admit = null;
     this.#isScheduled = false;
@@ -71,7 +77,7 @@ export class Turn {
     const runWaiting = this.#runWaiting;
     this.#hasInput = false;
     this.#runWaiting = null;
-    this.#furtherPolls = 0;
+    this.#acceptEndMs = Number.POSITIVE_INFINITY;
     if (hasInput || runWaiting !== null) this.count += 1;
     if (hasInput) this.#onTurnEnd();
     runWaiting?.();

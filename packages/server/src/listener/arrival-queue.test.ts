@@ -7,7 +7,10 @@ function start() {
   const calls: string[] = [];
   const queue = new ArrivalQueue(clock, (arrival) => void arrival.open());
   const add = (name: string, received: Buffer, hasEnded = false): void => {
-    const open = () => calls.push(name) as never;
+    const open = () => {
+      clock.nowMs += 1;
+      return calls.push(name) as never;
+    };
     const close = () => void calls.push(`close ${name}`);
     queue.add({ received, hasEnded: () => hasEnded, open, close }, 'client');
   };

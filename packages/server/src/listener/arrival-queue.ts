@@ -34,12 +34,15 @@ export class ArrivalQueue {
     this.#waiting.push({ arrival, portKind, dueMs });
   }
 
-  /** Admits or drops so many connections. */
-  admit(count: number): void {
-    this.#waiting.sort((one, other) => one.dueMs - other.dueMs);
-    for (const { arrival, portKind } of this.#waiting.splice(0, count)) {
+  /** Admits or drops connections for this time, but at least one. */
+  admit(durationMs: number): void {
+    const endMs = this.#clock.monotonicMs() + durationMs;
+    const waiting = this.#waiting.sort((one, other) => one.dueMs - other.dueMs);
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      const { arrival, portKind } = next;
       if (arrival.hasEnded() && !isText(arrival.received)) arrival.close();
       else this.#admit(arrival, portKind);
+      if (this.#clock.monotonicMs() >= endMs) return;
     }
   }
 

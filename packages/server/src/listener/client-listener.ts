@@ -131,7 +131,7 @@ export class ClientListener {
   remove(kind: PortKind): void {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
-    this.#arrivals.admit(this.#arrivals.size);
+    this.#arrivals.admit(Number.POSITIVE_INFINITY);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -189,12 +189,12 @@ export class ClientListener {
     this.#network.onAccepted(this.#admitSome);
     // Those that wait have descriptors too.
     const used = this.#network.connections.size + this.lentDescriptors + arrivals.size;
-    if (used >= this.#connectionsMax) arrivals.admit(arrivals.size);
+    if (used >= this.#connectionsMax) arrivals.admit(Number.POSITIVE_INFINITY);
     else if (arrivals.size > serverLimits.arrivals.waitingMax) this.#admitSome();
   }
 
   readonly #admitSome = (): boolean => {
-    this.#arrivals.admit(serverLimits.arrivals.admissionsPerTurnMax);
+    this.#arrivals.admit(serverLimits.arrivals.turnMs);
     return this.#arrivals.size > 0;
   };
 
