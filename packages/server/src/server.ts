@@ -79,10 +79,13 @@ export class Server implements RunningServer {
   );
   readonly #events = new LastEvents(this.#clock);
   readonly #random = new NodeRandom();
-  readonly #turn = new Turn(() => {
-    this.replica.onTurnEnd();
-    this.#memoryWatch.onWork();
-  });
+  readonly #turn = new Turn(
+    () => {
+      this.replica.onTurnEnd();
+      this.#memoryWatch.onWork();
+    },
+    () => this.replica.intake.isServing,
+  );
   readonly #throttle: ConnectionThrottle;
   readonly #network: NodeNetwork;
   readonly #peers: NodePeerNetwork;

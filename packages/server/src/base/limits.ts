@@ -175,7 +175,7 @@ export interface ServerLimits {
   readonly arrivals: {
     /** Time in a turn for taking them from the kernel, and again for admitting them, ms. */
     readonly turnMs: number;
-    /** Number that wait; beyond it, the first ones are admitted at once. */
+    /** Number that wait; beyond it, the first one is admitted at once. */
     readonly waitingMax: number;
     /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
     readonly readBytesMax: number;

@@ -45,3 +45,15 @@ test('each turn admits connections before its end, until none is left', async ()
   for (let i = 0; i < 5; i++) await nextPoll();
   assert.deepEqual(calls, ['admit', 'end', 'waiting', 'admit']);
 });
+
+test('a member without a leader spends no further time on new connections', async () => {
+  const calls: (string | number)[] = [];
+  const turn = new Turn(
+    () => calls.push('end'),
+    () => false,
+  );
+  turn.scheduleEnd();
+  turn.onAccepted((durationMs) => calls.push(durationMs) < 0);
+  await nextPoll();
+  assert.deepEqual(calls, [0, 'end']);
+});

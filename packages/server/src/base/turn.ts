@@ -6,22 +6,25 @@ import { serverLimits } from './limits.ts';
  *
  * New connections come before both. libuv accepts only one for each poll of the sockets, so a turn
  * that has accepted one polls again. The other clients wait for their replies, which keeps these
- * polls short. Then it admits some of them (`ArrivalQueue`).
+ * polls short. Then it admits some of them (`ArrivalQueue`). A member without a leader takes
+ * only one in each turn, because each step of its election waits for a turn.
  */
 export class Turn {
   readonly #onTurnEnd: () => void;
+  readonly #isServing: () => boolean;
   #isScheduled = false;
   #hasInput = false;
   #runWaiting: (() => void) | null = null;
   #hasAccepted = false;
-  #admit: (() => boolean) | null = null;
+  #admit: ((durationMs: number) => boolean) | null = null;
   /** Until when this turn polls again. */
   #acceptEndMs = Number.POSITIVE_INFINITY;
   /** Number of turns in which the replica had work. */
   count = 0;
 
   /** @param onTurnEnd called after each turn in which `scheduleEnd` was called */
-  constructor(onTurnEnd: () => void) {
+  constructor(onTurnEnd: () => void, isServing: () => boolean = () => true) {
+    this.#isServing = isServing;
     this.#onTurnEnd = onTurnEnd;
   }
 
@@ -42,7 +45,7 @@ export class Turn {
    *
    * @param admit called once in each turn, until it returns that no connection is left
    */
-  onAccepted(admit: () => boolean): void {
+  onAccepted(admit: (durationMs: number) => boolean): void {
     this.#hasAccepted = true;
     this.#admit = admit;
     this.#schedule();
@@ -60,16 +63,20 @@ export class Turn {
     setImmediate(this.#end);
   }
 
+  get #arrivalsMs(): number {
+    return this.#isServing() ? serverLimits.arrivals.turnMs : 0;
+  }
+
   #hasTimeToAccept(): boolean {
     const nowMs = performance.now();
-    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + serverLimits.arrivals.turnMs);
+    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + this.#arrivalsMs);
     return nowMs < this.#acceptEndMs;
   }
 
   readonly #end = (): void => {
     const pollsAgain = this.#hasAccepted && this.#hasTimeToAccept();
     this.#hasAccepted = false;
-    if (!pollsAgain && this.#admit?.() === false) this.#admit = null;
+    if (!pollsAgain && this.#admit?.(this.#arrivalsMs) === false) this.#admit = null;
     this.#isScheduled = false;
     if (pollsAgain || this.#admit !== null) this.#schedule();
     if (pollsAgain) return;

@@ -190,11 +190,11 @@ export class ClientListener {
     // Those that wait have descriptors too.
     const used = this.#network.connections.size + this.lentDescriptors + arrivals.size;
     if (used >= this.#connectionsMax) arrivals.admit(Number.POSITIVE_INFINITY);
-    else if (arrivals.size > serverLimits.arrivals.waitingMax) this.#admitSome();
+    else if (arrivals.size > serverLimits.arrivals.waitingMax) arrivals.admit(0);
   }
 
-  readonly #admitSome = (): boolean => {
-    this.#arrivals.admit(serverLimits.arrivals.turnMs);
+  readonly #admitSome = (durationMs: number): boolean => {
+    this.#arrivals.admit(durationMs);
     return this.#arrivals.size > 0;
   };
 

@@ -108,7 +108,7 @@ export class NodeNetwork implements Network, ConnectionEvents {
   }
 
   /** See `Turn.onAccepted`. */
-  onAccepted(admit: () => boolean): void {
+  onAccepted(admit: (durationMs: number) => boolean): void {
     this.#options.turn.onAccepted(admit);
   }
 
