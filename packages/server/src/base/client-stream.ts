@@ -41,7 +41,7 @@ export interface StreamReceiver {
    * The client has closed its half of the connection, and the receiver has to close the stream
    * after its last reply. Without this method, the stream closes itself.
    */
-  onEnd?(): void;
+  readonly onEnd?: (() => void) | undefined;
   /** The I/O thread of the stream has stopped responding, or responds again. May be repeated. */
   onStuck?(isStuck: boolean): void;
   /** The stream is closed. Called once, for every cause. */

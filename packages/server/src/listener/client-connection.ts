@@ -81,6 +81,11 @@ export class ConnectionReceiver implements StreamReceiver {
     this.#events.onDrain(this.#connection);
   }
 
+  /** Only a long answer goes on, because `nc` closes its side behind the word. */
+  get onEnd(): (() => void) | undefined {
+    return this.#connection.phase === Phase.answering ? goOn : undefined;
+  }
+
   onStuck(isStuck: boolean): void {
     this.#events.onStuck(this.#connection, isStuck);
   }
@@ -89,3 +94,5 @@ export class ConnectionReceiver implements StreamReceiver {
     this.#events.onClose(this.#connection);
   }
 }
+
+function goOn(): void {}

@@ -97,6 +97,8 @@ function onDrain(this: ReadingSocket): void {
 }
 
 function onEnd(this: ReadingSocket): void {
+  // Node reads this after the event, and a receiver may have the method only at times.
+  this.allowHalfOpen = this.receiver?.onEnd !== undefined;
   this.receiver?.onEnd?.();
 }
 
