@@ -23,7 +23,7 @@ import { type Log, silentLog } from './logging/log.ts';
 import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
-import { raiseHeapGrowth, raiseInliningBudget } from './runtime/v8-flags.ts';
+import { raiseHeapGrowth, raiseInliningBudget, resetInliningBudget } from './runtime/v8-flags.ts';
 import { startServer } from './start-server.ts';
 
 /**
@@ -75,10 +75,11 @@ export async function runServer(
       const server = await startServer(config, log, backups, options.launcher);
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
-      if (!expectsStorm(server, config)) raiseInliningBudget();
+      const inlining = inlineUntilCrowded(server, config);
       announce(server, config, format, log, options.commandName);
       void announceConsole(server, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
+      clearInterval(inlining);
       if (typeof cause === 'number') return cause;
       if (cause !== 'restored') return await stop(server, cause, log);
       await server.close();
@@ -97,12 +98,23 @@ export async function runServer(
 }
 
 /**
- * Whether the clients that reconnect after the start need the processor more than V8's compiler
- * does: they are many, or each has a TLS handshake.
+ * Raises V8's inlining budget until the server has many sessions, unless it has TLS. A fault makes
+ * V8 compile again, and the clients that reconnect then need the processor more than it does.
  */
-function expectsStorm({ replica }: RunningServer, { listener }: ServerConfig): boolean {
-  if (listener.secure !== null || listener.portUnification) return true;
-  return replica.state.sessions.count >= serverLimits.stormSessionsMin;
+function inlineUntilCrowded(
+  { replica }: RunningServer,
+  { listener }: ServerConfig,
+): NodeJS.Timeout | undefined {
+  const { sessionsMin, checkMs } = serverLimits.crowd;
+  const isCrowded = (): boolean => replica.state.sessions.count >= sessionsMin;
+  if (listener.secure !== null || listener.portUnification || isCrowded()) return undefined;
+  raiseInliningBudget();
+  const timer = setInterval(() => {
+    if (!isCrowded()) return;
+    resetInliningBudget();
+    clearInterval(timer);
+  }, checkMs);
+  return timer.unref();
 }
 
 async function stop(server: RunningServer, signal: NodeJS.Signals, log: Log): Promise<ExitCode> {

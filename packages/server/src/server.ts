@@ -260,7 +260,9 @@ export class Server implements RunningServer {
       this.#purge?.close();
       this.#backup.close();
       this.#losses?.close();
-      this.replica.close(() => resolve(this.#network.closeAll()));
+      const { connections } = this.replica.intake;
+      const timeoutMsOf = (id: number): number => connections.get(id)?.sessionTimeoutMs ?? 0;
+      this.replica.close(() => resolve(this.#network.closeAll(timeoutMsOf)));
     }).then(() => this.#closePorts());
     return this.#stopped;
   }

@@ -173,17 +173,21 @@ export interface ServerLimits {
   readonly warningIntervalMs: number;
   /** New connections of clients (`ArrivalQueue`). */
   readonly arrivals: {
-    /** Time in a turn for taking them from the kernel, and again for admitting them, ms. */
-    readonly turnMs: number;
-    /** Number that wait; beyond it, the first one is admitted at once. */
+    /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
+    readonly acceptMs: number;
+    /** Time in a turn for admitting them, ms. */
+    readonly admitMs: number;
+    /** Number that wait; a further one is admitted at once. */
     readonly waitingMax: number;
     /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
     readonly readBytesMax: number;
-    /** The session timeout that is assumed while the real one is unknown, ms. */
-    readonly usualTimeoutMs: number;
+    /** Time for which each turn looks for the first bytes of one, ms. */
+    readonly silentMsMax: number;
+    /** The session timeouts that order them: the default bounds, and one for the unknown, ms. */
+    readonly timeoutsMs: { readonly least: number; readonly usual: number; readonly most: number };
   };
-  /** Number of stored sessions from which a starting server does not raise V8's inlining budget. */
-  readonly stormSessionsMin: number;
+  /** The sessions from which V8 has its usual inlining budget, and the interval of that check. */
+  readonly crowd: { readonly sessionsMin: number; readonly checkMs: number };
   /** Time per turn of the event loop for long answers to four-letter words, ms. */
   readonly wordSliceMs: number;
   /** Approximate number of characters of such an answer that are written at a time. */
@@ -432,12 +436,14 @@ export const serverLimits: ServerLimits = {
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
   arrivals: {
-    turnMs: 10,
+    acceptMs: 50,
+    admitMs: 10,
     waitingMax: 8192,
     readBytesMax: 4096,
-    usualTimeoutMs: 10_000,
+    silentMsMax: 500,
+    timeoutsMs: { least: 4000, usual: 10_000, most: 40_000 },
   },
-  stormSessionsMin: 1000,
+  crowd: { sessionsMin: 1000, checkMs: 1000 },
   wordSliceMs: 2,
   wordPieceCharacters: 16 * 1024,
   stopTimeoutMs: 10_000,

@@ -35,7 +35,7 @@ test('a flood of connections does not keep a turn from ending', async (t) => {
     turn.onAccepted(() => false);
     await nextPoll();
   }
-  assert.equal(polls, serverLimits.arrivals.turnMs + 1);
+  assert.equal(polls, serverLimits.arrivals.acceptMs + 1);
 });
 
 test('each turn admits connections before its end, until none is left', async () => {

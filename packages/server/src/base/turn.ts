@@ -63,20 +63,17 @@ export class Turn {
     setImmediate(this.#end);
   }
 
-  get #arrivalsMs(): number {
-    return this.#isServing() ? serverLimits.arrivals.turnMs : 0;
-  }
-
   #hasTimeToAccept(): boolean {
     const nowMs = performance.now();
-    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + this.#arrivalsMs);
-    return nowMs < this.#acceptEndMs;
+    this.#acceptEndMs = Math.min(this.#acceptEndMs, nowMs + serverLimits.arrivals.acceptMs);
+    return nowMs < this.#acceptEndMs && this.#isServing();
   }
 
   readonly #end = (): void => {
     const pollsAgain = this.#hasAccepted && this.#hasTimeToAccept();
     this.#hasAccepted = false;
-    if (!pollsAgain && this.#admit?.(this.#arrivalsMs) === false) this.#admit = null;
+    const admitMs = this.#isServing() ? serverLimits.arrivals.admitMs : 0;
+    if (!pollsAgain && this.#admit?.(admitMs) === false) this.#admit = null;
     this.#isScheduled = false;
     if (pollsAgain || this.#admit !== null) this.#schedule();
     if (pollsAgain) return;

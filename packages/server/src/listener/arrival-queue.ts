@@ -15,7 +15,10 @@ import type { Arrival } from '../runtime/accept-sockets.ts';
 export class ArrivalQueue {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #admit: (arrival: Arrival, portKind: PortKind) => void;
-  readonly #waiting: Waiting[] = [];
+  /** Those whose first bytes have not been seen, in the order of arrival. */
+  #silent: Waiting[] = [];
+  /** The others, by `dueMs`. */
+  readonly #ranked: Waiting[] = [];
 
   constructor(
     clock: Pick<Clock, 'monotonicMs'>,
@@ -26,46 +29,73 @@ export class ArrivalQueue {
   }
 
   get size(): number {
-    return this.#waiting.length;
+    return this.#silent.length + this.#ranked.length;
   }
 
   add(arrival: Arrival, portKind: PortKind): void {
-    const dueMs = this.#clock.monotonicMs() + sessionTimeoutMsOf(arrival.received);
-    this.#waiting.push({ arrival, portKind, dueMs });
+    this.#silent.push({ arrival, portKind, dueMs: this.#clock.monotonicMs() });
   }
 
   /** Admits or drops connections for this time, but at least one. */
   admit(durationMs: number): void {
+    this.#rank();
     const endMs = this.#clock.monotonicMs() + durationMs;
-    const waiting = this.#waiting.sort((one, other) => one.dueMs - other.dueMs);
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+    do {
+      const next = this.#ranked.shift() ?? this.#silent.shift();
+      if (next === undefined) return;
       const { arrival, portKind } = next;
       if (arrival.hasEnded() && !isText(arrival.received)) arrival.close();
       else this.#admit(arrival, portKind);
-      if (this.#clock.monotonicMs() >= endMs) return;
-    }
+    } while (this.#clock.monotonicMs() < endMs);
   }
 
   /** Closes all connections. */
   clear(): void {
-    for (const { arrival } of this.#waiting.splice(0)) arrival.close();
+    for (const { arrival } of [...this.#silent.splice(0), ...this.#ranked.splice(0)]) {
+      arrival.close();
+    }
+  }
+
+  /** A client writes only after it has connected, so its request may need a further look. */
+  #rank(): void {
+    const oldMs = this.#clock.monotonicMs() - arrivals.silentMsMax;
+    const silent = this.#silent;
+    this.#silent = [];
+    for (const waiting of silent) {
+      const { arrival, dueMs } = waiting;
+      if (!arrival.read() && dueMs > oldMs) this.#silent.push(waiting);
+      else this.#insert({ ...waiting, dueMs: dueMs + patienceMsOf(arrival.received) });
+    }
+  }
+
+  #insert(waiting: Waiting): void {
+    const ranked = this.#ranked;
+    ranked.splice(ranked.findLastIndex(({ dueMs }) => dueMs <= waiting.dueMs) + 1, 0, waiting);
   }
 }
 
 interface Waiting {
   readonly arrival: Arrival;
   readonly portKind: PortKind;
+  /** The time of its arrival; once it is ranked, plus its patience. */
   readonly dueMs: number;
 }
 
-/** A connect request has its length, a version and a zxid before the timeout. */
+const { arrivals } = serverLimits;
+/** A connect request has its length, a version and a zxid before these fields. */
 const timeoutOffset = 16;
+const sessionIdOffset = 20;
 
-/** The timeout that a client asks for, unless TLS hides it or the request has not arrived. */
-function sessionTimeoutMsOf(received: Buffer): number {
-  const isKnown = received.length >= timeoutOffset + 4 && received[0] === 0;
-  if (!isKnown) return serverLimits.arrivals.usualTimeoutMs;
-  return Math.max(0, received.readInt32BE(timeoutOffset));
+/**
+ * The timeout of the client's session, unless TLS hides it or the request has not arrived. A new
+ * session has nothing to lose. A four-letter word is cheap, and may be a probe of liveness.
+ */
+function patienceMsOf(received: Buffer): number {
+  const { least, usual, most } = arrivals.timeoutsMs;
+  if (isText(received)) return 0;
+  if (received.length < sessionIdOffset + 8 || received[0] !== 0) return usual;
+  if (received.readBigInt64BE(sessionIdOffset) === 0n) return most;
+  return Math.min(Math.max(least, received.readInt32BE(timeoutOffset)), most);
 }
 
 /**

@@ -6,6 +6,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { setImmediate as nextPoll } from 'node:timers/promises';
 import { ManualClock } from '@meerkat/world';
 import { serverLimits } from '../base/limits.ts';
 import { Turn } from '../base/turn.ts';
@@ -16,6 +17,8 @@ import { ClientListener } from './client-listener.ts';
 import { type ClientEvents, type ClientInfo, NodeNetwork } from './node-network.ts';
 
 const word = Buffer.from('ruok').readInt32BE(0);
+const longWord = Buffer.from('cons').readInt32BE(0);
+const longAnswer = Array.from({ length: 200_000 }, (_, index) => `line ${index}\n`);
 const wordWithArgument = Buffer.from('stmk').readInt32BE(0);
 
 /** Records the events for a replica as text. */
@@ -64,7 +67,11 @@ interface Bench {
   client: () => Promise<Socket>;
 }
 
-async function setUp(t: TestContext, changes: Partial<ClientPortConfig> = {}): Promise<Bench> {
+async function setUp(
+  t: TestContext,
+  changes: Partial<ClientPortConfig> = {},
+  descriptors?: number,
+): Promise<Bench> {
   const recorder = new Recorder();
   const clock = new ManualClock();
   const network: NodeNetwork = new NodeNetwork({
@@ -72,9 +79,12 @@ async function setUp(t: TestContext, changes: Partial<ClientPortConfig> = {}): P
     turn: new Turn(() => recorder.onTurnEnd()),
     events: recorder,
     words: {
-      isWord: (code) => code === word || code === wordWithArgument,
+      isWord: (code) => [word, longWord, wordWithArgument].includes(code),
       argumentBytes: (code) => (code === wordWithArgument ? 8 : 0),
-      onWord: (_connection, code, argument) => (code === word ? 'imok' : `mask ${argument}`),
+      onWord: (_connection, code, argument) => {
+        if (code === longWord) return longAnswer;
+        return code === word ? 'imok' : `mask ${argument}`;
+      },
     },
     handshakeTimeoutMs: 10_000,
     onClosed: (connection) => listener.onClosed(connection),
@@ -82,7 +92,7 @@ async function setUp(t: TestContext, changes: Partial<ClientPortConfig> = {}): P
     onUnexpectedTls: (connection) => listener.onUnexpectedTls(connection),
   });
   const config = { ...emptyDraft().server.listener, host: '127.0.0.1', ...changes };
-  const listener = new ClientListener(config, network, clock, silentLog, null);
+  const listener = new ClientListener(config, network, clock, silentLog, null, descriptors);
   await listener.listen();
   const port = portOf(listener);
   const clients: Socket[] = [];
@@ -166,6 +176,37 @@ test('a four-letter word is answered although its sender has closed its side', a
   assert.equal(Buffer.concat(await child.stdout.toArray()).toString(), 'imok');
 });
 
+test('a long answer is whole although its client has closed its side', async (t) => {
+  const { client } = await setUp(t);
+  const answer = await answerOf((await client()).end('cons'));
+  assert.equal(answer.length, longAnswer.join('').length);
+});
+
+test('connections that wait count as descriptors, and those beyond the limit are refused', async (t) => {
+  const { listener, network } = await setUp(t, {}, 3);
+  const sockets = Array.from({ length: 5 }, () => connect(portOf(listener), '127.0.0.1'));
+  t.after(() => sockets.map((socket) => socket.destroy()));
+  for (const socket of sockets) socket.on('error', () => {});
+  while (network.connections.size + listener.counters.outOfDescriptors < 5) await nextPoll();
+  assert.deepEqual([network.connections.size, listener.counters.outOfDescriptors], [3, 2]);
+});
+
+test('closeAll() closes the connections of the shortest sessions first', async (t) => {
+  const { recorder, network, client } = await setUp(t);
+  const timeoutsMs = [10_000, 30_000, 4000];
+  const closed: number[] = [];
+  for (const id of [1, 2, 3]) {
+    (await client()).write(handshake(3));
+    await recorder.until(`bytes ${id} ${greeting}`);
+    const socket = network.connections.get(id)?.stream.idleSocket ?? assert.fail();
+    const destroy = socket.destroy.bind(socket);
+    t.mock.method(socket, 'destroy', () => closed.push(id) && destroy());
+  }
+  const closing = network.closeAll((id) => timeoutsMs[id - 1] ?? 0);
+  assert.deepEqual(closed, [3, 1, 2]);
+  await closing;
+});
+
 test('a connect request can arrive byte by byte', async (t) => {
   const { recorder, clock, client } = await setUp(t);
   const socket = await client();
@@ -214,12 +255,13 @@ test('a four-letter word is answered without the replica, and the connection is 
 test('connections without a connect request are closed after some time, with one timer for all', async (t) => {
   const { recorder, network, listener, clock, client } = await setUp(t);
   const silent = await client();
+  while (network.connections.size < 1) await nextPoll();
   const trickling = await client();
   trickling.write(handshake(3).subarray(0, 5));
+  await recorder.until('opened 2 127.0.0.1');
   const known = await client();
   known.write(handshake(3));
   await recorder.until(`bytes 3 ${greeting}`);
-  while (network.connections.size < 3) await new Promise((resolve) => setImmediate(resolve));
   assert.equal(clock.pendingCount, 1);
   const bothClosed = Promise.all([answerOf(silent), answerOf(trickling)]);
   clock.advance(10_000);

@@ -79,9 +79,7 @@ export class ClientListener {
     this.#log = log;
     this.#fallbacks = new Fallbacks(log);
     this.#connectionsMax = Math.max(1, descriptors - (tls?.descriptors ?? 0));
-    this.#arrivals = new ArrivalQueue(clock, (arrival, kind) =>
-      this.#onSocket(arrival.open(), arrival.received, kind),
-    );
+    this.#arrivals = new ArrivalQueue(clock, (arrival, kind) => this.#open(arrival, kind));
     const socketFor = (kind: PortKind): ListeningSocket =>
       new ListeningSocket(config, clock, log, {
         onArrival: (arrival) => this.#onArrival(arrival, kind),
@@ -92,7 +90,8 @@ export class ClientListener {
 
   /** The fraction of the descriptors for clients that is in use. */
   get descriptorUsage(): number {
-    return (this.#network.connections.size + this.lentDescriptors) / this.#connectionsMax;
+    const used = this.#network.connections.size + this.#arrivals.size + this.lentDescriptors;
+    return used / this.#connectionsMax;
   }
 
   /** The port in use, chosen by the system when the configured one is 0; null if there is none. */
@@ -131,7 +130,7 @@ export class ClientListener {
   remove(kind: PortKind): void {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
-    this.#arrivals.admit(Number.POSITIVE_INFINITY);
+    this.#arrivals.clear();
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -185,12 +184,11 @@ export class ClientListener {
 
   #onArrival(arrival: Arrival, portKind: PortKind): void {
     const arrivals = this.#arrivals;
-    arrivals.add(arrival, portKind);
+    // Without room to wait, it is admitted or refused at once.
+    const isFull = this.descriptorUsage >= 1 || arrivals.size >= serverLimits.arrivals.waitingMax;
+    if (isFull) this.#open(arrival, portKind);
+    else arrivals.add(arrival, portKind);
     this.#network.onAccepted(this.#admitSome);
-    // Those that wait have descriptors too.
-    const used = this.#network.connections.size + this.lentDescriptors + arrivals.size;
-    if (used >= this.#connectionsMax) arrivals.admit(Number.POSITIVE_INFINITY);
-    else if (arrivals.size > serverLimits.arrivals.waitingMax) arrivals.admit(0);
   }
 
   readonly #admitSome = (durationMs: number): boolean => {
@@ -198,7 +196,8 @@ export class ClientListener {
     return this.#arrivals.size > 0;
   };
 
-  #onSocket(socket: Socket, received: Buffer, portKind: PortKind): void {
+  #open(arrival: Arrival, portKind: PortKind): void {
+    const [socket, { received }] = [arrival.open(), arrival];
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
       // The connection was reset after it was accepted.

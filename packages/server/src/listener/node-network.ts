@@ -153,10 +153,16 @@ export class NodeNetwork implements Network, ConnectionEvents {
   /**
    * Closes all connections, those of clients after their unsent replies. TLS and I/O threads can
    * have some even if the client keeps up. Resolves at the latest after `lastRepliesTimeoutMs`.
+   *
+   * Thousands take seconds, in which their clients get no answer and do not move. So the shortest
+   * sessions go first, and a socket with nothing to send is closed within this call.
    */
-  async closeAll(): Promise<void> {
-    for (const connection of this.#connections.values()) {
-      if (connection.isKnownToReplica) this.#closeAfterSending(connection);
+  async closeAll(sessionTimeoutMsOf: (id: ConnectionId) => number): Promise<void> {
+    const connections = [...this.#connections.values()];
+    connections.sort((one, other) => sessionTimeoutMsOf(one.id) - sessionTimeoutMsOf(other.id));
+    for (const connection of connections) {
+      const { isKnownToReplica, stream } = connection;
+      if (isKnownToReplica && !stream.idleSocket) this.#closeAfterSending(connection);
       else this.destroy(connection.id);
     }
     if (this.#connections.size === 0) return;

@@ -7,6 +7,8 @@ import { type StreamHandle, socketOver } from './static-buffer-socket.ts';
 export interface Arrival {
   /** The bytes that were read from it. */
   readonly received: Buffer;
+  /** Reads once, and returns whether bytes have arrived. */
+  read(): boolean;
   /** Reads on, and returns whether the peer has closed its side or reset the connection. */
   hasEnded(): boolean;
   /** Returns its socket, which may read the further bytes after this tick. */
@@ -25,7 +27,8 @@ export function acceptSockets(server: Server, onArrival: (arrival: Arrival) => v
   server.on('connection', (socket) => {
     socket.on('error', () => {});
     const close = (): void => void socket.destroy();
-    onArrival({ received: noBytes, hasEnded: () => socket.destroyed, open: () => socket, close });
+    const hasEnded = (): boolean => socket.destroyed;
+    onArrival({ received: noBytes, read: () => false, hasEnded, open: () => socket, close });
   });
   const listening = (server as { _handle?: ListeningHandle | null })._handle;
   const ordinary = listening?.onconnection;
@@ -43,11 +46,10 @@ class ArrivedHandle implements Arrival {
 
   constructor(handle: AcceptedHandle) {
     this.#handle = handle;
-    this.#read();
   }
 
   hasEnded(): boolean {
-    while (this.#read());
+    while (this.read());
     return this.#hasEnded;
   }
 
@@ -59,8 +61,8 @@ class ArrivedHandle implements Arrival {
     this.#handle.close();
   }
 
-  /** Returns whether bytes have arrived. Sockets on Windows have no descriptors to read. */
-  #read(): boolean {
+  /** Sockets on Windows have no descriptors to read. */
+  read(): boolean {
     const { fd } = this.#handle;
     const room = scratch.length - this.received.length;
     if (fd < 0 || room === 0 || this.#hasEnded) return false;

@@ -11,16 +11,21 @@ import { runInNewContext } from 'node:vm';
  * triples the work of compiling. Call this before the first request.
  */
 export function raiseInliningBudget(): void {
-  for (const flag of inliningFlags) setFlagsFromString(flag);
+  for (const { name, raised } of inliningFlags) setFlagsFromString(`${name}=${raised}`);
+}
+
+/** Undoes `raiseInliningBudget` for the code that is compiled from now on. */
+export function resetInliningBudget(): void {
+  for (const { name, usual } of inliningFlags) setFlagsFromString(`${name}=${usual}`);
 }
 
 /** Values in bytes of bytecode. */
-const inliningFlags: readonly string[] = [
-  // Total inlined into one function, 920 by default.
-  '--max-inlined-bytecode-size-cumulative=5000',
-  // Functions up to this size are always inlined, 27 by default.
-  '--max-inlined-bytecode-size-small=60',
-];
+const inliningFlags = [
+  // Total inlined into one function.
+  { name: '--max-inlined-bytecode-size-cumulative', usual: 920, raised: 5000 },
+  // Functions up to this size are always inlined.
+  { name: '--max-inlined-bytecode-size-small', usual: 27, raised: 60 },
+] as const;
 
 /**
  * Lets the heap grow to four times its live size between full collections, which is V8's own
