@@ -82,6 +82,7 @@ export async function runServer(
       clearInterval(inlining);
       if (typeof cause === 'number') return cause;
       if (cause !== 'restored') return await stop(server, cause, log);
+      if (inlining !== undefined) resetInliningBudget();
       await server.close();
     }
   } catch (error) {

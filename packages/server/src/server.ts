@@ -261,8 +261,8 @@ export class Server implements RunningServer {
       this.#backup.close();
       this.#losses?.close();
       const { connections } = this.replica.intake;
-      const timeoutMsOf = (id: number): number => connections.get(id)?.sessionTimeoutMs ?? 0;
-      this.replica.close(() => resolve(this.#network.closeAll(timeoutMsOf)));
+      connections.sortByTimeout();
+      this.replica.close(() => resolve(this.#network.closeAll(connections.all())));
     }).then(() => this.#closePorts());
     return this.#stopped;
   }

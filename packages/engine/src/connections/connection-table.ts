@@ -36,6 +36,13 @@ export class ConnectionTable {
     return this.#byId.values();
   }
 
+  /** Lets `all` begin with the shortest sessions, so that a stop closes their connections first. */
+  sortByTimeout(): void {
+    const sorted = [...this.all()].sort((a, b) => a.sessionTimeoutMs - b.sessionTimeoutMs);
+    this.#byId.clear();
+    for (const connection of sorted) this.#byId.set(connection.id, connection);
+  }
+
   get(id: ConnectionId): ClientConnection | undefined {
     return this.#byId.get(id);
   }

@@ -177,7 +177,7 @@ export interface ServerLimits {
     readonly acceptMs: number;
     /** Time in a turn for admitting them, ms. */
     readonly admitMs: number;
-    /** Number that wait; a further one is admitted at once. */
+    /** Number that wait; beyond it, the first one is admitted at once. */
     readonly waitingMax: number;
     /** Bytes that are read while one waits, to see whether its client has left. A hello fits. */
     readonly readBytesMax: number;

@@ -21,11 +21,10 @@ function start() {
   return { clock, calls, queue, add };
 }
 
-function connectRequest(timeoutMs: number, sessionId = 1n): Buffer {
+function connectRequest(timeoutMs: number): Buffer {
   const bytes = Buffer.alloc(49);
   bytes.writeInt32BE(45);
   bytes.writeInt32BE(timeoutMs, 16);
-  bytes.writeBigInt64BE(sessionId, 20);
   return bytes;
 }
 
@@ -43,13 +42,20 @@ test('the client whose session would end first is admitted first', () => {
   assert.deepEqual([calls.slice(2), queue.size], [['long', 'longer'], 0]);
 });
 
-test('a four-letter word goes first, and a new session last', () => {
+test('a four-letter word goes first', () => {
   const { calls, queue, add } = start();
-  add('new', connectRequest(4000, 0n));
-  add('long', connectRequest(30_000));
+  add('short', connectRequest(4000));
   add('word', Buffer.from('ruok'));
-  queue.admit(3);
-  assert.deepEqual(calls, ['word', 'long', 'new']);
+  queue.admit(2);
+  assert.deepEqual(calls, ['word', 'short']);
+});
+
+test('the client that can wait longest is the one that is refused', () => {
+  const { calls, queue, add } = start();
+  add('long', connectRequest(30_000));
+  add('short', connectRequest(4000));
+  queue.passLast();
+  assert.deepEqual([calls, queue.size], [['long'], 1]);
 });
 
 test('a timeout that no member would grant counts like the nearest one', () => {
@@ -105,6 +111,8 @@ test('a client that has left is dropped, unless it has sent text', () => {
 test('clear() closes the connections that wait', () => {
   const { calls, queue, add } = start();
   add('waiting', connectRequest(4000));
+  queue.clear('secureClient');
+  assert.equal(queue.size, 1);
   queue.clear();
   assert.deepEqual([calls, queue.size], [['close waiting'], 0]);
 });

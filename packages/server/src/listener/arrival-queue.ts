@@ -18,7 +18,7 @@ export class ArrivalQueue {
   /** Those whose first bytes have not been seen, in the order of arrival. */
   #silent: Waiting[] = [];
   /** The others, by `dueMs`. */
-  readonly #ranked: Waiting[] = [];
+  #ranked: Waiting[] = [];
 
   constructor(
     clock: Pick<Clock, 'monotonicMs'>,
@@ -43,17 +43,28 @@ export class ArrivalQueue {
     do {
       const next = this.#ranked.shift() ?? this.#silent.shift();
       if (next === undefined) return;
-      const { arrival, portKind } = next;
-      if (arrival.hasEnded() && !isText(arrival.received)) arrival.close();
-      else this.#admit(arrival, portKind);
+      this.#pass(next);
     } while (this.#clock.monotonicMs() < endMs);
   }
 
-  /** Closes all connections. */
-  clear(): void {
-    for (const { arrival } of [...this.#silent.splice(0), ...this.#ranked.splice(0)]) {
-      arrival.close();
-    }
+  /** Passes on the connection that can wait longest, when one has to be refused. */
+  passLast(): void {
+    this.#rank();
+    const last = this.#ranked.pop() ?? this.#silent.pop();
+    if (last !== undefined) this.#pass(last);
+  }
+
+  /** Closes the connections of a port, or of both. */
+  clear(portKind?: PortKind): void {
+    const stays = (one: Waiting): boolean => portKind !== undefined && one.portKind !== portKind;
+    for (const one of [...this.#silent, ...this.#ranked]) if (!stays(one)) one.arrival.close();
+    this.#silent = this.#silent.filter(stays);
+    this.#ranked = this.#ranked.filter(stays);
+  }
+
+  #pass({ arrival, portKind }: Waiting): void {
+    if (arrival.hasEnded() && !isText(arrival.received)) arrival.close();
+    else this.#admit(arrival, portKind);
   }
 
   /** A client writes only after it has connected, so its request may need a further look. */
@@ -70,7 +81,13 @@ export class ArrivalQueue {
 
   #insert(waiting: Waiting): void {
     const ranked = this.#ranked;
-    ranked.splice(ranked.findLastIndex(({ dueMs }) => dueMs <= waiting.dueMs) + 1, 0, waiting);
+    let low = 0;
+    for (let high = ranked.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if ((ranked[middle] as Waiting).dueMs <= waiting.dueMs) low = middle + 1;
+      else high = middle;
+    }
+    ranked.splice(low, 0, waiting);
   }
 }
 
@@ -82,19 +99,17 @@ interface Waiting {
 }
 
 const { arrivals } = serverLimits;
-/** A connect request has its length, a version and a zxid before these fields. */
+/** A connect request has its length, a version and a zxid before the timeout. */
 const timeoutOffset = 16;
-const sessionIdOffset = 20;
 
 /**
- * The timeout of the client's session, unless TLS hides it or the request has not arrived. A new
- * session has nothing to lose. A four-letter word is cheap, and may be a probe of liveness.
+ * The timeout of the client's session, unless TLS hides it or the request has not arrived. A
+ * four-letter word is cheap, and may be a probe of liveness.
  */
 function patienceMsOf(received: Buffer): number {
   const { least, usual, most } = arrivals.timeoutsMs;
   if (isText(received)) return 0;
-  if (received.length < sessionIdOffset + 8 || received[0] !== 0) return usual;
-  if (received.readBigInt64BE(sessionIdOffset) === 0n) return most;
+  if (received.length < timeoutOffset + 4 || received[0] !== 0) return usual;
   return Math.min(Math.max(least, received.readInt32BE(timeoutOffset)), most);
 }
 

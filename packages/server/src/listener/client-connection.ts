@@ -81,9 +81,10 @@ export class ConnectionReceiver implements StreamReceiver {
     this.#events.onDrain(this.#connection);
   }
 
-  /** Only a long answer goes on, because `nc` closes its side behind the word. */
+  /** Only the last answer is still sent, because `nc` closes its side behind a word. */
   get onEnd(): (() => void) | undefined {
-    return this.#connection.phase === Phase.answering ? goOn : undefined;
+    const { phase } = this.#connection;
+    return phase === Phase.answering || phase === Phase.closing ? goOn : undefined;
   }
 
   onStuck(isStuck: boolean): void {

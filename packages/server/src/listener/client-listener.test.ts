@@ -191,9 +191,8 @@ test('connections that wait count as descriptors, and those beyond the limit are
   assert.deepEqual([network.connections.size, listener.counters.outOfDescriptors], [3, 2]);
 });
 
-test('closeAll() closes the connections of the shortest sessions first', async (t) => {
+test('closeAll() closes idle connections at once, and the urgent ones first', async (t) => {
   const { recorder, network, client } = await setUp(t);
-  const timeoutsMs = [10_000, 30_000, 4000];
   const closed: number[] = [];
   for (const id of [1, 2, 3]) {
     (await client()).write(handshake(3));
@@ -202,8 +201,8 @@ test('closeAll() closes the connections of the shortest sessions first', async (
     const destroy = socket.destroy.bind(socket);
     t.mock.method(socket, 'destroy', () => closed.push(id) && destroy());
   }
-  const closing = network.closeAll((id) => timeoutsMs[id - 1] ?? 0);
-  assert.deepEqual(closed, [3, 1, 2]);
+  const closing = network.closeAll([{ id: 3 }]);
+  assert.deepEqual([...new Set(closed)], [3, 1, 2]);
   await closing;
 });
 

@@ -130,7 +130,7 @@ export class ClientListener {
   remove(kind: PortKind): void {
     this.#log.info(`closing ${kind}Port, which a reconfiguration has removed`);
     this.#sockets[kind].moveTo(null);
-    this.#arrivals.clear();
+    this.#arrivals.clear(kind);
     for (const { id, portKind } of this.#network.connections.values()) {
       if (portKind === kind) this.#network.close(id);
     }
@@ -184,10 +184,9 @@ export class ClientListener {
 
   #onArrival(arrival: Arrival, portKind: PortKind): void {
     const arrivals = this.#arrivals;
-    // Without room to wait, it is admitted or refused at once.
-    const isFull = this.descriptorUsage >= 1 || arrivals.size >= serverLimits.arrivals.waitingMax;
-    if (isFull) this.#open(arrival, portKind);
-    else arrivals.add(arrival, portKind);
+    arrivals.add(arrival, portKind);
+    if (this.descriptorUsage > 1) arrivals.passLast();
+    else if (arrivals.size > serverLimits.arrivals.waitingMax) arrivals.admit(0);
     this.#network.onAccepted(this.#admitSome);
   }
 

@@ -154,16 +154,16 @@ export class NodeNetwork implements Network, ConnectionEvents {
    * Closes all connections, those of clients after their unsent replies. TLS and I/O threads can
    * have some even if the client keeps up. Resolves at the latest after `lastRepliesTimeoutMs`.
    *
-   * Thousands take seconds, in which their clients get no answer and do not move. So the shortest
-   * sessions go first, and a socket with nothing to send is closed within this call.
+   * Thousands take seconds, in which their clients get no answer and do not move. So a socket with
+   * nothing to send is closed within this call.
+   *
+   * @param first the connections that are most urgent, in their order
    */
-  async closeAll(sessionTimeoutMsOf: (id: ConnectionId) => number): Promise<void> {
-    const connections = [...this.#connections.values()];
-    connections.sort((one, other) => sessionTimeoutMsOf(one.id) - sessionTimeoutMsOf(other.id));
-    for (const connection of connections) {
-      const { isKnownToReplica, stream } = connection;
-      if (isKnownToReplica && !stream.idleSocket) this.#closeAfterSending(connection);
-      else this.destroy(connection.id);
+  async closeAll(first: Iterable<{ readonly id: ConnectionId }>): Promise<void> {
+    for (const { id } of [...first, ...this.#connections.values()]) {
+      const connection = this.#connections.get(id);
+      if (connection?.isKnownToReplica && !connection.stream.idleSocket) this.close(id);
+      else this.destroy(id);
     }
     if (this.#connections.size === 0) return;
     let timer: NodeJS.Timeout | undefined;
