@@ -78,7 +78,7 @@ test('a request that arrives after its connection has the same place', () => {
   assert.deepEqual(calls, ['one', 'late', 'other']);
 });
 
-test('a silent client waits only for others, and not for ever', () => {
+test('a silent client waits only for others, and not forever', () => {
   const { clock, calls, queue, add } = start();
   add('alone', Buffer.alloc(0));
   queue.admit(1);

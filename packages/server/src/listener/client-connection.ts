@@ -84,7 +84,7 @@ export class ConnectionReceiver implements StreamReceiver {
   /** Only the last answer is still sent, because `nc` closes its side behind a word. */
   get onEnd(): (() => void) | undefined {
     const { phase } = this.#connection;
-    return phase === Phase.answering || phase === Phase.closing ? goOn : undefined;
+    return phase === Phase.answering || phase === Phase.closing ? keepOpen : undefined;
   }
 
   onStuck(isStuck: boolean): void {
@@ -96,4 +96,4 @@ export class ConnectionReceiver implements StreamReceiver {
   }
 }
 
-function goOn(): void {}
+function keepOpen(): void {}
