@@ -226,11 +226,17 @@ export class CachedZnodes {
   #onEvent({ type, path }: WatchEvent): void {
     if (this.#stopped.signal.aborted || type === 'sessionEnded') return;
     this.#isAfterAnswer = false;
-    if (type === 'nodeDeleted') for (const read of this.#onMissing(path)) this.#reads.add(read);
+    if (type === 'nodeDeleted') this.#onDeleted(path);
     else if (type === 'persistentWatchRemoved') this.#readAll();
     else if (type === 'nodeChildrenChanged' || type === 'childWatchRemoved')
       this.#reads.add(readOf('getChildren', path));
     else this.#reads.add(readOf('getData', path));
+  }
+
+  /** Each event leads to a round. With one-shot watches, the event of the parent sees to that. */
+  #onDeleted(path: string): void {
+    for (const read of this.#onMissing(path)) this.#reads.add(read);
+    if (this.#isRecursive && this.#reads.isEmpty) this.#reads.add(readOf('getData', path));
   }
 
   #onAnswer(read: Read, answer: Answer): void {

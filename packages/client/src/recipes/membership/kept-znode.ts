@@ -34,6 +34,9 @@ export interface KeptZnodeOptions {
  *
  * A cache follows the znode, and one loop repairs each difference. The loop chooses its step anew
  * for each attempt, so it never repeats a refused write that is no longer wanted.
+ *
+ * Two keepers that repaired each other's data would write without end. So where another one may
+ * keep the same znode, the data is written only at the start, at a creation, and for `setData`.
  */
 export class KeptZnode {
   readonly #zk: ZooKeeper;
@@ -44,6 +47,8 @@ export class KeptZnode {
   readonly #failed = new AbortController();
   readonly #running: Promise<void>;
   #data: Uint8Array | null;
+  /** Whether the znode has not had `#data` yet. */
+  #isDataNew = true;
   #isWanted = false;
   /** True from a create that was not refused until the deletion. */
   #mayExist = false;
@@ -58,7 +63,10 @@ export class KeptZnode {
     this.#path = path;
     this.#data = toBytes(data);
     this.#options = { mode: options.mode ?? 'ephemeral', acl: options.acl ?? zk.defaultAcl };
+    const keepers = keepersByClient.get(zk) ?? new Set();
+    keepersByClient.set(zk, keepers.add(this));
     const onEnd = (error: Error | null): void => {
+      keepers.delete(this);
       this.#stopped.abort();
       if (error !== null) this.#failed.abort(error);
     };
@@ -118,13 +126,14 @@ export class KeptZnode {
       if (!this.#mayExist || this.#closing !== null) return;
       // Otherwise the znode gets the data when it is created.
       if (this.#cached === undefined || this.#isOwn(this.#cached))
-        await unlessMissing(this.#zk.setData(this.#path, this.#data, request));
+        await unlessMissing(this.#write((bytes) => this.#zk.setData(this.#path, bytes, request)));
     };
     const [before, bytes] = [this.#data, toBytes(data)];
     this.#writes++;
     try {
       await withTimeout(this.#zk, options, `The data of ${this.#path} was not set`, (signal) => {
         this.#data = bytes;
+        this.#isDataNew = true;
         return retry(this.#zk, write, signal);
       });
     } catch (error) {
@@ -174,13 +183,29 @@ export class KeptZnode {
     if (this.#mayExist && !this.#cache.isExact) return null;
     const znode = this.#cached;
     if (!this.#mayExist || znode === undefined) return () => this.#create();
-    if (!this.#isOwn(znode) || this.#writes > 0 || isEqual(znode.data, this.#data)) return null;
-    return () => this.#restoreData(znode.stat.version);
+    if (!this.#isOwn(znode) || this.#writes > 0) return null;
+    if (isEqual(znode.data, this.#data)) this.#isDataNew = false;
+    else if (this.#isDataNew || this.#isOnlyKeeper)
+      return () => this.#restoreData(znode.stat.version);
+    return null;
+  }
+
+  get #isOnlyKeeper(): boolean {
+    const keepers = [...(keepersByClient.get(this.#zk) ?? [])];
+    const isOther = (keeper: KeptZnode): boolean => keeper !== this && keeper.#path === this.#path;
+    return this.#options.mode === 'ephemeral' && !keepers.some(isOther);
+  }
+
+  async #write(send: (bytes: Uint8Array | null) => Promise<unknown>): Promise<void> {
+    const bytes = this.#data;
+    await send(bytes);
+    if (this.#data === bytes) this.#isDataNew = false;
   }
 
   async #create(): Promise<void> {
     try {
-      await this.#zk.create(this.#path, this.#data, { ...untimed, ...this.#options });
+      const options = { ...untimed, ...this.#options };
+      await this.#write((bytes) => this.#zk.create(this.#path, bytes, options));
     } catch (error) {
       const parents = { acl: this.#options.acl, signal: this.#stopped.signal };
       if (error instanceof NoNodeError) return await createParents(this.#zk, this.#path, parents);
@@ -193,7 +218,8 @@ export class KeptZnode {
 
   async #restoreData(version: number): Promise<void> {
     try {
-      await unlessMissing(this.#zk.setData(this.#path, this.#data, { ...untimed, version }));
+      const options = { ...untimed, version };
+      await unlessMissing(this.#write((bytes) => this.#zk.setData(this.#path, bytes, options)));
     } catch (error) {
       if (!(error instanceof BadVersionError)) throw error;
     }
@@ -220,3 +246,5 @@ export class KeptZnode {
     return this.#options.mode !== 'ephemeral' || znode.stat.ephemeralOwner === this.#zk.sessionId;
   }
 }
+
+const keepersByClient = new WeakMap<ZooKeeper, Set<KeptZnode>>();

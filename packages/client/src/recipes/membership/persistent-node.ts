@@ -15,11 +15,13 @@ export interface PersistentNodeOptions extends WaitOptions {
 /**
  * A znode that is created again whenever another client deletes it.
  *
- * Guarantee: while the session lives and a server is reachable, the znode exists and has the given
- * data, except for the time that it takes to notice and repair a change by another client. An
- * ephemeral znode belongs to this session: if another session's znode exists at the path (for
- * example that of this process before a restart), this one waits until that is deleted. `close`
- * deletes the znode.
+ * Guarantee: while the session lives and a server is reachable, the znode exists, except for the
+ * time that it takes to notice and repair a deletion. `close` deletes it.
+ *
+ * An ephemeral znode belongs to this session, and gets its data back after a change by another
+ * client. If another session's znode exists at the path (for example that of this process before a
+ * restart), this one waits until that is deleted. A znode of another mode can have several keepers,
+ * so it has the data of the one that has last started, created it or called `setData`.
  *
  * ```ts
  * await using presence = await PersistentNode.start(zk, '/workers/7', JSON.stringify({ host }));
