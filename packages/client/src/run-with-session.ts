@@ -1,6 +1,7 @@
 import { addAbortListener, removeAbortListener } from './base/abort-listeners.ts';
 import { badArgument, isWholeNumber, wholeNumberFrom } from './base/arguments.ts';
 import { AuthFailedError } from './base/errors.ts';
+import { ofClients, validateOptions } from './base/option-spellings.ts';
 import type { ClientPorts, TimerHandle } from './base/ports.ts';
 import { sessionEndedError } from './base/session-ended.ts';
 import { type ConnectionState, isConnected, isFinal } from './base/states.ts';
@@ -67,6 +68,7 @@ export async function runWithSession<T>(
   work: SessionWork<T>,
   options: RunOptions = {},
 ): Promise<T | undefined> {
+  validateOptions(options, ofClients);
   const { signal: stopSignal, stopWithinMs = 5000, ...others } = options;
   const { restartDelayMaxMs = 30_000, onRestart, ...clientOptions } = others;
   // Reports an unusable key or certificate once, not at each connection attempt.

@@ -1,5 +1,6 @@
 import type { Acl } from '../base/acl.ts';
 import { badArgument, validateTimeout } from '../base/arguments.ts';
+import { ofReads, validateOptions } from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { Clock } from '../base/ports.ts';
 import type { Watcher } from '../base/watch-events.ts';
@@ -80,6 +81,7 @@ export class Calls {
     options: ReadOptions | undefined,
   ): Promise<Result> {
     try {
+      validateOptions(options, operation.watchKind === undefined ? undefined : ofReads);
       if (watcher !== null && typeof watcher !== 'function')
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');
       operation.validate?.(body, target.path);
@@ -136,6 +138,7 @@ export class Calls {
     options: RequestOptions | undefined,
     call: () => Promise<Result>,
   ): Promise<Result> {
+    validateOptions(options);
     options?.signal?.throwIfAborted();
     if (options?.timeoutMs !== Infinity) validateTimeout(options?.timeoutMs);
     if (!this.#settings.callerStacks) return call();

@@ -4,6 +4,7 @@ import { badArgument, isWholeNumber, wholeNumberFrom } from '../base/arguments.t
 import { BadArgumentsError } from '../base/errors.ts';
 import { type ClientLimits, defaultLimits } from '../base/limits.ts';
 import type { ListenerErrorHandler } from '../base/listeners.ts';
+import { ofClients, validateOptions } from '../base/option-spellings.ts';
 import type { Credential } from '../requests/credentials.ts';
 import type { ClientHooks } from '../requests/hooks.ts';
 import type { SaslCredential } from '../sasl/mechanism.ts';
@@ -88,6 +89,7 @@ export interface ClientOptions extends Partial<ClientLimits> {
  * @throws BadArgumentsError when the connect string or an option is invalid
  */
 export function settingsOf(connectString: string, options: ClientOptions): SessionSettings {
+  validateOptions(options, ofClients);
   const { servers, srvName, chroot } = parseConnectString(connectString);
   const numbers = { ...defaultLimits, ...defaultTimes, ...validNumbers(options) };
   const { sessionTimeoutMs, retryDelayMs, reconnectJitterMs, srvRefreshMs, ...limits } = numbers;

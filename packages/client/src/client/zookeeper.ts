@@ -2,6 +2,7 @@ import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoWatcherError } from '../base/errors.ts';
 import type { SessionId, Zxid } from '../base/ids.ts';
+import { validateOptions } from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { ClientPorts } from '../base/ports.ts';
 import type { Stat } from '../base/stat.ts';
@@ -178,6 +179,7 @@ export class ZooKeeper implements AsyncDisposable {
   states(options?: {
     readonly signal?: AbortSignal;
   }): AsyncGenerator<ConnectionState, void, undefined> {
+    validateOptions(options);
     return this.#session.feed.iterate(options?.signal);
   }
 
@@ -397,6 +399,7 @@ export class ZooKeeper implements AsyncDisposable {
    * NoAuthError
    */
   async watch(path: string, options: WatchStreamOptions = {}): Promise<WatchStream> {
+    validateOptions(options);
     validatePath(path, 'watch');
     validateWatchStream(path, options);
     const { signal, timeoutMs } = options;
@@ -419,6 +422,7 @@ export class ZooKeeper implements AsyncDisposable {
    * @throws NoWatcherError when there is no such watch
    */
   async removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
+    validateOptions(options);
     const { type = 'any', watcher = null, local = false } = options;
     if (!Object.hasOwn(watching.watchKindsByType, type))
       throw badArgument(

@@ -11,6 +11,7 @@ import {
 import type { Acl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { type BadArgumentsError, errorOf, type ZooKeeperError } from '../base/errors.ts';
+import { validateOptions } from '../base/option-spellings.ts';
 import {
   explainNoNode,
   toClientPath,
@@ -129,6 +130,7 @@ export const multiRead: Operation<MultiBody<MultiReadOperation>, MultiReadResult
 const readOpcodes = { getData: OpCode.getData, getChildren: OpCode.getChildren } as const;
 
 function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {
+  validateOptions(operation);
   const { path } = operation;
   switch (operation.op) {
     case 'create': {

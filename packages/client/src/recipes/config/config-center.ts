@@ -2,6 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { Dispatcher } from '../../base/listeners.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { ConditionalWriter } from '../primitives/conditional-writer.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
@@ -169,6 +170,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ConfigSnapshot<K>, void, undefined> {
+    validateOptions(options);
     const queue = new EventQueue<ConfigSnapshot<K>>({ lagMax: 1 });
     queue.push(this.current);
     if (this.#closed.signal.aborted) queue.close(null);
@@ -186,6 +188,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     name: N,
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ConfigValues<K>[N], void, undefined> {
+    validateOptions(options);
     let previous: { readonly value: unknown } | null = null;
     for await (const { values } of this.changes(options)) {
       if (previous !== null && previous.value === values[name]) continue;
@@ -239,6 +242,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     options: WaitOptions = {},
   ): Promise<number> {
     const path = childPath(this.path, name);
+    validateOptions(options);
     const comment = `rolled back to version ${version}`;
     const [stored = -1] = await this.#store({ ...options, comment }, async (signal) => {
       const kept = await this.history(name, { signal });

@@ -1,4 +1,5 @@
 import { childPath } from '@meerkat/protocol';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type CachedNode, CachedZnodes } from '../caches/cached-znodes.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -83,6 +84,7 @@ export class ServiceCache implements AsyncDisposable {
   changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ServiceInstance[], void, undefined> {
+    validateOptions(options);
     return this.#cache.views(() => this.instances, options.signal);
   }
 

@@ -1,4 +1,5 @@
 import { validateTimeout } from '../../base/arguments.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { NoInstanceError } from '../primitives/errors.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
@@ -115,6 +116,7 @@ export class ServiceProvider implements AsyncDisposable {
     call: (instance: ServiceInstance) => Promise<T>,
     options: { readonly attemptsMax?: number } = {},
   ): Promise<T> {
+    validateOptions(options);
     const { attemptsMax = 1 } = options;
     const tried = new Set<string>();
     let failed: { readonly error: unknown } | null = null;

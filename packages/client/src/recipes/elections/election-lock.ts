@@ -1,4 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LockLease } from '../locks/lock-lease.ts';
 import { directPredecessor, OrderedLock } from '../locks/ordered-lock.ts';
@@ -33,6 +34,7 @@ export function electionLock(
   name: string,
   options: ElectionOptions,
 ): OrderedLock {
+  validateOptions(options);
   const { id = '', acl, lostWhen } = options;
   return new OrderedLock<Lease>(
     zk,

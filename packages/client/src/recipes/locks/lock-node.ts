@@ -1,13 +1,13 @@
 import { childPath, parentOf, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import type { Stat } from '../../base/stat.ts';
-import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
+import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { errorKind, retry, untilAnswered, untilWritable, untimed } from '../../requests/retry.ts';
 import { protectedCreate } from '../../znodes/protected-create.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
-import { isInContact, type LeaseState, type LostWhen } from '../primitives/lease-state.ts';
+import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
 import { onWatchesLost, removeWatch, waitForChange } from '../primitives/waiting.ts';
 import { deleteEphemeral, unlessMissing } from '../primitives/znodes.ts';
@@ -24,8 +24,6 @@ export interface LockNodeOptions {
   readonly acl?: Acl | undefined;
   /** True if a predecessor can pass its place to a new znode, as in a downgrade. Default false. */
   readonly isPlaceKept?: boolean;
-  /** That of the lease. */
-  readonly lostWhen?: LostWhen | undefined;
 }
 
 /** Returns the child that the lock node `own` waits for; null if it waits for none. */
@@ -37,10 +35,8 @@ export type FindPredecessor = (children: readonly string[], own: string) => stri
  * Waits with a watch on its predecessor only, so that a release wakes one client. The order of the
  * sequence numbers is the order of creation, and therefore that of the `czxid`.
  *
- * A lease must notice the deletion of its znode. The watch of the list that has granted it does so
- * without a further request, and the release uses that watch up. The znode itself is watched only
- * if the children change before, or if that replaces a list. A lease that outlives its connection
- * watches it from the start: it could not ask what the last event of that connection has meant.
+ * A lease must notice the deletion of its znode before its client can read of it. So the znode is
+ * watched from the first list on, in the same round trip, and the release uses that watch up.
  */
 export class LockNode {
   readonly path: string;
@@ -49,11 +45,8 @@ export class LockNode {
   readonly #parent: string;
   readonly #stopListening: () => void;
   #isPlaceKept = false;
-  #needsOwnWatch = false;
   /** Whether the znode itself is watched. */
   #isWatched = false;
-  /** The watcher of the last list, until the children change. */
-  #listWatcher: Watcher | null = null;
   #lease: LeaseState | null = null;
   /** Why the znode does not count any more; null while it does. */
   #end: Error | null = null;
@@ -79,7 +72,7 @@ export class LockNode {
    */
   static async create(
     zk: ZooKeeper,
-    { parent, name, prefix, data, acl, isPlaceKept = false, lostWhen }: LockNodeOptions,
+    { parent, name, prefix, data, acl, isPlaceKept = false }: LockNodeOptions,
     signal: AbortSignal,
   ): Promise<LockNode> {
     let token = 0n;
@@ -103,7 +96,6 @@ export class LockNode {
     );
     const node = new LockNode(zk, path, token);
     node.#isPlaceKept = isPlaceKept;
-    node.#needsOwnWatch = token === 0n || lostWhen === 'expired';
     try {
       const number = sequenceOf(node.name, [name]) ?? '';
       validateSequenceNumber(number, parent, `Cannot join the queue for ${parent}`);
@@ -139,7 +131,6 @@ export class LockNode {
       if (predecessor === null) return;
       const others = children.filter((child) => child !== predecessor);
       const isNext = find(others, this.name) === null;
-      if (isNext && !this.#isWatched) await this.watch(signal);
       if (this.#end !== null) throw this.#end;
       const change = await waitForChange(zk, childPath(this.#parent, predecessor), signal, onWatch);
       // No client can join ahead, so the next in line needs no new list. Its own deletion would
@@ -182,7 +173,7 @@ export class LockNode {
   attach(lease: LeaseState): void {
     this.#lease = lease;
     if (this.#end !== null) lease.lose('its znode was deleted', this.#end);
-    else if (!this.#isWatched && this.#listWatcher === null) this.#watchAgain();
+    else if (!this.#isWatched) this.#watchAgain();
   }
 
   /**
@@ -213,7 +204,7 @@ export class LockNode {
   ): Promise<{ readonly children: readonly string[]; readonly predecessor: string | null }> {
     for (;;) {
       // Pipelined.
-      const watching = this.#needsOwnWatch && !this.#isWatched ? this.watch(signal) : null;
+      const watching = this.#isWatched ? null : this.watch(signal);
       const [, children] = await Promise.all([watching, this.#list(signal)]);
       if (this.#end !== null) throw this.#end;
       const predecessor = find(children, this.name);
@@ -222,23 +213,15 @@ export class LockNode {
     }
   }
 
-  /** Lists the queue, with a watch unless the znode has its own. @throws like `watch` */
+  /** @throws like `watch` */
   async #list(signal: AbortSignal): Promise<string[]> {
-    const watch: Watcher = ({ type }) => {
-      if (this.#listWatcher !== watch) return;
-      this.#listWatcher = null;
-      if (this.#lease !== null && !this.#isWatched && type !== 'sessionEnded') this.#watchAgain();
-    };
     const read = (): Promise<string[] | null> => {
       if (this.#end !== null) throw this.#end;
-      this.#listWatcher = watch;
-      const options = this.#isWatched ? untimed : { ...untimed, watch };
-      return unlessMissing(this.#zk.getChildren(this.#parent, options));
+      return unlessMissing(this.#zk.getChildren(this.#parent, untimed));
     };
     // Those behind it may hold the watches that fill a limit, so it must not pause in its place.
     const repeat = this.#isWatched ? retry : untilAnswered;
     const children = (await repeat(this.#zk, read, signal)) ?? [];
-    if (!children.includes(this.name)) void removeWatch(this.#zk, this.#parent, 'children', watch);
     this.expectAmong(children);
     return children;
   }

@@ -47,7 +47,7 @@ test('a release wakes one waiting client only', async () => {
   const [first, ...waiting] = mutexes.map((mutex) => mutex.acquire());
   await server.pass(0);
   const lock = await first;
-  assert.equal(server.watches, 2 + 3 + 3); // the first two on their znodes, the waiters on two each
+  assert.equal(server.watches, 4 + 3); // each on its znode, and the waiters on their predecessors
   server.handled.clear();
   await server.run(Promise.resolve(lock?.release()));
   assert.deepEqual([...server.handled], [[OpCode.delete, 1]]);
@@ -62,7 +62,7 @@ test('a release wakes one waiting client only', async () => {
   for (const next of waiting) await (await next).release();
 });
 
-test('a free lock takes three requests, and one with a wait five', async () => {
+test('a free lock takes four requests, and one with a wait up to six', async () => {
   const [server, zk] = await serverAndClient();
   const mutex = new Mutex(zk, '/m');
   await zk.create('/m');
@@ -72,7 +72,7 @@ test('a free lock takes three requests, and one with a wait five', async () => {
     await server.run(Promise.all(Array.from({ length: callers }, use)));
     return [...server.handled.values()].reduce((sum, count) => sum + count);
   };
-  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 3, 28]);
+  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 4, 33]);
   assert.equal(server.watches, 0);
 });
 
@@ -81,7 +81,7 @@ for (const [when, before] of Object.entries({
   'after another client has tried': (zk: ZooKeeper) => new Mutex(zk, '/m').tryAcquire(),
   'after a change of its data': (zk: ZooKeeper, path: string) => zk.setData(path, 'x'),
 })) {
-  test(`a holder that has only listed the queue notices a deletion ${when}`, async () => {
+  test(`a holder notices a deletion ${when}`, async () => {
     const [server, one, two] = await serverAndTwoClients();
     await (await new Mutex(one, '/m').acquire()).release();
     const lock = await new Mutex(one, '/m').acquire();

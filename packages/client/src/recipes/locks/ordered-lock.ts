@@ -1,5 +1,7 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
+import { badArgument } from '../../base/arguments.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
@@ -52,6 +54,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
   readonly #options: LockOptions;
 
   constructor(zk: ZooKeeper, path: string, layout: LockLayout<L>, options: LockOptions) {
+    validateOptions(options);
     validatePath(path, 'lock');
     this.path = path;
     this.#zk = zk;
@@ -66,6 +69,10 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
    *   SessionExpiredError; or the signal's reason
    */
   acquire(options: WaitOptions = {}): Promise<L> {
+    if (options.timeoutMs === 0) {
+      const expected = 'a time from 1 ms. Call tryAcquire() to wait for no holder';
+      return Promise.reject(badArgument(`acquire ${this.path}`, 'timeoutMs', 0, expected));
+    }
     const unfinished = `Lock ${this.path} was not acquired`;
     return this.#withNode(options, unfinished, async (node, signal) => {
       await node.waitForTurn(this.#layout.findPredecessor, signal);
@@ -105,8 +112,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
     acquire: (node: LockNode, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const attempt = async (signal: AbortSignal): Promise<T> => {
-      const layout = { ...this.#layout.node(this.#options), lostWhen: this.#options.lostWhen };
-      const node = await LockNode.create(this.#zk, layout, signal);
+      const node = await LockNode.create(this.#zk, this.#layout.node(this.#options), signal);
       try {
         return await acquire(node, signal);
       } catch (error) {

@@ -1,5 +1,6 @@
 import { childPath } from '@meerkat/protocol';
 import { badArgument } from '../../base/arguments.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry, untimed } from '../../requests/retry.ts';
@@ -38,6 +39,7 @@ export class Semaphore implements Acquirable {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `leasesMax` is invalid */
   constructor(zk: ZooKeeper, path: string, options: SemaphoreOptions) {
+    validateOptions(options);
     validatePath(path, 'create a semaphore at');
     validateCount(`create a semaphore at ${path}`, 'leasesMax', options.leasesMax, 0x7fffffff);
     this.path = path;
@@ -86,7 +88,7 @@ export class Semaphore implements Acquirable {
 
   async #createLeases(count: number, signal: AbortSignal): Promise<Lease[]> {
     const { data, acl, lostWhen } = this.#options;
-    const node = { parent: this.#leases, name: 'lease-', data, acl, lostWhen };
+    const node = { parent: this.#leases, name: 'lease-', data, acl };
     const creating = Array.from({ length: count }, () => LockNode.create(this.#zk, node, signal));
     const settled = await Promise.allSettled(creating);
     const nodes = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));

@@ -1,5 +1,6 @@
 import { validateTimeout } from '../../base/arguments.ts';
 import { NoNodeError } from '../../base/errors.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import { isConnected } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
@@ -34,6 +35,7 @@ export async function withTimeout<T>(
   run: (signal: AbortSignal) => Promise<T>,
   late?: LateResult<NoInfer<T>> & { readonly problem?: () => Error | null },
 ): Promise<T> {
+  validateOptions(options);
   validateTimeout(options.timeoutMs);
   const timeoutError = (problem: Error | null): Error => {
     const message = `${unfinished} within ${options.timeoutMs} ms`;
@@ -155,7 +157,7 @@ export class SerialExecutor {
     unfinished: string,
     run: (signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    if (options.signal === undefined && options.timeoutMs === undefined) {
+    if (isEmptyObject(options)) {
       // The usual case needs neither listeners nor a timer.
       const result = this.#last.then(() => run(new AbortController().signal));
       this.#last = result.catch(() => {});
@@ -171,6 +173,10 @@ export class SerialExecutor {
     this.#last = Promise.allSettled([this.#last, result]).then(() => {});
     return result;
   }
+}
+
+function isEmptyObject(options: WaitOptions): boolean {
+  return options.constructor === Object && Object.keys(options).length === 0;
 }
 
 /** The result of `promise`, or a rejection as soon as the signal aborts. Does not stop the work. */

@@ -1,5 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import type { Data } from '../../operations/values.ts';
@@ -44,12 +45,13 @@ export interface ProtectedCreateOptions {
  * @returns the path of the znode
  * @throws ZooKeeperError the answer of the server; or the signal's reason
  */
-export function createProtected(
+export async function createProtected(
   zk: ZooKeeper,
   path: string,
   data?: Data,
   options: ProtectedCreateOptions = {},
 ): Promise<string> {
+  validateOptions(options);
   const mode = 'ephemeralSequential';
   return protectedCreate(zk, path, data, { mode, parents: 'container', ...options }, retry);
 }

@@ -1,4 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -33,6 +34,7 @@ export class SimpleQueue {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: SimpleQueueOptions = {}) {
+    validateOptions(options);
     this.path = path;
     this.#zk = zk;
     const dueInMs = (): number => 0;

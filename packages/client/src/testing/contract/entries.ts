@@ -35,6 +35,8 @@ export interface Opened {
   readonly running?: { readonly problem: Error | null };
   /** The number that it has last reported for the znode that it follows. */
   readonly seen?: () => number;
+  /** The type of the last event of a cache. */
+  readonly lastEvent?: () => string;
   /** Its calls that only read. */
   readonly reads?: readonly ((limits: Limits) => Promise<unknown>)[];
   /** Its other calls that need the server. */
@@ -83,10 +85,16 @@ function cache(
     follows: { znode, encode: String },
     open: async (zk, path, limits) => {
       const cache = await start(zk, path, limits);
+      let lastEvent = '';
+      const seen = latest(cache.changes(), ({ type }) => {
+        lastEvent = type;
+        return cache.get(path + znode)?.text;
+      });
       return {
         ...running(cache),
         claims: () => cache.isInStep,
-        seen: latest(cache.changes(), () => cache.get(path + znode)?.text),
+        seen,
+        lastEvent: () => lastEvent,
         waits: [(each) => cache.snapshot(each)],
         result: cache.get(path + znode)?.stat,
       };
@@ -350,11 +358,21 @@ export const entries: Readonly<Record<string, Entry>> = {
   },
   PersistentNode: {
     ...exclusive(async (zk, path, limits) => {
-      const node = await recipes.PersistentNode.start(zk, path, 'x', limits);
+      const node = await recipes.PersistentNode.start(zk, path, newName(zk), limits);
       return { ...running(node), waits: [(each) => node.setData('y', each)] };
     }),
     crowd: (zk, path, count) =>
       times(count, (index) => recipes.PersistentNode.start(zk, `${path}/${index}`, 'x')),
+  },
+  'PersistentNode (without an owner)': {
+    open: async (zk, path, limits) => {
+      const options = { ...limits, mode: 'persistent' } as const;
+      return running(await recipes.PersistentNode.start(zk, path, newName(zk), options));
+    },
+    crowd: (zk, path, count) =>
+      times(count, (index) =>
+        recipes.PersistentNode.start(zk, `${path}/${index}`, 'x', { mode: 'persistent' }),
+      ),
   },
   GroupMember: {
     follows: { znode: '/one', encode: String },

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { NoAuthError, QuotaExceededError } from '../../base/errors.ts';
+import { BadArgumentsError, NoAuthError, QuotaExceededError } from '../../base/errors.ts';
 import * as recipes from '../../recipes/index.ts';
 import { type WaitOptions, WaitTimeoutError } from '../../recipes/index.ts';
 import { type Entry, entries, type Opened, times } from './entries.ts';
@@ -174,6 +174,59 @@ export const rules: Readonly<Record<string, Rule>> = {
       const roundTrips = (number - outcome.value.seen()) / writesPerRoundTrip;
       assert.ok(roundTrips <= 6, `it is ${roundTrips} round trips behind`);
     }
+  },
+
+  'each change of a cache is followed by inStep': async (trial, entry) => {
+    const { lastEvent } = await open(trial, entry);
+    if (lastEvent === undefined) return;
+    const { other, path } = trial;
+    for (const change of [
+      () => setFollowed(trial, entry, '', 2),
+      () => other.delete(path + entry.follows?.znode),
+      () => createFollowed(trial, entry, ''),
+      () => other.deleteTree(path),
+    ]) {
+      await trial.run(change());
+      await trial.pass(1000);
+      assert.equal(lastEvent(), 'inStep', `after ${change}`);
+    }
+  },
+
+  'several recipes on one znode come to rest': async (trial, entry) => {
+    const { zk, other, path } = trial;
+    for (const client of [zk, other, zk]) {
+      observe(entry.open(client, path, {}));
+      await trial.pass(1000);
+    }
+    await trial.pass(recoveryMs);
+    trial.requests = 0;
+    await trial.pass(recoveryMs);
+    assert.equal(trial.requests, 0);
+  },
+
+  'a recipe claims no znode that its client has seen deleted': async (trial, entry) => {
+    // The first lock node of a parent takes a shorter way.
+    await trial.run((await open(trial, entry)).close?.());
+    await trial.run(entry.supply?.(trial.other, trial.path));
+    const { claims, running } = await open(trial, entry);
+    const own = await trial.ephemerals();
+    if (claims === undefined || running !== undefined || own.length === 0) return;
+    trial.link.delayMs = 100;
+    for (const path of own) await trial.other.delete(path);
+    const claimsAfterRead = trial.zk.exists(own[0] ?? '').then((stat) => stat === null && claims());
+    assert.equal(await trial.run(claimsAfterRead), false);
+  },
+
+  'a call of a recipe rejects the time limit of another library': async (trial, entry) => {
+    const { reads = [], waits = [] } = await open(trial, entry);
+    const openAgain = (limits: WaitOptions) => entry.open(trial.zk, trial.path, limits);
+    for (const call of [...reads, ...waits, openAgain])
+      await assert.rejects(
+        async () => trial.run(call({ timeout: 200 } as never)),
+        BadArgumentsError,
+      );
+    for (const call of [...reads, ...waits])
+      await assert.rejects(async () => trial.run(call(200 as never)), BadArgumentsError);
   },
 
   'a timeout ends a call of a recipe at each step, and leaves nothing': (trial, entry) =>

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { open } from '../connect.ts';
+import { Mutex } from '../recipes/index.ts';
+import { serverAndClient } from '../testing/memory-server.ts';
+import { openAcl } from './acl.ts';
+import { BadArgumentsError } from './errors.ts';
+
+/** An argument that the types reject. */
+const js = (value: unknown): never => value as never;
+
+test('a call in the spelling of another client fails with ours, and changes nothing', async () => {
+  const [server, zk] = await serverAndClient();
+  await zk.create('/stock', 'first');
+  const mutex = new Mutex(zk, '/lock');
+  const calls: [() => unknown, RegExp][] = [
+    [() => zk.setData('/stock', 'stale', js(0)), /number 0, expected { version }/],
+    [() => zk.delete('/stock', js(0)), /{ version }/],
+    [() => zk.delete('/stock', js({ expectedVersion: 7 })), /expected version/],
+    [() => zk.create('/me', '', js({ ephemeral: true })), /mode: 'ephemeral'/],
+    [() => zk.create('/a/me', '', js({ ephemeral: true, parents: 'container' })), /mode/],
+    [() => zk.create('/me', '', js({ sequence: true, protection: true })), /Sequential/],
+    [() => zk.create('/me', '', js(openAcl)), /{ acl }/],
+    [() => zk.multi([js({ op: 'create', path: '/me', flags: 1 })]), /mode/],
+    [
+      () =>
+        zk.getData(
+          '/stock',
+          js(() => {}),
+        ),
+      /{ watch/,
+    ],
+    [() => zk.exists('/stock', js(true)), /{ watch/],
+    [() => zk.getChildren('/stock', js({ watcher: () => {} })), /expected watch/],
+    [() => zk.deleteTree('/stock', js({ timeout: 5 })), /timeoutMs/],
+    [() => zk.watch('/stock', js(new AbortController().signal)), /{ signal }/],
+    [() => mutex.acquire(js(200)), /{ timeoutMs }/],
+    [() => mutex.acquire({ timeoutMs: 0 }), /tryAcquire/],
+    [() => new Mutex(zk, '/lock', js('host')), /a string/],
+    [() => open('one:1', js(30_000)), /{ sessionTimeoutMs }/],
+    [() => open('one:1', js({ ssl: true })), /expected tls/],
+  ];
+  server.handled.clear();
+  for (const [call, message] of calls)
+    await assert.rejects(
+      async () => call(),
+      { constructor: BadArgumentsError, message },
+      `${call}`,
+    );
+  assert.equal(server.handled.size, 0);
+});
+
+test('further keys, and arguments that ask for nothing, stay accepted', async () => {
+  const [, zk] = await serverAndClient();
+  await zk.create('/a', '', js({ comment: 'mine', ephemeral: false }));
+  await zk.create('/b', '', js({ ephemeral: true, mode: 'ephemeral' }));
+  await zk.setData('/a', 'x', js(-1));
+  assert.equal((await zk.getData('/a', js(false))).text, 'x');
+  assert.equal((await zk.exists('/b', js(null)))?.ephemeralOwner, zk.sessionId);
+});
