@@ -38,7 +38,8 @@ export async function loadSecurity(config: ServerConfig, log: Log): Promise<Secu
   const clock = new NodeClock();
   const files = new FilePoller(clock, config.reloadIntervalMs);
   const place = { file: config.file ?? 'arguments', line: 0 };
-  const environment: SecurityEnvironment = { clock, log, files, place };
+  const { dataDir } = config.replica;
+  const environment: SecurityEnvironment = { clock, log, files, place, dataDir };
   const close = (): void => {
     files.close();
     clock.cancelAll();

@@ -178,6 +178,7 @@ export class Server implements RunningServer {
       listener: this.#listener,
       network: this.#network,
       portDescriptors: perHttpPort,
+      ticketProblem: () => this.#security.members?.sasl?.ticketProblem() ?? null,
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
       stopServing: () => this.#stopServing(),

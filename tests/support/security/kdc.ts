@@ -7,6 +7,8 @@ import { RunningProgram } from '../../harness/running-program.ts';
 
 /** The default realm of `TestKdc`. */
 export const realm = 'LAB.EXAMPLE';
+/** A second realm, whose users the first one trusts. Name it in each of its principals. */
+export const trustedRealm = 'CORP.EXAMPLE';
 
 /**
  * A key distribution centre of MIT Kerberos on loopback; needs the peer `krb5kdc`. It sets the
@@ -17,10 +19,12 @@ export class TestKdc {
   /** krb5.conf. Java needs it as the property `java.security.krb5.conf`. */
   readonly configFile: string = join(this.directory, 'krb5.conf');
   readonly #realm: string;
+  readonly #realms: string[];
   #program: RunningProgram | undefined;
 
   private constructor(realmName: string) {
     this.#realm = realmName;
+    this.#realms = [realmName];
   }
 
   /** Creates the realm with a keytab for each principal, which is given without the realm. */
@@ -45,6 +49,23 @@ export class TestKdc {
     return kdc;
   }
 
+  /** Adds `trustedRealm` with a keytab for each of its principals, and restarts the KDC. */
+  async addTrustedRealm(principals: readonly string[]): Promise<void> {
+    const trust = `addprinc -pw trust krbtgt/${this.#realm}@${trustedRealm}`;
+    const create = ['create', '-s', '-r', trustedRealm, '-P', 'master key'];
+    const commands = principals.flatMap((name) => [
+      `addprinc -randkey ${name}`,
+      `ktadd -k ${this.keytab(name)} ${name}`,
+    ]);
+    await runProgramOk('/usr/sbin/kdb5_util', create);
+    const input = `${[trust, ...commands].join('\n')}\n`;
+    await runProgramOk('/usr/sbin/kadmin.local', ['-r', trustedRealm], { input });
+    await this.admin(trust);
+    this.#realms.push(trustedRealm);
+    await this.close();
+    await this.restart();
+  }
+
   /** The path of a principal's keytab. */
   keytab(principal: string): string {
     return join(this.directory, `${principal.replaceAll('/', '_')}.keytab`);
@@ -55,7 +76,7 @@ export class TestKdc {
     return `${section} {
   com.sun.security.auth.module.Krb5LoginModule required
   useKeyTab=true storeKey=true useTicketCache=false
-  keyTab="${this.keytab(principal)}" principal="${principal}@${this.#realm}";
+  keyTab="${this.keytab(principal)}" principal="${principal.includes('@') ? principal : `${principal}@${this.#realm}`}";
 };
 `;
   }
@@ -72,8 +93,17 @@ export class TestKdc {
 
   /** Starts the KDC after `close`, and waits until it serves. */
   async restart(): Promise<void> {
-    this.#program = new RunningProgram(['-n'], this.directory, ['/usr/sbin/krb5kdc']);
+    this.#program = new RunningProgram(
+      ['-n', ...this.#realms.flatMap((one) => ['-r', one])],
+      this.directory,
+      ['/usr/sbin/krb5kdc'],
+    );
     await this.#program.printed(/commencing operation/);
+  }
+
+  /** Stops or continues the KDC, whose port stays open. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#program?.signal(signal);
   }
 
   async close(): Promise<void> {
@@ -99,6 +129,13 @@ export class TestKdc {
     kdc_tcp_listen = ${address}
     database_name = ${this.directory}/principals
     key_stash_file = ${this.directory}/stash
+  }
+  ${trustedRealm} = {
+    kdc = ${address}
+    kdc_listen = ${address}
+    kdc_tcp_listen = ${address}
+    database_name = ${this.directory}/trusted-principals
+    key_stash_file = ${this.directory}/trusted-stash
   }
 [logging]
   kdc = STDERR

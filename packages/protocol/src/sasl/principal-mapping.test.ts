@@ -19,8 +19,10 @@ test('host and realm are kept unless they are removed', () => {
   assert.equal(map('alice@LAB', 'DEFAULT', false, true), 'alice');
 });
 
-test('a principal of another realm needs a rule', () => {
-  assert.throws(() => map('alice@CORP'), /no rule/);
+test('a principal without a short name stays whole, so that it is no user of the default realm', () => {
+  assert.equal(map('alice@CORP'), 'alice@CORP');
+  assert.equal(map('hbase/n7@CORP'), 'hbase/n7@CORP');
+  assert.equal(map('a@LAB', 'RULE:[1:$1@$0] DEFAULT'), 'a@LAB');
   assert.equal(map('alice@CORP', 'DEFAULT RULE:[1:$1@$0](.*@CORP)s/@.*//'), 'alice');
 });
 
@@ -34,15 +36,14 @@ test('the first rule whose number of parts and whole filter match is used', () =
 test("rules may use Java's quoting in patterns and replacements", () => {
   const rule = String.raw`RULE:[1:$1@$0](.*\@\QA.B\E$)s/(.*)@.*/$1\$/`;
   assert.equal(map('pc@A.B', rule), 'pc$');
-  assert.throws(() => map('pc@AxB', rule), /no rule/);
+  assert.equal(map('pc@AxB', rule), 'pc@AxB');
   assert.equal(map('a@LAB', 'RULE:[1:$1]s/a/$0$0/'), 'aa');
 });
 
-test('ambiguous principals and short names are refused', () => {
+test('ambiguous principals and empty short names are refused', () => {
   for (const principal of ['a', 'a/@LAB', '@LAB', 'a/b/c@LAB', 'a\\/b@LAB', 'a@X@LAB']) {
     assert.throws(() => map(principal), SaslError, principal);
   }
-  assert.throws(() => map('a@LAB', 'RULE:[1:$1@$0] DEFAULT'), SaslError);
   assert.throws(() => map('a@LAB', 'RULE:[1:$1]s/a// DEFAULT'), SaslError);
 });
 

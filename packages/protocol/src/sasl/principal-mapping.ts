@@ -18,9 +18,9 @@ export type NameRule = (name: KerberosName, defaultRealm: string) => string | nu
 
 /**
  * Returns the id of a principal: its short name, then host and realm unless they are removed
- * (`SaslServerCallbackHandler.java`).
+ * (`SaslServerCallbackHandler.java`). Without a short name, the id is the whole principal.
  *
- * @throws SaslError when no rule gives a short name
+ * @throws SaslError when the principal is ambiguous, or a rule leaves nothing of it
  */
 export function mapPrincipal(principal: string, mapping: PrincipalMapping): string {
   const name = parseKerberosName(principal);
@@ -30,15 +30,12 @@ export function mapPrincipal(principal: string, mapping: PrincipalMapping): stri
   for (const rule of mapping.rules) {
     const short = rule(name, mapping.defaultRealm);
     if (short === null) continue;
-    if (!/^[^/@]+$/.test(short)) {
-      throw new SaslError(
-        `security.auth_to_local turns ${principal} into "${short}", which is empty or has / or @`,
-      );
-    }
+    if (/[/@]/.test(short)) return principal;
+    if (short === '') throw new SaslError(`security.auth_to_local leaves no name of ${principal}`);
     const host = mapping.removeHost || name.host === null ? '' : `/${name.host}`;
     return `${short}${host}${mapping.removeRealm ? '' : `@${name.realm}`}`;
   }
-  throw new SaslError(`no rule of security.auth_to_local matches ${principal}`);
+  return principal;
 }
 
 /**

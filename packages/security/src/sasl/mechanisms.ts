@@ -23,12 +23,13 @@ export interface SaslMechanism<Step> {
   close(): void;
 }
 
-/** Starts the server's side of an exchange. `service` is used by DIGEST-MD5 only. */
+/** Starts the server's side of an exchange. `service` is for DIGEST-MD5, `dataDir` for GSSAPI. */
 export function createSaslServer(
   login: ServerLogin,
   service: DigestService,
+  dataDir?: string,
 ): SaslMechanism<SaslServerStep> {
-  if (login.mechanism === 'GSSAPI') return new GssapiServer(login);
+  if (login.mechanism === 'GSSAPI') return new GssapiServer(login, dataDir);
   return asMechanism(new DigestMd5Server(service, login.users, createNonce()));
 }
 

@@ -171,6 +171,8 @@ export interface ServerLimits {
   readonly listenRetryMs: number;
   /** Minimum time between two rate-limited warnings of one kind, ms. */
   readonly warningIntervalMs: number;
+  /** The time after which a silent KDC is reported, and for which a problem is kept, ms. */
+  readonly ticketProblems: { readonly patienceMs: number; readonly memoryMs: number };
   /** New connections of clients (`ArrivalQueue`). */
   readonly arrivals: {
     /** Time in a turn for taking them from the kernel, whose queue knows no urgency, ms. */
@@ -435,6 +437,7 @@ export const serverLimits: ServerLimits = {
   peerTokenBytesMax: 64 * 1024,
   listenRetryMs: 5000,
   warningIntervalMs: 60_000,
+  ticketProblems: { patienceMs: 2000, memoryMs: 120_000 },
   arrivals: {
     acceptMs: 50,
     admitMs: 10,

@@ -43,6 +43,16 @@ function statusAt(myId: number, wasListed = false) {
   return statusOf({ view: waitOf({}).view, leaderWait: null, context });
 }
 
+test('a member without a Kerberos ticket does not blame the others', () => {
+  const leaderWait = waitOf({ failure: 'closed by the peer' }, { hasJoined: false });
+  const ensemble = { myId: 3, members: parseQuorumConfig(linesOf(1, 2, 3)) };
+  const context = { ensemble, membership: { wasListed: false } };
+  const wait = statusOf({ view: leaderWait.view, leaderWait, context }, 'no KDC');
+  assert.match(wait?.text ?? '', /^Server 3 gets no Kerberos ticket: no KDC\. Check that it/);
+  assert.doesNotMatch(wait?.text ?? '', /reconfig|refus/);
+  assert.equal(wait?.seemsUnlisted, false);
+});
+
 test('each cause of a wait has its own words and remedy', () => {
   assert.equal(
     leaderWaitText(waitOf({ failure: 'ECONNREFUSED' })),

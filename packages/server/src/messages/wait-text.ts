@@ -33,11 +33,21 @@ type Finding =
 
 type Wait = NonNullable<ClusterHealth['wait']>;
 
-/** Returns the wait of a member for its status; null if it is listed and serves. */
+/**
+ * Returns the wait of a member for its status; null if it is listed and serves.
+ *
+ * @param ticketProblem why it gets no Kerberos ticket, which makes all others seem to refuse it
+ */
 export function waitOf(
   member: (ListedMember & { readonly leaderWait: LeaderWait | null }) | null,
+  ticketProblem: string | null = null,
 ): Wait | null {
   const wait = member?.leaderWait;
+  if (wait && ticketProblem !== null) {
+    const remedy = 'Check that it reaches the KDC, its keytab, and the principals of the members.';
+    const text = `Server ${wait.self.id} gets no Kerberos ticket: ${ticketProblem}. ${remedy}`;
+    return { text: `${text} ${needText(wait)}`, seemsUnlisted: false };
+  }
   if (wait) {
     const founding = foundingOf(wait);
     const isUnlisted = founding === null && seemsUnlisted(wait);

@@ -8,6 +8,8 @@ export interface SecurityEnvironment {
   readonly clock: Clock;
   readonly log: Log;
   readonly files: FilePoller;
+  /** For the replay cache of Kerberos. */
+  readonly dataDir?: string;
   /** The configuration file, for a `ConfigurationError`. */
   readonly place: SettingPlace;
 }

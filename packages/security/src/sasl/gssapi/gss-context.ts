@@ -15,10 +15,23 @@ export interface KerberosLogin {
   readonly ticketCache?: string | undefined;
 }
 
+/** Where the library finds keys and tickets, and notes the tickets that it has seen. */
+export type CredentialStore = Readonly<
+  Partial<Record<'keytab' | 'client_keytab' | 'ccache' | 'rcache', string | undefined>>
+>;
+
+/** `kdc` is a client that is known to ask the KDC. */
+type Side = 'client' | 'kdc' | 'server';
+
 /** The server that a client expects: a principal, or a service on a host. */
 export type KerberosTarget =
   | { readonly principal: string }
   | { readonly service: string; readonly host: string };
+
+/** All principals of a keytab that have this service, on any host. */
+interface KerberosService {
+  readonly service: string;
+}
 
 /** The result of a token. */
 interface ContextStep {
@@ -29,9 +42,9 @@ interface ContextStep {
 
 /**
  * Each side takes one thread of the pool, so that the others remain for the transaction log, and a
- * client that waits for the KDC does not stop a server.
+ * client that waits for the KDC stops neither a server nor a client with a ticket.
  */
-const threads = { client: new Slots(1), server: new Slots(1) };
+const threads = { client: new Slots(1), kdc: new Slots(1), server: new Slots(1) };
 
 /**
  * A Kerberos security context, and the owner of its native memory. Credentials are acquired for
@@ -39,8 +52,10 @@ const threads = { client: new Slots(1), server: new Slots(1) };
  */
 export class GssContext {
   readonly #library = GssLibrary.load();
-  readonly #side: 'client' | 'server';
-  readonly #login: KerberosLogin;
+  readonly #side: Side;
+  readonly #name: string | KerberosService;
+  readonly #store: () => CredentialStore;
+  readonly #lifeSeconds: [number] = [0];
   readonly #closed = new AbortController();
   readonly #ownName: Handle = [null];
   readonly #peerName: Handle = [null];
@@ -50,9 +65,41 @@ export class GssContext {
   /** The token of the step in progress, which another thread reads; null between steps. */
   #input: Uint8Array | null = null;
 
-  constructor(side: 'client' | 'server', login: KerberosLogin) {
+  /**
+   * @param name this side's principal. `*` is a client's default one, or all of a server's keytab
+   * @param store called when the credentials are acquired
+   */
+  constructor(
+    side: Side,
+    name: string | KerberosService | undefined,
+    store: () => CredentialStore,
+  ) {
     this.#side = side;
-    this.#login = login;
+    this.#name = name ?? '*';
+    this.#store = store;
+  }
+
+  /** Calls back when no step that a client has begun so far needs its credentials any more. */
+  static async afterClientSteps(callback: () => void): Promise<void> {
+    await threads.client.acquire(new AbortController().signal);
+    threads.client.release();
+    callback();
+  }
+
+  /** For how long a client's ticket was still valid at its last step, ms. */
+  get lifeMs(): number {
+    return 1000 * this.#lifeSeconds[0];
+  }
+
+  /** The principal whose key has opened the ticket, once a server's context is established. */
+  get acceptor(): string {
+    const [library, name] = [this.#library, [null] as Handle];
+    library.call('inquire_context', this.#context[0], null, name, null, null, null, null, null);
+    try {
+      return displayName(name);
+    } finally {
+      library.call('release_name', name);
+    }
   }
 
   /** The principal of the client, once a server's context is established. */
@@ -85,7 +132,7 @@ export class GssContext {
         null,
         this.#output,
         null,
-        null,
+        this.#lifeSeconds,
       );
     });
   }
@@ -164,9 +211,12 @@ export class GssContext {
   }
 
   #credentialArguments(): unknown[] {
-    const { principal = '*' } = this.#login;
-    if (principal !== '*') importName(principal, 'principal', this.#ownName);
-    const elements = Object.entries(this.#store()).map(([key, value]) => ({ key, value }));
+    const name = this.#name;
+    if (typeof name !== 'string') importName(`${name.service}@`, 'service', this.#ownName);
+    else if (name !== '*') importName(name, 'principal', this.#ownName);
+    const elements = Object.entries(this.#store()).flatMap(([key, value]) =>
+      value === undefined ? [] : [{ key, value }],
+    );
     const store = elements.length === 0 ? null : { count: elements.length, elements };
     const mechanisms = { count: 1, elements: [kerberosMechanism] };
     return [
@@ -180,14 +230,6 @@ export class GssContext {
       null,
     ];
   }
-
-  #store(): Record<string, string> {
-    const { principal = '*', keytab, ticketCache } = this.#login;
-    if (this.#side === 'server') return keytab === undefined ? {} : { keytab };
-    if (keytab === undefined) return ticketCache === undefined ? {} : { ccache: ticketCache };
-    // The library keeps the tickets for later contexts, and replaces them before they expire.
-    return { client_keytab: keytab, ccache: `MEMORY:meerkat ${principal} ${keytab}` };
-  }
 }
 
 function copyToken(token: Uint8Array): Uint8Array {
@@ -196,6 +238,6 @@ function copyToken(token: Uint8Array): Uint8Array {
 }
 
 /** `GSS_C_INITIATE` and `GSS_C_ACCEPT`. */
-const usages = { client: 1, server: 2 };
+const usages = { client: 1, kdc: 1, server: 2 };
 /** `GSS_C_MUTUAL_FLAG`, `GSS_C_SEQUENCE_FLAG` and `GSS_C_INTEG_FLAG`. */
 const contextFlags = 2 | 8 | 32;

@@ -14,6 +14,9 @@ export interface GssBuffer {
 /** No key distribution centre has answered. Another attempt may succeed. */
 export class KdcUnreachableError extends SaslError {}
 
+/** The keytab has no key with the version number that a ticket names. */
+export class KeyVersionError extends SaslError {}
+
 /** The parameters of each function `gss_<name>` after `minor_status` (RFC 2744). */
 const parameters = {
   import_name: 'GssBuffer *text, GssOid *type, _Out_ void **name',
@@ -24,9 +27,11 @@ const parameters = {
   acquire_cred_from:
     'void *name, uint32_t seconds, GssOidSet *mechanisms, int usage, GssStore *store, _Out_ void **credential, void *actual, void *lifetime',
   init_sec_context:
-    'void *credential, _Inout_ void **context, void *target, GssOid *mechanism, uint32_t wanted, uint32_t seconds, void *bindings, GssBuffer *input, void *actual, _Out_ GssBuffer *output, void *flags, void *lifetime',
+    'void *credential, _Inout_ void **context, void *target, GssOid *mechanism, uint32_t wanted, uint32_t seconds, void *bindings, GssBuffer *input, void *actual, _Out_ GssBuffer *output, void *flags, _Out_ uint32_t *lifetime',
   accept_sec_context:
     '_Inout_ void **context, void *credential, GssBuffer *input, void *bindings, _Out_ void **client, void *mechanism, _Out_ GssBuffer *output, void *flags, void *lifetime, void *delegated',
+  inquire_context:
+    'void *context, void *client, _Out_ void **server, void *lifetime, void *mechanism, void *flags, void *local, void *open',
   wrap: 'void *context, int encrypt, uint32_t qop, GssBuffer *input, void *state, _Out_ GssBuffer *output',
   unwrap: 'void *context, GssBuffer *input, _Out_ GssBuffer *output, void *state, void *qop',
   release_buffer: '_Inout_ GssBuffer *buffer',
@@ -35,6 +40,16 @@ const parameters = {
   delete_sec_context: '_Inout_ void **context, void *output',
 };
 
+/** The functions `krb5_<name>` for which GSS-API has no counterpart. All return 0 or an error. */
+const krb5Parameters = {
+  init_context: '_Out_ void **context',
+  get_host_realm: 'void *context, const char *host, _Out_ void **realms',
+  free_host_realm: 'void *context, void *realms',
+  cc_resolve: 'void *context, const char *name, _Out_ void **cache',
+  cc_destroy: 'void *context, void *cache',
+};
+
+type Krb5Call = (name: keyof typeof krb5Parameters, ...args: unknown[]) => boolean;
 type FunctionName = keyof typeof parameters;
 type NativeFunction = ReturnType<ReturnType<typeof Koffi.load>['func']>;
 
@@ -43,6 +58,8 @@ export class GssLibrary {
   static #loaded: GssLibrary | null = null;
   readonly #koffi = loadKoffi();
   readonly #functions: Readonly<Record<FunctionName, NativeFunction>>;
+  readonly #krb5: Readonly<Record<string, NativeFunction>>;
+  readonly #freeContext: NativeFunction;
 
   /**
    * Returns the library, which the first call loads.
@@ -71,6 +88,30 @@ export class GssLibrary {
       ),
     ]);
     this.#functions = Object.fromEntries(functions) as Record<FunctionName, NativeFunction>;
+    // The dynamic linker finds them in a library on which this one depends.
+    this.#krb5 = Object.fromEntries(
+      Object.entries(krb5Parameters).map(([name, list]) => [
+        name,
+        library.func(`int32_t krb5_${name}(${list})`),
+      ]),
+    );
+    this.#freeContext = library.func('void krb5_free_context(void *context)');
+  }
+
+  /** Calls functions of Kerberos itself on this thread. Does nothing if krb5.conf is unusable. */
+  withKrb5(use: (call: Krb5Call) => void): void {
+    const context: Handle = [null];
+    if (this.#krb5.init_context?.(context) !== 0) return;
+    try {
+      use((name, ...args) => this.#krb5[name]?.(context[0], ...args) === 0);
+    } finally {
+      this.#freeContext(context[0]);
+    }
+  }
+
+  /** Copies the first string of a list that the library has returned. */
+  firstString([list]: Handle): string {
+    return (this.#koffi.decode(list, 'const char *') as string | null) ?? '';
   }
 
   /**
@@ -118,7 +159,8 @@ export class GssLibrary {
     const isDetailed = minor !== 0 && (minor < 100_000 || minor > 200_000);
     this.#functions.display_status([0], ...(isDetailed ? [minor, 2] : [major, 1]), null, [0], text);
     const message = `Kerberos reports: ${this.take(text).toString()}`;
-    throw minor === kdcUnreachable ? new KdcUnreachableError(message) : new SaslError(message);
+    if (minor === kdcUnreachable) throw new KdcUnreachableError(message);
+    throw minor === badKeyVersion ? new KeyVersionError(message) : new SaslError(message);
   }
 }
 
@@ -164,3 +206,5 @@ const errorBits = 0xffff_0000;
 const continueNeeded = 1;
 /** `KRB5_KDC_UNREACH`. */
 const kdcUnreachable = -1765328228 >>> 0;
+/** `KRB5KRB_AP_ERR_BADKEYVER`. */
+const badKeyVersion = -1765328340 >>> 0;

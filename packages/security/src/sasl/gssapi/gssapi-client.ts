@@ -1,5 +1,13 @@
 import { type SaslClientStep, SaslError } from '@meerkat/protocol';
-import { GssContext, type KerberosLogin, type KerberosTarget } from './gss-context.ts';
+import {
+  type CredentialStore,
+  GssContext,
+  type KerberosLogin,
+  type KerberosTarget,
+} from './gss-context.ts';
+import { KdcUnreachableError } from './gss-library.ts';
+import { withRealmOfHost } from './kerberos-setup.ts';
+import { KeytabTicket } from './keytab-ticket.ts';
 import { noLayer, noLayerMessage } from './security-layer.ts';
 
 /**
@@ -9,12 +17,21 @@ import { noLayer, noLayerMessage } from './security-layer.ts';
 export class GssapiClient {
   readonly #context: GssContext;
   readonly #target: KerberosTarget;
+  /** Null without a keytab: the tickets of `kinit` are its user's. */
+  readonly #ticket: KeytabTicket | null;
+  /** The store of the ticket that was sent, until the server has proved that it could open it. */
+  #unproved: CredentialStore | null = null;
+  #store: CredentialStore;
   #phase: 'new' | 'establishing' | 'established' = 'new';
 
   /** @throws SaslError when Kerberos is not installed */
-  constructor(login: KerberosLogin, target: KerberosTarget) {
-    this.#context = new GssContext('client', login);
-    this.#target = target;
+  constructor({ principal, keytab, ticketCache }: KerberosLogin, target: KerberosTarget) {
+    this.#context = new GssContext('client', principal, () => this.#store);
+    this.#target =
+      'principal' in target ? { principal: withRealmOfHost(target.principal) } : target;
+    this.#ticket =
+      keytab === undefined ? null : KeytabTicket.of({ principal, keytab }, this.#target);
+    this.#store = { ccache: ticketCache };
   }
 
   /** See `SaslMechanism`. */
@@ -27,12 +44,14 @@ export class GssapiClient {
     }
     if (this.#phase === 'established') return this.#choose(received);
     const { token, isEstablished } = await this.#context.initiate(this.#target, received);
-    if (isEstablished) this.#phase = 'established';
+    if (isEstablished) [this.#phase, this.#unproved] = ['established', null];
     return { token, isComplete: false };
   }
 
   /** See `SaslMechanism`. */
   close(): void {
+    if (this.#unproved !== null) this.#ticket?.onFailed(this.#unproved);
+    this.#unproved = null;
     this.#context.close();
   }
 
@@ -40,14 +59,19 @@ export class GssapiClient {
     const target = this.#target;
     this.#phase = 'establishing';
     try {
+      await this.#ticket?.prepare();
+      this.#store = this.#ticket?.store ?? this.#store;
       const { token } = await this.#context.initiate(target, new Uint8Array(0));
+      this.#unproved = this.#store;
       return { token, isComplete: false };
     } catch (error) {
-      if (error instanceof SaslError) {
-        const name = 'principal' in target ? target.principal : `${target.service}/${target.host}`;
-        error.message = `there is no ticket for ${name}; check this name, and kinit or the keytab. ${error.message}`;
-      }
-      throw error;
+      if (!(error instanceof SaslError)) throw error;
+      const name = 'principal' in target ? target.principal : `${target.service}/${target.host}`;
+      // A new error, because all exchanges that have waited for the same ticket get this one.
+      const Kind = error instanceof KdcUnreachableError ? KdcUnreachableError : SaslError;
+      throw new Kind(
+        `there is no ticket for ${name}; check this name, and kinit or the keytab. ${error.message}`,
+      );
     }
   }
 

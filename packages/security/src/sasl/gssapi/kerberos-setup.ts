@@ -1,4 +1,4 @@
-/** Checks of the Kerberos installation. They read files on this thread, and never ask the KDC. */
+/** Questions to the Kerberos installation. They read files on this thread, and never ask the KDC. */
 import { parseKerberosName, SaslError } from '@meerkat/protocol';
 import { GssContext, type KerberosLogin } from './gss-context.ts';
 import { GssLibrary, type Handle } from './gss-library.ts';
@@ -10,7 +10,7 @@ import { displayName, importName, kerberosMechanism } from './gss-names.ts';
  * @throws SaslError that names the missing part
  */
 export function checkKerberosServer(login: KerberosLogin): void {
-  const context = new GssContext('server', login);
+  const context = new GssContext('server', login.principal, () => ({ keytab: login.keytab }));
   try {
     context.acquireNow();
   } finally {
@@ -48,4 +48,30 @@ export function defaultRealm(): string | null {
     library.call('release_name', name);
     library.call('release_name', withRealm);
   }
+}
+
+/**
+ * Gives a principal `service/host` the realm that `[domain_realm]` of krb5.conf has for its host, as
+ * Java does. Unlike the name of a service in GSS-API, this does not replace the host through DNS.
+ */
+export function withRealmOfHost(principal: string): string {
+  const host = /^[^/@]+\/([^/@]+)$/.exec(principal)?.[1];
+  if (host === undefined) return principal;
+  const library = GssLibrary.load();
+  let realm = '';
+  library.withKrb5((call) => {
+    const realms: Handle = [null];
+    if (!call('get_host_realm', host, realms)) return;
+    realm = library.firstString(realms);
+    call('free_host_realm', realms[0]);
+  });
+  return realm === '' ? principal : `${principal}@${realm}`;
+}
+
+/** Frees a ticket cache in memory. */
+export function destroyTicketCache(name: string): void {
+  GssLibrary.load().withKrb5((call) => {
+    const cache: Handle = [null];
+    if (call('cc_resolve', name, cache)) call('cc_destroy', cache[0]);
+  });
 }

@@ -41,6 +41,8 @@ export interface ServerParts {
   readonly network: NodeNetwork;
   /** Number of file descriptors that the connections of each HTTP port may use. */
   readonly portDescriptors: number;
+  /** See `MemberSasl`. */
+  readonly ticketProblem?: () => string | null;
   /** Since 1970. It tells this run of the server from earlier ones. */
   readonly startTimeMs: number;
   /** Its timers end with the server. */

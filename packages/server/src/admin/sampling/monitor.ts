@@ -18,6 +18,8 @@ export interface MonitoredParts {
   readonly replica: Replica;
   readonly words: WordContext;
   readonly events: LastEvents;
+  /** See `MemberSasl`. */
+  readonly ticketProblem?: () => string | null;
   /** Its timers end with the server. */
   readonly clock: Clock;
   readonly log: Log;
@@ -95,7 +97,7 @@ export class Monitor implements TimerListener {
     const quorums = [member?.view.current, member?.view.lastSeen];
     const texts = quorums.flatMap((quorum) => (quorum ? formatQuorumConfig(quorum.config) : []));
     const { listener } = words.config;
-    const wait = waitOf(member);
+    const wait = waitOf(member, this.#parts.ticketProblem?.());
     return {
       ...(wait && { wait }),
       id: config.ensemble?.myId ?? 0,

@@ -84,7 +84,7 @@ export const saslKeys: readonly ConfigurationKey[] = [
     'security.auth_to_local',
     nameRules,
     'DEFAULT',
-    'turns Kerberos principals into short names; a principal without a rule is refused',
+    'turns Kerberos principals into short names; a principal without a rule stays whole',
     'server.sasl.nameRules',
   ),
   supported(

@@ -6,11 +6,14 @@ import { recordReload } from '../../logging/security-events.ts';
 import type { SecurityEnvironment } from '../security-environment.ts';
 import type { PeerHandshake } from './peer-handshake.ts';
 import { acceptSasl, initiateSasl } from './sasl-exchange.ts';
+import { TicketProblems } from './ticket-problems.ts';
 
 /** SASL with the current credentials of the JAAS file. Failures are thrown with their reason. */
 export interface MemberSasl {
   /** Whether the file has changed and cannot be used. */
   hasReloadFailed(): boolean;
+  /** Why the last dial got no Kerberos ticket, or that it still waits for one; else null. */
+  ticketProblem(): string | null;
   /** Authenticates a peer that has dialled. Returns its Kerberos principal; null for DIGEST-MD5. */
   accept(handshake: PeerHandshake): Promise<string | null>;
   /** Authenticates this server to the member on `host`. */
@@ -24,7 +27,7 @@ export interface MemberSasl {
  */
 export async function loadMemberSasl(
   config: ServerConfig,
-  { files, log, place }: SecurityEnvironment,
+  { files, log, place, dataDir }: SecurityEnvironment,
 ): Promise<MemberSasl> {
   const { jaasFile } = config.sasl;
   if (jaasFile === null) {
@@ -56,17 +59,21 @@ export async function loadMemberSasl(
       `Cannot start with quorum.auth.enableSasl: ${errorText(error)}`,
     );
   }
+  const tickets = new TicketProblems();
   return {
     hasReloadFailed: () => hasReloadFailed,
+    ticketProblem: () => tickets.first,
     async accept(handshake) {
       const { server } = logins;
-      const user = await acceptSasl(handshake, sasl.createSaslServer(server, service));
+      const user = await acceptSasl(handshake, sasl.createSaslServer(server, service, dataDir));
       return server.mechanism === 'GSSAPI' ? user : null;
     },
     initiate(handshake, host) {
       const { servicePrincipal } = config.memberSecurity;
       const principal = servicePrincipal.replace(/\/_HOST(?=@|$)/, () => `/${host.toLowerCase()}`);
-      return initiateSasl(handshake, sasl.createSaslClient(logins.learner, service, { principal }));
+      const client = sasl.createSaslClient(logins.learner, service, { principal });
+      const isKerberos = logins.learner.mechanism === 'GSSAPI';
+      return initiateSasl(handshake, isKerberos ? tickets.observe(principal, client) : client);
     },
   };
 }

@@ -176,7 +176,10 @@ export class MemberSecurity implements PeerSecurity {
       link.principal = await sasl.accept(handshake);
       link.hasSasl = true;
     } else if (isRequired) {
-      throw new Error('it does not use SASL; set quorum.auth.learnerRequireSasl=true there');
+      const cause = next === null ? 'it gets no Kerberos ticket, as its log would say, or ' : '';
+      throw new Error(
+        `${cause}it does not use SASL; set quorum.auth.learnerRequireSasl=true there`,
+      );
     }
   }
 

@@ -18,6 +18,7 @@ export class ClientSasl {
   readonly #sasl: typeof Sasl;
   readonly #settings: SaslSettings;
   readonly #log: Log;
+  readonly #dataDir: string | undefined;
   readonly #slots: Sasl.Slots;
   #createMechanism: MechanismFactory;
   #hasWarnedOfPlainPort = false;
@@ -68,10 +69,11 @@ export class ClientSasl {
   private constructor(
     sasl: typeof Sasl,
     settings: SaslSettings,
-    { clock, log }: SecurityEnvironment,
+    { clock, log, dataDir }: SecurityEnvironment,
     file: Sasl.JaasFile,
   ) {
     this.#sasl = sasl;
+    this.#dataDir = dataDir;
     this.#settings = settings;
     this.#log = log;
     this.#slots = new sasl.Slots(serverLimits.kerberosExchangesMax);
@@ -161,7 +163,11 @@ export class ClientSasl {
       defaultRealm,
     });
     return () =>
-      new KerberosExchange(sasl.createSaslServer(login, clientPortService), mapping, this.#slots);
+      new KerberosExchange(
+        sasl.createSaslServer(login, clientPortService, this.#dataDir),
+        mapping,
+        this.#slots,
+      );
   }
 
   #warnOfPlainPort({ secure, address }: AuthClient): void {
