@@ -17,12 +17,13 @@ const defaults = {
   FIRST: 0,
   SECOND: 0,
   THIRD: 0,
+  WRITES: 0,
   WITHOUT: 'None',
 };
 type Bounds = Partial<typeof defaults>;
 
-/** The variables that the assertions of the properties (a) to (d) begin with. */
-type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects';
+/** The variables that the assertions of the properties begin with. */
+type Property = 'keepsWrites' | 'keepsForks' | 'staysRelated' | 'elects' | 'readsLatest';
 
 const timeoutMs = 600_000;
 
@@ -33,7 +34,13 @@ const removals = { ...lists, FIRST: 0b1111, SECOND: 0b0111, THIRD: 0b1110 };
 const replacement = { ...lists, FIRST: 0b0111, SECOND: 0b1011, THIRD: 0b1111 };
 const five = { ...lists, N: 5, MISHAPS: 0 };
 
+const early = { model: 'early-commits.pml', WRITES: 3 };
+const earlyFive = { ...early, N: 5, WRITES: 1, MISHAPS: 1 };
+
 const searches: Record<string, Bounds> = {
+  'three voters with early commits': early,
+  'two voters with early commits': { ...early, N: 2 },
+  'five voters, which get no offers': earlyFive,
   'three voters that are founded from first files': { FOUNDED: 0 },
   'three voters that are founded with db.autocreate': { FOUNDED: 0, AUTOCREATE: 1 },
   'three voters that lose three disks': { MISHAPS: 3 },
@@ -120,6 +127,52 @@ const omissions: readonly (readonly [string, Property, Bounds])[] = [
     'keepsWrites',
     { ...sites, WITHOUT: 'Ahead' },
   ],
+  [
+    'an offer beyond the log of the leader loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'LeaderLog' },
+  ],
+  [
+    'a follower that commits before its sync loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'FollowerLog' },
+  ],
+  [
+    'an offer to a follower that has not entered the epoch loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'Entered' },
+  ],
+  [
+    'a follower that joins again and cuts an offer loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'Joining' },
+  ],
+  [
+    'a follower with a lost disk that joins without its offer loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'LostDisk' },
+  ],
+  [
+    'an ending leader that lets a follower cut an offer loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'Ending' },
+  ],
+  [
+    'a failed leader that votes without its offers loses a write',
+    'keepsWrites',
+    { ...early, WITHOUT: 'Vote' },
+  ],
+  ['an offer without a quorum loses a write', 'keepsWrites', { ...earlyFive, WITHOUT: 'Quorum' }],
+  [
+    'an offer that counts the log of another follower loses a write',
+    'keepsWrites',
+    { ...earlyFive, WITHOUT: 'OtherLogs' },
+  ],
+  [
+    'a read that waits for no offer misses an early commit',
+    'readsLatest',
+    { ...early, WITHOUT: 'Read' },
+  ],
 ];
 
 for (const [name, bounds] of Object.entries(searches)) {
@@ -161,7 +214,11 @@ async function verify(
   await runProgramOk('spin', [...macros, '-a', model], options);
   const flags = [optimisation, '-w', '-DSAFETY', '-DNOREDUCE', '-DMEMLIM=3000'];
   await runProgramOk('gcc', [...flags, '-o', 'pan', 'pan.c'], options);
-  const { stdout: report } = await runProgramOk(join(options.cwd, 'pan'), ['-n'], options);
+  const { stdout: report } = await runProgramOk(
+    join(options.cwd, 'pan'),
+    ['-n', '-m1000000'],
+    options,
+  );
   if (!report.includes('assertion violated')) return { report, steps: '' };
   const { stdout } = await runProgram('spin', [...macros, '-t', '-T', '-B', model], options);
   const lines = stdout.split('\n').filter((line) => line !== '' && !line.startsWith('spin:'));
