@@ -1,15 +1,25 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import semver from 'semver';
 import { repositoryRoot, temporaryDirectory } from './harness/paths.ts';
+import { isInHistory } from './support/releases.ts';
 
 /* Tests that a clone works with other versions of Node and on other systems than the present. */
 
 interface Manifest {
   readonly engines?: { readonly node?: string };
+  readonly scripts?: Readonly<Record<string, string>>;
   readonly packages?: Readonly<Record<string, Manifest>>;
 }
 
@@ -19,7 +29,11 @@ test('every package names the same versions of Node, from 20.19 on', () => {
   assert.equal(semver.minVersion(supported)?.version, '20.19.0');
   // They cannot `require` ES modules.
   assert.ok(!semver.intersects(supported, '>=21 <22.12'));
-  const files = git('ls-files', 'packages/*/package.json', 'examples/*/package.json');
+  const files = ['packages', 'examples']
+    .flatMap((top) =>
+      readdirSync(join(repositoryRoot, top)).map((one) => `${top}/${one}/package.json`),
+    )
+    .filter((file) => existsSync(join(repositoryRoot, file)));
   const ranges = files.map((file) => read(file).engines?.node ?? supported);
   assert.deepEqual([...new Set(ranges)], [supported]);
 });
@@ -60,6 +74,39 @@ test('npm start goes on with a warning on a version of Node that is only unteste
   }
 });
 
+test('the scripts of npm use nothing of one shell', () => {
+  const { start, test: tests } = read('package.json').scripts ?? {};
+  for (const script of [start, tests]) assert.match(script ?? '', /^node [\w./-]+$/);
+});
+
+test('a signal to npm start reaches the server through a shell that does not pass it on', {
+  skip: process.platform === 'win32',
+}, async () => {
+  const cwd = temporaryDirectory('clone');
+  mkdirSync(join(cwd, 'packages/cli/bin'), { recursive: true });
+  copyFileSync(join(repositoryRoot, 'tools/start.mjs'), join(cwd, 'start.mjs'));
+  writeFileSync(
+    join(cwd, 'set-up.mjs'),
+    `export const installWhenNeeded = () => {}, buildCommandWhenNeeded = () => {};
+     export const isPlaygroundBuilt = () => true, root = process.cwd();`,
+  );
+  writeFileSync(
+    join(cwd, 'packages/cli/bin/meerkat.js'),
+    `const serving = setTimeout(() => {}, 60_000);
+     process.on('SIGTERM', () => console.log('stopped', clearTimeout(serving) ?? 'in order'));
+     console.log('serves');`,
+  );
+  const env = { ...process.env, npm_lifecycle_event: 'start' };
+  const shell = spawn('sh', ['-c', '"$0" start.mjs; true', process.execPath], { cwd, env });
+  let printed = '';
+  shell.stdout.on('data', (bytes) => {
+    printed += bytes;
+    shell.kill('SIGTERM');
+  });
+  await once(shell, 'close');
+  assert.equal(printed, 'serves\nstopped in order\n');
+});
+
 test('a tool that is started through a shell may be in a folder with a space', {
   skip: process.platform === 'win32',
 }, () => {
@@ -79,7 +126,9 @@ test('a tool that is started through a shell may be in a folder with a space', {
   assert.equal(String(stdout), 'a b\n');
 });
 
-test('Git checks out every text with LF, whatever its own settings are', () => {
+test('Git checks out every text with LF, whatever its own settings are', {
+  skip: !isInHistory('HEAD') && 'this is no git clone',
+}, () => {
   const others = git('ls-files', '--eol').filter((line) => !/attr\/(-text|.*eol=lf)/.test(line));
   assert.deepEqual(others, []);
 });

@@ -16,6 +16,8 @@ if (major === 23 || (major === 22 && minor < 13)) {
   console.error(`Warning: Meerkat is not tested on Node.js ${process.versions.node}; ${remedy}`);
 }
 
+if (process.env.npm_lifecycle_event === 'start') stopWithParent();
+
 try {
   installWhenNeeded();
   buildCommandWhenNeeded();
@@ -45,4 +47,17 @@ function buildPlaygroundInBackground() {
   const build = spawn(process.execPath, args, { stdio: 'ignore' });
   build.on('error', ({ message }) => console.error(`Cannot build the playground: ${message}`));
   process.once('exit', () => build.kill());
+}
+
+/**
+ * npm passes its signals to the shell that runs this script. Some shells, such as dash, then end
+ * without passing them on. The server gets SIGTERM in that case.
+ */
+function stopWithParent() {
+  const { ppid } = process;
+  const timer = setInterval(() => {
+    if (process.ppid === ppid) return;
+    clearInterval(timer);
+    process.kill(process.pid, 'SIGTERM');
+  }, 100).unref();
 }

@@ -41,6 +41,27 @@ jobs:
           include-hidden-files: true
           if-no-files-found: error
 
+  # The two commands of the README. These systems are for development, so they hold up no release.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix: { os: [macos-15, windows-2025] }
+    runs-on: ${{ matrix.os }}
+    continue-on-error: true
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@9c091bb21b7c1c1d1991bb908d89e4e9dddfe3e0 # v7.0.0
+        with: { fetch-depth: 0, persist-credentials: false }
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with: { node-version: 24, package-manager-cache: false }
+      - run: npm test
+      - name: npm start
+        if: ${{ !cancelled() }}
+        run: |
+          npm start &
+          for _ in $(seq 60); do npx meerkat shell create /app hello && break; sleep 2; done
+          npx meerkat shell get /app
+
   # The tests that need programs from conda-forge, which the container above lacks.
   chart-and-workflows:
     runs-on: ubuntu-24.04

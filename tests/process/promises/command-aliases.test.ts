@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from '../../harness/paths.ts';
+import { isInHistory } from '../../support/releases.ts';
 import { internalExport } from './surface/internal-export.ts';
 
 /* The earlier spellings of commands. The records of the surface show that they are accepted. */
@@ -11,7 +12,9 @@ import { internalExport } from './surface/internal-export.ts';
 /** `tests/docs.test.ts` searches the manual. */
 const exempt = /\.test\.ts$|\/test(ing|data)\/|\/aliases\.ts$|\.(png|gif|webp)$/;
 
-test('no message or deployment uses an earlier spelling', async () => {
+test('no message or deployment uses an earlier spelling', {
+  skip: !isInHistory('HEAD') && 'this is no git clone',
+}, async () => {
   const aliases = await internalExport<{ was: string }[]>(repositoryRoot, ['cli'], 'aliases');
   const patterns = aliases.map(({ was }) => {
     const [command, flag] = was.split(/ (?=-)/);
