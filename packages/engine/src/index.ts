@@ -42,7 +42,7 @@ export {
   type OpenedClient,
 } from './connections/client-connection.ts';
 export type { ClientRequest } from './connections/client-request.ts';
-export { isAcceptable } from './database/history-proof.ts';
+export { isAcceptable, needsSalvage } from './database/history-proof.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';
 export { OfflineDatabase } from './offline-database.ts';

@@ -3,8 +3,9 @@ import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
-import { doubtOf } from './database/history-proof.ts';
+import { doubtOf, recoverFiles, salvageFiles } from './database/history-proof.ts';
 import {
+  type AcceptedTree,
   type DataFile,
   type LoadedSnapshot,
   LogFileReader,
@@ -12,8 +13,6 @@ import {
   logsFrom,
   type RecoveryReport,
   readSnapshot,
-  recover,
-  recoveryOptionsOf,
   type SnapshotSource,
   type SnapshotTarget,
   type StorageError,
@@ -72,8 +71,7 @@ export class OfflineDatabase {
 
   /** Declares that the content is exactly the state at `zxid`. */
   settleAt(zxid: number): void {
-    this.#state.lastProcessedZxid = zxid;
-    this.#applier.compareDigestsFrom(zxid + 1);
+    this.#database.settleAt(zxid);
   }
 
   /** Removes all sessions and their ephemeral znodes, as if at `zxid`, the new last zxid. */
@@ -93,9 +91,14 @@ export class OfflineDatabase {
     readonly digestMismatches: number;
     readonly doubt: StorageError | null;
   } {
-    const report = recover(this.#disk, recoveryOptionsOf(this.#state.config), this.#database);
+    const report = recoverFiles(this.#disk, this.#state.config, this.#database);
     const doubt = doubtOf(this.#disk, this.#state.config, this.#database, report);
     return { ...report, digestMismatches: this.#applier.digestMismatches, doubt };
+  }
+
+  /** Loads the tree that `meerkat accept-loss` makes of files that `recover` refuses. */
+  salvage(): AcceptedTree {
+    return salvageFiles(this.#disk, this.#state.config, this.#database);
   }
 
   /** @throws Error when the file is no valid snapshot */

@@ -10,6 +10,9 @@ The data of this server is declared good enough: it is trusted although transact
 missing, and voters that have lost their data count in the next election. Writes that only absent
 members have are lost. See docs/guides/recovery.md#a-majority-has-lost-its-disks.
 
+Of incomplete or damaged files, the server keeps all that it can read, and sets the originals aside.
+The command says which transactions that gives up.
+
 Examples:
   meerkat accept-loss /etc/meerkat/zoo.cfg --dry-run
 `;

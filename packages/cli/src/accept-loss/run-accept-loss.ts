@@ -3,11 +3,14 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ArchiveError } from '@meerkat/archive';
 import {
+  type AcceptedTree,
   completeReplicaConfig,
-  isAcceptable,
   lossMarkerPath,
+  lossText,
+  needsSalvage,
   type ReplicaConfig,
   readCurrentEpoch,
+  StorageError,
 } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
@@ -17,7 +20,7 @@ import type { Change, ChangeOptions } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
-import { probeDataFiles } from '../doctor/probes/data-files.ts';
+import { probeDataFiles, probeSalvage } from '../doctor/probes/data-files.ts';
 import { findOwnServer } from '../restore/running-members.ts';
 import { readConfigurationInForce } from '../service/configuration-in-force.ts';
 
@@ -63,7 +66,7 @@ export async function runAcceptLoss(
   if (change.isDryRun) {
     if (isRunning && (await hasLeader(path))) throw refusal;
     change.mark();
-    change.print(`Without --dry-run, ${effect}${isRunning ? '' : ', at its next start'}.`);
+    change.print(`Without --dry-run, ${isRunning ? '' : 'at its next start, '}${effect}.`);
     return result;
   }
   const isNew = !existsSync(marker);
@@ -125,12 +128,27 @@ function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {
   return `server ${ensemble.myId} sets its files aside, and takes the data of its ensemble`;
 }
 
-/** Refuses files that the server could not serve from. */
 function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string {
+  const { tree, doubt } = rehearseAcceptance(replica, isRunning);
+  const own = `its tree at ${formatZxid(tree.lastZxid)}`;
+  const cost =
+    doubt === null ? '' : `, in spite of this: ${doubt.fault}. That gives up ${lossText(tree)}`;
+  if (replica.ensemble === null) return `the server continues with ${own}${cost}`;
+  const offer = `server ${replica.ensemble.myId} offers ${own} to voters that have lost their data${cost}`;
+  if (doubt?.kind !== 'historyIdDamaged') return offer;
+  return `${offer}. If a voter has an intact historyId, run the command there too, or it refuses this tree`;
+}
+
+/** Returns the tree that the server would have. Refuses files that it could not serve from. */
+function rehearseAcceptance(
+  replica: ReplicaConfig,
+  isRunning: boolean,
+): { tree: AcceptedTree; doubt: StorageError | null } {
   const { recovery, doubt } = probeDataFiles(replica, isRunning);
+  const fault = recovery instanceof StorageError ? recovery : doubt;
+  if (fault !== null && needsSalvage(fault)) return { tree: probeSalvage(replica), doubt: fault };
   const refusal = (why: string): Error => new Error(`Cannot accept a loss here: ${why}`);
   if (recovery instanceof Error) throw refusal(`the data cannot be loaded. ${recovery.message}`);
-  if (doubt !== null && !isAcceptable(doubt)) throw refusal(doubt.message);
   if (doubt === null && replica.ensemble === null) {
     throw refusal('the data of this standalone server is complete. Nothing was changed.');
   }
@@ -138,10 +156,5 @@ function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string 
   if (doubt === null && recovery.lastZxid <= 0 && epoch === 0) {
     throw refusal('this member has no data. Run the command on a voter that has.');
   }
-  const tree = `its tree at ${formatZxid(recovery.lastZxid)}`;
-  const inSpite = doubt === null ? '' : `, in spite of this: ${doubt.fault}`;
-  if (replica.ensemble === null) return `the server continues with ${tree}${inSpite}`;
-  const offer = `server ${replica.ensemble.myId} offers ${tree} to voters that have lost their data${inSpite}`;
-  if (doubt?.kind !== 'historyIdDamaged') return offer;
-  return `${offer}. If a voter has an intact historyId, run the command there too, or it refuses this tree`;
+  return { tree: { lastZxid: recovery.lastZxid, gaps: [] }, doubt };
 }

@@ -128,6 +128,12 @@ export class Database implements RecoveryState, SnapshotSource {
     this.replayed?.onHistoryCleared();
   }
 
+  /** Declares that the content is exactly the state at `zxid`. */
+  settleAt(zxid: number): void {
+    this.#state.lastProcessedZxid = zxid;
+    this.#applier.compareDigestsFrom(zxid + 1);
+  }
+
   /** Returns the last transaction that has left a trace in the tree. */
   highestZxid(): Zxid {
     const { znodes } = this.#state.tree;

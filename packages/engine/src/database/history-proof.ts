@@ -1,11 +1,14 @@
 /**
  * Finds what a recovery cannot: files that are each intact, but are not the history that the server
- * has had. Zxids show neither a gap before a new epoch nor a missing end.
+ * has had. Zxids show neither a gap before a new epoch nor a missing end. Also knows which faults
+ * an operator can accept, and says so in their remedies.
  */
 import { formatZxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
+  type AcceptedTree,
+  dataDirectoriesOf,
   type HistoryRecord,
   historyIdFile,
   listLogs,
@@ -14,7 +17,11 @@ import {
   type RecoveryReport,
   readCurrentEpoch,
   readHistoryRecord,
+  recover,
+  recoveryOptionsOf,
   StorageError,
+  type StorageErrorKind,
+  salvage,
 } from '../storage/index.ts';
 import type { Database } from './database.ts';
 import { areDigestsWrong } from './wrong-digests.ts';
@@ -24,6 +31,31 @@ interface RecoveringReplica {
   readonly contradictedZxid: number;
   /** The digests from this transaction on are wrong predictions, and the tree is trusted. */
   onWrongDigests(firstZxid: number): void;
+}
+
+/**
+ * Recovers a database as `recover` does.
+ *
+ * @throws StorageError with the remedy that suits this server
+ */
+export function recoverFiles(
+  disk: Disk,
+  config: ReplicaConfig,
+  database: Database,
+  mayBeUnsynced?: (path: string) => boolean,
+): RecoveryReport {
+  try {
+    return recover(disk, recoveryOptionsOf(config), database, mayBeUnsynced);
+  } catch (error) {
+    if (!(error instanceof StorageError) || !needsSalvage(error)) throw error;
+    throw mixtureOf(disk, config) ?? error.withRemedy(remedyOf(config, error.remedy));
+  }
+}
+
+/** Loads all that can be read of files that need it. Changes no file. */
+export function salvageFiles(disk: Disk, config: ReplicaConfig, database: Database): AcceptedTree {
+  const withLogs = mixtureOf(disk, config) === null;
+  return salvage(disk, dataDirectoriesOf(config), recoveryOptionsOf(config), database, withLogs);
 }
 
 /**
@@ -40,17 +72,11 @@ export function doubtOf(
   replica?: RecoveringReplica,
 ): StorageError | null {
   if (report.files.length === 0) return null;
+  const mixture = mixtureOf(disk, config);
+  if (mixture !== null) return mixture;
   const { snapshots, logs } = report.directories;
   const record = readHistoryRecord(disk, snapshots);
   const ofLogs = logs === snapshots ? record : readHistoryRecord(disk, logs);
-  if (areMixed(record, ofLogs)) {
-    return new StorageError(
-      'historiesMixed',
-      { file: `${logs}/${historyIdFile}` },
-      `The logs belong to history ${ofLogs?.id}, but the snapshots to history ${record?.id}`,
-      'Check dataDir and dataLogDir, and which volumes are mounted there.',
-    );
-  }
   const isMember = config.ensemble !== null;
   const exists = (path: string): boolean => disk.sizeBytes(path) >= 0;
   const file = [snapshots, logs].map((directory) => `${directory}/${historyIdFile}`).find(exists);
@@ -92,9 +118,30 @@ export function doubtOf(
   );
 }
 
+/**
+ * The faults that an operator can accept. With `tree`, the server keeps the recovered tree and its
+ * files. With `salvage` there is none, so it makes one of all that can be read.
+ */
+const acceptances: Partial<Record<StorageErrorKind, 'tree' | 'salvage'>> = {
+  digestMismatch: 'tree',
+  logsMissing: 'tree',
+  historyIdDamaged: 'tree',
+  logGap: 'salvage',
+  logHeaderDamaged: 'salvage',
+  logRecordDamaged: 'salvage',
+  logWithoutSnapshot: 'salvage',
+  snapshotDamaged: 'salvage',
+  historiesMixed: 'salvage',
+};
+
 /** Whether an operator can accept a database in spite of this error. */
 export function isAcceptable({ kind }: StorageError): boolean {
-  return kind === 'digestMismatch' || kind === 'logsMissing' || kind === 'historyIdDamaged';
+  return acceptances[kind] !== undefined;
+}
+
+/** Whether the tree that an operator can accept comes from `salvageFiles`. */
+export function needsSalvage({ kind }: StorageError): boolean {
+  return acceptances[kind] === 'salvage';
 }
 
 /**
@@ -104,6 +151,19 @@ export function isAcceptable({ kind }: StorageError): boolean {
 export function areMixed(ofSnapshots: HistoryRecord | null, ofLogs: HistoryRecord | null): boolean {
   if (ofSnapshots === null || ofLogs === null || ofSnapshots.id === ofLogs.id) return false;
   return ofSnapshots.isFinal && ofLogs.isFinal;
+}
+
+function mixtureOf(disk: Disk, config: ReplicaConfig): StorageError | null {
+  const { snapshots, logs } = dataDirectoriesOf(config);
+  if (logs === snapshots) return null;
+  const [ofSnapshots, ofLogs] = [readHistoryRecord(disk, snapshots), readHistoryRecord(disk, logs)];
+  if (!areMixed(ofSnapshots, ofLogs)) return null;
+  return new StorageError(
+    'historiesMixed',
+    { file: `${logs}/${historyIdFile}` },
+    `The logs belong to history ${ofLogs?.id}, but the snapshots to history ${ofSnapshots?.id}`,
+    remedyOf(config, 'Check dataDir and dataLogDir, and which volumes are mounted there.'),
+  );
 }
 
 function logsMissing(config: ReplicaConfig, directory: string, what: string): StorageError {
@@ -130,9 +190,10 @@ function historyIdDamaged(config: ReplicaConfig, file: string): StorageError {
 
 function remedyOf(config: ReplicaConfig, repair: string): string {
   const command = lossCommand('accept', config);
-  if (config.ensemble === null) return `${repair} To continue with this tree, run ${command}.`;
+  const accept = `run ${command}. With --dry-run, it only says which transactions it gives up.`;
+  if (config.ensemble === null) return `${repair} To continue with what is left, ${accept}`;
   return (
-    'Meerkat takes the data of its leader instead, if the other voters are a quorum; ZooKeeper ' +
-    `would serve this tree. Only if no member has a better one, run ${command}.`
+    'If the other voters are a quorum, Meerkat takes the data of its leader instead; ZooKeeper may ' +
+    `serve these files as they are. ${repair} Only if no member has better files, ${accept}`
   );
 }

@@ -7,7 +7,10 @@ import { crc32 } from '../base/checksums.ts';
 import type { Disk, DiskChanger, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
+  type AcceptedTree,
+  announceAdoption,
   type DataDirectories,
+  dataDirectoriesOf,
   drawHistoryId,
   findInitializeMarkers,
   finishAdoption,
@@ -19,27 +22,28 @@ import {
   listLogs,
   listSetAside,
   listSnapshots,
+  lossCommand,
   lossMarkerPath,
+  lossText,
   markFork,
   noOwner,
   noRecord,
   type RecoveryReport,
   readCurrentEpoch,
   readHistoryRecord,
-  recover,
-  recoveryOptionsOf,
   removeLossMarkers,
   SetAside,
   SmallFileWriter,
   StorageError,
   setAsideText,
+  snapshotBytes,
+  snapshotFileName,
   trimSetAside,
   updatedHistoryText,
-  versionDirectory,
   writeHistoryRecord,
 } from '../storage/index.ts';
 import type { Database } from './database.ts';
-import { areMixed, doubtOf, isAcceptable } from './history-proof.ts';
+import { areMixed, doubtOf, isAcceptable, needsSalvage, recoverFiles, salvageFiles } from './history-proof.ts';
 
 type Change = (changer: DiskChanger) => void;
 
@@ -63,16 +67,11 @@ export class StoredHistory {
 
   /** @param notice receives events that an operator has to know of */
   constructor(ports: Ports, config: ReplicaConfig, notice: (kind: string, text: string) => void) {
-    const { dataDir, dataLogDir } = config;
-    const [snapshots, logs] = [
-      `${dataDir}/${versionDirectory}`,
-      `${dataLogDir}/${versionDirectory}`,
-    ];
     this.#disk = ports.disk;
     this.files = new SmallFileWriter(ports.disk, ports.clock);
     this.#ports = ports;
     this.#config = config;
-    this.#directories = { dataDir, dataLogDir, snapshots, logs };
+    this.#directories = dataDirectoriesOf(config);
     this.#notice = notice;
   }
 
@@ -160,21 +159,13 @@ export class StoredHistory {
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
-    this.#inherited ??= new Set(this.#dataPaths());
-    const inherited = this.#inherited;
-    const { contradictedZxid } = database;
-    const report = recover(disk, recoveryOptionsOf(config), database, (path) =>
-      inherited.delete(path),
-    );
-    const doubt = doubtOf(disk, config, database, report, {
-      contradictedZxid,
-      onWrongDigests: (firstZxid) => this.#dismissDigests(database, firstZxid),
-    });
-    if (doubt !== null) {
-      if (!isAcceptable(doubt) || !isLossDecided(disk, dataDir, 'accept')) throw doubt;
-      this.update({ acceptedZxid: report.lastZxid, durableZxids: [], owner: noOwner });
-      const text = `the tree at ${formatZxid(report.lastZxid)} is accepted by an operator, in spite of this: ${doubt.fault}`;
-      this.#notice('loss accepted', text);
+    let report: RecoveryReport;
+    try {
+      report = this.#recoverAndProve(database);
+    } catch (error) {
+      if (!(error instanceof StorageError) || !this.#isAccepted(error)) throw error;
+      this.#salvage(database, error);
+      report = this.#recoverAndProve(database);
     }
     this.#setAheadAside(report);
     if (isMember ? this.#record !== null : report.lastZxid >= 0) this.followEpochFile();
@@ -216,6 +207,60 @@ export class StoredHistory {
       this.#stored = this.stored;
       this.files.change(each);
     });
+  }
+
+  /** @throws StorageError unless the tree is trusted, or an operator accepts it as it is */
+  #recoverAndProve(database: Database): RecoveryReport {
+    const [disk, config] = [this.#disk, this.#config];
+    this.#inherited ??= new Set(this.#dataPaths());
+    const inherited = this.#inherited;
+    const { contradictedZxid } = database;
+    const report = recoverFiles(disk, config, database, (path) => inherited.delete(path));
+    const doubt = doubtOf(disk, config, database, report, {
+      contradictedZxid,
+      onWrongDigests: (firstZxid) => this.#dismissDigests(database, firstZxid),
+    });
+    if (doubt === null) return report;
+    if (needsSalvage(doubt) || !this.#isAccepted(doubt)) throw doubt;
+    this.#recordAcceptance(report.lastZxid);
+    this.#reportAcceptance({ lastZxid: report.lastZxid, gaps: [] }, doubt);
+    return report;
+  }
+
+  /**
+   * Replaces all files by a snapshot of what can be read, so that no later recovery, learner or
+   * backup meets the gaps. The decision outlasts this, so a crash repeats it.
+   */
+  #salvage(database: Database, fault: StorageError): void {
+    const [disk, directories] = [this.#disk, this.#directories];
+    const tree = salvageFiles(disk, this.#config, database);
+    database.settleAt(tree.lastZxid);
+    database.removeOrphans();
+    const bytes = snapshotBytes(database, this.#config.snapshot.serializeLastProcessedZxid);
+    // The new files must never pass for intact ones. Mixed ones have no record, and stay refused
+    // by their two ids until the foreign logs are gone.
+    if (this.#record !== null) this.#recordAcceptance(tree.lastZxid);
+    this.#reportAcceptance(tree, fault);
+    this.#settingAside(() => {
+      announceAdoption(disk, directories, tree.lastZxid, true);
+      const name = snapshotFileName(tree.lastZxid, 'none');
+      disk.replaceSmallFile(`${directories.snapshots}/${name}`, bytes);
+      finishAdoption(disk, directories.dataDir, directories.dataLogDir);
+    });
+    this.#recordAcceptance(tree.lastZxid);
+  }
+
+  #isAccepted(fault: StorageError): boolean {
+    return isAcceptable(fault) && isLossDecided(this.#disk, this.#config.dataDir, 'accept');
+  }
+
+  #recordAcceptance(acceptedZxid: number): void {
+    this.update({ acceptedZxid, durableZxids: [], owner: noOwner });
+  }
+
+  #reportAcceptance(tree: AcceptedTree, { fault }: StorageError): void {
+    const text = `the tree at ${formatZxid(tree.lastZxid)} is accepted by an operator, in spite of this: ${fault}. That gives up ${lossText(tree)}`;
+    this.#notice('loss accepted', text);
   }
 
   /** Records that the tree is right, because a later recovery may lack the proof. */
@@ -264,7 +309,9 @@ export class StoredHistory {
         'databaseMissing',
         { file: snapshots },
         'The snapshots and logs of this member are gone',
-        'Check dataDir and its volume.',
+        'Check dataDir and its volume. If the other voters are a quorum, the member takes the data ' +
+          'of its leader. If no voter has data, restore a backup, or begin with an empty tree: run ' +
+          `${lossCommand('discard', this.#config)}, and the same on the others.`,
       );
     }
     for (const path of this.#existing([historyIdFile])) disk.remove(path);

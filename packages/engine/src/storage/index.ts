@@ -24,6 +24,7 @@ export { classifyTail, findRecord } from './log/log-tail.ts';
 export * from './log/transaction-log.ts';
 export * from './purge.ts';
 export * from './recover.ts';
+export * from './salvage.ts';
 export * from './set-aside.ts';
 export type {
   SnapshotCursor,

@@ -227,8 +227,7 @@ class Recovery {
       { file: lost.file, offset: lost.offset },
       `The snapshot cannot be used: ${lost.reason}. The older ${used.path} and all logs lead only to ` +
         `${formatZxid(lastZxid)}`,
-      'Restore the snapshot or the missing logs from a backup or another member. To start without ' +
-        'the missing transactions, move the damaged snapshot away.',
+      remedyFor(lost),
     );
   }
 
@@ -239,8 +238,7 @@ class Recovery {
       'snapshotDamaged',
       { file: newest.file, offset: newest.offset },
       `None of the ${this.#skipped.length} snapshots can be used. The newest one: ${newest.reason}`,
-      'Restore a snapshot from a backup or another member. A member of an ensemble can also start with ' +
-        'an empty data directory.',
+      remedyFor(newest),
     );
   }
 
@@ -296,6 +294,12 @@ class Recovery {
   #firstLogZxid(): Zxid | null {
     return listLogs(this.#disk, this.#directories.logs)[0]?.zxid ?? null;
   }
+}
+
+function remedyFor({ isAhead }: SkippedSnapshot): string {
+  return isAhead
+    ? 'Restore the logs of the time in which it was written.'
+    : 'Restore the snapshot, or an older one with all logs since.';
 }
 
 /**

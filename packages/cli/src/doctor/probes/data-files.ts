@@ -1,5 +1,7 @@
 import { statSync } from 'node:fs';
 import {
+  type AcceptedTree,
+  dataDirectoriesOf,
   listLogs,
   listSetAside,
   loadEpochs,
@@ -8,7 +10,6 @@ import {
   type ReplicaConfig,
   type SetAsideFiles,
   type StorageError,
-  versionDirectory,
 } from '@meerkat/engine';
 import { NodeClock, NodeRandom } from '@meerkat/server';
 import { FrozenDisk } from './frozen-disk.ts';
@@ -43,8 +44,7 @@ export interface FileEntry {
 /** Rehearses the server's start, with its own code. The tree takes as much memory as there. */
 export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFiles {
   const disk = new FrozenDisk();
-  const snapshots = `${config.dataDir}/${versionDirectory}`;
-  const logs = `${config.dataLogDir}/${versionDirectory}`;
+  const { snapshots, logs } = dataDirectoriesOf(config);
   const entries: FileEntry[] = [];
   let setAside: readonly SetAsideFiles[] = [];
   try {
@@ -54,8 +54,7 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFile
     }
     const newest = listLogs(disk, logs).at(-1);
     if (mayRun && newest !== undefined) disk.freezeEnd(newest);
-    const ports = { disk, clock: new NodeClock(), random: new NodeRandom() };
-    const database = new OfflineDatabase(ports, config);
+    const database = databaseOn(disk, config);
     const { digestMismatches, doubt, ...recovery } = database.recover();
     if (config.ensemble !== null) loadEpochs(disk, snapshots, recovery.lastZxid);
     const tree = recovery.files.length > 0 ? measureTree(database.tree, recovery, disk) : null;
@@ -70,6 +69,15 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFile
       entries,
     };
   }
+}
+
+/** Rehearses what the server makes of files that it cannot recover, once the loss is accepted. */
+export function probeSalvage(config: ReplicaConfig): AcceptedTree {
+  return databaseOn(new FrozenDisk(), config).salvage();
+}
+
+function databaseOn(disk: FrozenDisk, config: ReplicaConfig): OfflineDatabase {
+  return new OfflineDatabase({ disk, clock: new NodeClock(), random: new NodeRandom() }, config);
 }
 
 /** A file that has not changed for this long is no longer being written. */

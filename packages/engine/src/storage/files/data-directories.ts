@@ -13,6 +13,15 @@ export interface DataDirectories {
   readonly dataLogDir: string;
 }
 
+/** Returns the directories of a replica, whether or not they exist. */
+export function dataDirectoriesOf({
+  dataDir,
+  dataLogDir,
+}: Pick<DataDirectories, 'dataDir' | 'dataLogDir'>): DataDirectories {
+  const snapshots = `${dataDir}/${versionDirectory}`;
+  return { snapshots, logs: `${dataLogDir}/${versionDirectory}`, dataDir, dataLogDir };
+}
+
 /**
  * Checks the data directories at the start, like the constructor of `FileTxnSnapLog.java`: creates
  * missing ones if allowed, and refuses files in the wrong directory.
@@ -27,8 +36,8 @@ export function openDataDirectories(
   dataLogDir: string,
   autocreate: boolean,
 ): DataDirectories {
-  const snapshots = `${dataDir}/${versionDirectory}`;
-  const logs = `${dataLogDir}/${versionDirectory}`;
+  const directories = dataDirectoriesOf({ dataDir, dataLogDir });
+  const { snapshots, logs } = directories;
   for (const [path, key] of [
     [logs, 'dataLogDir'],
     [snapshots, 'dataDir'],
@@ -45,7 +54,7 @@ export function openDataDirectories(
     disk.makeDirectory(path);
   }
   if (snapshots !== logs) refuseMisplacedFiles(disk, snapshots, logs);
-  return { snapshots, logs, dataDir, dataLogDir };
+  return directories;
 }
 
 /** ZOOKEEPER-2967: with swapped directories the database would look empty. */

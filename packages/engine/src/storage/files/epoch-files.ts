@@ -4,6 +4,7 @@
  */
 import { decodeUtf8, epochOf, formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk, SmallFile } from '../../base/ports.ts';
+import { lossCommand } from './loss-markers.ts';
 import { StorageError } from './storage-error.ts';
 
 /** The two epochs of a member. */
@@ -103,7 +104,8 @@ function disagree(file: string, what: string): StorageError {
     'epochsDisagree',
     { file },
     what,
-    'Restore the file from a backup, or start this member with an empty data directory. If ' +
-      'meerkat restore was interrupted, run it again.',
+    'If meerkat restore was interrupted, run it again. If the other voters are a quorum, run ' +
+      `${lossCommand('discard', null)}. Otherwise remove the files ${currentEpochFile} and ` +
+      `${acceptedEpochFile}: the next start takes the epoch of the last transaction.`,
   );
 }

@@ -64,6 +64,8 @@ export class StorageError extends Error {
   readonly fault: string;
   /** The remedy for the operator, as a sentence. */
   readonly remedy: string;
+  readonly #place: StorageErrorPlace;
+  readonly #what: string;
 
   constructor(kind: StorageErrorKind, place: StorageErrorPlace, what: string, remedy: string) {
     const offset = place.offset === undefined ? '' : `, offset ${place.offset}`;
@@ -76,5 +78,12 @@ export class StorageError extends Error {
     this.offset = place.offset ?? null;
     this.record = place.record ?? null;
     this.remedy = remedy;
+    this.#place = place;
+    this.#what = what;
+  }
+
+  /** Returns the same fault with another remedy. */
+  withRemedy(remedy: string): StorageError {
+    return new StorageError(this.kind, this.#place, this.#what, remedy);
   }
 }

@@ -219,7 +219,7 @@ class Replay {
         'logRecordDamaged',
         { file: file.path, offset: reader.offset, record: reader.record },
         `Cannot apply transaction ${formatZxid(zxid)}, although its checksum is correct: ${error.message}`,
-        `Print it with \`meerkat log ${shellWord(file.path)}\`. A newer version of ZooKeeper may have written it.`,
+        `Print it with \`meerkat log ${shellWord(file.path)}\`. Start the newer version of ZooKeeper that may have written it, or restore the log.`,
       );
     }
     this.lastZxid = zxid;
@@ -251,8 +251,7 @@ class Replay {
       { file: file.path, offset: reader.offset, record: reader.record },
       `Transactions between ${formatZxid(this.lastZxid)} and ${formatZxid(reader.zxid)} ` +
         `are missing${cause}`,
-      'Restore the missing log, or a snapshot that is at least as new, from a backup or another ' +
-        'member. A member of an ensemble can also start with an empty data directory.',
+      'Restore the missing log, or a snapshot that is at least as new.',
     );
   }
 }
@@ -262,8 +261,7 @@ function damagedRecord(file: DataFile, reader: LogFileReader): StorageError {
     'logRecordDamaged',
     { file: file.path, offset: reader.offset, record: reader.record },
     `The transaction after ${formatZxid(reader.zxid)} has a wrong checksum`,
-    `Print it with \`meerkat log ${shellWord(file.path)}\` and compare it with a backup or another member. With -r, it ` +
-      'accepts it as it is. A member of an ensemble can also start with an empty data directory.',
+    `Print it with \`meerkat log ${shellWord(file.path)}\`, and restore the log if you have a copy.`,
   );
 }
 
