@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { Ensemble } from '../harness/ensemble.ts';
 import { runMeerkat } from '../harness/meerkat.ts';
-import { temporaryDirectory } from '../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { ServerProcess } from '../harness/server-process.ts';
 import { withClient } from '../support/clients.ts';
@@ -147,6 +147,42 @@ test('the doctor finds a hidden gap; a member heals it, and alone a server needs
   for (const member of ensemble.members) {
     assert.deepEqual(await childrenOn(member), ['first', 'second']);
   }
+});
+
+test('the newest snapshot and log of ZooKeeper start after the command in the message', async (t) => {
+  const server = new ServerProcess(await freePort(), { config: { extendedTypesEnabled: 'true' } });
+  t.after(() => server.kill());
+  const golden = join(repositoryRoot, 'packages/engine/src/storage/testdata/java-3.8.0/rolled');
+  for (const name of ['snapshot.38', 'log.3a'])
+    cpSync(join(golden, 'version-2', name), join(version2(server), name));
+  server.start();
+  await server.ended();
+  const command = await untilAdvice(server, /between 0x38 and 0x3a are missing/);
+  const loss = /gives up these transactions: 0x39, and any after 0x3f\./;
+  assert.match((await runMeerkat([...command, '--dry-run'])).stdout, loss);
+  assert.match((await runMeerkat(command)).stdout, loss);
+  server.start();
+  assert.ok((await childrenOn(server)).includes('round-0'));
+});
+
+test('a server whose logs are deleted writes its tree again, by itself and at its stop', async (t) => {
+  const server = new ServerProcess(await freePort(), {});
+  t.after(() => server.kill());
+  const removeLogs = (): void => {
+    for (const path of logFiles(version2(server))) rmSync(path);
+  };
+  server.start();
+  await create(server, '/first');
+  removeLogs();
+  await server.until('it has warned, and has another snapshot', async () => {
+    const names = readdirSync(version2(server)).filter((name) => name.startsWith('snapshot.'));
+    return names.length > 1 && server.log.includes('another program has deleted');
+  });
+  await create(server, '/second');
+  removeLogs();
+  await server.stop();
+  server.start();
+  assert.deepEqual(await childrenOn(server), ['first', 'second']);
 });
 
 test('a decision goes to the data beside its zoo.cfg, from any working directory', async () => {

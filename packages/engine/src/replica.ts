@@ -8,6 +8,7 @@ import type { ReplicaConfig } from './base/replica-config.ts';
 import type { OpenedClient } from './connections/client-connection.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
+import type { NeededFile } from './database/needed-files.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { databaseMissing, ReplicaStorage } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
@@ -119,6 +120,11 @@ export class Replica implements TimerListener {
   /** The paths of the snapshots that the last recovery could not use. */
   get damagedSnapshots(): readonly string[] {
     return this.#storage.damagedSnapshots;
+  }
+
+  /** The files that the next start will read. */
+  get neededFiles(): readonly NeededFile[] {
+    return this.#storage.needed.all;
   }
 
   /** Resets all counters, for `srst`. */
@@ -240,6 +246,16 @@ export class Replica implements TimerListener {
   /** Starts a snapshot. Returns false when one is being written. */
   beginSnapshot(): boolean {
     return this.#storage.beginSnapshot();
+  }
+
+  /** Reads a little of each needed file. If one is lost, warns, and writes the tree again. */
+  checkFiles(): void {
+    if (!this.#isClosed) this.#storage.checkFiles();
+  }
+
+  /** Does the same once `close` is done. `done` can be called immediately. */
+  saveTree(done: () => void): void {
+    this.#storage.saveTree(done);
   }
 
   /**

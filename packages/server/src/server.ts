@@ -13,6 +13,7 @@ import {
   DirectoryLockedError,
 } from './directory-lock/data-directory-lock.ts';
 import { ExitCode } from './exit-codes.ts';
+import { FileWatch } from './file-watch.ts';
 import type { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { FourLetterWords } from './four-letter-words/four-letter-words.ts';
 import { ReplicaView } from './four-letter-words/replica-view.ts';
@@ -96,6 +97,7 @@ export class Server implements RunningServer {
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
   readonly #syncs: SyncWatch;
+  readonly #files: FileWatch;
   readonly #process: ProcessMemory;
   readonly #memory: MemoryBudget;
   readonly #memoryWatch: MemoryWatch;
@@ -152,6 +154,7 @@ export class Server implements RunningServer {
     this.#memory = new MemoryBudget(this.replica, this.#process);
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
     this.#syncs = new SyncWatch(clock, log, () => this.replica.diskBusyMs, warningMs);
+    this.#files = new FileWatch(clock, this.replica);
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
     this.#words = new FourLetterWords(words, log, this.replica.state.rules);
@@ -222,6 +225,7 @@ export class Server implements RunningServer {
     }
     this.#purge.start();
     this.#syncs.onTimer();
+    this.#files.start();
     this.#memoryWatch.onTimer();
     this.#backup.watch();
     this.#losses?.start();
@@ -264,7 +268,9 @@ export class Server implements RunningServer {
       const { connections } = this.replica.intake;
       connections.sortByTimeout();
       this.replica.close(() => resolve(this.#network.closeAll(connections.all())));
-    }).then(() => this.#closePorts());
+    })
+      .then(() => (this.#isDirectoryLost ? undefined : this.#files.saveTree()))
+      .then(() => this.#closePorts());
     return this.#stopped;
   }
 
@@ -457,6 +463,7 @@ export class Server implements RunningServer {
   }
 
   #closePorts(): void {
+    this.#files.close();
     this.#backup.close();
     this.#losses?.close();
     this.#listener.close();

@@ -110,12 +110,14 @@ function allChecks(
   const files =
     replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
   const hasMembers = Boolean(replica?.ensemble);
+  const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
+  const loggedZxid = isLogging ? own.zxid : null;
   const tree = files?.tree ?? null;
   const remote = [skipped('needs the files of a member', remedyForFiles)];
   return {
     'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
-    'data files': () => (files ? checkDataFiles(files) : remote),
+    'data files': () => (files ? checkDataFiles(files, loggedZxid) : remote),
     ensemble: () => checkEnsemble(survey),
     configuration: () => [
       ...checkConfiguration(survey, local?.notices ?? null),

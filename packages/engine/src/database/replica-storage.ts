@@ -6,6 +6,7 @@ import {
   cutPoint,
   type DataDirectories,
   finishAdoption,
+  listLogs,
   openDataDirectories,
   type RecoveryReport,
   removeLeftovers,
@@ -21,6 +22,7 @@ import {
 } from '../storage/index.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
+import { NeededFiles } from './needed-files.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { StoredHistory } from './stored-history.ts';
 
@@ -30,7 +32,7 @@ export interface ReplicaStorageListener extends TransactionLogListener {
   onSnapshotFailed(error: DiskError): void;
   /** A member does not trust its files. It has no history until its leader sends a snapshot. */
   onDistrusted(error: StorageError): void;
-  /** Files were set aside, removed or accepted. */
+  /** Files were set aside, removed, lost or accepted. */
   onNotice(kind: string, text: string): void;
   /**
    * Whether the znode of the configuration is older than the history. No replay would repair that.
@@ -46,6 +48,7 @@ export class ReplicaStorage {
   /** A reason that the files cannot show not to trust them. It ends with a leader's snapshot. */
   veto: StorageError | null = null;
   readonly history: StoredHistory;
+  readonly needed: NeededFiles;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
   readonly #state: ReplicaState;
@@ -61,6 +64,11 @@ export class ReplicaStorage {
   #openedZxid = 0;
   #damagedSnapshots: readonly string[] = [];
   #areFilesBehind = false;
+  /** The transaction that a snapshot waits for, to replace lost files; Infinity for none. */
+  #rescueZxid = Number.POSITIVE_INFINITY;
+  /** Whether the tree was fit for a snapshot when the log was last closed. */
+  #wasTreeExact = false;
+  #onSaved: (() => void) | null = null;
 
   constructor(
     ports: Ports,
@@ -75,6 +83,7 @@ export class ReplicaStorage {
     this.#database = database;
     this.#listener = listener;
     this.history = new StoredHistory(ports, config, (kind, text) => listener.onNotice(kind, text));
+    this.needed = new NeededFiles(ports.disk);
   }
 
   /** The current log; null while it is closed. */
@@ -177,7 +186,7 @@ export class ReplicaStorage {
     this.#database.reset();
     this.#state.lastProcessedZxid = -1;
     this.#listener.onDistrusted(error);
-    return {
+    const report: RecoveryReport = {
       directories,
       lastZxid: asZxid(-1),
       fresh: false,
@@ -187,11 +196,14 @@ export class ReplicaStorage {
       repairs: [],
       files: [],
     };
+    this.needed.onRecovered(report);
+    return report;
   }
 
   #recover(): RecoveryReport {
     const report = this.history.recover(this.#database);
     this.#directories = report.directories;
+    this.needed.onRecovered(report);
     this.#damagedSnapshots = report.skippedSnapshots.map(({ file }) => file);
     const snapshotZxid = report.snapshot?.zxid ?? 0;
     const acceptedZxid = this.history.record?.acceptedZxid ?? -1;
@@ -222,6 +234,7 @@ export class ReplicaStorage {
         groupBytesMax: limits.logGroupBytesMax,
         fsyncWarningMs: txnLog.fsyncWarningThresholdMs,
         limits,
+        onWritten: (path, sizeBytes, zxid) => this.needed.onLogged(path, sizeBytes, zxid),
       },
       this.#listener,
       this.#ports.clock,
@@ -239,6 +252,7 @@ export class ReplicaStorage {
     const { serializeLastProcessedZxid } = this.#config.snapshot;
     const bytes = snapshotBytes(this.#database, serializeLastProcessedZxid);
     this.history.updateLater(null, { path, bytes });
+    this.needed.onSnapshot(path, asZxid(0));
   }
 
   /** Writes the log at the end of a turn. */
@@ -253,6 +267,82 @@ export class ReplicaStorage {
    */
   onCommitted(count: number, bytes: number): void {
     if (this.#canSnapshot) this.#snapshots?.onCommitted(count, bytes);
+    this.#rescueIfDue();
+  }
+
+  /**
+   * Looks for needed files that another program has deleted, and replaces them by a snapshot. Call
+   * it again while one is lost.
+   *
+   * The snapshot waits until the tree has all transactions of the former log, or the next log would
+   * not continue it. Without a quorum that may never happen, so the next call ends the wait.
+   */
+  checkFiles(): void {
+    if (this.#log === null || !this.#canSnapshot || this.files.isBusy) return;
+    const { lastZxid } = this.#log;
+    const canRescue = this.#prepareRescue();
+    if (this.needed.hasLostLog) this.#unbrokenFrom = asZxid(Math.max(this.#unbrokenFrom, lastZxid));
+    if (!canRescue) return;
+    this.#log.requestRoll();
+    if (this.isWritingSnapshot) return;
+    this.#rescueZxid = Number.isFinite(this.#rescueZxid) ? 0 : lastZxid;
+    this.#rescueIfDue();
+  }
+
+  /** Does the same after the last `close`, and calls `done` when the snapshot has ended. */
+  saveTree(done: () => void): void {
+    const snapshots = this.#snapshots;
+    if (snapshots === null || this.#log !== null || !this.#wasTreeExact) return done();
+    if (!this.#prepareRescue()) return done();
+    if (this.needed.hasSnapshotAt(this.#state.lastProcessedZxid)) return done();
+    this.#onSaved = done;
+    const hasBegun = snapshots.beginWithoutLog(this.#database);
+    assert(hasBegun, 'no other snapshot is being written');
+  }
+
+  /**
+   * Reports lost files, and creates their directories if those are gone too. A missing parent may
+   * be a volume, or have been removed for good, so it is left to the operator.
+   *
+   * @returns whether a file is lost, and new ones can be written
+   */
+  #prepareRescue(): boolean {
+    const { disk } = this.#ports;
+    const { dataDir, dataLogDir, snapshots, logs } = this.#mustHaveDirectories();
+    const lost = this.needed.check();
+    if (lost.length > 0) this.#listener.onNotice('files lost', lostText(lost));
+    if (!this.needed.hasLoss) return false;
+    return this.#tryRescue(() => {
+      const gone = [dataDir, dataLogDir].find((path) => disk.sizeBytes(path) < 0);
+      if (gone !== undefined) throw new DiskError('ENOENT', gone, 'find the directory');
+      for (const path of [snapshots, logs]) disk.makeDirectory(path);
+      // A member that has lost its epochs must not look intact.
+      if (this.#config.ensemble === null) this.history.rewrite();
+    });
+  }
+
+  #rescueIfDue(): void {
+    const { lastProcessedZxid } = this.#state;
+    if (lastProcessedZxid < this.#rescueZxid) return;
+    this.#rescueZxid = Number.POSITIVE_INFINITY;
+    if (!this.needed.hasSnapshotAt(lastProcessedZxid)) this.beginSnapshot();
+  }
+
+  /** Returns false after a failure of the disk, which must not end the only copy of the tree. */
+  #tryRescue(step: () => void): boolean {
+    try {
+      step();
+      return true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#onRescueFailed(error);
+      return false;
+    }
+  }
+
+  #onRescueFailed({ message }: DiskError): void {
+    const text = `the lost files are not replaced, so a restart would lose data. ${message}. Repair that while the server runs; it tries again`;
+    this.#listener.onNotice('files not replaced', text);
   }
 
   get isWritingSnapshot(): boolean {
@@ -289,12 +379,15 @@ export class ReplicaStorage {
       this.#closing.push(done);
       return;
     }
+    this.#wasTreeExact = this.#canSnapshot;
+    this.#rescueZxid = Number.POSITIVE_INFINITY;
     this.#closing = [done];
     // Cancelling a snapshot also cancels the replacement of the old files by it.
     this.#adoption = null;
     const closed: DiskDone = (error) =>
       this.files.whenDurable(() => {
         const waiters = this.#closing ?? [];
+        this.#wasTreeExact &&= error === null;
         this.#log = null;
         this.#closing = null;
         for (const waiter of waiters) waiter(error);
@@ -317,8 +410,10 @@ export class ReplicaStorage {
     const { snapshots, logs } = this.#mustHaveDirectories();
     try {
       const point = cutPoint(disk, snapshots, logs, zxid);
+      const kept = listLogs(disk, logs).flatMap((log) => (log.zxid <= point ? log.path : []));
       this.history.beforeCut(zxid);
       this.history.changeLater((changer) => truncateLog(disk, snapshots, logs, point, changer));
+      this.needed.onCut(point, kept);
       return null;
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
@@ -375,6 +470,7 @@ export class ReplicaStorage {
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
       this.veto = this.history.doubt = null;
+      this.needed.onAdopted();
       this.#unbrokenFrom = asZxid(this.#state.lastProcessedZxid);
       this.open();
       done(null);
@@ -407,15 +503,45 @@ export class ReplicaStorage {
       directory: directories.snapshots,
       listener: {
         onSnapshotWritten: (snapshot) => {
+          this.#onSnapshotWritten(snapshot.zxid);
           this.#listener.onSnapshotWritten(snapshot);
-          this.#endAdoption(null);
+          this.#endSnapshot(null);
         },
         onSnapshotFailed: (error) => {
           this.#listener.onSnapshotFailed(error);
-          this.#endAdoption(error);
+          if (this.needed.hasLoss) this.#onRescueFailed(error);
+          this.#endSnapshot(error);
         },
       },
     });
+  }
+
+  /** The remains of a lost log would look like damage to a recovery. */
+  #onSnapshotWritten(zxid: Zxid): void {
+    const { disk } = this.#ports;
+    const name = snapshotFileName(zxid, this.#config.snapshot.compression);
+    const replaced = this.needed.onSnapshot(
+      `${this.#mustHaveDirectories().snapshots}/${name}`,
+      zxid,
+    );
+    // An adoption sets files aside itself.
+    if (this.#adoption !== null) return;
+    this.#tryRescue(() => {
+      const remains = replaced.filter(
+        (log) => disk.sizeBytes(log.path) >= 0 && this.needed.isLost(log),
+      );
+      this.history.setAside(
+        'replaced',
+        remains.map(({ path }) => path),
+      );
+    });
+  }
+
+  #endSnapshot(error: DiskError | null): void {
+    const onSaved = this.#onSaved;
+    this.#onSaved = null;
+    onSaved?.();
+    this.#endAdoption(error);
   }
 
   #endAdoption(error: DiskError | null): void {
@@ -436,6 +562,14 @@ export class ReplicaStorage {
  */
 function isDamage({ kind }: StorageError): boolean {
   return kind !== 'directoryMissing' && kind !== 'misplacedFiles' && kind !== 'formatUnknown';
+}
+
+function lostText([first, ...others]: readonly string[]): string {
+  const more = others.length > 0 ? `, and ${others.length} more` : '';
+  return (
+    `another program has deleted or changed a file that the next start needs: ${first}${more}. The ` +
+    'server writes its tree again. The files in version-2 are its data; leave them to autopurge'
+  );
 }
 
 /** A standalone server cannot get its state from a leader. */

@@ -33,6 +33,7 @@ import {
   readHistoryRecord,
   removeLossMarkers,
   SetAside,
+  type SetAsideKind,
   SmallFileWriter,
   StorageError,
   setAsideText,
@@ -43,7 +44,14 @@ import {
   writeHistoryRecord,
 } from '../storage/index.ts';
 import type { Database } from './database.ts';
-import { areMixed, doubtOf, isAcceptable, needsSalvage, recoverFiles, salvageFiles } from './history-proof.ts';
+import {
+  areMixed,
+  doubtOf,
+  isAcceptable,
+  needsSalvage,
+  recoverFiles,
+  salvageFiles,
+} from './history-proof.ts';
 
 type Change = (changer: DiskChanger) => void;
 
@@ -201,6 +209,23 @@ export class StoredHistory {
     });
   }
 
+  /** Writes the record again if a directory has lost it. @throws DiskError */
+  rewrite(): void {
+    const count = new Set([this.#directories.snapshots, this.#directories.logs]).size;
+    if (this.#record === null || this.#existing([historyIdFile]).length === count) return;
+    this.#text = null;
+    this.update({});
+  }
+
+  /** Sets files aside that no recovery may read. @throws DiskError */
+  setAside(kind: SetAsideKind, paths: readonly string[]): void {
+    if (paths.length === 0) return;
+    this.#settingAside(() => {
+      const aside = new SetAside(this.#disk, kind, this.#directories);
+      for (const path of paths) aside.move(path);
+    });
+  }
+
   /** Makes the changes of an action through `files`. It may set files aside. */
   changeLater(action: Change): void {
     this.#settingAside(action, (each) => {
@@ -284,7 +309,8 @@ export class StoredHistory {
     run(action);
     const report = (): void => {
       const added = listSetAside(disk, directories).filter(({ number }) => number > lastNumber);
-      for (const files of added) this.#notice(`files ${files.kind}`, setAsideText(files));
+      for (const files of added)
+        this.#notice(`files ${files.kind}`, setAsideText(files));
       if (added.length > 0) run(trim);
     };
     if (this.files.isBusy) this.files.afterSuccess(report);
@@ -324,12 +350,8 @@ export class StoredHistory {
    * grown past its zxid, nothing would show that.
    */
   #setAheadAside({ skippedSnapshots }: RecoveryReport): void {
-    const ahead = skippedSnapshots.filter(({ isAhead }) => isAhead);
-    if (ahead.length === 0) return;
-    this.#settingAside(() => {
-      const aside = new SetAside(this.#disk, 'cut', this.#directories);
-      for (const { file } of ahead) aside.move(file);
-    });
+    const ahead = skippedSnapshots.filter(({ isAhead }) => isAhead).map(({ file }) => file);
+    this.setAside('cut', ahead);
   }
 
   /** A member that has made transactions as a standalone server has forked its history. */
@@ -367,10 +389,7 @@ export class StoredHistory {
   #discard(): void {
     const disk = this.#disk;
     const others = this.#existing([historyIdFile, 'currentEpoch', 'acceptedEpoch', 'restored']);
-    this.#settingAside(() => {
-      const aside = new SetAside(disk, 'replaced', this.#directories);
-      for (const path of [...this.#dataPaths(), ...others]) aside.move(path);
-    });
+    this.setAside('replaced', [...this.#dataPaths(), ...others]);
     disk.remove(lossMarkerPath(this.#config.dataDir, 'discard'));
   }
 

@@ -228,6 +228,10 @@ export interface ServerLimits {
   readonly syncCheckMs: number;
   /** Time between two log lines about a sync that is overdue, ms. */
   readonly syncReminderMs: number;
+  /** Interval at which the files that the next start needs are looked for, ms. */
+  readonly fileCheckMs: number;
+  /** That interval doubles up to this one while a file stays lost, ms. */
+  readonly fileCheckMsMax: number;
   /** Interval at which autopurge looks at the growth of the log, ms. */
   readonly spaceCheckMs: number;
   /** The fraction of the free space by which the log grows until the space is measured again. */
@@ -466,6 +470,8 @@ export const serverLimits: ServerLimits = {
   syncOverdueMs: 5000,
   syncCheckMs: 500,
   syncReminderMs: 10_000,
+  fileCheckMs: 2000,
+  fileCheckMsMax: 30_000,
   spaceCheckMs: 100,
   spaceGrowthShare: 1 / 64,
   spaceAgeMsMax: 10_000,

@@ -90,6 +90,7 @@ const singleLevels: ReadonlyMap<string, 'warn' | 'error'> = new Map([
   ['files cut', 'warn'],
   ['files replaced', 'warn'],
   ['files removed', 'warn'],
+  ['files lost', 'warn'],
 ] as const);
 
 function logRole(log: Log, myId: number, role: MemberRole, detail: RoleDetail): void {

@@ -6,12 +6,17 @@ import {
   StorageError,
   setAsideText,
 } from '@meerkat/engine';
-import { formatZxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid } from '@meerkat/protocol';
 import type { DataFiles, FileEntry } from '../probes/data-files.ts';
 import { critical, type Finding, ok, orOk, warning } from './finding.ts';
 
-/** Checks that the server could start from its files, and that no other user can change them. */
-export function checkDataFiles(files: DataFiles): Finding[] {
+/**
+ * Checks that the server could start from its files, and that no other user can change them.
+ *
+ * @param servedZxid the last transaction of the running server before the files were read; null if
+ *   it has not told, or need not have logged it
+ */
+export function checkDataFiles(files: DataFiles, servedZxid: number | null = null): Finding[] {
   const { recovery, entries } = files;
   const ofEntries = entryRules.flatMap(({ matches, problem, remedy }) => {
     const [first, ...others] = entries.filter(matches);
@@ -22,7 +27,7 @@ export function checkDataFiles(files: DataFiles): Finding[] {
   if (recovery instanceof Error) return [failedRecovery(recovery), ...ofEntries, ...setAside];
   const replayed = counted(recovery.replay?.recordCount ?? 0, 'transaction');
   const findings = orOk(
-    [...recoveryProblems(recovery, files), ...ofEntries],
+    [...missingEnd(recovery, servedZxid), ...recoveryProblems(recovery, files), ...ofEntries],
     `${basename(recovery.files[0] ?? '')} and ${replayed} lead to ${formatZxid(recovery.lastZxid)}`,
   );
   return [...findings, ...setAside];
@@ -36,6 +41,15 @@ function setAsideFindings(all: readonly SetAsideFiles[]): Finding[] {
     if (files.kind === 'cut') return files === cuts.at(-1) ? ok(setAsideText(files) + earlier) : [];
     return warning(setAsideText(files), 'Remove them when you are sure that no write is missing.');
   });
+}
+
+/** A zxid with the counter 0 is the start of an epoch, and in no log. */
+function* missingEnd({ lastZxid }: RecoveryReport, servedZxid: number | null): Generator<Finding> {
+  if (servedZxid === null || servedZxid <= lastZxid || counterOf(asZxid(servedZxid)) === 0) return;
+  yield critical(
+    `the files lead only to ${formatZxid(Math.max(0, lastZxid))}, but the server is at ${formatZxid(servedZxid)}: a log was deleted, or is not being written`,
+    'Do not restart the server. Meerkat writes its tree again within seconds, or logs why it cannot. With ZooKeeper, export the tree first.',
+  );
 }
 
 function failedRecovery(error: Error): Finding {

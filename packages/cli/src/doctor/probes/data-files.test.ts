@@ -61,6 +61,13 @@ test('a missing log is critical, with the remedy of the storage error', (t) => {
   assert.match(report(), /^critical Transactions between 0x38 and 0x3a .* Restore the missing log/);
 });
 
+test('files that end before the zxid of their running server are critical', (t) => {
+  const { probe } = javaFiles(t, 'log-only');
+  const report = (zxid: number) => JSON.stringify(checkDataFiles(probe(), zxid));
+  assert.match(report(0x40), /critical.*lead only to 0x3f, but the server is at 0x40/);
+  for (const zxid of [0x3e, 0x3f, 2 ** 32]) assert.doesNotMatch(report(zxid), /critical/);
+});
+
 test('transactions that a server appends during the rehearsal are not seen', (t) => {
   const { folder: directory } = javaFiles(t, 'padded-log');
   const whole = readFileSync(`${directory}/log.1`);

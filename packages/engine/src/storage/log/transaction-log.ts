@@ -362,6 +362,7 @@ export class TransactionLog {
     const written = group.partEnd - group.partStart;
     this.#position += this.#position === 0 ? written + fileHeaderBytes : written;
     this.#writtenZxid = group.partLastZxid;
+    this.#options.onWritten?.(this.#path, this.#position, this.#writtenZxid);
     this.#lastGroupBytes = written;
     this.#paddedBytes = Math.max(this.#paddedBytes, this.#position);
     this.#filledBytes = Math.max(this.#filledBytes, this.#position);
@@ -498,6 +499,8 @@ export interface TransactionLogOptions {
   readonly fsyncWarningMs: number;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds;
+  /** Called when a file has grown to `sizeBytes` without its padding, and ends with `lastZxid`. */
+  readonly onWritten?: (path: string, sizeBytes: number, lastZxid: Zxid) => void;
 }
 
 /** Receives the events of the log. */

@@ -1,0 +1,133 @@
+import { asZxid, type Zxid } from '@meerkat/protocol';
+import { type Disk, DiskError } from '../base/ports.ts';
+import { type RecoveryReport, snapshotFileName } from '../storage/index.ts';
+
+/** A file that the next recovery will read. */
+export interface NeededFile {
+  readonly path: string;
+  /**
+   * The offset of the last byte that this process has logged there; 0 for other files. Neither that
+   * byte nor the first one is zero, unless the file was emptied or replaced by an earlier copy.
+   */
+  readonly lastOffset: number;
+}
+
+interface Entry extends NeededFile {
+  lastOffset: number;
+  /** That of a snapshot, or one that no transaction of a log exceeds. */
+  zxid: Zxid;
+  /** The result of the last check. */
+  isLost: boolean;
+}
+
+/**
+ * Knows the files that the next recovery needs, the newest snapshot and the logs with later
+ * transactions, and finds those that another program has taken away. The system reports no error
+ * for writes to a deleted file. No purge removes any of these.
+ *
+ * Files are checked by name and content. Link counts and inode numbers would miss a file that is
+ * moved or emptied, and NFS keeps a deleted file under another name while it is open.
+ */
+export class NeededFiles {
+  readonly #disk: Disk;
+  #snapshot: Entry | null = null;
+  /** Oldest first. */
+  #logs: Entry[] = [];
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  get all(): readonly NeededFile[] {
+    return [...this.#entries];
+  }
+
+  /** Whether the last check has missed a file that is still needed. */
+  get hasLoss(): boolean {
+    return this.#entries.some(({ isLost }) => isLost);
+  }
+
+  /** Whether one of those is a log. */
+  get hasLostLog(): boolean {
+    return this.#logs.some(({ isLost }) => isLost);
+  }
+
+  /** Whether the snapshot is there, and has everything up to `zxid`. */
+  hasSnapshotAt(zxid: number): boolean {
+    return this.#snapshot?.isLost === false && this.#snapshot.zxid >= zxid;
+  }
+
+  /** Begins with the files of a recovery. */
+  onRecovered({ snapshot, replay, files, fresh, lastZxid, directories }: RecoveryReport): void {
+    const hasReplayed = replay !== null && replay.recordCount > 0;
+    this.#logs = hasReplayed ? replay.files.map((path) => entryOf(path, lastZxid)) : [];
+    this.#snapshot = snapshot && entryOf(files[0] as string, snapshot.zxid);
+    const zxid = asZxid(0);
+    if (fresh) this.onSnapshot(`${directories.snapshots}/${snapshotFileName(zxid, 'none')}`, zxid);
+  }
+
+  /** Notes that a log has grown to `sizeBytes`, and ends with `zxid`. */
+  onLogged(path: string, sizeBytes: number, zxid: Zxid): void {
+    let log = this.#logs.at(-1);
+    if (log?.path !== path) {
+      log = entryOf(path, zxid);
+      this.#logs.push(log);
+    }
+    log.lastOffset = sizeBytes - 1;
+    log.zxid = zxid;
+  }
+
+  /** @returns the lost logs that the snapshot makes unnecessary */
+  onSnapshot(path: string, zxid: Zxid): NeededFile[] {
+    const replaced = this.#logs.filter((log) => log.isLost && log.zxid <= zxid);
+    this.#snapshot = entryOf(path, zxid);
+    this.#logs = this.#logs.filter((log) => log.zxid > zxid);
+    return replaced;
+  }
+
+  /** Notes that the logs are cut after `zxid`, and that only those in `kept` remain. */
+  onCut(zxid: Zxid, kept: readonly string[]): void {
+    const cut = (log: Entry): Entry[] => {
+      if (log.zxid <= zxid) return [log];
+      return log.isLost || kept.includes(log.path) ? [{ ...log, lastOffset: 0, zxid }] : [];
+    };
+    this.#logs = this.#logs.flatMap(cut);
+  }
+
+  /** Notes that the snapshot of a leader has replaced all logs. */
+  onAdopted(): void {
+    this.#logs = [];
+  }
+
+  /**
+   * Looks at each file.
+   * @returns the paths of those that are lost since the last check
+   */
+  check(): string[] {
+    const known = this.#entries.filter(({ isLost }) => isLost);
+    for (const entry of this.#entries) entry.isLost = this.isLost(entry);
+    return this.#entries.filter((each) => each.isLost && !known.includes(each)).map(pathOf);
+  }
+
+  /** A file that cannot be read at the moment is not lost. */
+  isLost({ path, lastOffset }: NeededFile): boolean {
+    try {
+      return [0, lastOffset].some((offset) => !this.#disk.readRange(path, offset, 1)[0]);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return error.code === 'ENOENT';
+    }
+  }
+
+  get #entries(): Entry[] {
+    return this.#snapshot === null ? this.#logs : [this.#snapshot, ...this.#logs];
+  }
+}
+
+function entryOf(path: string, zxid: Zxid): Entry {
+  return { path, lastOffset: 0, zxid, isLost: false };
+}
+
+function pathOf({ path }: NeededFile): string {
+  return path;
+}

@@ -1,0 +1,228 @@
+/** Files that another program takes away from a running server. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { filesToPurge, listLogs, listSnapshots, readHistoryRecord } from '@meerkat/engine';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create } from '../model/operations.ts';
+import { autocreate, has, tampered, write } from '../testing/wrong-disks.ts';
+
+/** Each server has a snapshot with `/a`, a closed log with `/b`, and an open one with `/c`. */
+function running(options: ScriptedClusterOptions): ScriptedCluster {
+  const cluster = new ScriptedCluster({ ...tampered, config: autocreate, ...options }).start();
+  for (const path of ['/a', '/b', '/c']) {
+    put(cluster, path);
+    for (const { replica } of cluster.members) {
+      if (path === '/a') replica?.beginSnapshot();
+      if (path === '/b') replica?.log?.requestRoll();
+    }
+    cluster.advance(100);
+  }
+  return cluster;
+}
+
+function put(cluster: ScriptedCluster, path: string): void {
+  assert.equal(cluster.open(cluster.member(1)).call(...create(path)).err, 0);
+  cluster.advance(100);
+}
+
+function logs({ disk, logDirectory }: EnsembleMember): string[] {
+  return listLogs(disk, logDirectory).map(({ path }) => path);
+}
+
+function snapshots({ disk, snapshotDirectory }: EnsembleMember): string[] {
+  return listSnapshots(disk, snapshotDirectory).map(({ path }) => path);
+}
+
+function openLog({ replica }: EnsembleMember): string {
+  return replica?.log?.path ?? '';
+}
+
+function remove({ disk }: EnsembleMember, paths: readonly string[]): void {
+  for (const path of paths) disk.remove(path);
+}
+
+function check(cluster: ScriptedCluster, ms = 100): void {
+  for (const { replica } of cluster.members) replica?.checkFiles();
+  cluster.advance(ms);
+}
+
+/** Stops all servers in order, as the process does. */
+function stop(cluster: ScriptedCluster): void {
+  let count = cluster.members.length;
+  for (const { replica } of cluster.members) replica?.close(() => replica.saveTree(() => count--));
+  cluster.until(() => count === 0);
+}
+
+function warnings({ notices }: ScriptedCluster): string[] {
+  return notices.filter((line) => line.includes('another program has deleted'));
+}
+
+function assertRestarts(cluster: ScriptedCluster, paths: readonly string[]): void {
+  for (const member of cluster.members) member.crash('power');
+  cluster.start();
+  assert.doesNotMatch(cluster.notices.join('\n'), /not trusted/);
+  for (const member of cluster.members)
+    for (const path of paths) assert.ok(has(cluster, member, path), `${path} on ${member.id}`);
+}
+
+const losses: Record<string, (member: EnsembleMember) => void> = {
+  'all logs are deleted': (member) => remove(member, logs(member)),
+  'the closed logs are deleted': (member) => remove(member, logs(member).slice(0, -1)),
+  'all snapshots are deleted': (member) => remove(member, snapshots(member)),
+  'the newest snapshot is emptied': (member) =>
+    member.disk.truncate(snapshots(member).at(-1) ?? '', 0),
+  'the open log is moved away': (member) =>
+    member.disk.rename(openLog(member), `${member.logDirectory}/.nfs0001`),
+  'the open log is emptied': (member) => member.disk.truncate(openLog(member), 0),
+  'the open log is replaced by a copy': (member) =>
+    member.disk.place(openLog(member), member.disk.contentOf(openLog(member))),
+};
+
+for (const [name, lose] of Object.entries(losses)) {
+  for (const voters of [1, 3]) {
+    for (const when of ['a check', 'the stop']) {
+      test(`${name} on ${voters} of ${voters} servers: ${when} writes the tree again`, () => {
+        const cluster = running({ voters });
+        for (const member of cluster.members) lose(member);
+        put(cluster, '/d');
+        if (when === 'the stop') stop(cluster);
+        else for (let i = 0; i < 3; i++) check(cluster);
+        assert.equal(warnings(cluster).length, voters);
+        assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
+      });
+    }
+  }
+}
+
+test('the new log continues the snapshot, although writes were on their way to the deleted one', () => {
+  for (const voters of [1, 3]) {
+    for (const afterMs of [2, 7, 12]) {
+      const cluster = running({ voters, diskLatencyMs: 3 });
+      const client = cluster.open(cluster.member(1));
+      for (const member of cluster.members) remove(member, logs(member));
+      for (let ms = 0; ms < 30; ms++) {
+        client.send(...create(`/n${ms}`));
+        if (ms === afterMs) check(cluster, 1);
+        else cluster.advance(1);
+      }
+      cluster.advance(200);
+      assertRestarts(cluster, ['/c', `/n${afterMs}`, '/n29']);
+    }
+  }
+});
+
+test('the logs of an earlier process are missed too', () => {
+  const cluster = running({});
+  assertRestarts(cluster, []);
+  for (const member of cluster.members) remove(member, logs(member).slice(0, -1));
+  check(cluster);
+  assertRestarts(cluster, ['/b', '/c']);
+});
+
+test('a standalone server whose directories are deleted keeps its tree and its history id', () => {
+  const cluster = running({ voters: 1, separateLogs: true });
+  const member = cluster.member(1);
+  const id = (): unknown => readHistoryRecord(member.disk, member.logDirectory)?.id;
+  const before = id();
+  for (const path of [member.logDirectory, member.snapshotDirectory])
+    member.disk.removeDirectory(path);
+  check(cluster);
+  put(cluster, '/d');
+  assertRestarts(cluster, ['/a', '/d']);
+  assert.equal(id(), before);
+});
+
+test('without its dataDir, a server serves on, says so, and saves its tree when that is back', () => {
+  const cluster = running({ voters: 1 });
+  const { disk, config, snapshotDirectory } = cluster.member(1);
+  for (const path of [snapshotDirectory, config.dataDir]) disk.removeDirectory(path);
+  check(cluster);
+  put(cluster, '/d');
+  assert.match(cluster.notices.join('\n'), /a restart would lose data.*Cannot find the directory/);
+  assert.equal(disk.sizeBytes(config.dataDir), -1);
+  disk.makeDirectory(config.dataDir);
+  check(cluster);
+  assertRestarts(cluster, ['/a', '/d']);
+});
+
+test('a snapshot that fails is reported, and tried again at the next check only', () => {
+  const cluster = running({ voters: 1 });
+  const member = cluster.member(1);
+  remove(member, logs(member));
+  member.diskFault = ({ path }) => (path.includes('unfinished-') ? 'ENOSPC' : null);
+  check(cluster);
+  put(cluster, '/d');
+  assert.equal(cluster.notices.filter((line) => line.includes('would lose data')).length, 1);
+  member.diskFault = () => null;
+  check(cluster);
+  assertRestarts(cluster, ['/a', '/d']);
+});
+
+test('a member without a quorum saves its tree once, without its proposals', () => {
+  const cluster = running({});
+  const { leader } = cluster;
+  const client = cluster.open(leader);
+  cluster.isolate(leader);
+  client.send(...create('/proposed'));
+  cluster.advance(10);
+  remove(leader, [...logs(leader), ...snapshots(leader)]);
+  cluster.takeNotices();
+  for (let i = 0; i < 6; i++) check(cluster, 3000);
+  const written = cluster.notices.filter((line) => line.startsWith(`${leader.id}: snapshot 0x`));
+  assert.equal(written.length, 1);
+  cluster.fabric.heal();
+  write(cluster, '/d');
+  check(cluster);
+  assertRestarts(cluster, ['/a', '/c', '/d']);
+});
+
+test('a file that cannot be read for a moment is not lost', () => {
+  const cluster = running({ voters: 1 });
+  cluster.member(1).diskFault = ({ kind }) => (kind === 'read' ? 'ESTALE' : null);
+  check(cluster);
+  assert.deepEqual(warnings(cluster), []);
+});
+
+test('no check takes a snapshot, a purge, a cut or the snapshot of a leader for a loss', () => {
+  for (const snapshotSizeFactor of [-1, 1e6]) {
+    const cluster = running({
+      snapCount: 6,
+      commitLogCount: 2,
+      diskLatencyMs: 2,
+      snapshotSizeFactor,
+    });
+    const purgeAndCheck = (): void => {
+      for (const { disk, replica, snapshotDirectory, logDirectory } of cluster.members) {
+        if (!replica?.log) continue;
+        for (const path of filesToPurge(disk, snapshotDirectory, logDirectory, 3))
+          disk.remove(path);
+        replica.checkFiles();
+      }
+      cluster.clock.after(
+        cluster.members.every(({ role }) => role !== 'looking') ? 7 : 2,
+        purgeAndCheck,
+      );
+    };
+    purgeAndCheck();
+    for (const count of [1, 12]) {
+      const { leader } = cluster;
+      const client = cluster.open(leader);
+      leader.replica?.log?.requestRoll();
+      cluster.isolate(leader);
+      client.send(...create(`/cut${count}`));
+      cluster.until(() => cluster.world.leader !== undefined && cluster.leader !== leader);
+      const other = cluster.open(cluster.leader);
+      for (let i = 0; i < count; i++) other.call(...create(`/n${count}-${i}`));
+      cluster.fabric.heal();
+      cluster.until(() => leader.role === 'following');
+      cluster.advance(100);
+    }
+    stop(cluster);
+    assert.match(
+      cluster.notices.join('\n'),
+      snapshotSizeFactor < 0 ? /gets a SNAP/ : /gets a TRUNC/,
+    );
+    assert.deepEqual(warnings(cluster), []);
+  }
+});
