@@ -19,6 +19,7 @@ import {
   historyIdFile,
   historyText,
   isLossDecided,
+  isWorthReporting,
   listLogs,
   listSetAside,
   listSnapshots,
@@ -309,7 +310,7 @@ export class StoredHistory {
     run(action);
     const report = (): void => {
       const added = listSetAside(disk, directories).filter(({ number }) => number > lastNumber);
-      for (const files of added)
+      for (const files of added.filter(isWorthReporting))
         this.#notice(`files ${files.kind}`, setAsideText(files));
       if (added.length > 0) run(trim);
     };

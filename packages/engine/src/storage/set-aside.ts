@@ -145,6 +145,14 @@ export function trimSetAside(
   return removed;
 }
 
+/**
+ * Whether there is more than the snapshot of a new database. Before the first transaction of an
+ * ensemble, a leader replaces that of a learner that has the snapshot of an epoch's start.
+ */
+export function isWorthReporting({ files }: SetAsideFiles): boolean {
+  return files.some((path) => !/\/snapshot\.0\.old[^/]*$/.test(path));
+}
+
 /** Says where files are and how to read them, for the log and the doctor. */
 export function setAsideText({ kind, directories }: SetAsideFiles): string {
   const place = directories.join(' and ');

@@ -282,6 +282,17 @@ test('a cut to a transaction that only the snapshot of an epoch has needs no oth
   );
 });
 
+test('an ensemble that has never had a write reports no files of another history', () => {
+  const cluster = new ScriptedCluster({ config: autocreate }).start(3, 2).start(1);
+  cluster.crash([cluster.leader], 'kill');
+  cluster.until(
+    () => cluster.members.filter(({ epoch, isServing }) => isServing && epoch === 2).length === 2,
+  );
+  const { disk, config } = cluster.member(1);
+  assert.ok(listSetAside(disk, config).some(({ kind }) => kind === 'replaced'));
+  assert.doesNotMatch(cluster.notices.join('\n'), /another history/);
+});
+
 test('a member without a database writes no snapshot', () => {
   const member = new ScriptedCluster().member(1);
   member.wipe();

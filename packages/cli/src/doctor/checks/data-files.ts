@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { counted } from '@meerkat/api/text';
 import {
+  isWorthReporting,
   type RecoveryReport,
   type SetAsideFiles,
   StorageError,
@@ -23,7 +24,7 @@ export function checkDataFiles(files: DataFiles, servedZxid: number | null = nul
     const more = others.length > 0 ? `, and ${others.length} more` : '';
     return first === undefined ? [] : warning(`${first.path} ${problem}${more}`, remedy);
   });
-  const setAside = setAsideFindings(files.setAside);
+  const setAside = setAsideFindings(files.setAside.filter(isWorthReporting));
   if (recovery instanceof Error) return [failedRecovery(recovery), ...ofEntries, ...setAside];
   const replayed = counted(recovery.replay?.recordCount ?? 0, 'transaction');
   const findings = orOk(
