@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { installWhenNeeded, linkClient, root, runTool } from './set-up.mjs';
+import { installWhenNeeded, linkLibraries, root, runTool } from './set-up.mjs';
 
 const examples = join(root, 'examples');
 const [name = ''] = process.argv.slice(2);
@@ -17,5 +17,5 @@ if (!known.includes(name)) {
 }
 installWhenNeeded();
 if (runTool('tsc', ['-b', 'examples']) !== 0) process.exit(1);
-linkClient();
+linkLibraries();
 await import(pathToFileURL(join(examples, 'dist', name, 'main.js')).href);

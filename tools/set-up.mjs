@@ -72,15 +72,16 @@ export function installWhenNeeded(folder = root) {
 export function buildAll() {
   buildPlaygroundWhenNeeded();
   compile();
-  linkClient();
+  linkLibraries();
 }
 
-/** Lets programs in the clone import `meerkat/client`, as after an installation. */
-export function linkClient() {
+/** Lets programs in the clone import the client and the test kit, as after an installation. */
+export function linkLibraries() {
   const folder = join(root, '.build', 'package');
-  const files = ['index', 'recipes', 'opentelemetry', 'browser'].map((name) => ({
-    path: join(folder, 'client', `${name}.js`),
-    contents: `export * from '@meerkat/client${name === 'index' ? '' : `/${name}`}';\n`,
+  const subpaths = ['recipes', 'opentelemetry', 'browser'].map((name) => `client/${name}`);
+  const files = ['client/index', ...subpaths, 'testing/index'].map((name) => ({
+    path: join(folder, `${name}.js`),
+    contents: `export * from '@meerkat/${name.replace('/index', '')}';\n`,
   }));
   replaceFiles(folder, files);
 }

@@ -1,5 +1,5 @@
-import { TestEnsemble } from '@meerkat/testing';
 import { connect } from 'meerkat/client';
+import { TestEnsemble } from 'meerkat/testing';
 
 /**
  * Runs an example with the ZooKeeper server in `ZK_CONNECT`, or with a Meerkat server in this

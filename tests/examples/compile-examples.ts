@@ -129,7 +129,7 @@ function moduleOf(code: string): string {
       .filter((name) => names.has(name) && !imported.has(name))
       .join(', ');
   // The manual has the name of an installation, which has no types in the clone.
-  const inClone = own.replaceAll("'meerkat/client", "'@meerkat/client");
+  const inClone = own.replaceAll("'meerkat/", "'@meerkat/");
   return `${inClone.replaceAll("'@meerkat/client'", "'./client-of-examples.ts'")}
 import { ${missing(client)} } from './client-of-examples.ts';
 import { ${missing(recipes)} } from '@meerkat/client/recipes';

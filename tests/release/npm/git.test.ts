@@ -7,7 +7,11 @@ import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { scriptsOf } from '../../support/guides.ts';
 import { assertServes } from '../support/built-pages.ts';
-import { assertCompilesEmbedding, assertRunsExample } from './support/embedding.ts';
+import {
+  assertCompilesEmbedding,
+  assertRunsExample,
+  assertRunsTestsOfManual,
+} from './support/embedding.ts';
 import { Project } from './support/project.ts';
 
 /* Installations of the last commit from its git address. Each of them builds Meerkat. */
@@ -15,12 +19,13 @@ import { Project } from './support/project.ts';
 const address = `git+${pathToFileURL(repositoryRoot).href.replace(/\/$/, '')}`;
 const cache = temporaryDirectory('npm-cache');
 
-test('an installation in a project has the command, the client and the server', async (t) => {
+test('an installation in a project has the command and the libraries', async (t) => {
   const project = await Project.create();
   await install(project, 'npm', 'install', '--omit=dev', address);
   assert.deepEqual(project.installed(), ['meerkat']);
   await assertWorks(t, project, [], ['npx', 'meerkat']);
   await assertRunsExample(project);
+  await assertRunsTestsOfManual(project);
   await assertCompilesEmbedding(project, join(repositoryRoot, 'node_modules/typescript'));
   const koffi = './node_modules/meerkat/.build/package/node_modules/koffi';
   await project.run('node', '--eval', `require('${koffi}').load('libc.so.6')`);

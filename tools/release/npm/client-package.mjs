@@ -36,7 +36,7 @@ const chunksForBundlers = ['errors', 'index', 'kerberos'];
  * @param {string} dist
  */
 export async function stageClient(dist) {
-  const generate = await link(entries, '.js', []);
+  const generate = await link(entries, '.js');
   const layout = { manualChunks: chunkOf, onlyExplicitManualChunks: true };
   const scripts = await generate({ ...layout, format: 'cjs' });
   const modules = await generate({ ...layout, entryFileNames: fileOf, chunkFileNames: fileOf });
@@ -50,7 +50,7 @@ export async function stageClient(dist) {
     const linked = code.replace(/'\.\/errors\.m?js'/g, "'#errors'");
     writeFileSync(join(dist, fileName), minify(linked, fileName));
   }
-  await writeDeclarations(entries, [], dist);
+  await writeDeclarations(entries, dist);
   return { ...entryFields(), ...peerFields() };
 }
 

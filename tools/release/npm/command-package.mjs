@@ -1,6 +1,6 @@
-// `meerkat`: the command, and the client and the server for programs. It has the files of the
-// single executable, so that an installation downloads no tree of dependencies and runs the
-// versions that were tested.
+// `meerkat`: the command, and the client, the server and the test kit for programs. It has the
+// files of the single executable, so that an installation downloads no tree of dependencies and
+// runs the versions that were tested.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,6 +10,7 @@ import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
 import { copyCommand, manifestOf, movePaths, stagingFolder } from '../staging.mjs';
 import { stageClient } from './client-package.mjs';
 import { writeDeclarations } from './declarations.mjs';
+import { writeTestKit } from './test-kit-package.mjs';
 
 const launcher = "#!/usr/bin/env node\nimport './node_modules/@meerkat/cli/bin/meerkat.js';\n";
 
@@ -23,9 +24,10 @@ export async function stageCommand(dist) {
   writeFileSync(join(dist, 'meerkat.mjs'), launcher, { mode: 0o755 });
   writeFileSync(join(dist, 'THIRD-PARTY-LICENSES'), await thirdPartyLicenses());
   await writeProviderTypes(dist);
-  // A copy of `@meerkat/client`, because a git address installs only one package.
-  mkdirSync(join(dist, 'client'));
+  // A git address installs only one package, so this one contains the other two.
+  for (const name of ['client', 'testing']) mkdirSync(join(dist, name));
   const { imports } = await stageClient(join(dist, 'client'));
+  await writeTestKit(join(dist, 'testing'), '../client/index.js');
   await writeServer(join(dist, 'server'));
   const koffi = manifestOf(join(root, 'node_modules/koffi'));
   return {
@@ -66,7 +68,7 @@ async function writeServer(folder) {
   ];
   mkdirSync(folder);
   writeFileSync(join(folder, 'index.js'), `${lines.join('\n')}\n`);
-  await writeDeclarations({ index }, [], folder);
+  await writeDeclarations({ index }, folder);
 }
 
 /**
@@ -80,5 +82,5 @@ function writeProviderTypes(dist) {
     `${index}.d.ts`,
     "export type { AuthClient, AuthProvider } from '@meerkat/engine';\n",
   );
-  return writeDeclarations({ index: `${index}.js` }, [], dist);
+  return writeDeclarations({ index: `${index}.js` }, dist);
 }

@@ -16,10 +16,10 @@ const references = [
 /**
  * Writes the declarations that the entry points need, with their doc comments.
  * @param {Readonly<Record<string, string>>} entries paths of compiled modules, by output name
- * @param {readonly string[]} peers workspaces that remain imports
  * @param {string} dist
+ * @param {import('./rollup.mjs').Peers} [peers]
  */
-export async function writeDeclarations(entries, peers, dist) {
+export async function writeDeclarations(entries, dist, peers) {
   const generate = await link(entries, '.d.ts', peers);
   const chunks = await generate({
     entryFileNames: '[name].d.ts',

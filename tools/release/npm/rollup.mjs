@@ -14,6 +14,11 @@ import { installWhenNeeded, root } from '../../set-up.mjs';
 
 /** @typedef {{ generate: (options: object) => Promise<{ output: Chunk[] }> }} Bundle */
 
+/**
+ * The workspaces that remain imports, each with the name or path that the output imports.
+ * @typedef {Readonly<Record<string, string>>} Peers
+ */
+
 const packers = join(root, 'tools/release/downloads/packers');
 
 /** The compiler's code for `using` reads `this` at the top level; removed code leaves imports. */
@@ -45,10 +50,10 @@ const moduleUrls = {
  * Links compiled modules or their declarations, including those of other workspaces.
  * @param {Readonly<Record<string, string>>} entries paths of compiled modules, by output name
  * @param {'.js' | '.d.ts'} extension selects code or declarations
- * @param {readonly string[]} peers workspaces that remain imports
+ * @param {Peers} [peers]
  * @returns {Promise<(options: object) => Promise<Chunk[]>>} takes the output options of Rollup
  */
-export async function link(entries, extension, peers) {
+export async function link(entries, extension, peers = {}) {
   installWhenNeeded(packers);
   const require = createRequire(join(packers, 'package.json'));
   const { rollup } = /** @type {{ rollup: (options: object) => Promise<Bundle> }} */ (
@@ -59,13 +64,18 @@ export async function link(entries, extension, peers) {
     input: Object.fromEntries(
       Object.entries(entries).map(([name, path]) => [name, path.replace(/\.js$/, extension)]),
     ),
-    plugins: [workspaces(extension, peers), moduleUrls, extension === '.d.ts' && dts()],
+    plugins: [
+      workspaces(extension, Object.keys(peers)),
+      moduleUrls,
+      extension === '.d.ts' && dts(),
+    ],
     treeshake: { moduleSideEffects: false },
     onwarn: (/** @type {{ code: string, message: string }} */ { code, message }) => {
       if (!harmlessWarnings.has(code)) throw new Error(`Cannot bundle: ${message}`);
     },
   });
-  return async (options) => (await bundle.generate({ ...outputDefaults, ...options })).output;
+  return async (options) =>
+    (await bundle.generate({ ...outputDefaults, paths: peers, ...options })).output;
 }
 
 /**

@@ -8,7 +8,6 @@ import { link } from './rollup.mjs';
 
 const entries = { index: join(root, 'packages/testing/dist/index.js') };
 
-/** A peer, so that the kit's clients throw the error classes that the application imports. */
 const client = '@meerkat/client';
 
 /**
@@ -16,11 +15,7 @@ const client = '@meerkat/client';
  * @param {string} dist
  */
 export async function stageTestKit(dist) {
-  const generate = await link(entries, '.js', [client]);
-  for (const { fileName, code } of await generate({ format: 'cjs', inlineDynamicImports: true })) {
-    writeFileSync(join(dist, fileName), code);
-  }
-  await writeDeclarations(entries, [client], dist);
+  await writeTestKit(dist, client);
   const { dependencies } = manifestOf(join(root, 'packages/server'));
   return {
     main: './dist/index.js',
@@ -29,4 +24,19 @@ export async function stageTestKit(dist) {
     dependencies: { minizlib: dependencies?.minizlib },
     peerDependencies: { [client]: `^${manifestOf(root).version}` },
   };
+}
+
+/**
+ * Writes code and declarations without a client. Recipes and applications recognize errors by their
+ * classes, so the kit has to use the client that they import.
+ * @param {string} folder
+ * @param {string} clientPath the package or file of that client
+ */
+export async function writeTestKit(folder, clientPath) {
+  const peers = { [client]: clientPath };
+  const generate = await link(entries, '.js', peers);
+  for (const { fileName, code } of await generate({ format: 'cjs', inlineDynamicImports: true })) {
+    writeFileSync(join(folder, fileName), code);
+  }
+  await writeDeclarations(entries, folder, peers);
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { blocksOfDocument } from '../../../examples/example-blocks.ts';
 import { repositoryRoot } from '../../../harness/paths.ts';
 import type { Project } from './project.ts';
 
@@ -12,27 +13,42 @@ export async function assertRunsExample(project: Project, node = 'node'): Promis
   assert.deepEqual([stdout, stderr], ["[ 'zookeeper' ]\n", '']);
 }
 
+/** Compiles and runs the tests of the manual as they are printed. */
+export async function assertRunsTestsOfManual(project: Project): Promise<void> {
+  const blocks = blocksOfDocument('docs/reference/testing.md');
+  assert.ok(blocks.some(({ code }) => code.includes('new Mutex(')));
+  for (const [index, { code }] of blocks.entries()) project.write(`manual-${index}.mts`, code);
+  const files = blocks.map((_, index) => `manual-${index}.mts`);
+  await compile(project, join(repositoryRoot, 'node_modules/typescript'), 'nodenext', files);
+  for (const [index, { output, where }] of blocks.entries()) {
+    const { stdout, stderr } = await project.run('node', `manual-${index}.mjs`);
+    assert.deepEqual([stdout, stderr], [output ?? '', ''], where);
+  }
+}
+
 /**
- * Compiles and runs a program with `meerkat/client` and `meerkat/server`, in both module formats.
+ * Compiles and runs a program with the client, the server and the test kit of `meerkat`, in both
+ * module formats.
  *
  * @param compiler the folder of a package `typescript`
  */
 export async function assertCompilesEmbedding(project: Project, compiler: string): Promise<void> {
-  const types = ['--typeRoots', join(repositoryRoot, 'node_modules/@types'), '--types', 'node'];
-  const tsc = [
-    join(compiler, 'bin/tsc'),
-    '--strict',
-    '--target',
-    'es2022',
-    '--lib',
-    'es2022',
-    ...types,
-  ];
   for (const [extension, format] of Object.entries({ mts: 'nodenext', cts: 'commonjs' })) {
     const file = `embedding.${extension}`;
     project.write(file, project.read('embedding.ts'));
-    await project.run('node', ...tsc, '--module', format, file);
+    await compile(project, compiler, format, [file]);
     const { stdout } = await project.run('node', file.replace(/ts$/, 'js'), 'embedded-data');
     assert.equal(stdout, 'passed\n');
   }
+}
+
+async function compile(
+  project: Project,
+  compiler: string,
+  format: string,
+  files: readonly string[],
+): Promise<void> {
+  const types = ['--typeRoots', join(repositoryRoot, 'node_modules/@types'), '--types', 'node'];
+  const flags = ['--strict', '--target', 'es2022', '--lib', 'es2022', '--module', format];
+  await project.run('node', join(compiler, 'bin/tsc'), ...flags, ...types, ...files);
 }

@@ -1,6 +1,7 @@
 import { connect, NoNodeError } from 'meerkat/client';
 import { Mutex } from 'meerkat/client/recipes';
 import { DirectoryLockedError, readConfigurationArguments, startServer } from 'meerkat/server';
+import { TestEnsemble } from 'meerkat/testing';
 
 async function main(dataDir: string): Promise<string> {
   const keys = { clientPortAddress: '127.0.0.1', 'admin.serverPort': '0' };
@@ -9,8 +10,11 @@ async function main(dataDir: string): Promise<string> {
   try {
     await using zk = await connect(`127.0.0.1:${server.port}`);
     await using held = await new Mutex(zk, '/lock').acquire();
+    await using ensemble = await TestEnsemble.start();
+    await using heldInKit = await new Mutex(await ensemble.client(), '/locks/a').acquire();
     const checks = [
       held.isHeld,
+      heldInKit.isHeld,
       (await zk.getData('/missing').catch((error: unknown) => error)) instanceof NoNodeError,
       (await startServer(config).catch((error: unknown) => error)) instanceof DirectoryLockedError,
       (await fetch(`${await server.consoleUrl}`)).ok,

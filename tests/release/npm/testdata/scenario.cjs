@@ -15,6 +15,7 @@ module.exports = async function scenario({ client, recipes, telemetry, testing }
     // Each class exists once, for the main entry point, the recipes and the test kit.
     const other = await ensemble.client();
     assert.ok(other instanceof client.ZooKeeper);
+    assert.equal((await new recipes.Mutex(other, '/locks/report').acquire()).isHeld, true);
     await assert.rejects(zk.getData('/missing'), client.NoNodeError);
     await assert.rejects(other.getData('/missing'), client.NoNodeError);
     await assert.rejects(async () => new recipes.Mutex(zk, 'relative').acquire(), client.BadArgumentsError);
