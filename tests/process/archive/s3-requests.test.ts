@@ -234,6 +234,99 @@ test('--only-from keeps the condition where the service has it', async (t) => {
   assert.equal(await store.putIfAbsent('repository.json', []), false);
 });
 
+test('a service that ignores If-None-Match, like that of Google, needs --only-from', async (t) => {
+  const { s3, store } = await start(t);
+  s3.intercept = (request) => {
+    if (!request.headers['if-none-match']) return undefined;
+    if (isCompletion(request)) return s3Refusal(400, 'NotImplemented');
+    delete request.headers['if-none-match'];
+    return undefined;
+  };
+  const create = (onlyFrom: string | null) =>
+    Repository.create(store, nodeCodec(null), { packing: 'none', onlyFrom });
+  await assert.rejects(create(null), /overwrites .*meerkat backup init <zoo.cfg> --only-from/);
+  const { objects, settings } = await create('1');
+  assert.ok(await objects.put('large', large));
+  assert.ok(s3.objects.get('large')?.equals(large));
+  await assert.rejects(create('2'), /already/);
+  assert.equal((await Repository.open(store, nodeCodec(null))).settings.id, settings.id);
+});
+
+test('a directory bucket and its access point are refused without a request', async (t) => {
+  const { s3 } = await start(t);
+  for (const address of ['s3://backups--euw1-az1--x-s3/zk', 's3://zk--euw1-az1--xa-s3']) {
+    await assert.rejects(openBucket(s3.environment, address), /-s3 is a directory bucket/);
+  }
+  await openBucket(s3.environment, 's3://backups/zk--x-s3');
+  assert.equal(s3.requests.length, 0);
+});
+
+test('a list that is out of order fails before its first key', async (t) => {
+  const { s3, store } = await start(t);
+  s3.answerNext(pageOf(['b', 'c', 'a']));
+  const first = store.list('')[Symbol.asyncIterator]().next();
+  await assert.rejects(first, /lists "c" before "a"\. Use a bucket that lists its keys in order/);
+});
+
+test('the order of a list must hold across its pages', async (t) => {
+  const { s3, store } = await start(t);
+  s3.answerNext(pageOf(['a', 'c'], 'next'), pageOf([], 'next'), pageOf(['b']));
+  await assert.rejects(keysOf(store), /lists "c" before "b"/);
+});
+
+test('foreign keys may have the order of UTF-8, which is not that of JavaScript', async (t) => {
+  const { s3, store } = await start(t);
+  const keys = ['a', '\uff21', '\u{1f600}'];
+  s3.answerNext(pageOf(keys));
+  assert.deepEqual(await keysOf(store), keys);
+});
+
+test('a list begins after the given key, also if the service ignores that', async (t) => {
+  const { s3, store } = await start(t);
+  s3.answerNext(pageOf(['a', 'b'], 'next'), pageOf(['c']));
+  assert.deepEqual(await keysOf(store, '', 'b'), ['c']);
+});
+
+test('an archived object is no damage, and no fault of the credentials', async (t) => {
+  const { s3, store } = await start(t);
+  const { objects } = await Repository.create(store, nodeCodec(null), {
+    packing: 'none',
+    onlyFrom: null,
+  });
+  const archived = s3Refusal(403, 'InvalidObjectState', '<StorageClass>GLACIER</StorageClass>');
+  const message = /^Cannot read .* InvalidObjectState: No way\. Restore the object from its/;
+  s3.answerNext(archived);
+  await assert.rejects(objects.get('a'), { message });
+  s3.answerNext(cut(large, 1000), archived);
+  await assert.rejects(objects.get('a'), { message });
+});
+
+test('a refusal by KMS names the key and its permissions', async (t) => {
+  const { s3, store } = await start(t);
+  const text = 'User: zk is not authorized to perform: kms:Decrypt on resource: key';
+  const body = `<Error><Code>AccessDenied</Code><Message>${text}</Message></Error>`;
+  for (const answer of [{ status: 403, body }, s3Refusal(400, 'KMS.DisabledException')]) {
+    s3.intercept = () => answer;
+    await assert.rejects(store.get('a'), /KMS key is enabled, and grant kms:GenerateDataKey/);
+    await assert.rejects(store.putIfAbsent('a', [small]), /KMS key is enabled/);
+  }
+});
+
+test('without the permission to abort, an upload has the same result and leaves its parts', async (t) => {
+  const { s3, store } = await start(t);
+  s3.objects.set('large', small);
+  s3.intercept = ({ method }) => (method === 'DELETE' ? s3Refusal(403, 'AccessDenied') : undefined);
+  assert.equal(await store.putIfAbsent('large', [large]), false);
+  assert.equal(s3.uploads.size, 1);
+});
+
+function pageOf(keys: readonly string[], token?: string): Answer {
+  const parts = keys.map((key) => `<Contents><Key>${key}</Key></Contents>`);
+  parts.push(`<IsTruncated>${token !== undefined}</IsTruncated>`);
+  if (token) parts.push(`<NextContinuationToken>${token}</NextContinuationToken>`);
+  return { status: 200, body: `<ListBucketResult>${parts.join('')}</ListBucketResult>` };
+}
+
 async function start(t: TestContext): Promise<{ s3: S3Service; store: ObjectStore }> {
   const s3 = await S3Service.start(t);
   return { s3, store: await openBucket(s3.environment) };

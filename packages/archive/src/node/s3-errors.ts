@@ -83,6 +83,12 @@ function adviceFor(error: unknown): string {
   if (status < 300 || code === undefined) {
     return 'Check AWS_ENDPOINT_URL, AWS_REGION, the network, and any proxy before the service.';
   }
+  if (code === 'InvalidObjectState') {
+    return 'Restore the object from its archive, and keep lifecycle rules and Intelligent-Tiering from archiving the store.';
+  }
+  if (/\bkms[.:]/i.test(reasonOf(error))) {
+    return "Check that the bucket's KMS key is enabled, and grant kms:GenerateDataKey and kms:Decrypt for it.";
+  }
   if (status === 403) return 'Check the credentials, and their permissions for the bucket.';
   return 'Check the name of the bucket, the credentials, AWS_REGION and AWS_ENDPOINT_URL.';
 }

@@ -3,6 +3,7 @@ import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aw
 import { ArchiveError } from '../base/archive-error.ts';
 import { storeLimits } from '../base/limits.ts';
 import type { Chunks, ObjectStore } from '../store/ports.ts';
+import { StoreError } from '../store/store-errors.ts';
 import { S3Connection } from './s3-connection.ts';
 import { answerOf, s3Error } from './s3-errors.ts';
 import { readSettings } from './s3-settings.ts';
@@ -39,6 +40,12 @@ export class S3Store implements ObjectStore {
         `Cannot open the store: its address is ${address}, expected s3://bucket/folder`,
       );
     }
+    // Amazon reserves these endings for directory buckets and their access points.
+    if (/--xa?-s3$/.test(bucket)) {
+      throw new ArchiveError(
+        `Cannot open the store: ${bucket} is a directory bucket, which does not list its keys in order. Use a general purpose bucket`,
+      );
+    }
     return new S3Store(new S3Connection(await readSettings(bucket, silenceMsMax)), bucket, folders);
   }
 
@@ -67,11 +74,18 @@ export class S3Store implements ObjectStore {
 
   async *list(prefix: string, afterKey = ''): AsyncGenerator<string> {
     let token: string | undefined;
+    let lastKey = '';
     do {
       const page = await this.#page(prefix, afterKey, token).catch((cause: unknown) => {
         throw s3Error(`list ${this.address}`, cause);
       });
-      yield* page.keys;
+      // A caller may stop at the first key, so the whole page is checked before.
+      for (const key of page.keys) {
+        this.#requireOrder(lastKey, key);
+        lastKey = key;
+      }
+      // A service may ignore `StartAfter`.
+      yield* page.keys.filter((key) => key > afterKey);
       token = page.token;
     } while (token !== undefined);
   }
@@ -88,6 +102,16 @@ export class S3Store implements ObjectStore {
 
   #object(key: string): S3Object {
     return { Bucket: this.#bucket, Key: this.#prefix + key };
+  }
+
+  /** With keys in another order, a prune would remove logs that a restore needs. */
+  #requireOrder(earlier: string, later: string): void {
+    if (Buffer.compare(Buffer.from(earlier), Buffer.from(later)) <= 0) return;
+    throw new StoreError(
+      `list ${this.address}`,
+      `the service lists ${JSON.stringify(earlier)} before ${JSON.stringify(later)}`,
+      'Use a bucket that lists its keys in order.',
+    );
   }
 
   async #has(key: string): Promise<boolean> {

@@ -146,7 +146,7 @@ async function requireConditionalPuts(store: ObjectStore): Promise<void> {
   if (!(await store.putIfAbsent('probe', []))) return;
   throw new ArchiveError(
     `${store.address} overwrites objects in spite of If-None-Match, so two archivers could damage the backup. ` +
-      'Name the only member that archives with --only-from <server id>.',
+      'Create the store on the only member that archives, with `meerkat backup init <zoo.cfg> --only-from <server id>`.',
   );
 }
 
