@@ -25,7 +25,7 @@ show() {
   echo "FragmentPath=$file"
   [[ -e $RUN/$unit.enabled ]] && echo UnitFileState=enabled || echo UnitFileState=disabled
   for key in User Group ProtectSystem ProtectHome; do echo "$key=$(last $key)"; done
-  for key in Environment ReadWritePaths; do echo "$key=$(all $key | paste -sd ' ')"; done
+  for key in Environment ReadWritePaths StateDirectory; do echo "$key=$(all $key | paste -sd ' ')"; done
   all EnvironmentFile | sed -E 's/^-?(.*)/EnvironmentFiles=\1 (ignore_errors=yes)/'
   last ExecStart | sed -E 's/^(\S*).*/ExecStart={ path=\1 ; argv[]=& ; ignore_errors=no ; pid=0 }/'
 }

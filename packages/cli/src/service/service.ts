@@ -1,7 +1,9 @@
 /** Asks systemd about the unit `meerkat.service`, and controls it. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { readEnvironmentFiles } from './environment-files.ts';
+import { confinements, decidingMount, type Mount } from './mounts.ts';
 import { runTool } from './run-tool.ts';
 import { parseService, propertyNames, type Service } from './unit-properties.ts';
 import { unitText } from './unit-text.ts';
@@ -25,7 +27,7 @@ export function findService(): Service | null {
   const args = ['show', `--property=${propertyNames}`, 'meerkat'];
   const { status, stdout } = spawnSync('systemctl', args, { encoding: 'utf8' });
   const shown = /^FragmentPath=./m.test(stdout) ? stdout : unitText(['meerkat']);
-  known = status === 0 ? parseService(shown, textOf) : null;
+  known = status === 0 ? parseService(shown, readEnvironmentFiles) : null;
   return known;
 }
 
@@ -44,12 +46,29 @@ export function reloadService(): void {
 
 /** Says how the unit keeps the server from writing at a path; null if it does not. */
 export function confinementOf(service: Service, path: string): 'hidden' | 'readOnly' | null {
-  const real = realPathOf(path);
-  const isIn = (places: readonly string[], each = real): boolean =>
-    places.some((place) => isInside(each, realPathOf(place)));
-  if (isIn(service.mounted)) return null;
-  if (isIn(service.hidden) || isIn(service.hidden, path)) return 'hidden';
-  return isIn(service.readOnly) && !isIn(service.writable) ? 'readOnly' : null;
+  const mount = mountAt(service, path);
+  return mount === undefined ? null : confinements[mount.effect];
+}
+
+/**
+ * Returns the change of the unit that a confined path needs; null if it needs none, or only
+ * `ReadWritePaths`. That reveals nothing, and yields to a read-only mount of the same path.
+ */
+export function remedyFor(service: Service, path: string): string | null {
+  const mount = mountAt(service, path);
+  if (mount === undefined || confinements[mount.effect] === null) return null;
+  const isFinal = confinements[mount.effect] === 'hidden' || mount.path === realPathOf(path);
+  return isFinal ? mount.remedy : null;
+}
+
+function mountAt({ mounts }: Service, path: string): Mount | undefined {
+  const resolved = mounts.map((mount) => ({ ...mount, path: realPathOf(mount.path) }));
+  resolved.sort((a, b) => b.path.length - a.path.length);
+  const [atName, atTarget] = [path, realPathOf(path)].map((each) =>
+    decidingMount(resolved.filter((mount) => isInside(each, mount.path))),
+  );
+  // A hidden link cannot be followed.
+  return atName !== undefined && confinements[atName.effect] === 'hidden' ? atName : atTarget;
 }
 
 /** Whether a path is a directory itself, or below it. */
@@ -62,14 +81,4 @@ export function realPathOf(path: string): string {
   const parent = dirname(resolve(path));
   if (existsSync(path)) return realpathSync(path);
   return parent === path ? path : join(realPathOf(parent), basename(path));
-}
-
-/** Empty if the file is missing, or only for root. */
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
-    throw error;
-  }
 }

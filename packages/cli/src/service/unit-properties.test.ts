@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { useVariables } from './as-service.ts';
-import { confinementOf } from './service.ts';
+import { readEnvironmentFiles } from './environment-files.ts';
+import { confinementOf, remedyFor } from './service.ts';
 import { parseService } from './unit-properties.ts';
 
 const options = { skip: process.platform !== 'linux' };
@@ -17,6 +21,7 @@ Group=zookeeper
 ReadWritePaths=-/etc/meerkat -/etc/zookeeper
 ProtectHome=yes
 ProtectSystem=full
+StateDirectory=meerkat
 FragmentPath=/lib/systemd/system/meerkat.service
 `;
 
@@ -61,6 +66,73 @@ test('a path is confined only as far as the unit says', options, () => {
     confined('ProtectSystem=strict\nProtectHome=tmpfs\nBindPaths=/home/zk:/home/zk:rbind'),
     'readOnly,readOnly,,readOnly,',
   );
+});
+
+/** How the usual unit with further lines confines a path, and what that needs. */
+function check(path: string, ...lines: string[]): string {
+  const service = parse(lines.join('\n'));
+  return [confinementOf(service, path) ?? 'writable', remedyFor(service, path) ?? []]
+    .flat()
+    .join(': ');
+}
+
+test('the innermost of ReadOnlyPaths and ReadWritePaths decides', options, () => {
+  const lines = ['ReadOnlyPaths=-/srv /srv/a/b', 'ReadWritePaths=/srv/a'];
+  assert.equal(check('/srv/zk', ...lines), 'readOnly');
+  assert.equal(check('/srv/a/zk', ...lines), 'writable');
+  assert.equal(check('/srv/a/b/zk', ...lines), 'readOnly');
+  assert.equal(check('/usr/zk', 'ReadWritePaths=/'), 'readOnly');
+});
+
+test('ReadWritePaths does not help against a read-only mount of the same path', options, () => {
+  const outcome = (line: string) => check('/srv/zk', line, 'ReadWritePaths=/srv/zk');
+  assert.equal(outcome('ReadOnlyPaths=/srv/zk/'), 'readOnly: take /srv/zk/ out of ReadOnlyPaths');
+  assert.equal(
+    outcome('BindReadOnlyPaths=/mnt/zk:/srv/zk:rbind'),
+    'readOnly: take /srv/zk out of BindReadOnlyPaths',
+  );
+});
+
+test('nothing reveals a path below InaccessiblePaths or ProtectHome=yes', options, () => {
+  const exceptions = ['ReadWritePaths=/srv/zk /home/zk', 'BindPaths=/srv/zk /home/zk'];
+  assert.equal(
+    check('/srv/zk', 'InaccessiblePaths=-+/srv', ...exceptions),
+    'hidden: take /srv out of InaccessiblePaths',
+  );
+  assert.equal(check('/home/zk', ...exceptions), 'hidden: add ProtectHome=no below [Service]');
+});
+
+test('only a bind mount reveals a path below a temporary file system', options, () => {
+  const outcome = (line: string) => check('/srv/zk/data', 'TemporaryFileSystem=/srv:ro', line);
+  assert.equal(outcome('ReadWritePaths=/srv/zk'), 'hidden: take /srv out of TemporaryFileSystem');
+  assert.equal(outcome('BindPaths=-/srv/zk'), 'writable');
+  assert.equal(outcome('BindReadOnlyPaths=/srv/zk'), 'readOnly');
+  assert.equal(check('/tmp/zk', 'PrivateTmp=yes'), 'hidden: add PrivateTmp=no below [Service]');
+});
+
+test('the directories that systemd creates for the service are writable', options, () => {
+  const lines = ['ProtectSystem=strict', 'StateDirectory=zk/a zk/b:link', 'LogsDirectory=zk'];
+  for (const path of ['/var/lib/meerkat', '/var/lib/zk/a', '/var/lib/zk/b', '/var/log/zk/tx']) {
+    assert.equal(check(path, ...lines), 'writable');
+  }
+  assert.equal(check('/var/lib/zk', ...lines), 'readOnly');
+  assert.equal(check('/var/lib/meerkat', 'TemporaryFileSystem=/var'), 'writable');
+});
+
+test('an EnvironmentFile with wildcards stands for its files, in their order', options, (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'meerkat-unit-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const name of ['d/2.env', 'd/1.env', 'd/.3.env', 'd/4-env', 'd/5.env/a', 'e/1.env']) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), `ZOOCFG=/${name}`);
+  }
+  const read = (pattern: string) => readEnvironmentFiles(join(folder, pattern)).match(/\/.*/g);
+  assert.deepEqual(read('d/*.env'), ['/d/1.env', '/d/2.env']);
+  assert.deepEqual(read('?/1.env'), ['/d/1.env', '/e/1.env']);
+  assert.deepEqual(read('[a-d]/[!1]?env'), ['/d/2.env', '/d/4-env']);
+  assert.deepEqual([read('missing/*'), read('missing'), read('d/[')], [null, null, null]);
+  const unit = `ExecStart=meerkat server \${ZOOCFG}\nEnvironmentFiles=${folder}/d/*.env (ignore_errors=no)`;
+  assert.equal(parseService(unit, readEnvironmentFiles).file, '/d/2.env');
 });
 
 test('root takes only the variables for the store from the service', () => {

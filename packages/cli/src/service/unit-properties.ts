@@ -1,5 +1,6 @@
 /** Reads the settings of the service from the output of `systemctl show` and the files it names. */
 import { resolve } from 'node:path';
+import { type Mount, mountProperties, mountsOf } from './mounts.ts';
 
 /** The values of the options `-Dkey=value`, by key. */
 export type ServiceOptions = ReadonlyMap<string, string>;
@@ -24,13 +25,7 @@ export interface Service {
   readonly isFileChangeable: boolean;
   readonly options: ServiceOptions;
   readonly variables: ReadonlyMap<string, string>;
-  /** The directories that the server cannot see. */
-  readonly hidden: readonly string[];
-  readonly readOnly: readonly string[];
-  /** The exceptions from `readOnly`. */
-  readonly writable: readonly string[];
-  /** The exceptions from both. */
-  readonly mounted: readonly string[];
+  readonly mounts: readonly Mount[];
 }
 
 /** As in Debian's packages of Meerkat and ZooKeeper. */
@@ -42,12 +37,11 @@ export const backupEnvironmentPath = '/etc/meerkat/backup.env';
 export const home = '/var/lib/meerkat';
 
 /** The properties that `parseService` needs. */
-export const propertyNames =
-  'FragmentPath,UnitFileState,User,Group,SupplementaryGroups,WorkingDirectory,Environment,EnvironmentFiles,ExecStart,ProtectSystem,ProtectHome,ReadWritePaths,BindPaths';
+export const propertyNames: string = `FragmentPath,UnitFileState,User,Group,SupplementaryGroups,WorkingDirectory,Environment,EnvironmentFiles,ExecStart,${mountProperties}`;
 
 /**
  * @param shown lines of the form `property=value`; the text of a unit also works
- * @param readFile returns an empty text for a missing file
+ * @param readFile returns the text of an `EnvironmentFile`; an empty one if it is missing
  */
 export function parseService(shown: string, readFile: (path: string) => string): Service {
   const all = (name: string): string[] =>
@@ -63,7 +57,6 @@ export function parseService(shown: string, readFile: (path: string) => string):
   const { file, options } = parseArguments(expand(command, variables));
   const workingDirectory = resolve('/', last('WorkingDirectory').replace(/^[!-]/, ''));
   const laterFiles = files.slice(files.lastIndexOf(environmentPath) + 1);
-  const protectHome = last('ProtectHome');
   return {
     unitFile: last('FragmentPath'),
     isEnabled: last('UnitFileState') === 'enabled',
@@ -78,24 +71,9 @@ export function parseService(shown: string, readFile: (path: string) => string):
       !new Map(inFiles(laterFiles)).has('ZOOCFG'),
     options,
     variables,
-    hidden: ['yes', 'tmpfs'].includes(protectHome) ? homes : [],
-    readOnly: [
-      ...(protectedSystem[last('ProtectSystem')] ?? []),
-      ...(protectHome === 'read-only' ? homes : []),
-    ],
-    writable: [home, ...words('ReadWritePaths').map((path) => path.replace(/^[-+]+/, ''))],
-    mounted: words('BindPaths').map((mount) => mount.split(':')[1] ?? mount),
+    mounts: mountsOf(words),
   };
 }
-
-const homes = ['/home', '/root', '/run/user'];
-
-/** By the value of `ProtectSystem`. */
-const protectedSystem: Readonly<Record<string, readonly string[]>> = {
-  yes: ['/usr', '/boot', '/efi'],
-  full: ['/usr', '/boot', '/efi', '/etc'],
-  strict: ['/'],
-};
 
 /** Reads an `EnvironmentFile`. Quotes count only at the start of a value. */
 function assignmentsIn(text: string): [string, string][] {

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorText, shellWord } from '@meerkat/protocol';
 import { runTool } from '../service/run-tool.ts';
-import { confinementOf, isActive, isInside, realPathOf } from '../service/service.ts';
+import { confinementOf, isActive, isInside, realPathOf, remedyFor } from '../service/service.ts';
 import { asUser, createUser, findUser, nameOf, type User } from '../service/service-user.ts';
 import { type Account, home, type Service, usualAccount } from '../service/unit-properties.ts';
 import { unitWord } from '../service/unit-text.ts';
@@ -79,8 +79,8 @@ export class Machine {
     }
     const planned = new Set([home]);
     for (const [key, path] of this.#directories) {
+      this.#requireUnconfined(key, path, 'write');
       if (planned.has(path)) continue;
-      this.#requireVisible(key, path);
       const isOwn = fs.existsSync(path)
         ? getsHome && isInside(realPathOf(path), realPathOf(home))
         : planned.has(dirname(path));
@@ -95,7 +95,7 @@ export class Machine {
   /** @throws Error when the server could not read one of these files */
   async requireReadable(files: Paths): Promise<void> {
     for (const [key, path] of files) {
-      this.#requireVisible(key, path);
+      this.#requireUnconfined(key, path, 'read');
       await asUser(this.user, () => fs.closeSync(fs.openSync(path, 'r'))).catch(
         (error: unknown) => {
           const why = `the user ${this.#service.account.user} cannot read it (${errorText(error)})`;
@@ -117,10 +117,14 @@ export class Machine {
     return !isUsed && fs.statSync(home).uid !== this.user.uid;
   }
 
-  #requireVisible(key: string, path: string): void {
-    if (confinementOf(this.#service, path) !== 'hidden') return;
-    const remedy = 'Choose another place, or set ProtectHome=no with systemctl edit meerkat';
-    throw refusal(key, path, `the unit hides it from the server. ${remedy}`);
+  /** Refuses a confinement that only the operator should lift. */
+  #requireUnconfined(key: string, path: string, use: 'read' | 'write'): void {
+    const remedy = remedyFor(this.#service, path);
+    const isHidden = confinementOf(this.#service, path) === 'hidden';
+    if (remedy === null || (!isHidden && use === 'read')) return;
+    const why = isHidden ? 'hides it from the server' : 'makes it read-only';
+    const advice = `Choose another place, or run systemctl edit meerkat, and ${remedy}`;
+    throw refusal(key, path, `the unit ${why}. ${advice}`);
   }
 
   async #requireWritable(key: string, path: string): Promise<void> {

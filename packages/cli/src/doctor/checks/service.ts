@@ -1,7 +1,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
-import { confinementOf, findService, isActive, serviceOf } from '../../service/service.ts';
+import {
+  confinementOf,
+  findService,
+  isActive,
+  remedyFor,
+  serviceOf,
+} from '../../service/service.ts';
 import { findUser, nameOf } from '../../service/service-user.ts';
 import type { Service } from '../../service/unit-properties.ts';
 import { unitWord } from '../../service/unit-text.ts';
@@ -14,16 +20,19 @@ export function* checkService({ file, replica, backup }: ServerConfig): Generato
   const written = [replica.dataDir, replica.dataLogDir];
   if (backup?.store?.startsWith('/')) written.push(backup.store);
   if (replica.reconfigEnabled) written.push(dirname(file));
-  const having = (kind: ReturnType<typeof confinementOf>, paths: readonly string[]): string[] =>
-    [...new Set(paths.map((path) => resolve(path)))].filter(
-      (path) => confinementOf(service, path) === kind,
-    );
-  const [hidden, readOnly] = [having('hidden', [file, ...written]), having('readOnly', written)];
-  if (hidden.length > 0) yield lacks(`cannot see ${hidden.join(', ')}`, 'ProtectHome=no');
+  const readOnly: string[] = [];
+  const isWritten = (path: string): boolean => written.some((each) => resolve(each) === path);
+  for (const path of new Set([file, ...written].map((each) => resolve(each)))) {
+    const confinement = confinementOf(service, path);
+    if (confinement === null || (confinement === 'readOnly' && !isWritten(path))) continue;
+    const remedy = remedyFor(service, path);
+    if (remedy === null) readOnly.push(path);
+    else yield lacks(`cannot ${confinement === 'hidden' ? 'see' : 'write to'} ${path}`, remedy);
+  }
   if (readOnly.length > 0) {
     yield lacks(
       `cannot write to ${readOnly.join(', ')}`,
-      `ReadWritePaths=${readOnly.map(unitWord).join(' ')}`,
+      `add ReadWritePaths=${readOnly.map(unitWord).join(' ')} below [Service]`,
     );
   }
   yield* checkOwner(service, resolve(replica.dataDir, 'version-2'));
@@ -43,13 +52,13 @@ function* checkOwner(service: Service, path: string): Generator<Finding> {
   const [owner, group] = [nameOf('passwd', uid) ?? uid, nameOf('group', gid) ?? gid];
   yield lacks(
     `runs as ${service.account.user}, but ${path} belongs to ${owner}`,
-    `User=${owner} and Group=${group}`,
+    `add User=${owner} and Group=${group} below [Service]`,
   );
 }
 
-function lacks(problem: string, lines: string): Finding {
+function lacks(problem: string, remedy: string): Finding {
   return warning(
     `the service meerkat ${problem}`,
-    `Run \`systemctl edit meerkat\`, and add ${lines} below [Service].`,
+    `Run \`systemctl edit meerkat\`, and ${remedy}.`,
   );
 }
