@@ -47,6 +47,7 @@ export class ProcessMemory {
   }
 }
 
+/** A cgroup's limit excludes swap. It counts here, so that no data is admitted that needs swap. */
 const processLines = /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm;
 /** Version 1 has only `rss` and `shmem`. */
 const groupLines = /^(?:rss|anon|shmem|sock|slab_unreclaimable|kernel_stack|pagetables) (\d+)/gm;

@@ -1,6 +1,7 @@
 /*
- * Flags affect the whole process, so only programs whose purpose is a server set them. V8 reports a
- * flag that it does not know on the standard error, and the server runs without it.
+ * Flags affect the whole process, so only programs whose purpose is a server set those for speed.
+ * An embedded server calls only `collectGarbage`, when memory gets short. V8 reports a flag that it
+ * does not know on the standard error, and the server runs without it.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
