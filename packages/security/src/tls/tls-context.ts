@@ -13,8 +13,12 @@ import { protocolOptions } from './protocol-options.ts';
 import type { Revocation } from './revocation/revocation.ts';
 import { RoleContext, type RoleMaterial, readRole } from './role-context.ts';
 import { isReadableByAll } from './stores/store-files.ts';
+import { type OwnLifetime, ownLifetimes, PeerLifetimes } from './trust/lifetimes.ts';
+import { chainOf } from './trust/socket-chain.ts';
 import type { PeerVerification } from './trust/trust.ts';
 import { verifyPeer } from './verify-peer.ts';
+import type { Lifetime } from './x509/certificate-fields.ts';
+import type { PeerCertificate } from './x509/peer-certificate.ts';
 
 /** The keys, certificates and protocol settings of a server, as they were when it was loaded. */
 export class TlsContext {
@@ -25,6 +29,8 @@ export class TlsContext {
   readonly #settings: TlsSettings;
   readonly #revocation: Revocation;
   readonly #stapler: Server | undefined;
+  readonly #peerLifetimes: PeerLifetimes;
+  #lifetimes: readonly OwnLifetime[] | null = null;
 
   /**
    * Reads the stores.
@@ -57,6 +63,7 @@ export class TlsContext {
     const { protocols, server, client } = material;
     this.#server = new RoleContext(settings, 'server', server, protocols);
     this.#client = client && new RoleContext(settings, 'client', client, protocols);
+    this.#peerLifetimes = new PeerLifetimes(this.#server.trusted);
     this.#material = material;
     this.#settings = settings;
     this.#revocation = revocation;
@@ -66,6 +73,23 @@ export class TlsContext {
   /** The role in accepted connections, and for a member that in dialled ones. */
   get roles(): RoleContext[] {
     return this.#client === null ? [this.#server] : [this.#server, this.#client];
+  }
+
+  /** The lifetimes of the server's certificates in all roles, and of their authorities. */
+  get lifetimes(): readonly OwnLifetime[] {
+    const { roles } = this;
+    this.#lifetimes ??= roles.flatMap(({ chain }) =>
+      ownLifetimes(
+        chain,
+        roles.flatMap(({ trusted }) => trusted),
+      ),
+    );
+    return this.#lifetimes;
+  }
+
+  /** Returns the lifetime that ends first in the chain of a client that `verify` has accepted. */
+  lifetimeOf(socket: TLSSocket, { raw }: PeerCertificate): Lifetime | null {
+    return this.#peerLifetimes.firstOf(raw, () => chainOf(socket, true).slice(1));
   }
 
   /** Returns the arguments for an equal context in another thread, including the private keys. */

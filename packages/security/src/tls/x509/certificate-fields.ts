@@ -9,6 +9,25 @@ export function subjectOf(certificate: Encoded): string {
   return formatX500Name(fieldOf(certificate, 4).bytes);
 }
 
+/** The names of a certificate, and its period of validity in ms since 1970. */
+export interface Lifetime {
+  readonly subject: string;
+  readonly issuer: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** Reads the lifetime, at a fraction of the cost of an `X509Certificate`. */
+export function lifetimeOf(certificate: Encoded): Lifetime {
+  const period = fieldOf(certificate, 3);
+  return {
+    subject: subjectOf(certificate),
+    issuer: formatX500Name(fieldOf(certificate, 2).bytes),
+    startMs: period.child(0).timeMs(),
+    endMs: period.child(1).timeMs(),
+  };
+}
+
 /** The values of `CN` in the subject. */
 export function commonNamesOf(certificate: Encoded): string[] {
   return commonNamesIn(fieldOf(certificate, 4));

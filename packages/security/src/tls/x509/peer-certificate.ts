@@ -8,7 +8,7 @@ import { matchesHost } from './host-pattern.ts';
 export class PeerCertificate {
   /** The subject as Java prints it, which is the id of the scheme `x509`. */
   readonly subject: string;
-  readonly #raw: X509Certificate['raw'];
+  readonly raw: X509Certificate['raw'];
   readonly #alternativeNames: readonly DerValue[];
   readonly #isUnconstrained: () => boolean;
   #x509: X509Certificate | null = null;
@@ -19,7 +19,7 @@ export class PeerCertificate {
    * @throws DerError when the subject or the alternative names are malformed
    */
   constructor(raw: X509Certificate['raw'], isUnconstrained: () => boolean = () => true) {
-    this.#raw = raw;
+    this.raw = raw;
     this.#isUnconstrained = isUnconstrained;
     this.subject = subjectOf({ raw });
     this.#alternativeNames = [...(extensionOf({ raw }, Oid.subjectAltName) ?? [])];
@@ -27,7 +27,7 @@ export class PeerCertificate {
 
   /** Decoded on first use: that is slow in OpenSSL 3, and most clients need only the subject. */
   get x509(): X509Certificate {
-    this.#x509 ??= new X509Certificate(this.#raw);
+    this.#x509 ??= new X509Certificate(this.raw);
     return this.#x509;
   }
 
@@ -38,7 +38,7 @@ export class PeerCertificate {
    * constraints of an authority, so these count only if there are none.
    */
   hasHost(host: string): boolean {
-    const encoded = { raw: this.#raw };
+    const encoded = { raw: this.raw };
     const names = this.#alternativeNames;
     const dnsNames = names.filter(({ tag }) => tag === Tag.dnsName);
     if (isIP(host) === 0 && dnsNames.length > 0)
