@@ -61,6 +61,19 @@ export const MemberMemory = Type.Object({
 });
 export type MemberMemory = Static<typeof MemberMemory>;
 
+/** A certificate that the ensemble, or a connected client, depends on. */
+export const ClusterCertificate = Type.Object({
+  kind: Type.Enum(['member', 'authority', 'client']),
+  level: Level,
+  member: Type.String({ description: 'The name of the member that uses it, or has the client' }),
+  subject: nullable(
+    Type.String(),
+    'Null if the member does not tell, and for a client if the visitor may not list sessions',
+  ),
+  expiresMs: TimeMs,
+});
+export type ClusterCertificate = Static<typeof ClusterCertificate>;
+
 /** The backup of the ensemble, according to the archivers of its Meerkat members. */
 export const ClusterBackup = Type.Object(
   {
@@ -169,6 +182,11 @@ export const Cluster = Type.Object({
   selfId: Type.String(),
   leaderId: nullable(Type.String()),
   connectString: Type.String(),
+  level: Type.Optional(
+    Type.Enum(['ok', 'warning', 'critical'], {
+      description: 'The worst of all levels in this answer',
+    }),
+  ),
   health: ClusterHealth,
   explanation: Type.String({ description: 'The health in English' }),
   backup: Type.Optional(ClusterBackup),
@@ -176,6 +194,12 @@ export const Cluster = Type.Object({
   limits: Type.Array(ClusterLimit, { description: 'The fullest first' }),
   // The commands of earlier releases refuse unknown kinds of limits, but not unknown fields.
   memory: Type.Optional(Type.Array(MemberMemory, { description: 'The fullest first' })),
+  certificates: Type.Optional(
+    Type.Array(ClusterCertificate, {
+      description:
+        'Those of members and their authorities, and of up to ten users that need attention. The first to expire comes first. They count in health.level',
+    }),
+  ),
   heavyClients: Type.Optional(
     Type.Array(Cost, { description: 'The address and the user that may slow others down' }),
   ),

@@ -46,6 +46,12 @@ export const StopAdvice = Type.Object({
         'Replaces the reason quorumNeedsIt. `missing` then has the member with the permit, or the other observers',
     }),
   ),
+  hasExpired: Type.Optional(
+    Type.Boolean({
+      description:
+        'Replaces the reason quorumNeedsIt: it could not join again. `missing` then has the members whose certificates have expired, or are about to',
+    }),
+  ),
   hasPermit: Type.Optional(
     Type.Boolean({ description: 'True while no other member may stop, because of this one' }),
   ),
@@ -128,7 +134,9 @@ export const PermitBody = Type.Object(
       Type.String({ maxLength: 255, description: 'Its id or name. Default: the answering member' }),
     ),
     force: Type.Optional(
-      Type.Boolean({ description: "Ignores another member's permit, and the last observer" }),
+      Type.Boolean({
+        description: "Ignores another member's permit, the last observer, and expired certificates",
+      }),
     ),
   },
   noOtherFields,

@@ -10,12 +10,15 @@ import type {
   MemberMemory,
 } from '../schemas/cluster.ts';
 import { backupAlarm } from './backup.ts';
+import { certificateAlarm, certificateFindings } from './certificates.ts';
+import { type HealthFinding, worstLevel } from './findings.ts';
 import type { Language } from './language.ts';
 import { isServing, memberHint, namesText, overdueText, slowText, syncText } from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
-type Ensemble = Pick<Cluster, 'health' | 'members' | 'nowMs'>;
+type Ensemble = Pick<Cluster, 'health' | 'members' | 'certificates' | 'nowMs'>;
+type Assessed = Ensemble & Partial<Pick<Cluster, 'level' | 'backup' | 'limits' | 'memory'>>;
 
 /** The health of an ensemble: one sentence, and further ones with the reasons. */
 export function healthText(
@@ -27,20 +30,44 @@ export function healthText(
     healthSentences(cluster, language),
     language,
   );
-  return { headline, detail: paragraph(details, language) };
+  return {
+    headline: paragraph([headline, certificateAlarm(cluster, language)], language),
+    detail: paragraph(details, language),
+  };
 }
 
-/** The health for the console, whose headline also warns of the backup. */
+/** The level of the whole answer. An earlier release has only the levels of its parts. */
+export function clusterLevel(cluster: Assessed): Level {
+  const { health, backup, limits = [], memory = [] } = cluster;
+  return worstLevel([cluster, health, backup, ...limits, ...memory]);
+}
+
+/** The health with the level of the whole answer. The headline names all causes of that level. */
 export function summaryText(
-  cluster: Ensemble & Pick<Cluster, 'backup'>,
+  cluster: Assessed,
   language: Language,
 ): { level: Level; headline: string; detail: string } {
-  const { health, backup } = cluster;
+  const { health, backup, limits = [], memory = [] } = cluster;
   const { headline, detail } = healthText(cluster, language);
-  if (health.level === 'critical' || backup?.level !== 'warning')
-    return { level: health.level, headline, detail };
-  const both = paragraph([headline, backupAlarm(backup, language)], language);
-  return { level: 'warning', headline: both, detail };
+  const level = clusterLevel(cluster);
+  if (health.level === 'critical') return { level, headline, detail };
+  const alarms = [
+    backup?.level === 'warning' ? backupAlarm(backup, language) : null,
+    worstLevel([...limits, ...memory]) === 'ok'
+      ? null
+      : { en: 'A limit is near.', zh: '有资源接近上限。' }[language],
+  ];
+  return { level, headline: paragraph([headline, ...alarms], language), detail };
+}
+
+/** The findings about certificates, and about the limits that are near. */
+export function healthFindings(cluster: Assessed, language: Language): HealthFinding[] {
+  const { limits = [], memory = [] } = cluster;
+  const near = [
+    ...limits.map((each) => ({ level: each.level, text: limitText(each, language) })),
+    ...memory.map((each) => ({ level: each.level, text: memoryText(each, language) })),
+  ];
+  return [...certificateFindings(cluster, language), ...near.filter(({ level }) => level !== 'ok')];
 }
 
 /** Adds the members that wait for their disks. Only a missing leader is more urgent. */

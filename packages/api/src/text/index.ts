@@ -1,8 +1,10 @@
 /** Sentences for the data of the API, in English and Chinese. Does not load the schemas. */
 
 export * from './backup.ts';
+export * from './certificates.ts';
 export * from './clients.ts';
 export * from './cluster.ts';
+export * from './findings.ts';
 export type { Language } from './language.ts';
 export * from './locks.ts';
 export * from './members.ts';

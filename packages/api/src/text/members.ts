@@ -14,11 +14,33 @@ export function stopText(
   { name, stop }: Pick<ClusterMember, 'name' | 'stop'>,
   language: Language,
 ): MemberAnswer {
+  if (stop.hasExpired === true) {
+    const why = expiredText(stop, language);
+    return {
+      en: {
+        short: 'no, expired certificate',
+        sentence: `Do not stop ${name}: it could not join again, because ${why}. Renew the certificates first.`,
+      },
+      zh: {
+        short: '不可以，证书过期',
+        sentence: `请勿停止 ${name}：${why}，它将无法重新加入。请先续期证书。`,
+      },
+    }[language];
+  }
   const texts = language === 'zh' ? chineseStopTexts : englishStopTexts;
   const [short, sentence] = texts(name, namesText(stop.missing, language))[
     stop.obstacle ?? stop.reason
   ];
   return { short, sentence };
+}
+
+/** The clause for an advice with `hasExpired`. */
+export function expiredText({ missing }: StopAdvice, language: Language): string {
+  const names = namesText(missing, language);
+  return {
+    en: `a certificate of ${names} has expired, or is about to`,
+    zh: `${names} 的证书已过期或即将过期`,
+  }[language];
 }
 
 type StopTexts = Record<
