@@ -26,6 +26,7 @@ import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
 import { MemberBackup } from './member-backup.ts';
+import { certificateNotes } from './members/certificate-report.ts';
 import { Inquirer } from './members/inquirer.ts';
 import {
   backupQuestion,
@@ -412,7 +413,15 @@ export class Server implements RunningServer {
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
       syncOverdueMs: () => this.#syncs.overdueMs,
-      notes: () => [...this.#view.syncProgress(), ...this.#backup.notes()],
+      notes: () => [
+        ...this.#view.syncProgress(),
+        ...this.#backup.notes(),
+        ...certificateNotes(
+          this.#security,
+          this.#config.memberSecurity.sslQuorum,
+          this.#network.connections.values(),
+        ),
+      ],
       figures: () => this.#admin?.monitor.figures() ?? [],
       securitySettings: () => loadedCertificates(this.#security.tlsEndpoints),
       connections: () => this.#network.connections,

@@ -10,6 +10,8 @@ export interface ClientStream {
   readonly secure: boolean;
   /** The identities that the transport has proved. Final at the same time. */
   readonly identities: readonly Id[];
+  /** Of the certificate behind these identities, if one can expire. Final at the same time. */
+  readonly expiry?: Expiry | undefined;
   /**
    * Number of bytes that wait to be sent. It includes those in an I/O thread, so that a client that
    * does not read is disconnected wherever its socket is.
@@ -29,6 +31,13 @@ export interface ClientStream {
   close(): void;
   /** Closes the stream at once and drops unsent bytes. */
   destroy(): void;
+}
+
+/** The end of a certificate, in ms since 1970. */
+export interface Expiry {
+  readonly endMs: number;
+  /** The time from which an operator has to act; null if that cannot be known. */
+  readonly dueMs: number | null;
 }
 
 /** Receives the events of a stream. */

@@ -117,6 +117,21 @@ export interface ServerLimits {
   readonly peerTlsHandshakesPerAddressMax: number;
   /** Interval at which the expiry of certificates and revocation lists is checked, ms. */
   readonly certificateCheckMs: number;
+  /** See `security/tls/expiry-rules.ts`. Times are in ms. */
+  readonly expiry: {
+    /** The last part of its lifetime in which a certificate is due, and the bounds of that time. */
+    readonly dueShare: number;
+    readonly dueMsMax: number;
+    readonly manualDueMsMin: number;
+    /** The lifetime up to which a client's certificate is taken to be renewed automatically. */
+    readonly shortLifetimeMsMax: number;
+    /** The time that a restart needs, for which the certificates of members must stay valid. */
+    readonly restartMs: number;
+    /** Number of users whose certificates are reported. Those that end later are left out. */
+    readonly usersMax: number;
+    /** Length at which a reported subject is cut. */
+    readonly subjectLengthMax: number;
+  };
   /** Time limit for a DNS lookup, after which the last known addresses are used, ms. */
   readonly lookupTimeoutMs: number;
   /** Interval at which the names of all members are looked up, also without a use, ms. */
@@ -413,6 +428,15 @@ export const serverLimits: ServerLimits = {
   ioExitTimeoutMs: 1000,
   peerTlsHandshakesPerAddressMax: 8,
   certificateCheckMs: 10_000,
+  expiry: {
+    dueShare: 0.1,
+    dueMsMax: 30 * 86_400_000,
+    manualDueMsMin: 7 * 86_400_000,
+    shortLifetimeMsMax: 100 * 86_400_000,
+    restartMs: 120_000,
+    usersMax: 10,
+    subjectLengthMax: 256,
+  },
   lookupTimeoutMs: 100,
   lookupIntervalMs: 30_000,
   refusedPauseMsMin: 100,

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import type { ClientStream, Expiry, StreamReceiver } from '../base/client-stream.ts';
 
 /** The stream of a port that accepts TLS: the plain socket, then the result of a handshake. */
 export class NegotiatingStream implements ClientStream {
@@ -16,6 +16,10 @@ export class NegotiatingStream implements ClientStream {
 
   get identities(): readonly Id[] {
     return this.#negotiation.stream.identities;
+  }
+
+  get expiry(): Expiry | undefined {
+    return this.#negotiation.stream.expiry;
   }
 
   get unsentBytes(): number {

@@ -133,6 +133,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     const stream = this.#streamOf(notice.stream);
     stream.secure = notice.secure;
     stream.identities = notice.identities;
+    stream.expiry = notice.expiry;
   }
 
   /** Ends a stuck thread. It counts checks instead of time, so a pause of the process ends none. */

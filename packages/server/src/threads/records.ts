@@ -1,4 +1,5 @@
 import type { Id } from '@meerkat/protocol';
+import type { Expiry } from '../base/client-stream.ts';
 
 /** The kinds of records between the engine's thread and an I/O thread. */
 export const Kind = {
@@ -54,6 +55,7 @@ export type Notice<Report> =
       readonly stream: number;
       readonly secure: boolean;
       readonly identities: readonly Id[];
+      readonly expiry?: Expiry | undefined;
     }
   | { readonly type: 'report'; readonly report: Report };
 

@@ -73,8 +73,8 @@ export class Relay implements StreamReceiver {
     const stream = this.#stream as ClientStream;
     if (!this.#isPeerKnown) {
       this.#isPeerKnown = true;
-      const { secure, identities } = stream;
-      this.#link.post({ type: 'peer', stream: this.#id, secure, identities });
+      const { secure, identities, expiry } = stream;
+      this.#link.post({ type: 'peer', stream: this.#id, secure, identities, expiry });
     }
     this.#link.send(Kind.bytes, this.#id, bytes, end);
     this.#receivedBytes += Math.max(end, ioRecordBytesMin);

@@ -1,5 +1,5 @@
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../base/client-stream.ts';
+import type { ClientStream, Expiry, StreamReceiver } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
 import type { RecordSender } from './link.ts';
 import { Kind } from './records.ts';
@@ -18,6 +18,7 @@ const { ioCreditBytes, ioWindowBytes, ioRecordBytesMin } = serverLimits;
 export class RemoteStream implements ClientStream {
   secure = false;
   identities: readonly Id[] = [];
+  expiry: Expiry | undefined;
   /** Set if the socket is lent. Otherwise a stream whose socket does not arrive is closed. */
   lender: Lender | null = null;
   readonly #id: number;

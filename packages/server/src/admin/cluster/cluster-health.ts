@@ -1,12 +1,13 @@
-import type { ClusterHealth, ClusterMember, Level } from '@meerkat/api';
-import { isServing } from '@meerkat/api/text';
+import type { ClusterCertificate, ClusterHealth, ClusterMember, Level } from '@meerkat/api';
+import { isServing, worstLevel } from '@meerkat/api/text';
 import { parseQuorumConfig } from '@meerkat/engine';
 import type { MemberFacts } from '../../members/member-facts.ts';
 
-/** Sums up the states of all members. */
+/** Sums up the states of all members, and the certificates. */
 export function clusterHealth(
   members: readonly ClusterMember[],
   facts: MemberFacts,
+  certificates: readonly ClusterCertificate[] = [],
 ): ClusterHealth {
   const voters = members.filter(({ voter }) => voter);
   const serving = voters.filter(isWorking);
@@ -16,9 +17,10 @@ export function clusterHealth(
   const surplus = isSimple ? serving.length - votersNeeded : 1;
   const state = stateOf(members, facts);
   const isAllKnown = voters.every((voter) => voter.state !== 'unknown');
+  const level = surplus < 0 && isAllKnown ? 'critical' : levels[state];
   return {
     state,
-    level: surplus < 0 && isAllKnown ? 'critical' : levels[state],
+    level: worstLevel([{ level }, ...certificates]),
     voters: voters.length,
     votersAnswering: voters.filter((voter) => !['unreachable', 'unknown'].includes(voter.state))
       .length,

@@ -1,5 +1,6 @@
 import {
   Cluster,
+  type ClusterCertificate,
   ClusterMember,
   ClusterQuery,
   ClusterSettings,
@@ -12,7 +13,17 @@ import {
   StepDownBody,
   type StopAdvice,
 } from '@meerkat/api';
-import { healthText, isServing, leaderChangeText, stopText } from '@meerkat/api/text';
+import {
+  certificateFindings,
+  clusterLevel,
+  expiredText,
+  findingText,
+  healthText,
+  isServing,
+  leaderChangeText,
+  paragraph,
+  stopText,
+} from '@meerkat/api/text';
 import type { ZooKeeper } from '@meerkat/client';
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
@@ -30,6 +41,7 @@ import type { OtherMembers } from '../inquiries/other-members.ts';
 import { machineFigures } from '../metrics/machine-figures.ts';
 import type { SampleFeed } from '../metrics/sample-feed.ts';
 import { clusterBackup } from './cluster-backup.ts';
+import { clusterCertificates } from './cluster-certificates.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits } from './cluster-limits.ts';
 import { clusterMemory } from './cluster-memory.ts';
@@ -81,7 +93,11 @@ export class ClusterRoutes {
         isSet(query.fresh) ? this.#surveyor.fresh() : this.#surveyor.recent(),
         this.#largestParent(visitor),
       ]);
-      return { ...this.#describe(survey, parent), ...(await this.#heavyClients(survey, visitor)) };
+      const [certificates, heavy] = await Promise.all([
+        this.#certificates(survey, visitor),
+        this.#heavyClients(survey, visitor),
+      ]);
+      return { ...this.#describe(survey, parent, certificates), ...heavy };
     });
     api.get('/cluster/settings', { schema: schemas.settings }, () => this.#settings.current());
     api.get('/cluster/storage', { schema: schemas.storage }, () => ({
@@ -124,10 +140,30 @@ export class ClusterRoutes {
     // The advice of `requireWriter` would be to sign in as any user.
     await main.ask('admitToStepDown', request.visitor);
     await requireWriter(this.#admin, request);
+    await this.#requireCertificates();
     const change = await main.ask('stepDown', request.visitor, to?.toString());
     const places = memberPlaces(this.#feed.latest().facts);
     const members = places.map(({ id, name }) => ({ id: String(id), name }));
     return { ...change, explanation: leaderChangeText(change, members, 'en') };
+  }
+
+  /** After a handover, the members need new links. */
+  async #requireCertificates(): Promise<void> {
+    if (this.#feed.latest().numbers.meerkat_certificate_expires_seconds === undefined) return;
+    const members = describeMembers(await this.#surveyor.recent());
+    const leader = members.find(({ state }) => state === 'leader');
+    if (leader?.stop.hasExpired !== true) return;
+    const message = `Cannot step down: ${expiredText(leader.stop, 'en')}.`;
+    throw new ApiError('NOHANDOVER', message, 'Renew the certificates first.');
+  }
+
+  /** Only a visitor that may list the sessions learns the names of users. */
+  async #certificates(survey: Survey, visitor: Visitor): Promise<ClusterCertificate[]> {
+    const all = clusterCertificates(survey);
+    if (all.every(({ kind }) => kind !== 'client')) return all;
+    const admission = this.#admin.main.ask('admitToSessions', visitor).then(() => true);
+    if (await inTime(admission)) return all;
+    return all.map((each) => (each.kind === 'client' ? { ...each, subject: null } : each));
   }
 
   async #largestParent(visitor: Visitor): Promise<string | null> {
@@ -142,14 +178,25 @@ export class ClusterRoutes {
     return { heavyClients: (await inTime(this.#costs.heavyClients(visitor))) ?? [] };
   }
 
-  #describe(survey: Survey, largestParent: string | null): Cluster {
+  #describe(
+    survey: Survey,
+    largestParent: string | null,
+    certificates: ClusterCertificate[],
+  ): Cluster {
     const { settings } = this.#admin;
     const { facts } = survey;
     const members = describeMembers(survey);
-    const ensemble = { members, health: clusterHealth(members, facts), nowMs: Date.now() };
+    const health = clusterHealth(members, facts, certificates);
+    const ensemble = {
+      members,
+      health,
+      ...(certificates.length > 0 && { certificates }),
+      nowMs: Date.now(),
+    };
+    const due = certificateFindings(ensemble, 'en').filter(({ level }) => level !== 'ok');
     const { headline, detail } = healthText(ensemble, 'en');
     const backup = clusterBackup(survey.members);
-    return {
+    const cluster = {
       ...ensemble,
       ...(backup && { backup }),
       name: settings.clusterName,
@@ -158,11 +205,15 @@ export class ClusterRoutes {
       selfId: String(facts.id),
       leaderId: members.find(({ state }) => state === 'leader')?.id ?? null,
       connectString: members.flatMap(({ address }) => address ?? []).join(','),
-      explanation: `${headline} ${detail}`,
+      explanation: paragraph(
+        [headline, detail, ...due.map((each) => findingText(each, 'en'))],
+        'en',
+      ),
       limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
       memory: clusterMemory(survey.members),
       events: [...facts.events],
     };
+    return { ...cluster, level: clusterLevel(cluster) };
   }
 
   async #compareSettings(): Promise<ClusterSettings> {

@@ -2,13 +2,15 @@ import type { MemberState, StopAdvice } from '@meerkat/api';
 import { isServing } from '@meerkat/api/text';
 import { parseQuorumConfig, quorumVerifierOf } from '@meerkat/engine';
 import type { HealthState } from '../base/shared-health.ts';
+import { expiredMembers } from './cluster-certificates.ts';
 import { hasReported, reliableVoters } from './reliable-voters.ts';
 import { permitHolder } from './restart-permits.ts';
-import { leaderOf, type Survey } from './survey.ts';
+import { leaderOf, type Survey, type SurveyedMember } from './survey.ts';
 
 /**
  * Decides whether a member can be stopped. Beside the quorum, a member that serves needs another
- * observer if it is one, and no other member may have the permit.
+ * observer if it is one, the certificates must let it join again, and no other member may have the
+ * permit.
  *
  * @param isForced whether only the quorum counts
  */
@@ -21,6 +23,9 @@ export function stopAdvice(survey: Survey, id: number, isForced = false): StopAd
     const missing = members.map(({ name }) => name);
     return { safe: false, reason: 'quorumNeedsIt', obstacle, missing } as const;
   };
+  const expired = expiredInTheWay(survey, own).map(({ name }) => name);
+  if (expired.length > 0)
+    return { safe: false, reason: 'quorumNeedsIt', missing: expired, hasExpired: true };
   if (holder !== null && holder !== own) return refusal('permit', [holder]);
   // No client knows a member that is being added.
   const observers = survey.members.filter(
@@ -32,13 +37,31 @@ export function stopAdvice(survey: Survey, id: number, isForced = false): StopAd
 }
 
 /**
+ * Open links outlive their certificates, so an ensemble serves until it needs a new one. A member
+ * that joins needs links with a quorum and with the leader, and so does an election.
+ */
+function expiredInTheWay(survey: Survey, own: SurveyedMember): SurveyedMember[] {
+  const expired = expiredMembers(survey, own);
+  if (expired.length === 0) return [];
+  const leader = leaderOf(survey);
+  const valid = reliableVoters(survey).filter((each) => each !== own && !expired.includes(each));
+  const ids = new Set(valid.map(({ id }) => id));
+  const canJoin =
+    !expired.some((member) => member === own || member === leader) &&
+    quorumsOf(survey).every((quorum) => quorum.containsQuorum(ids));
+  return canJoin ? [] : expired;
+}
+
+function quorumsOf({ facts }: Survey) {
+  return facts.configurations.map((text) => quorumVerifierOf(parseQuorumConfig(text)));
+}
+
+/**
  * The other voters that are known to serve must be a quorum, during a reconfiguration in both
  * configurations. An oracle does not count.
  */
 function quorumAdvice(survey: Survey, id: number): StopAdvice {
-  const quorums = survey.facts.configurations.map((text) =>
-    quorumVerifierOf(parseQuorumConfig(text)),
-  );
+  const quorums = quorumsOf(survey);
   const others = survey.members.filter((member) => member.isVoter && member.id !== id);
   const serving = new Set(reliableVoters(survey).map((member) => member.id));
   serving.delete(id);

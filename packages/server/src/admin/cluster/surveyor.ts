@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isServing } from '@meerkat/api/text';
+import { certificatesOf } from '../../members/certificate-report.ts';
 import { memberLimits } from '../../members/limits.ts';
 import { type MemberPlace, memberPlaces } from '../../members/member-places.ts';
 import { MemberProbe } from '../../members/member-probe.ts';
@@ -66,11 +67,18 @@ export class Surveyor {
     const isRunning = !['recovering', 'stopping', 'stalled'].includes(own.state);
     const inquire = (id: number) => this.#others.askText(id, 'report');
     const probe = new MemberProbe(facts, this.#admin.settings, isRunning ? inquire : null);
-    const members = await Promise.all(
+    const asked = await Promise.all(
       memberPlaces(facts).map(async (place) => ({
         ...place,
         ...(place.id === facts.id ? own : await probe.ask(place)),
       })),
+    );
+    // A dial that has just failed may have shown an expired certificate.
+    const hasNews =
+      certificatesOf(own) !== null && asked.some(({ state }) => state === 'unreachable');
+    const { texts } = hasNews ? (await this.#askSelf()).report : own;
+    const members = asked.map((each) =>
+      each.id === facts.id && texts ? { ...each, texts } : each,
     );
     const previous = this.#lastWithin(adminLimits.comparedSurveyAgeMs);
     const survey = crossCheck(

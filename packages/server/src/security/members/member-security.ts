@@ -41,6 +41,8 @@ export interface MemberSecurityOptions {
 export class MemberSecurity implements PeerSecurity {
   readonly tls: TlsEndpoint | null;
   readonly sasl: MemberSasl | null;
+  /** The members whose certificate had expired at the last dial, with its end in ms since 1970. */
+  readonly expiredMembers: Map<number, number> = new Map();
   readonly #config: MemberSecurityConfig;
   readonly #log: Log;
   readonly #pending: PendingPeers;
@@ -191,7 +193,7 @@ export class MemberSecurity implements PeerSecurity {
   ): Promise<void> {
     if (this.tls !== null && this.#config.sslQuorum) {
       link.isTls = true;
-      await this.#startTls(handshake, link, this.tls);
+      await this.#startTls(handshake, link, this.tls, expected.id);
       const refusal = this.#refusalOf(link, expected);
       if (refusal !== null) throw new Error(refusal);
     }
@@ -206,7 +208,12 @@ export class MemberSecurity implements PeerSecurity {
     link.hasSasl = true;
   }
 
-  async #startTls(handshake: PeerHandshake, link: Link, tls: TlsEndpoint): Promise<void> {
+  async #startTls(
+    handshake: PeerHandshake,
+    link: Link,
+    tls: TlsEndpoint,
+    dialledId: number | null = null,
+  ): Promise<void> {
     const { address } = link;
     link.stage = 'tls';
     const { certificate, refusal } = await handshake.startTls(
@@ -222,6 +229,11 @@ export class MemberSecurity implements PeerSecurity {
     );
     link.stage = 'certificate';
     link.certificate = certificate;
+    if (dialledId !== null) {
+      const end = refusal?.code === 'CERT_HAS_EXPIRED' && certificate?.x509.validTo;
+      if (end) this.expiredMembers.set(dialledId, Math.min(Date.parse(end), Date.now()));
+      else this.expiredMembers.delete(dialledId);
+    }
     if (refusal === null) return;
     throw new Error(
       certificate === null ? refusal.reason : `${certificate.subject}: ${refusal.reason}`,

@@ -6,6 +6,7 @@ import { serverLimits } from '../../base/limits.ts';
 import type { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Negotiation } from '../../listener/negotiating-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
+import { clientExpiryOf } from './expiry-rules.ts';
 import type { HandshakeQueue, QueuedHandshake } from './handshake-queue.ts';
 import type { Handshaker } from './handshaker.ts';
 import { refusalFor, refusalForPlain, refusals } from './refusals.ts';
@@ -109,6 +110,8 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
     if (!this.#fitsAddress(certificate)) return this.refuse(refusals.otherHost, subject);
     if (this.#phase === 'closed') return;
     this.#phase = 'open';
+    const lifetime = certificate && this.#host.handshaker.context.lifetimeOf(socket, certificate);
+    if (lifetime !== null) stream.expiry = clientExpiryOf(lifetime, Date.now());
     stream.admit(this.#receiver, subject === undefined ? [] : [{ scheme: 'x509', id: subject }]);
   }
 

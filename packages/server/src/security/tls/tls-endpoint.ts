@@ -18,6 +18,7 @@ export class TlsEndpoint extends Handshaker {
   readonly #expiry: ExpiryWarnings;
   /** The groups of files whose last reload has failed. */
   readonly #failed = new Set<FileGroup>();
+  #storedUntilMs: number;
 
   /**
    * Reads the files of the settings and starts watching them.
@@ -30,9 +31,12 @@ export class TlsEndpoint extends Handshaker {
     const revocation = new tls.Revocation(settings, () => clock.wallMs());
     let endpoint: TlsEndpoint | null = null;
     for (const group of fileGroups) {
-      await files.watch(pathsOf(group, settings), () =>
-        endpoint === null ? false : endpoint.#reload(group),
-      );
+      const isUsed = group !== 'certificates' || settings.reload;
+      await files.watch(pathsOf(group, settings), () => {
+        if (endpoint === null) return false;
+        // Without reloads, changed stores matter only for the next start, which reports errors.
+        return isUsed ? endpoint.#reload(group) : endpoint.#readStores(() => {}).catch(() => {});
+      });
     }
     try {
       await revocation.loadFile();
@@ -55,6 +59,7 @@ export class TlsEndpoint extends Handshaker {
     super(settings, environment, revocation, context);
     this.#environment = environment;
     this.#expiry = new ExpiryWarnings(environment.log);
+    this.#storedUntilMs = acceptedUntilMs(context);
   }
 
   /** Whether files have changed that cannot be used. */
@@ -66,6 +71,14 @@ export class TlsEndpoint extends Handshaker {
   get remainingMs(): number {
     const expiresMs = Math.min(...this.context.roles.map((role) => role.expiresMs));
     return expiresMs - this.#environment.clock.wallMs();
+  }
+
+  /**
+   * The times from which peers refuse the certificates in use, and those in the files, which a
+   * restart would use. In ms since 1970.
+   */
+  get acceptedUntilMs(): { readonly inUse: number; readonly stored: number } {
+    return { inUse: acceptedUntilMs(this.context), stored: this.#storedUntilMs };
   }
 
   /** Also warns of the expiry of the certificates. */
@@ -96,12 +109,16 @@ export class TlsEndpoint extends Handshaker {
     }
   }
 
+  async #readStores(warn: (message: string) => void): Promise<TlsContext> {
+    const tls = await import('@meerkat/security/tls');
+    const context = await tls.TlsContext.load(this.settings, this.revocation, warn);
+    this.#storedUntilMs = acceptedUntilMs(context);
+    return context;
+  }
+
   async #replaceContext(): Promise<void> {
     const { clock, log } = this.#environment;
-    const tls = await import('@meerkat/security/tls');
-    const context = await tls.TlsContext.load(this.settings, this.revocation, (text) =>
-      log.warn(text),
-    );
+    const context = await this.#readStores((text) => log.warn(text));
     const invalid = context.roles.find((role) => !role.isValidAt(clock.wallMs()));
     if (invalid !== undefined) {
       const { validFrom, validTo } = invalid.chain[0];
@@ -114,6 +131,10 @@ export class TlsEndpoint extends Handshaker {
 
 class NotYetValidError extends Error {}
 
+function acceptedUntilMs({ lifetimes }: TlsContext): number {
+  return Math.min(...lifetimes.flatMap(({ isEnforced, endMs }) => (isEnforced ? endMs : [])));
+}
+
 const fileGroups = ['certificates', 'revocation lists'] as const;
 
 /** Files that are reloaded together. */
@@ -121,9 +142,9 @@ type FileGroup = (typeof fileGroups)[number];
 
 function pathsOf(
   group: FileGroup,
-  { keyStore, trustStore, clientKeyStore, serverTrustStore, crlFile, reload }: TlsSettings,
+  { keyStore, trustStore, clientKeyStore, serverTrustStore, crlFile }: TlsSettings,
 ): string[] {
-  const stores = reload ? [keyStore, trustStore, clientKeyStore, serverTrustStore] : [];
+  const stores = [keyStore, trustStore, clientKeyStore, serverTrustStore];
   const paths =
     group === 'certificates'
       ? stores.flatMap((store) => (store?.location ? [store.location, store.passwordPath] : []))

@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import type { Id } from '@meerkat/protocol';
-import type { ClientStream, StreamReceiver } from '../../base/client-stream.ts';
+import type { ClientStream, Expiry, StreamReceiver } from '../../base/client-stream.ts';
 import { SocketStream } from '../../listener/socket-stream.ts';
 import { RecordPerFrame } from '../../runtime/record-per-frame.ts';
 import { shareReadBuffer } from '../../runtime/static-buffer-socket.ts';
@@ -9,6 +9,7 @@ import { shareReadBuffer } from '../../runtime/static-buffer-socket.ts';
 export class TlsStream extends SocketStream implements ClientStream, StreamReceiver {
   override readonly secure: boolean = true;
   override identities: readonly Id[] = [];
+  expiry: Expiry | undefined;
   #receiver: StreamReceiver | null = null;
   /** Node decrypts all of a read even if the socket is paused meanwhile. The rest waits here. */
   readonly #held: Uint8Array[] = [];
