@@ -18,11 +18,6 @@ export const clusterTexts = {
   here: '当前',
   slow: '较慢',
   'Copy the connect string': '复制连接串',
-  'The first certificate expires on {date}, in {span}.':
-    '最早到期的证书将于 {date} 到期，还剩 {span}。',
-  'A certificate of {name} expired on {date}.': '{name} 的证书已于 {date} 过期。',
-  'Renew those of {name} now, for example with meerkat certificates renew.':
-    '请立即续期 {name} 的证书，例如使用 meerkat certificates renew。',
   'Last events': '最近事件',
   '{age}: {lost}; {elected}.': '{age}：{lost}；{elected}。',
   Limits: '资源上限',

@@ -2,8 +2,8 @@ import type { Cluster } from '@meerkat/api';
 import {
   acceptsLossText,
   busyClientText,
-  limitText,
-  memoryText,
+  findingText,
+  healthFindings,
   summaryText,
 } from '@meerkat/api/text';
 import { linkTo } from '../base/route.ts';
@@ -15,7 +15,6 @@ import { CopyButton } from '../widgets/copy-button.tsx';
 import { Icon } from '../widgets/icon.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { Backup } from './backup.tsx';
-import { Certificates } from './certificates.tsx';
 import { EnsembleDiagram } from './ensemble-diagram.tsx';
 import { Events, RecentElection } from './events.tsx';
 import { Limits } from './limits.tsx';
@@ -55,21 +54,11 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       </div>
       {loss !== null && <Notice tone="warning">{loss}</Notice>}
       <Backup cluster={cluster} />
-      <Certificates cluster={cluster} />
-      {cluster.limits
-        .filter((limit) => limit.level !== 'ok')
-        .map((limit) => (
-          <Notice key={`${limit.kind} ${limit.path}`} tone={limit.level}>
-            {limitText(limit, language.value)}
-          </Notice>
-        ))}
-      {cluster.memory
-        ?.filter((memory) => memory.level !== 'ok')
-        .map((memory) => (
-          <Notice key={`${memory.kind} ${memory.member}`} tone={memory.level}>
-            {memoryText(memory, language.value)}
-          </Notice>
-        ))}
+      {healthFindings(cluster, language.value).map((finding) => (
+        <Notice key={finding.text} tone={finding.level}>
+          {findingText(finding, language.value)}
+        </Notice>
+      ))}
       {cluster.heavyClients?.map((cost) => (
         <Notice
           key={cost.name}

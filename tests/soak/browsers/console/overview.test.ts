@@ -9,7 +9,7 @@ peerTest(
   async (t) => {
     const { url } = await watchedServer(t, {});
     const page = await openPage(t, `${url}/ui/`);
-    let days = 300.5;
+    let [days, level] = [300.5, 'ok'];
     await page.route('**/api/v1/cluster', async (route) => {
       const cluster = (await (await route.fetch()).json()) as Cluster;
       const observers = cluster.members.map((member) => ({
@@ -19,16 +19,19 @@ peerTest(
         address: 'zk4:2181',
         voter: false,
         self: false,
-        certificateExpiresMs: cluster.nowMs + days * 86_400_000,
       }));
-      await route.fulfill({ json: { ...cluster, members: [...cluster.members, ...observers] } });
+      const expiresMs = cluster.nowMs + days * 86_400_000;
+      const certificates = [{ kind: 'member', level, member: 'zk4', subject: 'CN=zk4', expiresMs }];
+      const members = [...cluster.members, ...observers];
+      await route.fulfill({ json: { ...cluster, level, members, certificates } });
     });
     await see(page.locator('.connect-string'), /^zk4:2181$/);
     await see(page.locator('.notice.ok'), /The first certificate expires on .*, in 300 d\./);
-    days = 5.5;
+    [days, level] = [5.5, 'warning'];
     await see(page.locator('.notice.warning'), /in 5 d\. Renew those of zk4/);
-    days = -1;
+    [days, level] = [-1, 'critical'];
     await see(page.locator('.notice.critical'), /A certificate of zk4 expired/);
+    await see(page.locator('.ensemble.critical h1'), /A certificate has expired/);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
   },
 );
