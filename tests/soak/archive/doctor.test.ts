@@ -64,9 +64,10 @@ peerTest(
     await backup(['init', file, '--store', store]);
     await backup(['now', file]);
 
-    await t.test('all twelve checks report their measurements', async () => {
+    await t.test('all thirteen checks report their measurements', async () => {
       const { code, stdout } = await doctor([file, ...servers]);
       for (const pattern of [
+        /^\w+ +health +All 3 members serve/m,
         /log disk +\d+ synced appends: p50/,
         /room +.* free in/,
         /^ok +data files +snapshot\.\w+ and \d+ transactions lead to/m,

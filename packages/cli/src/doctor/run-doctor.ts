@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Cluster } from '@meerkat/api';
 import { completeReplicaConfig } from '@meerkat/engine';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { asSameUser, commandLine } from '../base/command-line.ts';
@@ -18,6 +19,7 @@ import { checkDataFiles } from './checks/data-files.ts';
 import { checkLogDisk, checkRoom } from './checks/disks.ts';
 import { checkEnsemble } from './checks/ensemble.ts';
 import { critical, type Finding, skipped, warning } from './checks/finding.ts';
+import { checkHealth } from './checks/health.ts';
 import { checkNumbers } from './checks/numbers.ts';
 import { checkSecurity } from './checks/security.ts';
 import { checkService } from './checks/service.ts';
@@ -28,6 +30,7 @@ import { probeBackup } from './probes/backup.ts';
 import { probeDataFiles } from './probes/data-files.ts';
 import { probeRoom, probeSyncs } from './probes/disks.ts';
 import { type NamedServers, probeExpiries } from './probes/expiries.ts';
+import { probeHealth } from './probes/health.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
 
 /** The options of `meerkat doctor`. */
@@ -85,7 +88,8 @@ async function prepareChecks(
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
-  return allChecks(local, survey, identity, filesRemedy(ownFile, options));
+  const health = await probeHealth(survey, local?.config ?? null, identity.tls, identity.named);
+  return allChecks(local, survey, health, identity, filesRemedy(ownFile, options));
 }
 
 /**
@@ -100,6 +104,7 @@ function filesRemedy(file: string | undefined, { clientConfiguration }: DoctorOp
 function allChecks(
   local: LoadedConfiguration | null,
   survey: Survey,
+  health: Cluster | string,
   { tls, file, named }: Identity,
   remedyForFiles: string,
 ): Record<string, Check> {
@@ -115,10 +120,11 @@ function allChecks(
   const tree = files?.tree ?? null;
   const remote = [skipped('needs the files of a member', remedyForFiles)];
   return {
+    health: () => checkHealth(health),
     'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
     'data files': () => (files ? checkDataFiles(files, loggedZxid) : remote),
-    ensemble: () => checkEnsemble(survey),
+    ensemble: () => checkEnsemble(survey, typeof health !== 'string'),
     configuration: () => [
       ...checkConfiguration(survey, local?.notices ?? null),
       ...checkAcceptsLoss(survey, config?.acceptsLoss === true),

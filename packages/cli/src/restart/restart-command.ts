@@ -19,7 +19,10 @@ Examples:
 export function restartCommand(): Command {
   const command = new Command('restart')
     .description("Restart this machine's member without losing the quorum")
-    .option('--force', "in spite of another member's permit, or as the last observer")
+    .option(
+      '--force',
+      "in spite of another member's permit or an expired certificate, or as the last observer",
+    )
     .addOption(waitOption('time limit of each wait'))
     .option('--client-configuration <file>', 'identity; default: client.properties beside zoo.cfg')
     .addHelpText('after', help)

@@ -62,6 +62,19 @@ test('the only member is refused its restart without a wait, also in a dry run',
   await assert.rejects(local.untilPermittable(true), /systemctl stop.*no other member/s);
 });
 
+test('expired certificates end a dry run at once, unless it is forced or renews them', async (t) => {
+  const local = localServer(await startRecordServer(t), 's3', 86_400_000);
+  const stop = { safe: false, reason: 'quorumNeedsIt', missing: ['zk1'], hasExpired: true };
+  const asked = t.mock.method(AdminClient.prototype, 'get', async () => ({
+    selfId: '1',
+    members: [{ id: '1', name: 'zk1', stop }],
+  }));
+  await assert.rejects(local.untilPermittable(false), /--force.*a certificate of zk1 has expired/s);
+  assert.equal(asked.mock.callCount(), 1);
+  await local.untilPermittable(true);
+  await local.untilPermittable(false, true);
+});
+
 test('without an admin server, the client port shows that the member waits for others', async (t) => {
   const server = await startRecordServer(t);
   const local = localServer(server, 's3', 0, false);

@@ -56,28 +56,30 @@ export class LocalServer {
     return this.#untilSafe(this.#waitMs, { ...(force && { force }), needsPermit }, []);
   }
 
-  /** Fails like `untilPermitted`, but takes no permit, and does not wait for its turn. */
-  untilPermittable(force: boolean): Promise<void> {
+  /**
+   * Fails like `untilPermitted`, but takes no permit, and does not wait for its turn.
+   *
+   * @param renews whether the real run first installs other certificates
+   */
+  untilPermittable(force: boolean, renews = false): Promise<void> {
     const waitMs = Math.min(this.#waitMs, memberChangeLimits.restartMs);
-    return this.#untilSafe(
-      waitMs,
-      { permit: false },
-      force ? ['permit', 'lastObserver'] : ['permit'],
-    );
+    const ignored: Obstacle[] = force ? ['permit', 'lastObserver', 'expired'] : ['permit'];
+    return this.#untilSafe(waitMs, { permit: false }, renews ? [...ignored, 'expired'] : ignored);
   }
 
   async #untilSafe(
     waitMs: number,
     question: Parameters<typeof askToStop>[1],
-    ignored: readonly StopAdvice['obstacle'][],
+    ignored: readonly Obstacle[],
   ): Promise<void> {
     let [reason, remedy, reportMs, isAnswered, isHopeless] = ['', '', 0, false, false];
     await poll(waitMs, async () => {
       const own = await answerOf(askToStop(this.#admin(), question));
       const stop = own instanceof AdminError ? null : own.stop;
       const text = own instanceof AdminError ? own.message : stopText(own, 'en').sentence;
-      const isSafe = stop?.safe || ignored.includes(stop?.obstacle);
-      remedy = isSafe ? '' : stop?.obstacle ? 'pass --force' : stopRemedy;
+      const obstacle = stop?.hasExpired ? 'expired' : stop?.obstacle;
+      const isSafe = stop?.safe || ignored.includes(obstacle);
+      remedy = isSafe ? '' : obstacle ? 'pass --force' : stopRemedy;
       if (text !== reason) reportMs = performance.now() + memberChangeLimits.restartMs;
       else if (performance.now() >= reportMs) {
         const why = stop?.obstacle === 'permit' ? 'Another member restarts first.' : text;
@@ -88,6 +90,8 @@ export class LocalServer {
       // There is no member whose return would change the answer.
       isAnswered = stop !== null;
       isHopeless = stop?.missing.length === 0 && lasting.includes(stop.obstacle ?? stop.reason);
+      // Only a real run may just have installed certificates, which the member has yet to load.
+      isHopeless ||= obstacle === 'expired' && question.permit === false;
       return isSafe || isHopeless;
     });
     if (remedy === '') return;
@@ -203,6 +207,9 @@ export class LocalServer {
     return new AdminClient({ urls: connection.adminUrls(true), tls: connection.tls });
   }
 }
+
+/** A reason for a refusal that `--force` overrides. */
+type Obstacle = StopAdvice['obstacle'] | 'expired';
 
 const lasting = ['onlyMember', 'quorumNeedsIt', 'lastObserver'];
 const logAdvice = 'Read its log: journalctl -u meerkat -n 20';

@@ -158,11 +158,12 @@ export class Planner {
     if (this.#action === 'need no restart') return;
     const force = this.#options.force === true;
     if (this.#needsPermit) {
+      const renews = changedFiles.some((name) => name.endsWith('.pem'));
       yield {
         text: 'Wait for the permit to restart.',
         changesNothing: true,
         run: () => this.#server.untilPermitted(force),
-        rehearse: () => this.#presentServer.untilPermittable(force),
+        rehearse: () => this.#presentServer.untilPermittable(force, renews),
       };
     }
     // systemd may be about to restart a server that has exited.

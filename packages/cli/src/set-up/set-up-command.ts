@@ -36,7 +36,10 @@ export function setUpCommand(): Command {
     )
     .option('--open-reconfig', 'accept settings with which every client can change the members')
     .option('--restore', 'give a member without data the latest state in backup.store')
-    .option('--force', "restart in spite of another member's permit, or as the last observer")
+    .option(
+      '--force',
+      "restart in spite of another member's permit or an expired certificate, or as the last observer",
+    )
     .option('--no-start', 'neither enable the service, nor start it if it is stopped')
     .addOption(waitOption('time limit of each wait'))
     .addHelpText('after', help)

@@ -23,8 +23,9 @@ export function adminCommands(): Command[] {
 }
 
 const statusHelp = `
-Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, the backup is too old, or its
-restore test has failed or is overdue, 2 no leader or a limit is critical, 3 no answer.
+Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, a certificate is due, the
+backup is too old, or its restore test has failed or is overdue, 2 no leader, a limit is critical,
+or a member's certificate has expired, 3 no answer.
 It asks the admin server. Unless meerkat init or you have opened that, run it on a member.
 
 Examples:

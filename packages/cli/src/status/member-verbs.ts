@@ -50,7 +50,10 @@ function takePermitCommand(): Command {
   return withAdminOptions(new Command('take-permit'))
     .description('Get the permit to stop a member, which one member has at a time')
     .argument('[member]', memberHelp)
-    .option('--force', "ignore another member's permit, and the last observer")
+    .option(
+      '--force',
+      "ignore another member's permit, expired certificates, and the last observer",
+    )
     .addHelpText('after', takePermitHelp)
     .action(async (member: string | undefined, options: StatusOptions) => {
       const { printChange } = await import('./print-report.ts');

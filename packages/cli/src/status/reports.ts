@@ -7,7 +7,7 @@ import {
   SessionList,
   SignInState,
 } from '@meerkat/api';
-import { laxMemberText, ruleText } from '@meerkat/api/text';
+import { clusterLevel, laxMemberText, ruleText } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../terminal/table.ts';
 import { type AdminClient, AdminError } from './admin-client.ts';
@@ -33,12 +33,10 @@ export async function statusReport(options: AdminOptions): Promise<Report> {
   const { first, chosen } = await Members.find(options, { fresh: true });
   // Only a member itself knows why it waits, so its view stays unless it lacks the leader.
   const { cluster } = first.cluster.leaderId === null ? chosen : first;
-  const findings = [cluster.health, cluster.backup, ...cluster.limits, ...(cluster.memory ?? [])];
-  const statuses = findings.map((finding) => ExitStatus[finding?.level ?? 'ok']);
   const wait = cluster === first.cluster ? undefined : first.cluster.health.wait?.text;
   return {
     json: cluster,
-    exitStatus: Math.max(...statuses),
+    exitStatus: ExitStatus[clusterLevel(cluster)],
     lines: (display) =>
       joinBlocks(
         statusLines(cluster, display),

@@ -3,13 +3,13 @@ import {
   acceptsLossText,
   busyClientText,
   eventText,
-  healthText,
+  findingText,
+  healthFindings,
   isServing,
-  limitText,
   localWording,
   memberCells,
   memberColumns,
-  memoryText,
+  summaryText,
 } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
 import type { Tone } from '../terminal/style.ts';
@@ -39,16 +39,19 @@ export function statusLines(cluster: Cluster, display: Display): string[] {
 }
 
 /**
- * Returns the health of an ensemble, its backup, limits that are near, heavy clients, and its
- * members.
+ * Returns the health of an ensemble, its backup and certificates, limits that are near, heavy
+ * clients, and its members.
  */
 export function overviewLines(cluster: Cluster, display: Display): string[] {
-  const { headline, detail } = healthText(cluster, 'en');
+  const { level, headline, detail } = summaryText(cluster, 'en');
   const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
-  const limits = cluster.limits
-    .filter(({ level }) => level !== 'ok')
-    .flatMap((limit) => proseLines(limitText(limit, 'en'), display, tones[limit.level]));
-  const memory = cluster.memory?.filter(({ level }) => level !== 'ok') ?? [];
+  const findings = healthFindings(cluster, 'en').flatMap((each) =>
+    proseLines(
+      findingText(each, 'en'),
+      display,
+      each.level === 'ok' ? undefined : tones[each.level],
+    ),
+  );
   const { backup, heavyClients = [] } = cluster;
   const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
   const backupLine = backup?.explanation ?? unreportedBackup(cluster);
@@ -57,11 +60,10 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const curator = hidden.length === 0 ? null : curatorText(hidden).join('. ');
   return joinBlocks(
     [
-      ...proseLines(title, display, tones[cluster.health.level]),
+      ...proseLines(title, display, tones[level]),
       ...proseLines(detail, display),
       ...(backupLine === null ? [] : proseLines(backupLine, display, backupTone)),
-      ...limits,
-      ...memory.flatMap((each) => proseLines(memoryText(each, 'en'), display, tones[each.level])),
+      ...findings,
       ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
       ...[loss, curator].flatMap((text) =>
         text === null ? [] : proseLines(text, display, tones.warning),

@@ -5,8 +5,12 @@ import type { Survey, SurveyedMember } from '../probes/survey.ts';
 import { critical, type Finding, namesOf, ok, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
-/** Checks the ports, role, lag and version of each member, and that there is one leader. */
-export function checkEnsemble({ members, quorum }: Survey): Finding[] {
+/**
+ * Checks the ports, role, lag and version of each member, and that there is one leader.
+ *
+ * @param hasHealth whether a member has told the health. It knows better whether there is a leader
+ */
+export function checkEnsemble({ members, quorum }: Survey, hasHealth = false): Finding[] {
   const leaders = members.filter(({ state }) => state === 'leader' || state === 'standalone');
   const findings = members.flatMap((member) => [
     stateOf(member, leaders[0]),
@@ -21,6 +25,7 @@ export function checkEnsemble({ members, quorum }: Survey): Finding[] {
       ),
     );
   } else if (
+    !hasHealth &&
     leaders.length === 0 &&
     !hasLearner &&
     members.some(({ state }) => state !== 'unknown')
