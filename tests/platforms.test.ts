@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
@@ -74,37 +73,23 @@ test('npm start goes on with a warning on a version of Node that is only unteste
   }
 });
 
-test('the scripts of npm use nothing of one shell', () => {
+test('cmd.exe reaches the programs of npm start and npm test', () => {
   const { start, test: tests } = read('package.json').scripts ?? {};
-  for (const script of [start, tests]) assert.match(script ?? '', /^node [\w./-]+$/);
+  // The only operator of cmd.exe is the `||` behind a command that it does not know.
+  for (const script of [start, tests])
+    assert.match(script ?? '', /^(true;[^&|<>^%]* \|\| )?node [\w./-]+$/);
 });
 
-test('a signal to npm start reaches the server through a shell that does not pass it on', {
+test('in sh, the server of npm start gets the signals and the arguments', {
   skip: process.platform === 'win32',
-}, async () => {
+}, () => {
   const cwd = temporaryDirectory('clone');
-  mkdirSync(join(cwd, 'packages/cli/bin'), { recursive: true });
-  copyFileSync(join(repositoryRoot, 'tools/start.mjs'), join(cwd, 'start.mjs'));
-  writeFileSync(
-    join(cwd, 'set-up.mjs'),
-    `export const installWhenNeeded = () => {}, buildCommandWhenNeeded = () => {};
-     export const isPlaygroundBuilt = () => true, root = process.cwd();`,
-  );
-  writeFileSync(
-    join(cwd, 'packages/cli/bin/meerkat.js'),
-    `const serving = setTimeout(() => {}, 60_000);
-     process.on('SIGTERM', () => console.log('stopped', clearTimeout(serving) ?? 'in order'));
-     console.log('serves');`,
-  );
-  const env = { ...process.env, npm_lifecycle_event: 'start' };
-  const shell = spawn('sh', ['-c', '"$0" start.mjs; true', process.execPath], { cwd, env });
-  let printed = '';
-  shell.stdout.on('data', (bytes) => {
-    printed += bytes;
-    shell.kill('SIGTERM');
-  });
-  await once(shell, 'close');
-  assert.equal(printed, 'serves\nstopped in order\n');
+  mkdirSync(join(cwd, 'tools'));
+  const program = 'console.log(process.pid, ...process.argv.slice(2))';
+  writeFileSync(join(cwd, 'tools/start.mjs'), program);
+  const script = `${read('package.json').scripts?.start} --quiet`;
+  const { pid, stdout } = spawnSync('sh', ['-c', script], { cwd, encoding: 'utf8' });
+  assert.equal(stdout, `${pid} --quiet\n`);
 });
 
 test('a tool that is started through a shell may be in a folder with a space', {

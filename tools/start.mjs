@@ -1,5 +1,9 @@
 // `npm start`: installs and builds if necessary, then runs a standalone server in this process, so
 // that signals and the exit code are those of the server.
+//
+// The script in package.json works in each shell. In sh, its function replaces the shell, because
+// dash passes no signal on. In cmd.exe, the part before `||` is one unknown command. The call comes
+// last because npm appends the arguments.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,8 +19,6 @@ if (major < 20 || (major === 20 && minor < 19) || !('getBuiltinModule' in proces
 if (major === 23 || (major === 22 && minor < 13)) {
   console.error(`Warning: Meerkat is not tested on Node.js ${process.versions.node}; ${remedy}`);
 }
-
-if (process.env.npm_lifecycle_event === 'start') stopWithParent();
 
 try {
   installWhenNeeded();
@@ -47,17 +49,4 @@ function buildPlaygroundInBackground() {
   const build = spawn(process.execPath, args, { stdio: 'ignore' });
   build.on('error', ({ message }) => console.error(`Cannot build the playground: ${message}`));
   process.once('exit', () => build.kill());
-}
-
-/**
- * npm passes its signals to the shell that runs this script. Some shells, such as dash, then end
- * without passing them on. The server gets SIGTERM in that case.
- */
-function stopWithParent() {
-  const { ppid } = process;
-  const timer = setInterval(() => {
-    if (process.ppid === ppid) return;
-    clearInterval(timer);
-    process.kill(process.pid, 'SIGTERM');
-  }, 100).unref();
 }

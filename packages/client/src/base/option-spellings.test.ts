@@ -20,6 +20,7 @@ test('a call in the spelling of another client fails with ours, and changes noth
     [() => zk.create('/me', '', js({ ephemeral: true })), /mode: 'ephemeral'/],
     [() => zk.create('/a/me', '', js({ ephemeral: true, parents: 'container' })), /mode/],
     [() => zk.create('/me', '', js({ sequence: true, protection: true })), /Sequential/],
+    [() => zk.create('/me', '', js({ mode: 'ephemeral', sequential: true })), /Sequential/],
     [() => zk.create('/me', '', js(openAcl)), /{ acl }/],
     [() => zk.multi([js({ op: 'create', path: '/me', flags: 1 })]), /mode/],
     [
@@ -45,14 +46,14 @@ test('a call in the spelling of another client fails with ours, and changes noth
     await assert.rejects(
       async () => call(),
       { constructor: BadArgumentsError, message },
-      `${call}`,
+      String(call),
     );
   assert.equal(server.handled.size, 0);
 });
 
 test('further keys, and arguments that ask for nothing, stay accepted', async () => {
   const [, zk] = await serverAndClient();
-  await zk.create('/a', '', js({ comment: 'mine', ephemeral: false }));
+  await zk.create('/a', '', js({ comment: 'mine', ephemeral: false, flags: 0, ttl: 0 }));
   await zk.create('/b', '', js({ ephemeral: true, mode: 'ephemeral' }));
   await zk.setData('/a', 'x', js(-1));
   assert.equal((await zk.getData('/a', js(false))).text, 'x');

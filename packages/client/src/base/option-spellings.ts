@@ -17,27 +17,28 @@ export function validateOptions(options: unknown, spellings: Spellings = ofCalls
   const given = options as Readonly<Record<string, unknown>>;
   for (const key in given) {
     const ours = spellings.get(key);
-    if (ours === undefined || isNone(given[key]) || given[ours.key] !== undefined) continue;
+    if (ours === undefined || isNone(given[key]) || ours.isSaid(given, given[key])) continue;
     throw badOptions(`the key ${key} has no effect here, expected ${ours.example}`);
   }
 }
 
 /** Our options, by the keys of Java, Curator, kazoo and the other clients for Node.js. */
-export type Spellings = ReadonlyMap<string, { readonly key: string; readonly example: string }>;
+export type Spellings = ReadonlyMap<string, Spelling>;
 
-type Row = readonly [key: string, example: string, ...others: string[]];
+interface Spelling {
+  readonly example: string;
+  /** Whether the options do what the other library's key says, with this value. */
+  readonly isSaid: (options: Readonly<Record<string, unknown>>, value: unknown) => boolean;
+}
+
+type Row = readonly [ours: string | Spelling, ...others: string[]];
 
 const callRows: readonly Row[] = [
-  ['mode', "mode: 'ephemeral'", 'ephemeral'],
-  ['mode', "mode: 'persistentSequential' or 'ephemeralSequential'", 'sequence', 'sequential'],
-  ['mode', "mode, such as 'ephemeral'", 'flags', 'createMode'],
-  ['parents', "parents: 'persistent'", 'makepath', 'createParents', 'creatingParentsIfNeeded'],
-  ['version', 'version', 'expectedVersion'],
-  ['acl', 'acl', 'acls'],
-  ['ttlMs', 'ttlMs', 'ttl'],
-  ['timeoutMs', 'timeoutMs', 'timeout'],
-  ['signal', 'signal', 'abortSignal'],
-  ['leasesMax', 'leasesMax', 'maxLeases', 'max_leases'],
+  ['version', 'expectedVersion'],
+  ['acl', 'acls'],
+  ['timeoutMs', 'timeout'],
+  ['signal', 'abortSignal'],
+  ['leasesMax', 'maxLeases', 'max_leases'],
 ];
 
 const numberKeys = '{ version } or { timeoutMs }, or { mode } for a create';
@@ -45,22 +46,49 @@ const numberKeys = '{ version } or { timeoutMs }, or { mode } for a create';
 const ofCalls: Spellings = spellingsOf(callRows);
 
 /** `removeWatches` has an option `watcher`. */
-export const ofReads: Spellings = spellingsOf([...callRows, ['watch', 'watch', 'watcher']]);
+export const ofReads: Spellings = spellingsOf([...callRows, ['watch', 'watcher']]);
+
+export const ofCreates: Spellings = spellingsOf([
+  ...callRows,
+  [modeLike(/^ephemeral/, "mode: 'ephemeral' or 'ephemeralSequential'"), 'ephemeral'],
+  [
+    modeLike(/Sequential/, "mode: 'persistentSequential' or 'ephemeralSequential'"),
+    'sequence',
+    'sequential',
+  ],
+  [unlessDefault('mode', 0, 'persistent'), 'flags', 'createMode'],
+  [unlessDefault('ttlMs', 0), 'ttl'],
+  ['parents', 'makepath', 'createParents', 'creatingParentsIfNeeded'],
+]);
 
 export const ofClients: Spellings = spellingsOf([
-  ['sessionTimeoutMs', 'sessionTimeoutMs', 'sessionTimeout', 'timeout'],
-  ['connectTimeoutMs', 'connectTimeoutMs', 'connectTimeout', 'connectionTimeoutMs'],
-  ['tls', 'tls', 'ssl', 'secure', 'use_ssl'],
-  ['auth', 'auth', 'auth_data'],
-  ['sasl', 'sasl', 'sasl_options'],
-  ['defaultAcl', 'defaultAcl', 'default_acl', 'acl'],
-  ['session', 'session: { id, password }', 'sessionId', 'client_id'],
+  ['sessionTimeoutMs', 'sessionTimeout', 'timeout'],
+  ['connectTimeoutMs', 'connectTimeout', 'connectionTimeoutMs'],
+  ['tls', 'ssl', 'secure', 'use_ssl'],
+  ['auth', 'auth_data'],
+  ['sasl', 'sasl_options'],
+  ['defaultAcl', 'default_acl', 'acl'],
+  ['session', 'sessionId', 'client_id'],
 ]);
 
 function spellingsOf(rows: readonly Row[]): Spellings {
   return new Map(
-    rows.flatMap(([key, example, ...others]) => others.map((other) => [other, { key, example }])),
+    rows.flatMap(([ours, ...others]) =>
+      others.map((other) => [other, typeof ours === 'string' ? unlessDefault(ours) : ours]),
+    ),
   );
+}
+
+/** @param defaults the values of the other key that ask for nothing */
+function unlessDefault(key: string, ...defaults: unknown[]): Spelling {
+  return {
+    example: key,
+    isSaid: (options, value) => options[key] !== undefined || defaults.includes(value),
+  };
+}
+
+function modeLike(pattern: RegExp, example: string): Spelling {
+  return { example, isSaid: ({ mode }) => typeof mode === 'string' && pattern.test(mode) };
 }
 
 function isNone(value: unknown): boolean {

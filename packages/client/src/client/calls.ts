@@ -1,6 +1,6 @@
 import type { Acl } from '../base/acl.ts';
 import { badArgument, validateTimeout } from '../base/arguments.ts';
-import { ofReads, validateOptions } from '../base/option-spellings.ts';
+import { ofCreates, ofReads, validateOptions } from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { Clock } from '../base/ports.ts';
 import type { Watcher } from '../base/watch-events.ts';
@@ -81,7 +81,8 @@ export class Calls {
     options: ReadOptions | undefined,
   ): Promise<Result> {
     try {
-      validateOptions(options, operation.watchKind === undefined ? undefined : ofReads);
+      if (operation.createsPath === true) validateOptions(options, ofCreates);
+      else validateOptions(options, operation.watchKind === undefined ? undefined : ofReads);
       if (watcher !== null && typeof watcher !== 'function')
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');
       operation.validate?.(body, target.path);

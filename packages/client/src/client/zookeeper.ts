@@ -2,7 +2,7 @@ import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoWatcherError } from '../base/errors.ts';
 import type { SessionId, Zxid } from '../base/ids.ts';
-import { validateOptions } from '../base/option-spellings.ts';
+import { ofCreates, validateOptions } from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { ClientPorts } from '../base/ports.ts';
 import type { Stat } from '../base/stat.ts';
@@ -580,6 +580,7 @@ export class ZooKeeper implements AsyncDisposable {
     create: () => Promise<T>,
   ): Promise<T> {
     return this.#calls.withValidOptions(options, () => {
+      validateOptions(options, ofCreates);
       const { mode } = createBody(value, options, this.defaultAcl);
       if (isSequential(mode)) validateSequentialPath(path, 'create');
       else validatePath(path, 'create');

@@ -11,7 +11,7 @@ import {
 import type { Acl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { type BadArgumentsError, errorOf, type ZooKeeperError } from '../base/errors.ts';
-import { validateOptions } from '../base/option-spellings.ts';
+import { ofCreates, validateOptions } from '../base/option-spellings.ts';
 import {
   explainNoNode,
   toClientPath,
@@ -130,7 +130,7 @@ export const multiRead: Operation<MultiBody<MultiReadOperation>, MultiReadResult
 const readOpcodes = { getData: OpCode.getData, getChildren: OpCode.getChildren } as const;
 
 function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {
-  validateOptions(operation);
+  validateOptions(operation, operation.op === 'create' ? ofCreates : undefined);
   const { path } = operation;
   switch (operation.op) {
     case 'create': {

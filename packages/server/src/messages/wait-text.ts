@@ -46,7 +46,8 @@ export function waitOf(
   if (wait && ticketProblem !== null) {
     const remedy = 'Check that it reaches the KDC, its keytab, and the principals of the members.';
     const text = `Server ${wait.self.id} gets no Kerberos ticket: ${ticketProblem}. ${remedy}`;
-    return { text: `${text} ${needText(wait)}`, seemsUnlisted: false };
+    const states = statesOf(wait.voters, wait);
+    return { text: [text, needText(wait), ...states].join(' '), seemsUnlisted: false };
   }
   if (wait) {
     const founding = foundingOf(wait);

@@ -235,8 +235,9 @@ export class CachedZnodes {
 
   /** Each event leads to a round. With one-shot watches, the event of the parent sees to that. */
   #onDeleted(path: string): void {
-    for (const read of this.#onMissing(path)) this.#reads.add(read);
-    if (this.#isRecursive && this.#reads.isEmpty) this.#reads.add(readOf('getData', path));
+    const reads = this.#onMissing(path);
+    if (this.#isRecursive && this.#reads.isEmpty) reads.push(readOf('getData', path));
+    for (const read of reads) this.#reads.add(read);
   }
 
   #onAnswer(read: Read, answer: Answer): void {

@@ -188,7 +188,7 @@ export const rules: Readonly<Record<string, Rule>> = {
     ]) {
       await trial.run(change());
       await trial.pass(1000);
-      assert.equal(lastEvent(), 'inStep', `after ${change}`);
+      assert.equal(lastEvent(), 'inStep', `after ${String(change)}`);
     }
   },
 

@@ -12,4 +12,6 @@ export const ticketLimits = {
   retryMs: 30_000,
   /** Time for which an exchange waits for the successor of a ticket that may be refused, ms. */
   replacementWaitMs: 500,
+  /** Least time between two such replacements, for a server that refuses every ticket, ms. */
+  replacementPauseMs: 5000,
 } as const;

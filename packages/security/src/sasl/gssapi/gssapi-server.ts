@@ -63,7 +63,7 @@ export class GssapiServer {
 
   /**
    * A keytab that was made from a password often has the right key under another version number.
-   * Java accepts that. The library does so only if it may choose the principal, which is then checked.
+   * Java accepts that. The library does so only if it chooses the principal, which is checked here.
    */
   async #open(ticket: Uint8Array): ReturnType<GssContext['accept']> {
     const principal = this.#principal;

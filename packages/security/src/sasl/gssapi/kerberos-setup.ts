@@ -1,4 +1,4 @@
-/** Questions to the Kerberos installation. They read files on this thread, and never ask the KDC. */
+/** Queries of the Kerberos installation. They read files on this thread, and never ask the KDC. */
 import { parseKerberosName, SaslError } from '@meerkat/protocol';
 import { GssContext, type KerberosLogin } from './gss-context.ts';
 import { GssLibrary, type Handle } from './gss-library.ts';
@@ -51,8 +51,8 @@ export function defaultRealm(): string | null {
 }
 
 /**
- * Gives a principal `service/host` the realm that `[domain_realm]` of krb5.conf has for its host, as
- * Java does. Unlike the name of a service in GSS-API, this does not replace the host through DNS.
+ * Gives a principal `service/host` the realm that `[domain_realm]` of krb5.conf has for its host,
+ * as Java does. Unlike the name of a service in GSS-API, it does not replace the host through DNS.
  */
 export function withRealmOfHost(principal: string): string {
   const host = /^[^/@]+\/([^/@]+)$/.exec(principal)?.[1];

@@ -10,16 +10,18 @@ import {
 import { destroyTicketCache } from './kerberos-setup.ts';
 
 /**
- * The ticket of a client with a keytab for one server. **An exchange waits for the KDC only if there
- * is no valid ticket.** The next one is fetched in the background, after half of its life.
+ * The ticket of a client with a keytab for one server. **An exchange waits for the KDC only if
+ * there is no valid ticket.** The next one is fetched in the background, after half of its life.
  *
- * The library would renew it within an exchange, drop the valid one for that, and keep a refused one.
- * So each ticket has a cache of its own, and exchanges get no keytab.
+ * The library would renew it within an exchange, drop the valid one for that, and keep a refused
+ * one. So each ticket has a cache of its own, and exchanges get no keytab.
  */
 export class KeytabTicket {
   static readonly #all = new Map<string, KeytabTicket>();
   readonly #login: KeytabLogin;
   readonly #target: KerberosTarget;
+  /** When a ticket was last replaced after a failure. */
+  #replacedMs = 0;
   #current: Ticket | null = null;
   #fetching: Promise<Ticket> | null = null;
 
@@ -42,6 +44,7 @@ export class KeytabTicket {
     if (ticket === null || nowMs >= ticket.endMs) return void (await this.#fetch());
     if (nowMs >= ticket.renewMs) {
       ticket.renewMs = nowMs + ticketLimits.retryMs;
+      if (ticket.mayBeRefused) this.#replacedMs = nowMs;
       // The valid ticket stays if that fails.
       this.#fetch().catch(() => {});
     }
@@ -63,7 +66,7 @@ export class KeytabTicket {
     const ticket = this.#current;
     if (ticket === null || ticket.cache !== ccache) return;
     ticket.mayBeRefused = true;
-    ticket.renewMs = 0;
+    ticket.renewMs = Math.min(ticket.renewMs, this.#replacedMs + ticketLimits.replacementPauseMs);
   }
 
   #fetch(): Promise<Ticket> {
