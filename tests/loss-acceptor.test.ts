@@ -3,7 +3,13 @@ import { test } from 'node:test';
 import { listLogs, parseQuorumConfig } from '@meerkat/engine';
 import { filesOf, recordOf, replaceFiles } from '#packages/simulator/dist/ensemble/data-files.js';
 import { behaveLikeJava } from '#packages/simulator/dist/members/java-member.js';
-import { autocreate, served, start, write } from '#packages/simulator/dist/testing/wrong-disks.js';
+import {
+  autocreate,
+  decide,
+  served,
+  start,
+  write,
+} from '#packages/simulator/dist/testing/wrong-disks.js';
 import { AcceptingCluster } from './support/accepting-cluster.ts';
 
 /* `acceptLossAutomatically` in virtual time. process/throw-away.test.ts has real servers. */
@@ -72,6 +78,22 @@ test('of damaged voters the one with the newest files accepts, but an undamaged 
     assert.deepEqual(cluster.decisions, [isThirdDamaged ? '2 accepts' : '3 accepts']);
     assert.deepEqual(served(cluster, isThirdDamaged ? '/third' : '/before'), [1, 2, 3]);
   }
+});
+
+test('files that need a salvage wait for an operator, and then rank as damaged', async () => {
+  const cluster = stopped(3, [1, 2]);
+  const { disk, logDirectory } = cluster.member(1);
+  disk.corrupt(listLogs(disk, logDirectory)[0]?.path ?? '', 0, 1);
+  cluster.member(2).wipe();
+  cluster.startWithKey(1, 2);
+  await cluster.run(3000);
+  assert.deepEqual(cluster.decisions, []);
+  cluster.kill(2);
+  decide(cluster, 1, 'accept');
+  cluster.kill(1);
+  cluster.startWithKey(1, 3);
+  await cluster.run(3000);
+  assert.deepEqual(cluster.decisions, ['3 accepts']);
 });
 
 test('ordinary elections, and an empty voter beside an intact quorum, accept no loss', async () => {

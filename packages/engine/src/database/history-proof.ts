@@ -55,7 +55,8 @@ export function recoverFiles(
 /** Loads all that can be read of files that need it. Changes no file. */
 export function salvageFiles(disk: Disk, config: ReplicaConfig, database: Database): AcceptedTree {
   const withLogs = mixtureOf(disk, config) === null;
-  return salvage(disk, dataDirectoriesOf(config), recoveryOptionsOf(config), database, withLogs);
+  const scope = { withLogs, isMember: config.ensemble !== null };
+  return salvage(disk, dataDirectoriesOf(config), recoveryOptionsOf(config), database, scope);
 }
 
 /**

@@ -2,7 +2,7 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { assert, decodeUtf8, formatZxid, utf8 } from '@meerkat/protocol';
+import { assert, decodeUtf8, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, DiskChanger, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -18,6 +18,7 @@ import {
   historyFiles,
   historyIdFile,
   historyText,
+  isDecidedAutomatically,
   isLossDecided,
   isWorthReporting,
   listLogs,
@@ -169,17 +170,19 @@ export class StoredHistory {
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
     let report: RecoveryReport;
+    let wasOfMember = false;
     try {
       report = this.#recoverAndProve(database);
     } catch (error) {
       if (!(error instanceof StorageError) || !this.#isAccepted(error)) throw error;
+      wasOfMember = isOfMember({ ...(this.#record ?? noRecord), ...this.#changeByEpochFile() });
       this.#salvage(database, error);
       report = this.#recoverAndProve(database);
     }
     this.#setAheadAside(report);
     if (isMember ? this.#record !== null : report.lastZxid >= 0) this.followEpochFile();
     this.#endAlone(report.lastZxid);
-    if (!isMember && report.lastZxid >= 0) this.#beginAlone(report.lastZxid);
+    if (!isMember && report.lastZxid >= 0) this.#beginAlone(report.lastZxid, wasOfMember);
     return report;
   }
 
@@ -188,6 +191,11 @@ export class StoredHistory {
    * may have cut the logs, and replaced the others' disks, so that no quorum has the id any more.
    */
   followEpochFile(): void {
+    const change = this.#changeByEpochFile();
+    if (change !== null) this.update(change);
+  }
+
+  #changeByEpochFile(): Partial<HistoryRecord> | null {
     let epoch = 0;
     try {
       epoch = readCurrentEpoch(this.#disk, this.#directories.snapshots);
@@ -195,9 +203,9 @@ export class StoredHistory {
       // A member reports this when it loads its epochs, and a standalone server needs none.
       if (!(error instanceof StorageError)) throw error;
     }
-    if (epoch <= (this.#record ?? noRecord).epoch) return;
+    if (epoch <= (this.#record ?? noRecord).epoch) return null;
     const unknown = { marks: [], keepers: [], lists: [], durableZxids: [], owner: null };
-    this.update({ epoch, isFinal: false, ...unknown, aloneZxid: -1 });
+    return { epoch, isFinal: false, ...unknown, aloneZxid: -1 };
   }
 
   /** Call it before the files are cut after `zxid`, so that a crash then looks like no loss. */
@@ -265,7 +273,7 @@ export class StoredHistory {
     const bytes = snapshotBytes(database, this.#config.snapshot.serializeLastProcessedZxid);
     // The new files must never pass for intact ones. Mixed ones have no record, and stay refused
     // by their two ids until the foreign logs are gone.
-    if (this.#record !== null) this.#recordAcceptance(tree.lastZxid);
+    if (fault.kind !== 'historiesMixed') this.#recordSalvage(tree);
     this.#reportAcceptance(tree, fault);
     this.#settingAside(() => {
       announceAdoption(disk, directories, tree.lastZxid, true);
@@ -273,15 +281,26 @@ export class StoredHistory {
       disk.replaceSmallFile(`${directories.snapshots}/${name}`, bytes);
       finishAdoption(disk, directories.dataDir, directories.dataLogDir);
     });
-    this.#recordAcceptance(tree.lastZxid);
+    this.#recordSalvage(tree);
   }
 
+  /** A record that is behind `currentEpoch`, now or once that is created, would lose `noOwner`. */
+  #recordSalvage({ lastZxid }: AcceptedTree): void {
+    const record = { ...(this.#record ?? noRecord), ...this.#changeByEpochFile() };
+    const epoch = epochOf(lastZxid);
+    const isBehind = this.#config.ensemble !== null && record.epoch < epoch;
+    this.#recordAcceptance(lastZxid, isBehind ? { ...record, epoch, marks: [] } : record);
+  }
+
+  /** A salvage needs an operator: it cannot be withdrawn, and its cause may be a setting. */
   #isAccepted(fault: StorageError): boolean {
-    return isAcceptable(fault) && isLossDecided(this.#disk, this.#config.dataDir, 'accept');
+    const [disk, { dataDir }] = [this.#disk, this.#config];
+    if (needsSalvage(fault) && isDecidedAutomatically(disk, dataDir)) return false;
+    return isAcceptable(fault) && isLossDecided(disk, dataDir, 'accept');
   }
 
-  #recordAcceptance(acceptedZxid: number): void {
-    this.update({ acceptedZxid, durableZxids: [], owner: noOwner });
+  #recordAcceptance(acceptedZxid: number, change: Partial<HistoryRecord> = {}): void {
+    this.update({ ...change, acceptedZxid, durableZxids: [], owner: noOwner });
   }
 
   #reportAcceptance(tree: AcceptedTree, { fault }: StorageError): void {
@@ -372,11 +391,10 @@ export class StoredHistory {
   }
 
   /** A standalone server is its own quorum. If it gets other members, they are new. */
-  #beginAlone(lastZxid: number): void {
+  #beginAlone(lastZxid: number, wasOfMember: boolean): void {
     const record = this.#record ?? noRecord;
     const id = record.id ?? drawHistoryId(this.#ports.random);
-    const { joined, owner, epoch } = record;
-    const wasMember = joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
+    const wasMember = wasOfMember || isOfMember(record);
     const hadOthers =
       record.lists.length === 0 || record.lists.some(({ voters }) => voters.length > 1);
     const isRestored = record.id === null && record.formerId !== null;
@@ -413,6 +431,10 @@ const standaloneText =
   'than two server.N lines. If that is not intended, stop it before clients connect, put the lines ' +
   'back, and set standaloneEnabled=false. It may lack acknowledged writes, and if the other members ' +
   'still serve, both sides grant the same locks. They do not take its new writes later';
+
+function isOfMember({ joined, owner, epoch }: HistoryRecord): boolean {
+  return joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
+}
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
   return (a && historyText(a)) === (b && historyText(b));

@@ -30,11 +30,16 @@ interface SalvageState extends RecoveryState {
   highestZxid(): Zxid;
 }
 
+interface SalvageScope {
+  /** False if the logs belong to another history. */
+  readonly withLogs: boolean;
+  readonly isMember: boolean;
+}
+
 /**
  * Loads the newest snapshot that can be read, or else an empty tree, and applies all later
  * transactions that can be read. Changes no file.
  *
- * @param withLogs false if the logs belong to another history
  * @throws DiskError
  */
 export function salvage(
@@ -42,14 +47,18 @@ export function salvage(
   directories: DataDirectories,
   options: RecoveryOptions,
   state: SalvageState,
-  withLogs: boolean,
+  { withLogs, isMember }: SalvageScope,
 ): AcceptedTree {
   const snapshot = loadNewest(disk, directories.snapshots, options, state);
   let last = snapshot?.zxid ?? asZxid(0);
   const gaps: Gap[] = [];
-  for (const { path } of withLogs ? logsFrom(listLogs(disk, directories.logs), last) : []) {
+  const logs = withLogs ? listLogs(disk, directories.logs) : [];
+  const files = [...listSnapshots(disk, directories.snapshots), ...logs];
+  let seenZxid = files.reduce((highest, { zxid }) => Math.max(highest, zxid), 0);
+  for (const { path } of logsFrom(logs, last)) {
     for (const { bytes, start, end, zxid } of soundRecords(disk, path)) {
       if (zxid <= last) continue;
+      seenZxid = Math.max(seenZxid, zxid);
       try {
         state.applyRecord(bytes, start, end, zxid);
       } catch (error) {
@@ -61,7 +70,9 @@ export function salvage(
     }
   }
   // The zxids that a fuzzy snapshot has in part must not be assigned again.
-  const lastZxid = asZxid(Math.max(last, snapshot?.coveredZxid ?? 0, state.highestZxid()));
+  const tracedZxid = Math.max(last, snapshot?.coveredZxid ?? 0, state.highestZxid());
+  // Nor must those that cannot be read. A member begins a new epoch, and they would raise its vote.
+  const lastZxid = asZxid(isMember ? tracedZxid : Math.max(tracedZxid, seenZxid));
   if (lastZxid > last) gaps.push([last, lastZxid + 1]);
   return { lastZxid, gaps };
 }

@@ -15,8 +15,8 @@
 import {
   type Clock,
   DiskError,
+  decideAutomatically,
   isLossDecided,
-  lossMarkerPath,
   type Member,
   PeerState,
   parseFields,
@@ -152,7 +152,7 @@ export class LossAcceptor implements TimerListener {
   /** The member takes the file at once, so that it is not left for a later start. */
   #accept({ id, zxid }: LossOffer, others: readonly number[]): void {
     const { disk, config, storage, trust, view } = this.#member.context;
-    disk.replaceSmallFile(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
+    decideAutomatically(disk, config.dataDir);
     this.#log.warn(
       `acceptLossAutomatically: server ${id} accepts a loss, and offers its tree at ${formatZxid(zxid)}. Writes that this tree lacks are given up`,
       {

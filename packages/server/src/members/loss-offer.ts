@@ -7,6 +7,8 @@ import {
   lastLoggedZxid,
   listSnapshots,
   type Member,
+  needsSalvage,
+  noOwner,
   type StorageError,
   versionDirectory,
 } from '@meerkat/engine';
@@ -63,19 +65,21 @@ export function offerOf(member: Member, others: readonly number[]): LossOffer | 
   if (!member.view.isQuorum(voters) || trust.admit(voters) !== 'refused') return null;
   const { doubt } = storage;
   if (doubt !== null) {
-    if (!isAcceptable(doubt)) return null;
-    return {
-      id,
-      isUndamaged: false,
-      epoch: 0,
-      zxid: endOfFiles(member, doubt),
-      isPreferred: false,
-    };
+    if (!isAcceptable(doubt) || needsSalvage(doubt)) return null;
+    return damagedOffer(id, endOfFiles(member, doubt));
   }
   if (trust.claim.files === 'none' || trust.claim.files === 'empty') return null;
+  const { record } = storage.history;
+  // No leader has taken or replaced the tree since it was accepted.
+  if (record?.owner === noOwner && record.acceptedZxid >= lastZxid)
+    return damagedOffer(id, lastZxid);
   const [epoch, zxid] = [epochs.currentEpoch, lastZxid];
   const isPreferred = trust.mayLead && trust.candidacy(false).reserve !== 'unlisted';
   return { id, isUndamaged: true, epoch, zxid, isPreferred };
+}
+
+function damagedOffer(id: number, zxid: number): LossOffer {
+  return { id, isUndamaged: false, epoch: 0, zxid, isPreferred: false };
 }
 
 /** The engine keeps no tree of damaged files. They stay as they are while it doubts them. */

@@ -2,19 +2,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  decideAutomatically,
   LogFileReader,
   listLogs,
   listSetAside,
   listSnapshots,
   lossMarkerPath,
   lossText,
+  noOwner,
   OfflineDatabase,
   type SnapshotConfig,
   type StorageErrorKind,
 } from '@meerkat/engine';
 import { formatZxid, utf8 } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
-import { type DataFiles, filesOf, replaceFiles } from '../ensemble/data-files.ts';
+import { type DataFiles, filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create, ephemeral } from '../model/operations.ts';
@@ -27,6 +29,8 @@ interface Refusal {
   readonly repair: readonly [RegExp, ((member: EnsembleMember) => void)?];
   /** The znodes after `accept-loss`, and its words for the loss, with the counters of zxids. */
   readonly accepted?: readonly [names: string, loss: string];
+  /** The words of a standalone server, if they differ. */
+  readonly lossAlone?: string;
   readonly only?: 'standalone' | 'members';
 }
 
@@ -244,6 +248,7 @@ const refusals: Record<
       },
       repair: [/Restore the snapshot/],
       accepted: ['', 'any transaction after 0'],
+      lossAlone: 'these transactions: 1 to 3, and any after 3',
     },
     {
       name: 'a damaged snapshot after an older one',
@@ -253,6 +258,7 @@ const refusals: Record<
       },
       repair: [/Restore the snapshot/],
       accepted: ['', 'any transaction after 0'],
+      lossAlone: 'these transactions: 1 to 3, and any after 3',
     },
     {
       name: 'a snapshot of a busy server alone',
@@ -401,7 +407,7 @@ function testRefusal(voters: number, title: string, refusal: Refusal): void {
     refusalOf(cluster);
     decide(cluster, 1, 'accept');
     assertServed(cluster.start(), accepted[0]);
-    assert.equal(lossIn(cluster), accepted[1]);
+    assert.equal(lossIn(cluster), (voters === 1 && refusal.lossAlone) || accepted[1]);
     cluster.open(cluster.member(1)).call(...create('/later'));
     restart(cluster);
     assertServed(cluster, accepted[0]);
@@ -480,6 +486,49 @@ test('a crash at any step of an accepted loss loses no more than was accepted', 
       assertServed(cluster, accepted?.[0] ?? '');
     }
   }
+});
+
+test('a standalone server does not assign the zxid in the name of an unreadable log again', () => {
+  const cluster = stopped(1);
+  const member = cluster.member(1);
+  member.disk.place(log(member, 2), utf8('no log, but long enough'));
+  decide(cluster, 1, 'accept');
+  assert.equal(lossIn(cluster.start()), 'these transactions: 6, and any after 6');
+});
+
+test('salvaged files of ZooKeeper do not count as intact after a restart', () => {
+  for (const absent of [['historyId'], ['historyId', 'currentEpoch', 'acceptedEpoch']]) {
+    const cluster = stopped(3);
+    const member = cluster.member(1);
+    removeLogs(member, 1);
+    replaceFiles(member, new Map([...filesOf(member)].filter(([name]) => !absent.includes(name))));
+    decide(cluster, 1, 'accept');
+    start(cluster, 1);
+    member.crash('power');
+    start(cluster, 1);
+    assert.equal(recordOf(member)?.owner, noOwner);
+    assert.equal(member.replica?.member?.context.trust.mayLead, false);
+  }
+});
+
+test('an automatic acceptance salvages nothing', () => {
+  const cluster = stopped(3);
+  const member = cluster.member(1);
+  removeLogs(member, 1);
+  const files = filesOf(member);
+  decideAutomatically(member.disk, member.config.dataDir);
+  refusalOf(cluster, [member]);
+  assert.deepEqual(filesOf(member), files);
+});
+
+test('an intact follower gets the salvaged tree of its leader, although their zxids are equal', () => {
+  const cluster = stopped(3);
+  for (const member of cluster.members) member.config = { ...member.config, digestEnabled: false };
+  removeLogs(cluster.member(3), 1);
+  decide(cluster, 3, 'accept');
+  start(cluster, 3, 2);
+  assert.equal(cluster.leader.id, 3);
+  assertServed(cluster.start(), 'abef');
 });
 
 test('an ephemeral znode whose session began in a gap does not stay forever', () => {

@@ -100,14 +100,13 @@ export class LearnerSync {
       return range !== null;
     });
     this.#forgetFound(link);
-    const digest =
-      (range as LogRange | null)?.afterDigest ??
-      this.#digestAt(plan.kind === 'TRUNC' ? plan.zxid : link.peerLastZxid);
+    const keptZxid = plan.kind === 'TRUNC' ? plan.zxid : link.peerLastZxid;
+    const digest = (range as LogRange | null)?.afterDigest ?? this.#digestAt(keptZxid);
     // The digest of a place on disk was compared in `#takeFound`.
     if (plan.kind !== 'SNAP' && !plan.disk && !this.#mayKeepHistory(link, plan.kind, digest)) {
       plan = wholeState(lastZxid, recent);
     }
-    if (!this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
+    if (this.#isAccepted(keptZxid) || !this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
     const isInMemory = plan.from >= recent.first && plan.from <= recent.committedEnd;
     assert(isInMemory, 'a stream continues in memory, before the proposals', plan.from);
     assert(plan.kind === 'SNAP' || plan.disk === (range !== null), 'a plan on disk has its logs');
@@ -138,6 +137,14 @@ export class LearnerSync {
     const peer = this.#startOf(link);
     const canCut = canCutLastEpoch(peer, link.claim, trust.claim);
     return planSync(peer, asZxid(state.lastProcessedZxid), recent, isOnDisk, canCut);
+  }
+
+  /**
+   * Whether this member's tree was accepted at or after `zxid`. It may then lack transactions of a
+   * learner with the same zxid, and digests can be off, and do not cover sessions.
+   */
+  #isAccepted(zxid: Zxid): boolean {
+    return zxid <= (this.#context.storage.history.record?.acceptedZxid ?? -1);
   }
 
   /**
@@ -261,7 +268,7 @@ export class LearnerSync {
     if (directories === null || ensemble.snapshotSizeFactor < 0) return null;
     // Logs older than a snapshot that was taken over from a leader can end anywhere. Zxids do not
     // show that gap when a new epoch begins behind it [ZOOKEEPER-2418].
-    if (peer < storage.unbrokenFrom) return null;
+    if (peer < storage.unbrokenFrom || this.#isAccepted(peer)) return null;
     const range = new LogRange(
       disk,
       directories.logs,

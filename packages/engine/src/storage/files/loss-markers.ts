@@ -1,8 +1,8 @@
 /**
- * The empty files in `dataDir` with which `meerkat accept-loss` tells a server, running or not,
+ * The files in `dataDir` with which `meerkat accept-loss` tells a server, running or not,
  * what its operator has decided. The server removes them when it has taken the decision.
  */
-import { shellWord } from '@meerkat/protocol';
+import { shellWord, utf8 } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { ReplicaConfig } from '../../base/replica-config.ts';
 
@@ -36,6 +36,19 @@ export function lossMarkerPath(dataDir: string, decision: LossDecision): string 
 /** Whether the file of a decision exists. */
 export function isLossDecided(disk: Disk, dataDir: string, decision: LossDecision): boolean {
   return disk.sizeBytes(lossMarkerPath(dataDir, decision)) >= 0;
+}
+
+/** The content of the file of `acceptLossAutomatically`. That of an operator is empty. */
+const automatic = utf8('automatic\n');
+
+/** Accepts a loss without an operator. @throws DiskError */
+export function decideAutomatically(disk: Disk, dataDir: string): void {
+  disk.replaceSmallFile(lossMarkerPath(dataDir, 'accept'), automatic);
+}
+
+/** Whether the acceptance of a loss comes from `decideAutomatically`. */
+export function isDecidedAutomatically(disk: Disk, dataDir: string): boolean {
+  return disk.sizeBytes(lossMarkerPath(dataDir, 'accept')) === automatic.length;
 }
 
 /** Removes the files of all decisions. */
