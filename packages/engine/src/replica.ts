@@ -8,9 +8,10 @@ import type { ReplicaConfig } from './base/replica-config.ts';
 import type { OpenedClient } from './connections/client-connection.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
+import { databaseMissing } from './database/history-proof.ts';
 import type { NeededFile } from './database/needed-files.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
-import { databaseMissing, ReplicaStorage } from './database/replica-storage.ts';
+import { ReplicaStorage } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
@@ -258,6 +259,11 @@ export class Replica implements TimerListener {
     this.#storage.saveTree(done);
   }
 
+  /** Cancels and prevents `saveTree`. Call it before the directories are given up. */
+  abandonTree(): void {
+    this.#storage.abandon();
+  }
+
   /**
    * Stops serving, and calls `done` when the log is durable. A leader first lets its followers
    * finish, so the server has to pass on the events of other members until then. May be called
@@ -296,6 +302,7 @@ export class Replica implements TimerListener {
         else this.member.onDurable(lastZxid);
       },
       isConfigBehind: () => this.member?.isConfigBehind === true,
+      epochs: () => this.member?.context.epochs ?? null,
       onLogFailed: (error: DiskError) => this.#events.onLogFailed(error),
       onSlowSync: (elapsedMs) => {
         counters.slowSyncs++;

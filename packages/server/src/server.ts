@@ -466,6 +466,7 @@ export class Server implements RunningServer {
 
   #failWith(code: ExitCode): void {
     this.#setUp(false);
+    this.replica.abandonTree();
     // A leader that is stopping cannot wait for its followers without its ports.
     this.replica.member?.close();
     void this.#release().then(() => this.#resolveFailed(code));

@@ -222,6 +222,8 @@ export interface Disk {
   sizeBytes(path: string): number;
   /** Returns the time of the last change, ms since 1970; 0 when the file does not exist. */
   modifiedMs(path: string): number;
+  /** Returns the number of the file system that has `path`; -1 when it is unknown. */
+  deviceOf?(path: string): number;
   /** Creates a directory and its parents. */
   makeDirectory(path: string): void;
   /** Returns the content of a small file; null when it does not exist. */

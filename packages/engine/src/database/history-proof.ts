@@ -8,6 +8,7 @@ import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type AcceptedTree,
+  type DataDirectories,
   dataDirectoriesOf,
   type HistoryRecord,
   historyIdFile,
@@ -135,6 +136,14 @@ const acceptances: Partial<Record<StorageErrorKind, 'tree' | 'salvage'>> = {
   historiesMixed: 'salvage',
 };
 
+/**
+ * Whether an error means that the files have changed since they were written, not that the server
+ * is configured wrongly.
+ */
+export function isDamage({ kind }: StorageError): boolean {
+  return kind !== 'directoryMissing' && kind !== 'misplacedFiles' && kind !== 'formatUnknown';
+}
+
 /** Whether an operator can accept a database in spite of this error. */
 export function isAcceptable({ kind }: StorageError): boolean {
   return acceptances[kind] !== undefined;
@@ -196,5 +205,16 @@ function remedyOf(config: ReplicaConfig, repair: string): string {
   return (
     'If the other voters are a quorum, Meerkat takes the data of its leader instead; ZooKeeper may ' +
     `serve these files as they are. ${repair} Only if no member has better files, ${accept}`
+  );
+}
+
+/** A standalone server cannot get its state from a leader. */
+export function databaseMissing(directories: DataDirectories): StorageError {
+  return new StorageError(
+    'databaseMissing',
+    { file: directories.snapshots },
+    'There is no database, and db.autocreate is false',
+    'Restore the data. For a new database, create an empty file named initialize beside version-2, as ' +
+      'zkServer-initialize.sh does.',
   );
 }

@@ -52,6 +52,11 @@ export class NeededFiles {
     return this.#logs.some(({ isLost }) => isLost);
   }
 
+  /** The end of the last lost log; -1 for none. */
+  get lostZxid(): number {
+    return this.#logs.findLast(({ isLost }) => isLost)?.zxid ?? -1;
+  }
+
   /** Whether the snapshot is there, and has everything up to `zxid`. */
   hasSnapshotAt(zxid: number): boolean {
     return this.#snapshot?.isLost === false && this.#snapshot.zxid >= zxid;
@@ -122,6 +127,15 @@ export class NeededFiles {
   get #entries(): Entry[] {
     return this.#snapshot === null ? this.#logs : [this.#snapshot, ...this.#logs];
   }
+}
+
+/** The warning about lost files. */
+export function lostText([first, ...others]: readonly string[]): string {
+  const more = others.length > 0 ? `, and ${others.length} more` : '';
+  return (
+    `another program has deleted or changed a file that the next start needs: ${first}${more}. The ` +
+    'server writes its tree again. The files in version-2 are its data; leave them to autopurge'
+  );
 }
 
 function entryOf(path: string, zxid: Zxid): Entry {

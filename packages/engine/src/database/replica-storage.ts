@@ -5,6 +5,7 @@ import {
   announceAdoption,
   cutPoint,
   type DataDirectories,
+  type Epochs,
   finishAdoption,
   listLogs,
   openDataDirectories,
@@ -22,7 +23,8 @@ import {
 } from '../storage/index.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
-import { NeededFiles } from './needed-files.ts';
+import { isDamage } from './history-proof.ts';
+import { lostText, NeededFiles } from './needed-files.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { StoredHistory } from './stored-history.ts';
 
@@ -38,6 +40,8 @@ export interface ReplicaStorageListener extends TransactionLogListener {
    * Whether the znode of the configuration is older than the history. No replay would repair that.
    */
   isConfigBehind?(): boolean;
+  /** The epochs in the memory of a member; null for a standalone server. */
+  epochs?(): Epochs | null;
 }
 
 /**
@@ -69,6 +73,9 @@ export class ReplicaStorage {
   /** Whether the tree was fit for a snapshot when the log was last closed. */
   #wasTreeExact = false;
   #onSaved: (() => void) | null = null;
+  #isAbandoned = false;
+  /** The file systems of `dataDir` and `dataLogDir` at the last recovery. */
+  readonly #devices = new Map<string, number | undefined>();
 
   constructor(
     ports: Ports,
@@ -180,6 +187,7 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const directories = openDataDirectories(disk, dataDir, dataLogDir, snapshot.datadirAutocreate);
     this.#directories = directories;
+    this.#noteDevices();
     this.history.doubt = error;
     // Otherwise an incomplete snapshot would stay until the next start.
     removeLeftovers(disk, directories);
@@ -203,6 +211,7 @@ export class ReplicaStorage {
   #recover(): RecoveryReport {
     const report = this.history.recover(this.#database);
     this.#directories = report.directories;
+    this.#noteDevices();
     this.needed.onRecovered(report);
     this.#damagedSnapshots = report.skippedSnapshots.map(({ file }) => file);
     const snapshotZxid = report.snapshot?.zxid ?? 0;
@@ -212,6 +221,12 @@ export class ReplicaStorage {
     this.#unbrokenFrom = asZxid(Math.max(snapshotZxid, acceptedZxid));
     this.#state.lastProcessedZxid = report.lastZxid;
     return report;
+  }
+
+  #noteDevices(): void {
+    const { dataDir, dataLogDir } = this.#config;
+    for (const path of [dataDir, dataLogDir])
+      this.#devices.set(path, this.#ports.disk.deviceOf?.(path));
   }
 
   /** Opens a log after the last transaction of the files, by default that of the database. */
@@ -293,32 +308,48 @@ export class ReplicaStorage {
   saveTree(done: () => void): void {
     const snapshots = this.#snapshots;
     if (snapshots === null || this.#log !== null || !this.#wasTreeExact) return done();
-    if (!this.#prepareRescue()) return done();
+    if (this.#isAbandoned || !this.#prepareRescue()) return done();
     if (this.needed.hasSnapshotAt(this.#state.lastProcessedZxid)) return done();
     this.#onSaved = done;
     const hasBegun = snapshots.beginWithoutLog(this.#database);
     assert(hasBegun, 'no other snapshot is being written');
   }
 
+  /** Ends `saveTree` for good, because the directories are no longer this server's. */
+  abandon(): void {
+    this.#isAbandoned = true;
+    if (this.#onSaved === null) return;
+    this.#snapshots?.abandon();
+    this.#endSnapshot(null);
+  }
+
   /**
-   * Reports lost files, and creates their directories if those are gone too. A missing parent may
-   * be a volume, or have been removed for good, so it is left to the operator.
+   * Reports lost files, and creates their directories if those are gone too. A parent that is
+   * missing or on another file system is left to the operator: its volume may return with the old
+   * files, and hide the new ones.
    *
    * @returns whether a file is lost, and new ones can be written
    */
   #prepareRescue(): boolean {
     const { disk } = this.#ports;
-    const { dataDir, dataLogDir, snapshots, logs } = this.#mustHaveDirectories();
+    const { snapshots, logs } = this.#mustHaveDirectories();
+    if (!this.#findLoss()) return false;
+    return this.#tryRescue(() => {
+      for (const [path, device] of this.#devices) {
+        if (disk.sizeBytes(path) < 0) throw new DiskError('ENOENT', path, 'find the directory');
+        if (disk.deviceOf?.(path) !== device)
+          throw new DiskError('EXDEV', path, 'find the volume of');
+      }
+      for (const path of [snapshots, logs]) disk.makeDirectory(path);
+      const epochs = this.#listener.epochs?.();
+      if (epochs) this.history.keepPromises(epochs, this.needed.lostZxid);
+    });
+  }
+
+  #findLoss(): boolean {
     const lost = this.needed.check();
     if (lost.length > 0) this.#listener.onNotice('files lost', lostText(lost));
-    if (!this.needed.hasLoss) return false;
-    return this.#tryRescue(() => {
-      const gone = [dataDir, dataLogDir].find((path) => disk.sizeBytes(path) < 0);
-      if (gone !== undefined) throw new DiskError('ENOENT', gone, 'find the directory');
-      for (const path of [snapshots, logs]) disk.makeDirectory(path);
-      // A member that has lost its epochs must not look intact.
-      if (this.#config.ensemble === null) this.history.rewrite();
-    });
+    return this.needed.hasLoss;
   }
 
   #rescueIfDue(): void {
@@ -520,12 +551,13 @@ export class ReplicaStorage {
   #onSnapshotWritten(zxid: Zxid): void {
     const { disk } = this.#ports;
     const name = snapshotFileName(zxid, this.#config.snapshot.compression);
+    const { hasLoss } = this.needed;
     const replaced = this.needed.onSnapshot(
       `${this.#mustHaveDirectories().snapshots}/${name}`,
       zxid,
     );
     // An adoption sets files aside itself.
-    if (this.#adoption !== null) return;
+    if (this.#adoption !== null || this.#isAbandoned) return;
     this.#tryRescue(() => {
       const remains = replaced.filter(
         (log) => disk.sizeBytes(log.path) >= 0 && this.needed.isLost(log),
@@ -534,6 +566,8 @@ export class ReplicaStorage {
         'replaced',
         remains.map(({ path }) => path),
       );
+      // Until the files are complete, a directory without its record keeps a start from using them.
+      if (hasLoss && !this.files.isBusy && !this.#findLoss()) this.history.rewrite();
     });
   }
 
@@ -554,31 +588,4 @@ export class ReplicaStorage {
     assert(this.#directories !== null, 'the directories are known after recovery');
     return this.#directories;
   }
-}
-
-/**
- * Whether an error means that the files have changed since they were written, not that the server
- * is configured wrongly.
- */
-function isDamage({ kind }: StorageError): boolean {
-  return kind !== 'directoryMissing' && kind !== 'misplacedFiles' && kind !== 'formatUnknown';
-}
-
-function lostText([first, ...others]: readonly string[]): string {
-  const more = others.length > 0 ? `, and ${others.length} more` : '';
-  return (
-    `another program has deleted or changed a file that the next start needs: ${first}${more}. The ` +
-    'server writes its tree again. The files in version-2 are its data; leave them to autopurge'
-  );
-}
-
-/** A standalone server cannot get its state from a leader. */
-export function databaseMissing(directories: DataDirectories): StorageError {
-  return new StorageError(
-    'databaseMissing',
-    { file: directories.snapshots },
-    'There is no database, and db.autocreate is false',
-    'Restore the data. For a new database, create an empty file named initialize beside version-2, as ' +
-      'zkServer-initialize.sh does.',
-  );
 }

@@ -105,6 +105,11 @@ export class SnapshotSchedule {
     });
   }
 
+  /** See `SnapshotWriter`. */
+  abandon(): void {
+    this.#writer.abandon();
+  }
+
   #draw(): void {
     const { snapCount, snapSizeLimitKb } = this.#options.config.txnLog;
     this.#transactions = 0;

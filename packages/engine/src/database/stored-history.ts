@@ -2,7 +2,7 @@
  * Decides which history a replica's files are: recovers and proves them, keeps their record
  * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
  */
-import { assert, decodeUtf8, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
+import { assert, asZxid, decodeUtf8, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, DiskChanger, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
@@ -12,6 +12,8 @@ import {
   type DataDirectories,
   dataDirectoriesOf,
   drawHistoryId,
+  type Epochs,
+  epochFile,
   findInitializeMarkers,
   finishAdoption,
   type HistoryRecord,
@@ -216,6 +218,30 @@ export class StoredHistory {
       durableZxids: durableZxids.filter((each) => each <= zxid),
       acceptedZxid: acceptedZxid <= zxid ? acceptedZxid : -1,
     });
+  }
+
+  /**
+   * Stores what a member has promised, before a snapshot makes its files look intact again: its
+   * epochs, and the end of its lost logs, which the tree may not have reached. The directory of the
+   * logs gets no record, because its absence there shows their loss.
+   *
+   * @param lostZxid -1 if no log is lost
+   * @throws DiskError
+   */
+  keepPromises(epochs: Epochs, lostZxid: number): void {
+    const [disk, { snapshots }] = [this.#disk, this.#directories];
+    const before = this.#record ?? { ...noRecord, epoch: epochs.currentEpoch };
+    const record = { ...before, durableZxids: withZxid(before.durableZxids, lostZxid) };
+    const path = `${snapshots}/${historyIdFile}`;
+    if (!isSame(record, this.#record) || disk.sizeBytes(path) < 0) {
+      disk.replaceSmallFile(path, utf8(historyText(record)));
+      this.#record = record;
+      this.#text = null;
+    }
+    for (const name of ['acceptedEpoch', 'currentEpoch'] as const) {
+      const file = epochFile(snapshots, name, epochs[name]);
+      if (disk.sizeBytes(file.path) < 0) disk.replaceSmallFile(file.path, file.bytes);
+    }
   }
 
   /** Writes the record again if a directory has lost it. @throws DiskError */
@@ -434,6 +460,14 @@ const standaloneText =
 
 function isOfMember({ joined, owner, epoch }: HistoryRecord): boolean {
   return joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
+}
+
+/** Adds a zxid to sorted ones, and keeps the last of its epoch. */
+function withZxid(zxids: readonly number[], zxid: number): readonly number[] {
+  if (zxid <= 0) return zxids;
+  const isOfEpoch = (each: number): boolean => epochOf(asZxid(each)) === epochOf(asZxid(zxid));
+  const last = Math.max(zxid, ...zxids.filter(isOfEpoch));
+  return [...zxids.filter((each) => !isOfEpoch(each)), last].sort((a, b) => a - b);
 }
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {

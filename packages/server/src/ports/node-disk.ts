@@ -68,6 +68,14 @@ export class NodeDisk implements Disk {
     });
   }
 
+  deviceOf(path: string): number {
+    return this.#attempt(
+      path,
+      'stat',
+      () => fs.statSync(path, { throwIfNoEntry: false })?.dev ?? -1,
+    );
+  }
+
   makeDirectory(path: string): void {
     this.#attempt(path, 'create the directory', () => {
       const first = createDirectories(path);

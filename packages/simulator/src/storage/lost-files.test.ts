@@ -1,7 +1,13 @@
 /** Files that another program takes away from a running server. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { filesToPurge, listLogs, listSnapshots, readHistoryRecord } from '@meerkat/engine';
+import {
+  type Disk,
+  filesToPurge,
+  listLogs,
+  listSnapshots,
+  readHistoryRecord,
+} from '@meerkat/engine';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
@@ -175,6 +181,90 @@ test('a member without a quorum saves its tree once, without its proposals', () 
   write(cluster, '/d');
   check(cluster);
   assertRestarts(cluster, ['/a', '/c', '/d']);
+});
+
+test('a standalone server refuses its emptied dataLogDir until the snapshot is written', () => {
+  const cluster = running({ voters: 1, separateLogs: true });
+  const member = cluster.member(1);
+  member.disk.removeDirectory(member.logDirectory);
+  member.diskFault = ({ path }) => (path.includes('unfinished-') ? 'ENOSPC' : null);
+  check(cluster);
+  member.crash('kill');
+  assert.equal(member.start(), false);
+  cluster.advance(1);
+  assert.match(cluster.notices.join('\n'), /The directory of the logs is new/);
+});
+
+for (const when of ['a check', 'the stop']) {
+  test(`a member whose deleted log was ahead of its tree is not intact after ${when}`, () => {
+    const cluster = running({ voters: 5, latencyMs: [2, 2] });
+    const member = cluster.members.find(({ role }) => role === 'following') ?? assert.fail();
+    const { context } = member.replica?.member ?? assert.fail();
+    cluster.open(cluster.leader).send(...create('/acknowledged'));
+    for (let ms = 0; context.durableZxid <= context.state.lastProcessedZxid; ms++) {
+      assert.ok(ms < 100, 'the member logs a proposal before its commit');
+      cluster.advance(1);
+    }
+    for (const other of cluster.members) if (other !== member) other.crash('kill');
+    cluster.isolate(member);
+    cluster.until(() => member.role === 'looking');
+    remove(member, logs(member));
+    if (when === 'the stop') member.replica?.close(() => member.replica?.saveTree(() => {}));
+    for (let i = 0; i < 3; i++) check(cluster);
+    assert.equal(snapshots(member).length, 3);
+    member.crash('power');
+    member.start();
+    assert.match(cluster.notices.join('\n'), /not trusted.*but it is gone/);
+  });
+}
+
+test('members whose directories of snapshots are deleted keep their epochs and their record', () => {
+  const cluster = running({ separateLogs: true });
+  const promises = ({ disk, snapshotDirectory }: EnsembleMember): unknown[] => [
+    disk.durableContent(`${snapshotDirectory}/acceptedEpoch`),
+    disk.durableContent(`${snapshotDirectory}/currentEpoch`),
+    readHistoryRecord(disk, snapshotDirectory),
+  ];
+  const before = cluster.members.map(promises);
+  for (const { disk, snapshotDirectory } of cluster.members)
+    disk.removeDirectory(snapshotDirectory);
+  check(cluster);
+  assert.deepEqual(cluster.members.map(promises), before);
+  assertRestarts(cluster, ['/a', '/c']);
+});
+
+test('a server writes nothing into the mount point of a volume that is gone', () => {
+  const cluster = running({ voters: 1 });
+  const member = cluster.member(1);
+  member.crash('kill');
+  const disk: Disk = member.disk;
+  disk.deviceOf = () => 2;
+  cluster.start();
+  disk.removeDirectory(member.snapshotDirectory);
+  disk.deviceOf = () => 1;
+  check(cluster);
+  stop(cluster);
+  assert.match(cluster.notices.join('\n'), /a restart would lose data.*Cannot find the volume/);
+  assert.equal(disk.sizeBytes(member.snapshotDirectory), -1);
+});
+
+test('a server that gives up its directories at the stop gives its snapshot no name', () => {
+  for (const step of ['write', 'sync']) {
+    const cluster = running({ voters: 1, diskLatencyMs: 2 });
+    const member = cluster.member(1);
+    const replica = member.replica ?? assert.fail();
+    const before = snapshots(member);
+    let hasEnded = false;
+    remove(member, logs(member));
+    member.diskFault = ({ kind, path }) => {
+      if (kind === step && path.includes('unfinished-'))
+        cluster.clock.after(0, () => replica.abandonTree());
+      return null;
+    };
+    replica.close(() => replica.saveTree(() => (hasEnded = true)));
+    cluster.advance(200);
+    assert.deepEqual([hasEnded, snapshots(member)], [true, before]);
+  }
 });
 
 test('a file that cannot be read for a moment is not lost', () => {

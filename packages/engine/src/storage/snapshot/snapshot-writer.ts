@@ -42,6 +42,7 @@ export class SnapshotWriter implements TimerListener {
   #lastBytes = 0;
   #hasPauses = true;
   #closeDone: DiskDone | null = null;
+  #isAbandoned = false;
 
   readonly #onSliceWritten = (error: DiskError | null): void => this.#endSlice(error);
   readonly #onLogDurable = (error: DiskError | null): void => this.#syncFile(error);
@@ -107,6 +108,12 @@ export class SnapshotWriter implements TimerListener {
     this.#closeDone = done;
   }
 
+  /** Like `close`, but for good, and a snapshot that is already complete gets no name either. */
+  abandon(): void {
+    this.#isAbandoned = true;
+    this.close(() => {});
+  }
+
   /** Continues after the pause between two slices. */
   onTimer(): void {
     const run = this.#run;
@@ -160,7 +167,7 @@ export class SnapshotWriter implements TimerListener {
     const run = this.#current();
     const path = `${this.#options.directory}/${snapshotFileName(run.zxid, this.#options.compression)}`;
     const rename: DiskDone = (failure) => {
-      if (failure !== null) this.#remove(run, failure);
+      if (failure !== null || this.#isAbandoned) this.#remove(run, failure);
       else this.#disk.renameLater(run.path, path, this.#onRenamed);
     };
     if (error !== null || this.#options.compression === 'none') rename(error);
