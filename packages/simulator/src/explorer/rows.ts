@@ -17,4 +17,4 @@ export const rows = {
 export type Row = keyof typeof rows;
 
 /** The rows that are not about an ensemble. */
-export const otherRows: readonly string[] = ['The tree of a standalone server'];
+export const otherRows: readonly string[] = ['The files of a standalone server'];
