@@ -81,14 +81,16 @@ describe('the results of lessons', () => {
     const ownerOf = ({ path }: Watch) => queue.trees.get(3)?.get(path)?.data;
     assert.deepEqual(
       queue.clients.slice(1).map(({ watches }) => watches.filter(isOnLockNode).map(ownerOf)),
-      [['bob', 'alice'], ['bob']],
+      [
+        ['bob', 'alice'],
+        ['carol', 'bob'],
+      ],
     );
     const events = (await step(3)).messages.filter(({ channel }) => channel === 'watch');
-    // The watch of carol's list fires once, and she sends no request for it.
-    assert.deepEqual(events.map(({ to, type }) => `${to} ${type}`).sort(), [
-      'bob NodeDeleted',
-      'carol NodeChildrenChanged',
-    ]);
+    assert.deepEqual(
+      events.map(({ to, type }) => `${to} ${type}`),
+      ['bob NodeDeleted'],
+    );
     const { clients } = await step(4);
     assert.deepEqual(
       clients.slice(1).map(({ report }) => report?.code),
