@@ -26,9 +26,9 @@ for (const leaderId of [2, 3]) {
       await writer.create('/a');
       for (let version = 2; version <= 200; version += 2) {
         await Promise.all([writer.setData('/a', 'x'), writer.sync('/'), writer.setData('/a', 'y')]);
-        for (const reader of readers) {
+        for (const [index, reader] of readers.entries()) {
           await reader.sync('/');
-          assert.equal((await reader.exists('/a'))?.version, version);
+          assert.equal((await reader.exists('/a'))?.version, version, `server ${index + 2}`);
         }
       }
       await writer.setData('/a', 'last');
