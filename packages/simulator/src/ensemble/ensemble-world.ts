@@ -176,11 +176,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   proposedZxid(): number {
     const alone = this.members[0]?.replica;
     if (alone?.member === null) return Math.max(this.agreed.lastZxid, alone.log?.lastZxid ?? 0);
-    // The answer to a handshake can outlive its leader, whose proposals the followers still have.
-    const proposed = this.members.map(({ replica }) => {
-      const recent = replica?.member?.context.recent;
-      return recent?.outstandingCount ? recent.newestZxid : 0;
-    });
+    const all = this.members.map(({ replica }) => replica?.member?.context.recent);
+    const proposed = all.map((recent) => (recent?.outstandingCount ? recent.newestZxid : 0));
     return Math.max(this.agreed.lastZxid, ...proposed);
   }
 
