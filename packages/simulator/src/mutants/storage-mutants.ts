@@ -61,8 +61,8 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'a DIFF is sent from logs with a hole before them',
     detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-2418:' },
     file: 'engine/replication/learner-master/learner-sync.js',
-    find: 'if (peer < storage.unbrokenFrom)',
-    replace: 'if (peer < 0)',
+    find: 'peer < storage.unbrokenFrom ||',
+    replace: 'peer < 0 ||',
   },
   {
     name: 'snapshot-before-its-log',
