@@ -75,9 +75,10 @@ test('npm start goes on with a warning on a version of Node that is only unteste
 
 test('cmd.exe reaches the programs of npm start and npm test', () => {
   const { start, test: tests } = read('package.json').scripts ?? {};
-  // The only operator of cmd.exe is the `||` behind a command that it does not know.
+  // The only operator of cmd.exe is the `||` behind a command that it does not know. That must be
+  // a builtin of sh that is no program too, as `true.exe` of Git for Windows is.
   for (const script of [start, tests])
-    assert.match(script ?? '', /^(true;[^&|<>^%]* \|\| )?node [\w./-]+$/);
+    assert.match(script ?? '', /^(unset [^&|<>^%]* \|\| )?node [\w./-]+$/);
 });
 
 test('in sh, the server of npm start gets the signals and the arguments', {
@@ -88,8 +89,10 @@ test('in sh, the server of npm start gets the signals and the arguments', {
   const program = 'console.log(process.pid, ...process.argv.slice(2))';
   writeFileSync(join(cwd, 'tools/start.mjs'), program);
   const script = `${read('package.json').scripts?.start} --quiet`;
-  const { pid, stdout } = spawnSync('sh', ['-c', script], { cwd, encoding: 'utf8' });
-  assert.equal(stdout, `${pid} --quiet\n`);
+  for (const shell of ['sh', 'dash', 'bash']) {
+    const { pid, stdout, error } = spawnSync(shell, ['-c', script], { cwd, encoding: 'utf8' });
+    if (shell === 'sh' || error === undefined) assert.equal(stdout, `${pid} --quiet\n`, shell);
+  }
 });
 
 test('a tool that is started through a shell may be in a folder with a space', {
