@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { open } from '../connect.ts';
-import { Mutex } from '../recipes/index.ts';
+import { createParents, createProtected, Mutex, PersistentNode } from '../recipes/index.ts';
 import { serverAndClient } from '../testing/memory-server.ts';
 import { openAcl } from './acl.ts';
 import { BadArgumentsError } from './errors.ts';
@@ -58,4 +58,31 @@ test('further keys, and arguments that ask for nothing, stay accepted', async ()
   await zk.setData('/a', 'x', js(-1));
   assert.equal((await zk.getData('/a', js(false))).text, 'x');
   assert.equal((await zk.exists('/b', js(null)))?.ephemeralOwner, zk.sessionId);
+});
+
+test('a recipe with a mode rejects the keys that ask for another one than its default', async () => {
+  const [server, zk] = await serverAndClient();
+  const calls = [
+    () => PersistentNode.start(zk, '/a', '', js({ createMode: 'persistent' })),
+    () => PersistentNode.start(zk, '/a', '', js({ flags: 0 })),
+    () => PersistentNode.start(zk, '/a', '', js({ ephemeral: false })),
+    () => createProtected(zk, '/a', '', js({ createMode: 'persistentSequential' })),
+    () => createProtected(zk, '/a', '', js({ sequential: false })),
+    () => createParents(zk, '/a/b', js({ createMode: 'persistent' })),
+    () => createParents(zk, '/a/b', js({ flags: 0 })),
+  ];
+  server.handled.clear();
+  for (const call of calls)
+    await assert.rejects(call, { constructor: BadArgumentsError, message: /mode/ }, String(call));
+  assert.equal(server.handled.size, 0);
+});
+
+test('recipes accept the create keys that ask for what they do anyway', async () => {
+  const [, zk] = await serverAndClient();
+  const node = await PersistentNode.start(zk, '/a/b', '', js({ ephemeral: true, makepath: true }));
+  await node.close();
+  await createProtected(zk, '/a/c', '', js({ flags: 3, sequential: true }));
+  await createParents(zk, '/d/e', js({ mode: 'persistent', flags: 0 }));
+  const lease = await new Mutex(zk, '/lock', js({ flags: 0 })).acquire(js({ ephemeral: true }));
+  await lease.release();
 });

@@ -17,7 +17,7 @@ export function validateOptions(options: unknown, spellings: Spellings = ofCalls
   const given = options as Readonly<Record<string, unknown>>;
   for (const key in given) {
     const ours = spellings.get(key);
-    if (ours === undefined || isNone(given[key]) || ours.isSaid(given, given[key])) continue;
+    if (ours === undefined || ours.isSaid(given, given[key])) continue;
     throw badOptions(`the key ${key} has no effect here, expected ${ours.example}`);
   }
 }
@@ -49,17 +49,18 @@ const ofCalls: Spellings = spellingsOf(callRows);
 export const ofReads: Spellings = spellingsOf([...callRows, ['watch', 'watcher']]);
 
 export const ofCreates: Spellings = spellingsOf([
-  ...callRows,
-  [modeLike(/^ephemeral/, "mode: 'ephemeral' or 'ephemeralSequential'"), 'ephemeral'],
-  [
-    modeLike(/Sequential/, "mode: 'persistentSequential' or 'ephemeralSequential'"),
-    'sequence',
-    'sequential',
-  ],
-  [unlessDefault('mode', 0, 'persistent'), 'flags', 'createMode'],
-  [unlessDefault('ttlMs', 0), 'ttl'],
+  ...createRows('persistent', 0),
   ['parents', 'makepath', 'createParents', 'creatingParentsIfNeeded'],
 ]);
+
+/** For the recipes that have an option `mode`, by its default. They create parents anyway. */
+export const ofRecipeCreates: Readonly<Record<RecipeMode, Spellings>> = {
+  ephemeral: spellingsOf(createRows('ephemeral', 1)),
+  ephemeralSequential: spellingsOf(createRows('ephemeralSequential', 3)),
+  container: spellingsOf(createRows('container', 4)),
+};
+
+type RecipeMode = 'ephemeral' | 'ephemeralSequential' | 'container';
 
 export const ofClients: Spellings = spellingsOf([
   ['sessionTimeoutMs', 'sessionTimeout', 'timeout'],
@@ -70,6 +71,28 @@ export const ofClients: Spellings = spellingsOf([
   ['defaultAcl', 'default_acl', 'acl'],
   ['session', 'sessionId', 'client_id'],
 ]);
+
+/** @param flags the number of `defaultMode` in the protocol */
+function createRows(defaultMode: string, flags: number): Row[] {
+  const modeLike = (pattern: RegExp, example: string): Spelling => ({
+    example,
+    isSaid: ({ mode }, value) =>
+      value === false
+        ? mode !== undefined || !pattern.test(defaultMode)
+        : isNone(value) || pattern.test(typeof mode === 'string' ? mode : defaultMode),
+  });
+  return [
+    ...callRows,
+    [modeLike(/^ephemeral/, "mode: 'ephemeral', 'persistent' or the like"), 'ephemeral'],
+    [
+      modeLike(/Sequential/, "mode: 'persistentSequential', 'persistent' or the like"),
+      'sequence',
+      'sequential',
+    ],
+    [unlessDefault('mode', flags, defaultMode), 'flags', 'createMode'],
+    [unlessDefault('ttlMs', 0), 'ttl'],
+  ];
+}
 
 function spellingsOf(rows: readonly Row[]): Spellings {
   return new Map(
@@ -83,12 +106,9 @@ function spellingsOf(rows: readonly Row[]): Spellings {
 function unlessDefault(key: string, ...defaults: unknown[]): Spelling {
   return {
     example: key,
-    isSaid: (options, value) => options[key] !== undefined || defaults.includes(value),
+    isSaid: (options, value) =>
+      isNone(value) || options[key] !== undefined || defaults.includes(value),
   };
-}
-
-function modeLike(pattern: RegExp, example: string): Spelling {
-  return { example, isSaid: ({ mode }) => typeof mode === 'string' && pattern.test(mode) };
 }
 
 function isNone(value: unknown): boolean {

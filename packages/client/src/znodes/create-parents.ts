@@ -1,7 +1,7 @@
 import { parentOf } from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
 import { NoAuthError, NodeExistsError, NoNodeError, UnimplementedError } from '../base/errors.ts';
-import { validateOptions } from '../base/option-spellings.ts';
+import { ofRecipeCreates, validateOptions } from '../base/option-spellings.ts';
 import { explainNoNode } from '../base/paths.ts';
 import type { Data } from '../operations/values.ts';
 import type { CreateOptions } from '../requests/call-options.ts';
@@ -39,7 +39,7 @@ export async function createParents(
   path: string,
   options: CreateParentsOptions = {},
 ): Promise<void> {
-  validateOptions(options);
+  validateOptions(options, ofRecipeCreates.container);
   const { mode = 'container', acl, signal } = options;
   const parent = parentOf(path);
   const create = { mode, ...(acl && { acl }) };

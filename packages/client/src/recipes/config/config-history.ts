@@ -58,7 +58,7 @@ export async function prepareConfigWrite(
   options: ConfigWriteOptions,
 ): Promise<PreparedWrite<number[]>> {
   const id = uuid(zk);
-  const { signal } = options;
+  const { acl, signal } = options;
   const present = await Promise.all(writes.map(({ path }) => readKey(zk, path, signal)));
   for (const [index, { path, version }] of writes.entries()) {
     const found = present[index]?.version ?? -1;
@@ -77,7 +77,9 @@ export async function prepareConfigWrite(
     wasApplied: () => wasStored(zk, path, result[0] as number, id, signal),
     createParents: () =>
       Promise.all(
-        writes.map((one) => createParents(zk, one.path, { ...options, mode: 'persistent' })),
+        writes.map((one) =>
+          createParents(zk, one.path, { ...(acl && { acl }), signal, mode: 'persistent' }),
+        ),
       ),
   };
   return { result, write };

@@ -1,4 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
+import { ofRecipeCreates, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
@@ -52,6 +53,7 @@ export class PersistentNode implements AsyncDisposable {
     data: Data,
     options: PersistentNodeOptions = {},
   ): Promise<PersistentNode> {
+    validateOptions(options, ofRecipeCreates.ephemeral);
     const znode = new KeptZnode(zk, path, data, options);
     await znode.start(options, `Znode ${path} was not created`, () => znode.setWanted(true));
     return new PersistentNode(path, znode);

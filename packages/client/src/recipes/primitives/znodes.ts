@@ -1,6 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofRecipeCreates, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import type { Data } from '../../operations/values.ts';
@@ -51,8 +51,8 @@ export async function createProtected(
   data?: Data,
   options: ProtectedCreateOptions = {},
 ): Promise<string> {
-  validateOptions(options);
   const mode = 'ephemeralSequential';
+  validateOptions(options, ofRecipeCreates[mode]);
   return protectedCreate(zk, path, data, { mode, parents: 'container', ...options }, retry);
 }
 
