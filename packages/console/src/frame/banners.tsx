@@ -1,5 +1,5 @@
 import type { Cluster } from '@meerkat/api';
-import { healthText } from '@meerkat/api/text';
+import { clusterLevel, summaryText } from '@meerkat/api/text';
 import { useContext } from 'preact/hooks';
 import { route } from '../base/navigation.ts';
 import { Visit } from '../data/access.ts';
@@ -10,12 +10,12 @@ import { Failure } from '../widgets/failure.tsx';
 import { Notice } from '../widgets/status.tsx';
 import { ConsoleLink, Prose } from '../widgets/values.tsx';
 
-/** The conditions that affect every screen: no connection, no leader, an unknown identity. */
+/** The conditions for every screen: no connection, a critical health, an unknown identity. */
 export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> }) {
   const { visitor } = useContext(Visit);
   const leader = data?.members.find(({ id }) => id === data.leaderId);
   const other = data?.members.find(({ self, adminUrl }) => !self && adminUrl !== null);
-  const isCritical = data?.health.level === 'critical' && route.value.screen !== 'overview';
+  const isCritical = data && clusterLevel(data) === 'critical' && route.value.screen !== 'overview';
   return (
     <>
       <p class="spoken" aria-live="polite">
@@ -34,7 +34,7 @@ export function Banners({ cluster: { data, error } }: { cluster: Query<Cluster> 
 }
 
 function Outage({ cluster }: { cluster: Cluster }) {
-  const { headline, detail } = healthText(cluster, language.value);
+  const { headline, detail } = summaryText(cluster, language.value);
   const sinceMs = cluster.health.leaderlessSinceMs;
   return (
     <Notice tone="critical">

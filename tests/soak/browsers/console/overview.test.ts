@@ -35,3 +35,16 @@ peerTest(
     await page.unrouteAll({ behavior: 'ignoreErrors' });
   },
 );
+
+peerTest('a critical limit has a banner on the other screens', ['chromium'], async (t) => {
+  const { url } = await watchedServer(t, {});
+  const page = await openPage(t, `${url}/ui/`);
+  await page.route('**/api/v1/cluster', async (route) => {
+    const cluster = (await (await route.fetch()).json()) as Cluster;
+    const disk = { kind: 'disk', level: 'critical', used: 95, max: 100, path: '/', children: null };
+    await route.fulfill({ json: { ...cluster, level: 'critical', limits: [disk] } });
+  });
+  await page.getByRole('link', { name: 'Clients' }).first().click();
+  await see(page.locator('.notice.critical'), /The server serves\. A limit is near\./);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
