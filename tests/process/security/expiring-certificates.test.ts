@@ -213,3 +213,38 @@ peerTest(
     await untilStopAnswer(urlOf(1), /^200/);
   },
 );
+
+for (const reloads of [true, false]) {
+  peerTest(
+    `${reloads ? 'with' : 'without'} reloads, an unusable store holds the permit back until it is replaced`,
+    ['openssl'],
+    async (t) => {
+      const { urlOf, install } = await startEnsemble(t, reloads);
+      for (const spoil of [
+        () => putFile('damaged', install(1)),
+        () => install(1, { notBefore: inDays(1) }),
+      ]) {
+        spoil();
+        await untilStopAnswer(urlOf(1), /^409 .* TLS files of .* are damaged/);
+        await untilCluster(urlOf(2), ({ health }) => health.level === 'warning');
+        install(1);
+        await untilStopAnswer(urlOf(1), /^200/);
+      }
+    },
+  );
+}
+
+peerTest('expired certificates forbid a handover while a voter is down', ['openssl'], async (t) => {
+  const { ensemble, urlOf, install } = await startEnsemble(t, true);
+  const leader = await ensemble.leader();
+  const url = urlOf(leader.id);
+  await ensemble.members.find((member) => member !== leader)?.stop();
+  install(leader.id, { notAfter: new Date(Date.now() + 110_000) });
+  await untilCluster(url, ({ members }) => members.some(({ usesExpired }) => usesExpired));
+  const env = { ...process.env, MEERKAT_AUTH: asSuperuser.authorization };
+  for (const more of [['--dry-run'], []]) {
+    const args = ['member', 'step-down', '--url', url, ...more];
+    const { stderr } = await runMeerkat(args, { env });
+    assert.match(stderr, /Cannot step down: a certificate of/);
+  }
+});

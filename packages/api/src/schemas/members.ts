@@ -52,6 +52,16 @@ export const StopAdvice = Type.Object({
         'Replaces the reason quorumNeedsIt: it could not join again. `missing` then has the members whose certificates have expired, or are about to',
     }),
   ),
+  isRenewed: Type.Optional(
+    Type.Boolean({
+      description: 'With hasExpired: those members have valid files, but load them only at a start',
+    }),
+  ),
+  hasUnusableFiles: Type.Optional(
+    Type.Boolean({
+      description: 'Replaces the reason quorumNeedsIt: it could not use its TLS files at a start',
+    }),
+  ),
   hasPermit: Type.Optional(
     Type.Boolean({ description: 'True while no other member may stop, because of this one' }),
   ),
@@ -121,6 +131,17 @@ export const ClusterMember = Type.Object({
   certificateExpiresMs: Type.Optional(
     Type.Number({ description: 'The time at which the first of its certificates expires' }),
   ),
+  usesExpired: Type.Optional(
+    Type.Boolean({
+      description: 'True if its certificate for new links with members has expired, or is about to',
+    }),
+  ),
+  hasRenewedFiles: Type.Optional(
+    Type.Boolean({ description: 'True if only a restart loads its newer certificate for members' }),
+  ),
+  hasUnusableFiles: Type.Optional(
+    Type.Boolean({ description: 'True if its TLS files are damaged, missing or not valid yet' }),
+  ),
   acceptsLoss: Type.Optional(
     Type.Boolean({ description: 'True if it has acceptLossAutomatically. The level ignores that' }),
   ),
@@ -135,7 +156,7 @@ export const PermitBody = Type.Object(
     ),
     force: Type.Optional(
       Type.Boolean({
-        description: "Ignores another member's permit, the last observer, and expired certificates",
+        description: "Ignores another member's permit, the last observer, and the certificates",
       }),
     ),
   },

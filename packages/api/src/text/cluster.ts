@@ -13,7 +13,15 @@ import { backupAlarm } from './backup.ts';
 import { certificateAlarm, certificateFindings } from './certificates.ts';
 import { type HealthFinding, worstLevel } from './findings.ts';
 import type { Language } from './language.ts';
-import { isServing, memberHint, namesText, overdueText, slowText, syncText } from './members.ts';
+import {
+  isServing,
+  memberHint,
+  namesText,
+  overdueText,
+  slowText,
+  syncText,
+  tlsFilesText,
+} from './members.ts';
 import { bytesText, countText, latencyText } from './quantities.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
@@ -30,9 +38,14 @@ export function healthText(
     healthSentences(cluster, language),
     language,
   );
+  const { members } = cluster;
+  const unusable = members.some(({ hasUnusableFiles }) => hasUnusableFiles)
+    ? { en: 'TLS files cannot be used.', zh: '有 TLS 文件不可用。' }[language]
+    : null;
+  const files = members.map((member) => tlsFilesText(member, language));
   return {
-    headline: paragraph([headline, certificateAlarm(cluster, language)], language),
-    detail: paragraph(details, language),
+    headline: paragraph([headline, certificateAlarm(cluster, language), unusable], language),
+    detail: paragraph([...details, ...files], language),
   };
 }
 

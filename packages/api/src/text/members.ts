@@ -14,16 +14,23 @@ export function stopText(
   { name, stop }: Pick<ClusterMember, 'name' | 'stop'>,
   language: Language,
 ): MemberAnswer {
+  if (stop.hasUnusableFiles === true) {
+    const why = unusableText(name, language);
+    return {
+      en: { short: 'no, unusable TLS files', sentence: `Do not stop ${name}. ${why}` },
+      zh: { short: '不可以，TLS 文件不可用', sentence: `请勿停止 ${name}。${why}` },
+    }[language];
+  }
   if (stop.hasExpired === true) {
-    const why = expiredText(stop, language);
+    const { why, remedy } = expiredText(stop.missing, stop.isRenewed === true, language);
     return {
       en: {
         short: 'no, expired certificate',
-        sentence: `Do not stop ${name}: it could not join again, because ${why}. Renew the certificates first.`,
+        sentence: `Do not stop ${name}: it could not join again, because ${why}. ${remedy}`,
       },
       zh: {
         short: '不可以，证书过期',
-        sentence: `请勿停止 ${name}：${why}，它将无法重新加入。请先续期证书。`,
+        sentence: `请勿停止 ${name}：${why}，它将无法重新加入。${remedy}`,
       },
     }[language];
   }
@@ -34,12 +41,59 @@ export function stopText(
   return { short, sentence };
 }
 
-/** The clause for an advice with `hasExpired`. */
-export function expiredText({ missing }: StopAdvice, language: Language): string {
-  const names = namesText(missing, language);
+/**
+ * Says in English which certificates forbid a handover; null if none does. A handover ends all
+ * links, and restarts no member, so every voter needs a valid certificate in use.
+ */
+export function handoverRefusal(members: readonly ClusterMember[]): Refusal | null {
+  const expired = members.filter((each) => each.voter && isServing(each.state) && each.usesExpired);
+  if (expired.length === 0) return null;
+  const names = expired.map(({ name }) => name);
+  const isRenewed = expired.every(({ hasRenewedFiles }) => hasRenewedFiles);
+  return expiredText(names, isRenewed, 'en');
+}
+
+interface Refusal {
+  /** A clause. */
+  readonly why: string;
+  readonly remedy: string;
+}
+
+function expiredText(members: readonly string[], isRenewed: boolean, language: Language): Refusal {
+  const names = namesText(members, language);
   return {
-    en: `a certificate of ${names} has expired, or is about to`,
-    zh: `${names} 的证书已过期或即将过期`,
+    en: {
+      why: `a certificate of ${names} has expired, or is about to`,
+      remedy: isRenewed
+        ? `With sslQuorumReloadCertFiles=false, only a restart loads the renewed files: restart ${names} first. If no permit is granted for that, restart the services without one. Clients then wait until a quorum has restarted.`
+        : 'Renew the certificates first.',
+    },
+    zh: {
+      why: `${names} 的证书已过期或即将过期`,
+      remedy: isRenewed
+        ? `sslQuorumReloadCertFiles=false 时，只有重启才会加载续期后的文件：请先重启 ${names}。如果无法获得许可，请直接重启服务，客户端需等待法定人数的成员重启完毕。`
+        : '请先续期证书。',
+    },
+  }[language];
+}
+
+/** Says how the TLS files of a member differ from those in use; null if they do not. */
+export function tlsFilesText(
+  { name, hasUnusableFiles, hasRenewedFiles }: ClusterMember,
+  language: Language,
+): string | null {
+  if (hasUnusableFiles === true) return unusableText(name, language);
+  if (hasRenewedFiles !== true) return null;
+  return {
+    en: `${name} loads its renewed certificate only at a restart.`,
+    zh: `${name} 只有重启后才会加载续期的证书。`,
+  }[language];
+}
+
+function unusableText(name: string, language: Language): string {
+  return {
+    en: `The TLS files of ${name} are damaged, missing or not valid yet, so it would not serve after a restart. Read its log, and correct them.`,
+    zh: `${name} 的 TLS 文件已损坏、缺失或尚未生效，重启后将无法提供服务。请查看其日志并修正这些文件。`,
   }[language];
 }
 

@@ -5,7 +5,7 @@ import {
   type MemberState,
   SignInState,
 } from '@meerkat/api';
-import { expiredText, isServing, stopText } from '@meerkat/api/text';
+import { handoverRefusal, isServing, stopText } from '@meerkat/api/text';
 import { proseLines } from '../terminal/prose.ts';
 import { AdminClient, AdminError } from './admin-client.ts';
 import { askToStop } from './ask-to-stop.ts';
@@ -19,9 +19,9 @@ export async function stopReport(options: StatusOptions): Promise<Report> {
   // The answer of another member would be about that member.
   const client = new AdminClient(await findTarget(options, canStop === true));
   const member = await askToStop(client, { ...options, needsPermit: hasExitCodes });
-  const { safe, hasPermit, obstacle, hasExpired } = member.stop;
+  const { safe, hasPermit, obstacle, hasExpired, hasUnusableFiles } = member.stop;
   const sentences = [stopText(member, 'en').sentence];
-  if ((obstacle !== undefined || hasExpired) && permit)
+  if ((obstacle !== undefined || hasExpired || hasUnusableFiles) && permit)
     sentences.push('To stop it anyway, pass --force.');
   if (safe && permit && isServing(member.state)) {
     sentences.push(
@@ -67,8 +67,8 @@ async function plannedStepDown({ client, cluster }: Members, to?: string): Promi
   if (hasChange && find('follower') === undefined)
     throw refusal(`no voter follows ${leader.name}`, 'Start or add one.');
   if (hasChange) requireMeerkat(cluster);
-  if (leader.stop.hasExpired)
-    throw refusal(expiredText(leader.stop, 'en'), 'Renew the certificates first.');
+  const expired = handoverRefusal(cluster.members);
+  if (expired !== null) throw refusal(expired.why, expired.remedy);
   const text = hasChange
     ? `Would hand over from ${leader.name} to ${wanted?.name ?? 'the first follower that is ready'}.`
     : `${leader.name} leads already.`;

@@ -15,6 +15,8 @@ export interface CertificateReport {
   readonly linksUntilMs: number | null;
   /** The same after a restart, which reads the stores again. */
   readonly rejoinsUntilMs: number | null;
+  /** Whether a restart would meet files, for clients or for members, that it cannot use. */
+  readonly hasUnusableFiles: boolean;
   /** The id and the end for members that it has refused as expired. They cannot report that. */
   readonly refused: readonly (readonly [number, number])[];
 }
@@ -57,6 +59,7 @@ export function certificateNotes(
     users: clientTls === null ? [] : urgentUsers(connections, Date.now()),
     linksUntilMs: links?.inUse ?? null,
     rejoinsUntilMs: links?.stored ?? null,
+    hasUnusableFiles: [clientTls, memberTls].some((each) => each?.hasUnusableFiles),
     refused: [...(members?.expiredMembers ?? [])],
   };
   return [[noteName, JSON.stringify(report)]];

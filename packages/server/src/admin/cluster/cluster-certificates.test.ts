@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { certificateFindings, summaryText } from '@meerkat/api/text';
+import { certificateFindings, handoverRefusal, stopText, summaryText } from '@meerkat/api/text';
 import type { CertificateReport } from '../../members/certificate-report.ts';
 import { memberPlaces } from '../../members/member-places.ts';
 import { bareReport, type MemberReport } from '../../members/member-report.ts';
@@ -22,6 +22,7 @@ function ending(days: number, changes: Partial<CertificateReport> = {}, dueDays 
     users: [],
     linksUntilMs: endMs,
     rejoinsUntilMs: endMs,
+    hasUnusableFiles: false,
     refused: [],
     ...changes,
   };
@@ -89,6 +90,42 @@ test('the files decide whether a member can join again, not the certificate in u
   assert.deepEqual(stoppable(surveyOf(valid, renewed, valid)), [2]);
   assert.deepEqual(stoppable(surveyOf(renewed, valid, valid)), [1]);
   assert.deepEqual(stoppable(surveyOf(valid, ending(300, { rejoinsUntilMs: -1 }), valid)), [1, 3]);
+});
+
+test('expired certificates forbid a handover, also if the quorum needs the leader', () => {
+  const whyOf = (survey: Survey) => handoverRefusal(describeMembers(survey))?.why;
+  assert.match(whyOf(surveyOf(expired, expired, { state: 'unreachable' })) ?? '', /zk1 and zk2/);
+  assert.match(whyOf(surveyOf(valid, expired)) ?? '', /of zk2 has expired/);
+  assert.equal(whyOf(surveyOf(valid, valid, { state: 'unreachable' })), undefined);
+});
+
+test('the certificates in use decide about a handover, not the files', () => {
+  const refusalOf = (leader: Partial<MemberReport>) =>
+    handoverRefusal(describeMembers(surveyOf(leader, valid, valid)));
+  assert.match(refusalOf(ending(-1, { rejoinsUntilMs: 300 * dayMs }))?.remedy ?? '', /restart zk1/);
+  assert.equal(refusalOf(ending(300, { rejoinsUntilMs: -1 })), null);
+});
+
+const answerOf = (survey: Survey, id: number) =>
+  stopText({ name: `zk${id}`, stop: stopAdvice(survey, id) }, 'en').sentence;
+
+test('unusable files are a warning, and only force stops their member', () => {
+  const survey = surveyOf(ending(300, { hasUnusableFiles: true }), valid, valid);
+  assert.equal(summaryOf(survey), 'warning: All 3 members serve. TLS files cannot be used.');
+  assert.deepEqual(stoppable(survey), [2, 3]);
+  assert.match(answerOf(survey, 1), /^Do not stop zk1\. The TLS files of zk1 are damaged/);
+  assert.equal(stopAdvice(survey, 1, true).safe, true);
+});
+
+test('members that have not loaded their renewed files are told to restart, not to renew', () => {
+  const renewed = ending(-1, { rejoinsUntilMs: 300 * dayMs });
+  assert.match(answerOf(surveyOf(renewed, renewed, expired), 2), /Renew the certificates first/);
+  assert.match(answerOf(surveyOf(renewed, renewed, renewed), 2), /restart zk1 and zk3 first/);
+});
+
+test('a refusal names the member alone if new files of its own would end it', () => {
+  assert.deepEqual(stopAdvice(surveyOf(valid, expired, valid, valid, expired), 2).missing, ['zk2']);
+  assert.deepEqual(stopAdvice(surveyOf(valid, expired, expired), 2).missing, ['zk2', 'zk3']);
 });
 
 test('an expired certificate for clients alone keeps no member from stopping', () => {

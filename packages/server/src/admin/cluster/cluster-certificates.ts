@@ -15,13 +15,27 @@ export function clusterCertificates(survey: Survey): ClusterCertificate[] {
   return [...distinct.values()].sort((a, b) => a.expiresMs - b.expiresMs);
 }
 
-/** Returns the members that could open no link with another one, if `stopped` restarted now. */
-export function expiredMembers(survey: Survey, stopped: SurveyedMember): SurveyedMember[] {
-  return survey.members.filter((member) => {
-    const report = certificatesOf(member);
-    const untilMs = member === stopped ? report?.rejoinsUntilMs : report?.linksUntilMs;
-    return (untilMs ?? Number.POSITIVE_INFINITY) < survey.timeMs + serverLimits.expiry.restartMs;
-  });
+type Prospect = 'usesExpired' | 'hasExpiredFiles' | 'hasUnusableFiles' | 'hasRenewedFiles';
+
+/** Says whether a member gets new links with the others, now and after a restart. */
+export function linkProspects(
+  member: SurveyedMember,
+  { timeMs }: Survey,
+): Record<Prospect, boolean> {
+  const report = certificatesOf(member);
+  const [inUseMs, storedMs] = [
+    report?.linksUntilMs ?? Infinity,
+    report?.rejoinsUntilMs ?? Infinity,
+  ];
+  const neededMs = timeMs + serverLimits.expiry.restartMs;
+  const hasUnusableFiles = report?.hasUnusableFiles === true;
+  return {
+    usesExpired: inUseMs < neededMs,
+    hasExpiredFiles: storedMs < neededMs,
+    hasUnusableFiles,
+    // Only a member that does not reload its stores has better files than it uses.
+    hasRenewedFiles: !hasUnusableFiles && storedMs > inUseMs && storedMs >= neededMs,
+  };
 }
 
 function ofMember(member: SurveyedMember, survey: Survey): ClusterCertificate[] {

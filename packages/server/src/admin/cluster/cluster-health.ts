@@ -18,9 +18,10 @@ export function clusterHealth(
   const state = stateOf(members, facts);
   const isAllKnown = voters.every((voter) => voter.state !== 'unknown');
   const level = surplus < 0 && isAllKnown ? 'critical' : levels[state];
+  const ofFiles = members.some(({ hasUnusableFiles }) => hasUnusableFiles) ? 'warning' : 'ok';
   return {
     state,
-    level: worstLevel([{ level }, ...certificates]),
+    level: worstLevel([{ level }, { level: ofFiles }, ...certificates]),
     voters: voters.length,
     votersAnswering: voters.filter((voter) => !['unreachable', 'unknown'].includes(voter.state))
       .length,

@@ -2,6 +2,7 @@ import type { ClusterMember } from '@meerkat/api';
 import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
+import { linkProspects } from './cluster-certificates.ts';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
 import { lagOf, leaderOf, measuredBy, type Survey, type SurveyedMember } from './survey.ts';
@@ -19,6 +20,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
     const sync = syncOf(member, leader);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
+    const { usesExpired, hasUnusableFiles, hasRenewedFiles } = linkProspects(member, survey);
     return {
       id: String(id),
       name,
@@ -46,6 +48,9 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       slow: slownessOf(survey, member),
       ...(sync && { sync }),
       ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
+      ...(usesExpired && { usesExpired }),
+      ...(hasUnusableFiles && { hasUnusableFiles }),
+      ...(hasRenewedFiles && { hasRenewedFiles }),
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
       ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
       ...(hidden.some((line) => line.id === id) && { isHiddenFromCurator: true }),

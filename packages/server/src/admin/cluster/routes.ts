@@ -16,8 +16,8 @@ import {
 import {
   certificateFindings,
   clusterLevel,
-  expiredText,
   findingText,
+  handoverRefusal,
   healthText,
   isServing,
   leaderChangeText,
@@ -150,11 +150,9 @@ export class ClusterRoutes {
   /** After a handover, the members need new links. */
   async #requireCertificates(): Promise<void> {
     if (this.#feed.latest().numbers.meerkat_certificate_expires_seconds === undefined) return;
-    const members = describeMembers(await this.#surveyor.recent());
-    const leader = members.find(({ state }) => state === 'leader');
-    if (leader?.stop.hasExpired !== true) return;
-    const message = `Cannot step down: ${expiredText(leader.stop, 'en')}.`;
-    throw new ApiError('NOHANDOVER', message, 'Renew the certificates first.');
+    const refusal = handoverRefusal(describeMembers(await this.#surveyor.recent()));
+    if (refusal !== null)
+      throw new ApiError('NOHANDOVER', `Cannot step down: ${refusal.why}.`, refusal.remedy);
   }
 
   /** Only a visitor that may list the sessions learns the names of users. */

@@ -2,7 +2,7 @@ import type { MemberState, StopAdvice } from '@meerkat/api';
 import { isServing } from '@meerkat/api/text';
 import { parseQuorumConfig, quorumVerifierOf } from '@meerkat/engine';
 import type { HealthState } from '../base/shared-health.ts';
-import { expiredMembers } from './cluster-certificates.ts';
+import { linkProspects } from './cluster-certificates.ts';
 import { hasReported, reliableVoters } from './reliable-voters.ts';
 import { permitHolder } from './restart-permits.ts';
 import { leaderOf, type Survey, type SurveyedMember } from './survey.ts';
@@ -23,9 +23,8 @@ export function stopAdvice(survey: Survey, id: number, isForced = false): StopAd
     const missing = members.map(({ name }) => name);
     return { safe: false, reason: 'quorumNeedsIt', obstacle, missing } as const;
   };
-  const expired = expiredInTheWay(survey, own).map(({ name }) => name);
-  if (expired.length > 0)
-    return { safe: false, reason: 'quorumNeedsIt', missing: expired, hasExpired: true };
+  const byCertificates = certificateRefusal(survey, own);
+  if (byCertificates !== null) return byCertificates;
   if (holder !== null && holder !== own) return refusal('permit', [holder]);
   // No client knows a member that is being added.
   const observers = survey.members.filter(
@@ -40,16 +39,36 @@ export function stopAdvice(survey: Survey, id: number, isForced = false): StopAd
  * Open links outlive their certificates, so an ensemble serves until it needs a new one. A member
  * that joins needs links with a quorum and with the leader, and so does an election.
  */
-function expiredInTheWay(survey: Survey, own: SurveyedMember): SurveyedMember[] {
-  const expired = expiredMembers(survey, own);
-  if (expired.length === 0) return [];
-  const leader = leaderOf(survey);
-  const valid = reliableVoters(survey).filter((each) => each !== own && !expired.includes(each));
+function certificateRefusal(survey: Survey, own: SurveyedMember): StopAdvice | null {
+  const refusal = {
+    safe: false,
+    reason: 'quorumNeedsIt',
+    missing: [own.name],
+  } satisfies StopAdvice;
+  const { hasExpiredFiles, hasUnusableFiles } = linkProspects(own, survey);
+  const expired = survey.members.filter((member) =>
+    member === own ? hasExpiredFiles : linkProspects(member, survey).usesExpired,
+  );
+  if (areInTheWay(survey, own, expired)) {
+    const isRenewed = expired.every((member) => linkProspects(member, survey).hasRenewedFiles);
+    const missing = expired.map(({ name }) => name);
+    return { ...refusal, missing, hasExpired: true, ...(isRenewed && { isRenewed }) };
+  }
+  // The member is named alone only if new files of its own end the refusal.
+  if (hasUnusableFiles) return { ...refusal, hasUnusableFiles };
+  return hasExpiredFiles ? { ...refusal, hasExpired: true } : null;
+}
+
+/** Whether the expired certificates of other members would keep `own` from joining again. */
+function areInTheWay(survey: Survey, own: SurveyedMember, expired: SurveyedMember[]): boolean {
+  const others = expired.filter((member) => member !== own);
+  if (others.length === 0) return false;
+  const valid = reliableVoters(survey).filter((each) => each !== own && !others.includes(each));
   const ids = new Set(valid.map(({ id }) => id));
-  const canJoin =
-    !expired.some((member) => member === own || member === leader) &&
-    quorumsOf(survey).every((quorum) => quorum.containsQuorum(ids));
-  return canJoin ? [] : expired;
+  return (
+    others.some((member) => member === leaderOf(survey)) ||
+    !quorumsOf(survey).every((quorum) => quorum.containsQuorum(ids))
+  );
 }
 
 function quorumsOf({ facts }: Survey) {

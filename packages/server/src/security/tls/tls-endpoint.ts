@@ -18,7 +18,8 @@ export class TlsEndpoint extends Handshaker {
   readonly #expiry: ExpiryWarnings;
   /** The groups of files whose last reload has failed. */
   readonly #failed = new Set<FileGroup>();
-  #storedUntilMs: number;
+  /** The stores as a restart would read them; null if it would fail. */
+  #stored: Validity | null;
 
   /**
    * Reads the files of the settings and starts watching them.
@@ -34,8 +35,7 @@ export class TlsEndpoint extends Handshaker {
       const isUsed = group !== 'certificates' || settings.reload;
       await files.watch(pathsOf(group, settings), () => {
         if (endpoint === null) return false;
-        // Without reloads, changed stores matter only for the next start, which reports errors.
-        return isUsed ? endpoint.#reload(group) : endpoint.#readStores(() => {}).catch(() => {});
+        return isUsed ? endpoint.#reload(group) : endpoint.#examineStores();
       });
     }
     try {
@@ -59,12 +59,18 @@ export class TlsEndpoint extends Handshaker {
     super(settings, environment, revocation, context);
     this.#environment = environment;
     this.#expiry = new ExpiryWarnings(environment.log);
-    this.#storedUntilMs = acceptedUntilMs(context);
+    this.#stored = validityOf(context);
   }
 
   /** Whether files have changed that cannot be used. */
   get hasReloadFailed(): boolean {
     return this.#failed.size > 0;
+  }
+
+  /** Whether a restart would fail at the files, or use a certificate that is not valid yet. */
+  get hasUnusableFiles(): boolean {
+    if (this.#stored === null || this.#failed.has('revocation lists')) return true;
+    return this.#stored.fromMs > this.#environment.clock.wallMs();
   }
 
   /** Time until the first certificate of the server's chains expires, ms; negative afterwards. */
@@ -78,7 +84,8 @@ export class TlsEndpoint extends Handshaker {
    * restart would use. In ms since 1970.
    */
   get acceptedUntilMs(): { readonly inUse: number; readonly stored: number } {
-    return { inUse: acceptedUntilMs(this.context), stored: this.#storedUntilMs };
+    const inUse = validityOf(this.context).untilMs;
+    return { inUse, stored: this.#stored?.untilMs ?? inUse };
   }
 
   /** Also warns of the expiry of the certificates. */
@@ -104,16 +111,32 @@ export class TlsEndpoint extends Handshaker {
       log.error(`Cannot reload the ${group}, the previous ones stay in use: ${errorText(error)}`, {
         files,
       });
-      const { UnreadableFileError } = await import('@meerkat/security/tls');
-      return !(error instanceof NotYetValidError || error instanceof UnreadableFileError);
+      return await isLasting(error);
+    }
+  }
+
+  /** Like `#reload`, for stores that matter only to the next start. */
+  async #examineStores(): Promise<boolean> {
+    try {
+      await this.#readStores(() => {});
+      return true;
+    } catch (error) {
+      const problem = `Cannot use the changed certificates, so a restart would fail: ${errorText(error)}`;
+      this.#environment.log.error(problem, { files: pathsOf('certificates', this.settings) });
+      return await isLasting(error);
     }
   }
 
   async #readStores(warn: (message: string) => void): Promise<TlsContext> {
     const tls = await import('@meerkat/security/tls');
-    const context = await tls.TlsContext.load(this.settings, this.revocation, warn);
-    this.#storedUntilMs = acceptedUntilMs(context);
-    return context;
+    try {
+      const context = await tls.TlsContext.load(this.settings, this.revocation, warn);
+      this.#stored = validityOf(context);
+      return context;
+    } catch (error) {
+      this.#stored = null;
+      throw error;
+    }
   }
 
   async #replaceContext(): Promise<void> {
@@ -131,8 +154,23 @@ export class TlsEndpoint extends Handshaker {
 
 class NotYetValidError extends Error {}
 
-function acceptedUntilMs({ lifetimes }: TlsContext): number {
-  return Math.min(...lifetimes.flatMap(({ isEnforced, endMs }) => (isEnforced ? endMs : [])));
+/** Whether only a change of the files can end an error. */
+async function isLasting(error: unknown): Promise<boolean> {
+  const { UnreadableFileError } = await import('@meerkat/security/tls');
+  return !(error instanceof NotYetValidError || error instanceof UnreadableFileError);
+}
+
+/** The time in which peers accept the certificates of a context, in ms since 1970. */
+interface Validity {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+function validityOf({ roles, lifetimes }: TlsContext): Validity {
+  return {
+    fromMs: Math.max(...roles.map(({ chain }) => Date.parse(chain[0].validFrom))),
+    untilMs: Math.min(...lifetimes.flatMap(({ isEnforced, endMs }) => (isEnforced ? endMs : []))),
+  };
 }
 
 const fileGroups = ['certificates', 'revocation lists'] as const;
