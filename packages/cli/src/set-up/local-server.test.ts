@@ -75,6 +75,20 @@ test('expired certificates end a dry run at once, unless it is forced or renews 
   await local.untilPermittable(false, true);
 });
 
+test("a dry run that renews the member's files still meets the certificates of others", async (t) => {
+  const local = localServer(await startRecordServer(t), 's3');
+  const refusal = { safe: false, reason: 'quorumNeedsIt' };
+  let stop: object = { ...refusal, missing: ['zk1', 'zk2'], hasExpired: true };
+  t.mock.method(AdminClient.prototype, 'get', async () => ({
+    selfId: '1',
+    members: [{ id: '1', name: 'zk1', stop }],
+  }));
+  await assert.rejects(local.untilPermittable(false, true), /zk2 has expired.*security\.md/s);
+  stop = { ...refusal, missing: ['zk1'], hasUnusableFiles: true };
+  await assert.rejects(local.untilPermittable(false), /--force.*TLS files of zk1/s);
+  await local.untilPermittable(false, true);
+});
+
 test('without an admin server, the client port shows that the member waits for others', async (t) => {
   const server = await startRecordServer(t);
   const local = localServer(server, 's3', 0, false);

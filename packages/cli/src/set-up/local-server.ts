@@ -1,6 +1,6 @@
 /** Asks the server on this machine, and its ensemble. */
 
-import { Cluster, type MemberState, type StopAdvice } from '@meerkat/api';
+import { Cluster, type ClusterMember, type MemberState, type StopAdvice } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
 import { NoAnswerError } from '../base/exit-codes.ts';
@@ -53,32 +53,38 @@ export class LocalServer {
    * @throws Error
    */
   untilPermitted(force: boolean, needsPermit = false): Promise<void> {
-    return this.#untilSafe(this.#waitMs, { ...(force && { force }), needsPermit }, []);
+    return this.#untilSafe(this.#waitMs, { ...(force && { force }), needsPermit }, () => false);
   }
 
   /**
    * Fails like `untilPermitted`, but takes no permit, and does not wait for its turn.
    *
-   * @param renews whether the real run first installs other certificates
+   * @param renews whether the real run first installs other certificates, which are only this
+   *   member's
    */
   untilPermittable(force: boolean, renews = false): Promise<void> {
     const waitMs = Math.min(this.#waitMs, memberChangeLimits.restartMs);
-    const ignored: Obstacle[] = force ? ['permit', 'lastObserver', 'expired'] : ['permit'];
-    return this.#untilSafe(waitMs, { permit: false }, renews ? [...ignored, 'expired'] : ignored);
+    return this.#untilSafe(waitMs, { permit: false }, ({ name, stop }) => {
+      const obstacle = obstacleOf(stop);
+      if (obstacle === 'permit' || (force && obstacle !== undefined)) return true;
+      const isOfFiles = obstacle === 'expired' || obstacle === 'unusable';
+      return renews && isOfFiles && stop.missing.every((each) => each === name);
+    });
   }
 
   async #untilSafe(
     waitMs: number,
     question: Parameters<typeof askToStop>[1],
-    ignored: readonly Obstacle[],
+    isIgnored: (own: ClusterMember) => boolean,
   ): Promise<void> {
     let [reason, remedy, reportMs, isAnswered, isHopeless] = ['', '', 0, false, false];
+    let isExpired = false;
     await poll(waitMs, async () => {
       const own = await answerOf(askToStop(this.#admin(), question));
       const stop = own instanceof AdminError ? null : own.stop;
       const text = own instanceof AdminError ? own.message : stopText(own, 'en').sentence;
-      const obstacle = stop?.hasExpired ? 'expired' : stop?.obstacle;
-      const isSafe = stop?.safe || ignored.includes(obstacle);
+      const obstacle = stop === null ? undefined : obstacleOf(stop);
+      const isSafe = !(own instanceof AdminError) && (own.stop.safe || isIgnored(own));
       remedy = isSafe ? '' : obstacle ? 'pass --force' : stopRemedy;
       if (text !== reason) reportMs = performance.now() + memberChangeLimits.restartMs;
       else if (performance.now() >= reportMs) {
@@ -91,13 +97,14 @@ export class LocalServer {
       isAnswered = stop !== null;
       isHopeless = stop?.missing.length === 0 && lasting.includes(stop.obstacle ?? stop.reason);
       // Only a real run may just have installed certificates, which the member has yet to load.
-      isHopeless ||= obstacle === 'expired' && question.permit === false;
+      isExpired = obstacle === 'expired';
+      isHopeless ||= isExpired && question.permit === false;
       return isSafe || isHopeless;
     });
     if (remedy === '') return;
     const advice = isHopeless ? 'To' : 'Try again later, or to';
     throw new (isAnswered ? Error : NoAnswerError)(
-      `Cannot restart member ${this.#id} safely, so it keeps running as it is. ${advice} restart it anyway, ${remedy}.\n${reason}`,
+      `Cannot restart member ${this.#id} safely, so it keeps running as it is. ${advice} restart it anyway, ${remedy}.\n${reason}${isExpired ? renewalAdvice : ''}`,
     );
   }
 
@@ -208,11 +215,15 @@ export class LocalServer {
   }
 }
 
-/** A reason for a refusal that `--force` overrides. */
-type Obstacle = StopAdvice['obstacle'] | 'expired';
+/** Returns the reason for a refusal, if `--force` overrides it. */
+function obstacleOf({ hasExpired, hasUnusableFiles, obstacle }: StopAdvice) {
+  if (hasExpired) return 'expired';
+  return hasUnusableFiles ? 'unusable' : obstacle;
+}
 
 const lasting = ['onlyMember', 'quorumNeedsIt', 'lastObserver'];
 const logAdvice = 'Read its log: journalctl -u meerkat -n 20';
+const renewalAdvice = '\nSee docs/guides/security.md#if-the-certificates-have-expired.';
 const stopRemedy = 'run systemctl stop meerkat, and then this command again';
 
 function answerOf<T>(request: Promise<T>): Promise<T | AdminError> {
