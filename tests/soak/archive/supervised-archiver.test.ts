@@ -125,7 +125,7 @@ test('a killed drill is a failed drill, and no drill outlives the server', linux
       return score === '1000\n' && pid;
     });
   process.kill(await nextDrill(), 'SIGKILL');
-  assert.equal((await untilBackup(url, ({ drill }) => drill === 'failed')).level, 'warning');
+  assert.equal((await untilBackup(url, ({ drill }) => drill === 'failed')).level, 'critical');
   await untilLine(
     server,
     /the restore test of the backup has failed: The restore test was ended by SIGKILL/,

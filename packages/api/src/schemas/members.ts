@@ -105,6 +105,9 @@ export const ClusterMember = Type.Object({
   busyRatio: measured('The share of the time in which the main thread works, 0 to 1'),
   stop: StopAdvice,
   slow: nullable(Slowness),
+  isBehind: Type.Optional(
+    Type.Boolean({ description: 'True if it serves, but lacks more than 10,000 transactions' }),
+  ),
   syncOverdueMs: Type.Optional(
     Type.Number({ description: 'The duration of a sync that is overdue and has not ended' }),
   ),

@@ -43,15 +43,15 @@ export function backupText(backup: Backup, language: Language): string {
   );
 }
 
-/** Names the gravest problem of a backup with a warning, for a headline. */
+/** Names the gravest problem of a backup that is not ok, for a headline. */
 export function backupAlarm(
   { state, drill, failing, onDataDisk }: Backup,
   language: Language,
 ): string {
   const say = (en: string, zh: string) => ({ en, zh })[language];
-  if (state === 'tooOld') return say('The backup is too old.', '备份已过旧。');
   if (drill === 'failed')
     return say("The backup's restore test has failed.", '备份的恢复演练失败。');
+  if (state === 'tooOld') return say('The backup is too old.', '备份已过旧。');
   if (drill === 'overdue')
     return say("The backup's restore test is overdue.", '备份的恢复演练已逾期。');
   return onDataDisk?.length || failing.length === 0

@@ -14,7 +14,9 @@ import { certificateAlarm, certificateFindings } from './certificates.ts';
 import { type HealthFinding, worstLevel } from './findings.ts';
 import type { Language } from './language.ts';
 import {
+  behindText,
   isServing,
+  isSlow,
   memberHint,
   namesText,
   overdueText,
@@ -65,7 +67,7 @@ export function summaryText(
   const level = clusterLevel(cluster);
   if (health.level === 'critical') return { level, headline, detail };
   const alarms = [
-    backup?.level === 'warning' ? backupAlarm(backup, language) : null,
+    backup && backup.level !== 'ok' ? backupAlarm(backup, language) : null,
     worstLevel([...limits, ...memory]) === 'ok'
       ? null
       : { en: 'A limit is near.', zh: '有资源接近上限。' }[language],
@@ -140,6 +142,7 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
         ...hints,
         ...(health.wait ? [health.wait.text] : []),
         ...members.flatMap((member) => slowText(member, language)?.sentence ?? []),
+        ...members.flatMap((member) => behindText(member, language) ?? []),
         permitText(cluster, language) ?? spareText(health, language),
       ];
   }
@@ -148,7 +151,7 @@ function healthSentences(cluster: Ensemble, language: Language): string[] {
 function servingText({ members }: Ensemble, language: Language): string {
   const all = members.length;
   const serving = members.filter(({ state }) => isServing(state)).length;
-  const slow = members.filter((member) => member.slow !== null).map(({ name }) => name);
+  const slow = members.filter(isSlow).map(({ name }) => name);
   const names = namesText(slow, language);
   if (members.some(({ state }) => state === 'unknown')) {
     return {

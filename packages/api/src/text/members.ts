@@ -206,6 +206,21 @@ export function acceptsLossText(
   }[language];
 }
 
+/** Whether a member acknowledges late, or is far behind. */
+export function isSlow({ slow, isBehind }: ClusterMember): boolean {
+  return slow !== null || isBehind === true;
+}
+
+/** Says how far a member is behind; null if that is normal. */
+export function behindText(member: ClusterMember, language: Language): string | null {
+  if (member.isBehind !== true) return null;
+  const lag = countText(member.lagTransactions ?? 0);
+  return {
+    en: `${member.name} is ${lag} transactions behind: check its disk and its link to the leader.`,
+    zh: `${member.name} 落后 ${lag} 个事务：请检查其磁盘及其与领导者的连接。`,
+  }[language];
+}
+
 /** Says how slow a member is, and why; null if it is not slow. */
 export function slowText(
   { name, slow }: Pick<ClusterMember, 'name' | 'slow'>,

@@ -24,8 +24,8 @@ export function adminCommands(): Command[] {
 
 const statusHelp = `
 Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, a certificate is due, the
-backup is too old, or its restore test has failed or is overdue, 2 no leader, a limit is critical,
-or a member's certificate has expired, 3 no answer.
+backup is too old, or its restore test is overdue, 2 no leader, a limit is critical, a member's
+certificate has expired, the backup lacks an hour, or its restore test has failed, 3 no answer.
 It asks the admin server. Unless meerkat init or you have opened that, run it on a member.
 
 Examples:

@@ -53,7 +53,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
     ),
   );
   const { backup, heavyClients = [] } = cluster;
-  const backupTone = backup?.level === 'warning' ? tones.warning : undefined;
+  const backupTone = backup && backup.level !== 'ok' ? tones[backup.level] : undefined;
   const backupLine = backup?.explanation ?? unreportedBackup(cluster);
   const loss = acceptsLossText(cluster.members, 'en');
   const hidden = cluster.members.flatMap((each) => (each.isHiddenFromCurator ? each.name : []));

@@ -22,6 +22,6 @@ peerTest('the overview has the age of the backup and its last drill', ['chromium
   const snapshot = objectsOf(store).find((name) => /snapshot\..*gz$/.test(name));
   writeFileSync(join(store, snapshot ?? ''), 'damaged');
   assert.equal((await runMeerkat(['drill', '--store', store])).code, 1);
-  await see(page.locator('.notice.warning'), /Its last restore test failed .* ago\. .*snapshot/);
-  await see(page.locator('.ensemble.warning h1'), /The backup's restore test has failed/);
+  await see(page.locator('.notice.critical'), /Its last restore test failed .* ago\. .*snapshot/);
+  await see(page.locator('.ensemble.critical h1'), /The backup's restore test has failed/);
 });

@@ -18,7 +18,7 @@ export function checkHealth(cluster: Cluster | string): Finding[] {
     ];
   }
   const { level, headline, detail } = summaryText(cluster, 'en');
-  const backup = cluster.backup?.level === 'warning' ? cluster.backup.explanation : null;
+  const backup = cluster.backup?.level === 'ok' ? null : (cluster.backup?.explanation ?? null);
   const summary = { level, text: headline, remedy: paragraph([detail, backup], 'en') };
   return [summary, ...healthFindings(cluster, 'en')].map((finding) => ({
     level: finding.level,

@@ -187,6 +187,10 @@ export const adminLimits = {
   largeSubtreeShare: 0.01,
   /** The load from which on `meerkat status` names a client. */
   heavyLoad: 0.2,
+  /** The lag beyond which a member is behind. Members are asked a few milliseconds apart. */
+  lagTransactionsMax: 10_000,
+  /** The age from which a backup that is too old is critical, ms. */
+  backupCriticalMs: 3_600_000,
   /** Time that a change of the rules waits for the other members, ms. */
   rulesWaitMs: 2000,
   /** Time after which the permit of a member ends that has not stopped, ms. */

@@ -96,14 +96,22 @@ test('the age is too high after a minute, or after four intervals of a slow arch
   assert.equal(backupOf(archived(2 * hourMs), archived(hourMs))?.ageMs, hourMs);
 });
 
-test('a drill that has failed, or is a whole interval late, is a warning', () => {
+test('a backup that is too old is critical after an hour, or when all spools are full', () => {
+  const full = archived(120_000, { isSpoolFull: true });
+  assert.equal(backupOf(archived(hourMs - 1000))?.level, 'warning');
+  assert.equal(backupOf(archived(hourMs))?.level, 'critical');
+  assert.equal(backupOf(full, archived(120_000))?.level, 'warning');
+  assert.equal(backupOf(full, full)?.level, 'critical');
+});
+
+test('a drill that is a whole interval late is a warning, and one that has failed is critical', () => {
   const cases: [Partial<BackupStatus>, string][] = [
     [{}, 'ok none'],
     [{ undrilledSinceMs: nowMs - 47 * hourMs }, 'ok none'],
     [{ undrilledSinceMs: nowMs - 49 * hourMs }, 'warning overdue'],
     [drilled(47 * hourMs), 'ok passed'],
     [drilled(49 * hourMs), 'warning overdue'],
-    [drilled(0, 'damage'), 'warning failed'],
+    [drilled(0, 'damage'), 'critical failed'],
   ];
   for (const [status, expected] of cases) {
     const backup = backupOf(archived(0, status));

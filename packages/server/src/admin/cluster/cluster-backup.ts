@@ -1,6 +1,7 @@
 import type { ClusterBackup } from '@meerkat/api';
 import { backupText } from '@meerkat/api/text';
 import { isOneMachine } from '../../base/member-names.ts';
+import { adminLimits } from '../base/limits.ts';
 import type { SurveyedMember } from './survey.ts';
 
 type Member = Pick<SurveyedMember, 'name' | 'host' | 'figures' | 'texts'>;
@@ -21,16 +22,21 @@ export function clusterBackup(members: readonly Member[]): ClusterBackup | null 
   const failing = started.filter((member) => !has(member, 'archiver_up'));
   const onDataDisk = backed.filter((member) => has(member, 'on_data_disk'));
   const drillProblem = drill === 'failed' && best.texts?.get('meerkat_backup_drill_problem');
+  const ageMs = ageMsOf(youngest(candidates, 'age_seconds') ?? best, 'age_seconds');
+  const isFarBehind =
+    (ageMs ?? 0) >= adminLimits.backupCriticalMs ||
+    backed.every((member) => has(member, 'spool_full'));
+  const isCritical = drill === 'failed' || (state === 'tooOld' && isFarBehind);
   const faults = [
     state === 'tooOld',
-    drill === 'failed' || drill === 'overdue',
+    drill === 'overdue',
     2 * failing.length > backed.length,
     onDataDisk.length > 0 && !isOneMachine(members.map(({ host }) => host)),
   ];
   const backup = {
-    level: faults.includes(true) ? 'warning' : 'ok',
+    level: isCritical ? 'critical' : faults.includes(true) ? 'warning' : 'ok',
     state,
-    ageMs: ageMsOf(youngest(candidates, 'age_seconds') ?? best, 'age_seconds'),
+    ageMs,
     drill,
     drillAgeMs: ageMsOf(best, 'drill_age_seconds'),
     reportedBy: best.name,

@@ -1,5 +1,5 @@
 import type { ClusterCertificate, ClusterHealth, ClusterMember, Level } from '@meerkat/api';
-import { isServing, worstLevel } from '@meerkat/api/text';
+import { isServing, isSlow, worstLevel } from '@meerkat/api/text';
 import { parseQuorumConfig } from '@meerkat/engine';
 import type { MemberFacts } from '../../members/member-facts.ts';
 
@@ -37,7 +37,7 @@ function stateOf(members: readonly ClusterMember[], facts: MemberFacts): Cluster
   if (facts.configurations.length === 0) return allServe ? 'standalone' : 'notServing';
   if (!members.some(({ state }) => state === 'leader')) return 'noLeader';
   if (!allServe) return 'degraded';
-  return members.some(({ slow }) => slow !== null) ? 'slow' : 'healthy';
+  return members.some(isSlow) ? 'slow' : 'healthy';
 }
 
 function isWorking({ state, syncOverdueMs }: ClusterMember): boolean {

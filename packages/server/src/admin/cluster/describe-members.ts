@@ -1,7 +1,9 @@
 import type { ClusterMember } from '@meerkat/api';
+import { isServing } from '@meerkat/api/text';
 import { bracketed, parseQuorumConfig } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import { hiddenFromCurator } from '../../base/curator-addresses.ts';
+import { adminLimits } from '../base/limits.ts';
 import { linkProspects } from './cluster-certificates.ts';
 import { slownessOf } from './slowness.ts';
 import { adviceByState, stopAdvice } from './stop-advice.ts';
@@ -17,6 +19,8 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const figure = (key: string): number | null => member.figures.get(key) ?? null;
     const address = member.client ?? member.secureClient;
     const lag = measuredBy(leader, id, 'acks_pending') ?? lagOf(member, leader);
+    const isBehind =
+      member !== leader && isServing(state) && (lag ?? 0) > adminLimits.lagTransactionsMax;
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
     const sync = syncOf(member, leader);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
@@ -46,6 +50,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       busyRatio: figure('meerkat_busy_ratio'),
       stop: adviceByState(state) ?? stopAdvice(survey, id),
       slow: slownessOf(survey, member),
+      ...(isBehind && { isBehind }),
       ...(sync && { sync }),
       ...(validSeconds !== null && { certificateExpiresMs: survey.timeMs + 1000 * validSeconds }),
       ...(usesExpired && { usesExpired }),

@@ -240,6 +240,18 @@ test("the console's headline is not green while the backup has a problem, and na
   assert.equal(summaryText(cluster, 'en').level, 'ok');
 });
 
+test('an observer that is far behind is a warning', () => {
+  const survey = surveyOf(['leader', 'follower', 'observer']);
+  const summaryAt = (lag: number) => {
+    const members = survey.members.map((each) => ({ ...each, zxid: each.isVoter ? 1 + lag : 1 }));
+    return summaryText(clusterOf({ ...survey, members }), 'en');
+  };
+  assert.equal(summaryAt(10_000).level, 'ok');
+  const { level, headline, detail } = summaryAt(20_000);
+  assert.deepEqual([level, headline], ['warning', 'All 3 members serve, but zk3 is slow.']);
+  assert.match(detail, /zk3 is 20,000 transactions behind/);
+});
+
 test('members that Curator does not find are marked, and stay healthy and free to stop', () => {
   const configurations = [`${voters(2)}server.3=zk3:1:2;2181`];
   const survey = surveyOf(['leader', 'follower', 'follower'], { configurations });
