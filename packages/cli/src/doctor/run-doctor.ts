@@ -18,8 +18,8 @@ import { checkAcceptsLoss, checkConfiguration, checkNode } from './checks/config
 import { checkDataFiles } from './checks/data-files.ts';
 import { checkLogDisk, checkRoom } from './checks/disks.ts';
 import { checkEnsemble } from './checks/ensemble.ts';
-import { critical, type Finding, skipped, warning } from './checks/finding.ts';
-import { checkHealth } from './checks/health.ts';
+import { type Check, critical, type Finding, skipped, warning } from './checks/finding.ts';
+import { checkHealth, followingHealth } from './checks/health.ts';
 import { checkNumbers } from './checks/numbers.ts';
 import { checkSecurity } from './checks/security.ts';
 import { checkService } from './checks/service.ts';
@@ -57,8 +57,6 @@ export async function runDoctor(
 
 type Identity = Pick<Connection, 'tls' | 'file'> & { readonly named: NamedServers | null };
 
-type Check = () => Finding[] | Promise<Finding[]>;
-
 const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
 
 async function prepareChecks(
@@ -89,7 +87,8 @@ async function prepareChecks(
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
   const health = await probeHealth(survey, local?.config ?? null, identity.tls, identity.named);
-  return allChecks(local, survey, health, identity, filesRemedy(ownFile, options));
+  const checks = allChecks(local, survey, health, identity, filesRemedy(ownFile, options));
+  return followingHealth(health, checks);
 }
 
 /**

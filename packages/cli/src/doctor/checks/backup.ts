@@ -1,10 +1,11 @@
+import type { Cluster } from '@meerkat/api';
 import { bytesText, elapsedText } from '@meerkat/api/text';
 import { ageLimitMs, drillLimitMs } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { completeCommands } from '../../base/command-line.ts';
 import { storeCommand } from '../../source/store-commands.ts';
 import type { BackupState, StoredRange } from '../probes/backup.ts';
-import { critical, type Finding, ok, orOk, warning } from './finding.ts';
+import { assessed, critical, type Finding, ok, orOk, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
 /**
@@ -14,13 +15,11 @@ import { thresholds } from './thresholds.ts';
  */
 export function checkBackup(backup: BackupState | null, nowMs: number, member?: string): Finding[] {
   const complete = (text: string) => completeCommands(text, { member });
-  return [...findingsOf(backup, nowMs), ...sharedDisk(backup)].map(
-    ({ level, measured, remedy }) => ({
-      level,
-      measured: complete(measured),
-      remedy: remedy && complete(remedy),
-    }),
-  );
+  return [...findingsOf(backup, nowMs), ...sharedDisk(backup)].map((finding) => ({
+    ...finding,
+    measured: complete(finding.measured),
+    remedy: finding.remedy && complete(finding.remedy),
+  }));
 }
 
 function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
@@ -33,7 +32,7 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
     ];
   }
   const { status, ranges } = backup;
-  const archiver = archiverState(backup, nowMs);
+  const archiver = assessed(archiverState(backup, nowMs), ofBackup);
   if (ranges === null) return [archiver];
   if (ranges instanceof Error) {
     return [
@@ -49,8 +48,12 @@ function findingsOf(backup: BackupState | null, nowMs: number): Finding[] {
   return [
     archiver,
     ...orOk([...gapsOf(ranges), ...lostEnd(backup)], `the store ${writable}has no gap`),
-    lastDrill(ranges, backup, nowMs),
+    assessed(lastDrill(ranges, backup, nowMs), ofBackup),
   ];
+}
+
+function ofBackup({ backup }: Cluster) {
+  return backup?.level;
 }
 
 function archiverState({ status, isSupervised }: BackupState, nowMs: number): Finding {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Cluster } from '@meerkat/api';
 import type { ArchiverStatus, BackupStatus } from '@meerkat/archive';
 import { defaultReplicaConfig, parseQuorumConfig } from '@meerkat/engine';
 import { anyoneIdUnsafe, asZxid, openAclUnsafe, Perms } from '@meerkat/protocol';
@@ -14,6 +15,7 @@ import { checkConfiguration, checkNode } from './configuration.ts';
 import { checkLogDisk, checkRoom } from './disks.ts';
 import { checkEnsemble } from './ensemble.ts';
 import { type Finding, lacksWord } from './finding.ts';
+import { followingHealth } from './health.ts';
 import { checkNumbers } from './numbers.ts';
 import { checkSecurity } from './security.ts';
 import { checkSessions } from './sessions.ts';
@@ -270,4 +272,49 @@ test('lines are reported if Curator would take only some members from them', () 
   expect(check(';2181', ';zk1:2181', ';[::]:2181;2281'));
   expect(check('', ';;2281', ';2181'), /^warning Curator does not find server.1, server.2:/);
   expect(check(';2181', ';2181', ';127.0.0.1:2181'), /^warning Curator does not find server.3:/);
+});
+
+/** The findings as the doctor shows them beside a health, which has only the parts that matter. */
+async function beside(health: object, findings: Finding[]): Promise<Finding[]> {
+  const { check } = followingHealth(health as Cluster, { check: () => findings });
+  return (await check?.()) ?? [];
+}
+
+test("a member that is down, waits or lags has the server's level", async () => {
+  const check = (level: string, state: string, change: Partial<SurveyedMember>) =>
+    beside(
+      { health: { level }, members: [{ id: '2', state }] },
+      checkEnsemble(surveyOf({ zxid: 20_001 }, change), true),
+    );
+  const down = { state: 'unreachable' } as const;
+  expect(await check('critical', 'unreachable', down), /^critical server.2 does not answer/);
+  expect(await check('warning', 'looking', { waitText: 'Waiting' }), /^warning .* has no leader/);
+  expect(await check('ok', 'follower', {}));
+  expect(await check('ok', 'follower', down), /^warning server.2 does not answer/);
+  expect(await check('ok', 'unknown', {}), /^warning .* behind/);
+});
+
+test("the backup's age and restore test have the server's level, but not its lost end", async () => {
+  const drill = { line: 1, endedMs: 0, problem: 'Damage.' };
+  const status = { updatedMs: 0, completeMs: 0, drill } as BackupStatus;
+  const backup = { store: '/store', keyFile: null, status, ranges: [], lostAfterZxid: 1 };
+  const findings = checkBackup(backup, dayMs);
+  const shown = await beside({ backup: { level: 'ok' } }, findings);
+  expect(shown, /^critical the store ends/);
+  assert.deepEqual(
+    shown.map(({ measured, remedy }) => [measured, remedy]),
+    findings.map(({ measured, remedy }) => [measured, remedy]),
+  );
+  expect(await beside({}, findings), /^critical the archiver/, /store ends/, /^critical.*failed/);
+});
+
+test("the child list and the zxid counter have the server's level, if it has one", async () => {
+  const limits = [
+    { kind: 'childList', level: 'ok' },
+    { kind: 'epoch', level: 'critical' },
+  ];
+  expect(await beside({ limits }, checkSizes(tree, 1000)), /^warning.*\/value/);
+  expect(await beside({ limits: [] }, checkSizes(tree, 1000)), /value/, /^critical.*\/list/);
+  const numbers = checkNumbers({ own: notAsked }, { ...tree, zxid: 2 ** 32 - 1 }, 99 * dayMs);
+  expect(await beside({ limits }, numbers), /^critical the zxid counter/);
 });

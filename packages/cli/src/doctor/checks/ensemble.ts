@@ -1,8 +1,9 @@
-import { counted } from '@meerkat/api/text';
+import type { Cluster, Level } from '@meerkat/api';
+import { counted, isServing } from '@meerkat/api/text';
 import { foundingText } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
 import type { Survey, SurveyedMember } from '../probes/survey.ts';
-import { critical, type Finding, namesOf, ok, skipped, warning } from './finding.ts';
+import { assessed, critical, type Finding, namesOf, ok, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
 /**
@@ -13,7 +14,7 @@ import { thresholds } from './thresholds.ts';
 export function checkEnsemble({ members, quorum }: Survey, hasHealth = false): Finding[] {
   const leaders = members.filter(({ state }) => state === 'leader' || state === 'standalone');
   const findings = members.flatMap((member) => [
-    stateOf(member, leaders[0]),
+    assessed(stateOf(member, leaders[0]), (health) => levelOf(member, health)),
     ...portProblems(member),
   ]);
   const hasLearner = members.some(({ state }) => state === 'follower' || state === 'observer');
@@ -50,6 +51,15 @@ export function checkEnsemble({ members, quorum }: Survey, hasHealth = false): F
     findings.push(warning(`the members run ${[...versions].join(' and ')}`, 'Finish the upgrade.'));
   }
   return findings;
+}
+
+/** The health covers neither a member that it cannot ask, nor the way to a client port. */
+function levelOf({ id, address, state }: SurveyedMember, cluster: Cluster): Level | undefined {
+  const seen = cluster.members.find((each) =>
+    id === null ? each.address === address : each.id === String(id),
+  );
+  if (seen === undefined || seen.state === 'unknown' || state === 'unknown') return undefined;
+  return state === 'unreachable' && isServing(seen.state) ? undefined : cluster.health.level;
 }
 
 function stateOf(member: SurveyedMember, leader: SurveyedMember | undefined): Finding {

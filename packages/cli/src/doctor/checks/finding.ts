@@ -1,3 +1,5 @@
+import type { Cluster, Level } from '@meerkat/api';
+
 /** A result of a check. */
 export interface Finding {
   readonly level: 'ok' | 'skipped' | 'warning' | 'critical';
@@ -5,6 +7,29 @@ export interface Finding {
   readonly measured: string;
   /** The next step, as a sentence. */
   readonly remedy: string | null;
+  /** Returns the server's level for the same matter, if its health covers that. */
+  readonly levelIn?: LevelIn;
+}
+
+type LevelIn = (health: Cluster) => Level | undefined;
+
+/** Measures something, and assesses it. */
+export type Check = () => Finding[] | Promise<Finding[]>;
+
+/** Marks a finding about a matter that the server assesses too. See `withLevelOf`. */
+export function assessed(finding: Finding, levelIn: LevelIn): Finding {
+  return { ...finding, levelIn };
+}
+
+/** A problem that the server assesses has the server's level. The doctor's own is the fallback. */
+export function withLevelOf(health: Cluster, finding: Finding): Finding {
+  if (finding.remedy === null) return finding;
+  return { ...finding, level: finding.levelIn?.(health) ?? finding.level };
+}
+
+/** For `assessed`: the level of a limit. */
+export function ofLimit(wanted: Cluster['limits'][number]['kind']): LevelIn {
+  return ({ limits }) => limits.find(({ kind }) => kind === wanted)?.level;
 }
 
 /** Nothing is wrong. */

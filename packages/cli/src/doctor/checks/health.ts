@@ -1,7 +1,7 @@
 import type { Cluster } from '@meerkat/api';
 import { healthFindings, paragraph, summaryText } from '@meerkat/api/text';
 import { printable } from '../../terminal/printable.ts';
-import { type Finding, skipped } from './finding.ts';
+import { type Check, type Finding, skipped, withLevelOf } from './finding.ts';
 
 /**
  * Shows the health as the server assesses it, with the same level as `meerkat status`.
@@ -25,4 +25,15 @@ export function checkHealth(cluster: Cluster | string): Finding[] {
     measured: printable(finding.text.replace(/\.$/, '')),
     remedy: finding.level === 'ok' ? null : printable(finding.remedy ?? 'See meerkat status.'),
   }));
+}
+
+/** Lets checks show the server's levels, so that the doctor never contradicts `meerkat status`. */
+export function followingHealth(
+  cluster: Cluster | string,
+  checks: Record<string, Check>,
+): Record<string, Check> {
+  if (typeof cluster === 'string') return checks;
+  const follow = (run: Check) => async () =>
+    (await run()).map((each) => withLevelOf(cluster, each));
+  return Object.fromEntries(Object.entries(checks).map(([name, run]) => [name, follow(run)]));
 }

@@ -1,7 +1,7 @@
 import { asZxid, counterOf, epochOf, zxidMax } from '@meerkat/protocol';
 import type { Survey } from '../probes/survey.ts';
 import type { TreeFigures } from '../probes/tree-figures.ts';
-import { critical, type Finding, ok, skipped, warning } from './finding.ts';
+import { assessed, critical, type Finding, ofLimit, ok, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
 /** Checks the zxid's counter, the epoch, and the highest sequence counter. */
@@ -32,7 +32,7 @@ export function checkNumbers(
   const isNear =
     own.state !== 'standalone' && counterOf(zxid) >= 2 ** 32 * thresholds.numberWarningShare;
   return [
-    isNear ? { ...counter, level: 'warning' } : ok(counter.measured),
+    isNear ? assessed({ ...counter, level: 'warning' }, ofLimit('epoch')) : ok(counter.measured),
     usageOf(
       {
         name: 'the epoch',

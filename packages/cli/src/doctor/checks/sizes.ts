@@ -1,6 +1,6 @@
 import { bytesText } from '@meerkat/api/text';
 import type { Extreme, TreeFigures } from '../probes/tree-figures.ts';
-import { critical, type Finding, ok, skipped, warning } from './finding.ts';
+import { assessed, critical, type Finding, ofLimit, ok, skipped, warning } from './finding.ts';
 import { thresholds } from './thresholds.ts';
 
 /** Compares the largest value and the largest list of children with `jute.maxbuffer`. */
@@ -14,5 +14,8 @@ export function checkSizes(tree: TreeFigures | null, frameBytesMax: number): Fin
     const report = share <= thresholds.sizeCriticalShare ? warning : critical;
     return report(measured, 'Split it, or raise jute.maxbuffer on all servers and clients.');
   };
-  return [check('value', tree.largestValue), check('list of children', tree.largestList)];
+  return [
+    check('value', tree.largestValue),
+    assessed(check('list of children', tree.largestList), ofLimit('childList')),
+  ];
 }
