@@ -56,6 +56,7 @@ const seriesBudgets = {
   ELECTION_SEEDS: { seconds: 5, count: 500 },
   STORAGE_SEEDS: { seconds: 3, count: 100 },
   ORDER_SEEDS: { seconds: 3, count: 150 },
+  QUOTA_SEEDS: { seconds: 5, count: 200 },
   MODEL_SEEDS: { seconds: 5, count: 25 },
 };
 

@@ -128,10 +128,12 @@ groups:
           runbook: docs/guides/alerts.md#meerkatdescriptorsalmostused
 
       - alert: MeerkatMemoryAlmostFull
-        expr: meerkat_memory_used_bytes / meerkat_memory_limit_bytes > 0.7 or meerkat_heap_used_bytes / meerkat_heap_limit_bytes > 0.7
+        expr: >-
+          meerkat_data_bytes / meerkat_data_quota_bytes > 0.7 or meerkat_acl_bytes / meerkat_acl_quota_bytes > 0.7
+          or meerkat_memory_used_bytes / meerkat_memory_limit_bytes > 0.9 or meerkat_heap_used_bytes / meerkat_heap_limit_bytes > 0.9
         labels: { severity: critical }
         annotations:
-          summary: "The memory of {{ $labels.instance }} is almost full, and writes that add data will be refused. See meerkat status."
+          summary: "The memory of {{ $labels.instance }} or the quota of its data is almost full. See meerkat status."
           runbook: docs/guides/alerts.md#meerkatmemoryalmostfull
 
       - alert: MeerkatChildListAlmostTooLong

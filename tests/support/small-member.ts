@@ -5,20 +5,24 @@ import type { TestContext } from 'node:test';
 import { CreateFlag, ErrorCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
 import { Ensemble } from '../harness/ensemble.ts';
+import { fourLetterWord } from '../harness/four-letter-words.ts';
 import { runMeerkat } from '../harness/meerkat.ts';
 import { freePort } from '../harness/ports.ts';
 import type { ServerProcess, Target } from '../harness/server-process.ts';
+import { until } from '../harness/until.ts';
 import { adminKeys } from './admin/admin-servers.ts';
 import { superuserKey } from './admin/superuser.ts';
 import { RawConnection } from './wire.ts';
 import { WireClient } from './wire-client.ts';
 
-/* One member has little memory: the follower 1, or the leader 2. Nothing may be refused below 70 %
- * of it, and all of it may never be used. */
+/* One member has little memory: the follower 1, or the leader 2. No write may be refused below its
+ * quota, and all of its memory may never be used. */
 
 const { auth, create, exists, remove, setData } = operations;
 /** The least that the manual recommends. */
 export const capBytes = 512 * 2 ** 20;
+/** The formula of the manual. */
+export const quotaOf = (limitBytes: number): number => Math.floor(0.7 * limitBytes) - 32 * 2 ** 20;
 
 export async function start(t: TestContext, smallId: number, first: Target = 'meerkat') {
   const adminPort = await freePort();
@@ -34,6 +38,7 @@ export async function start(t: TestContext, smallId: number, first: Target = 'me
       minSessionTimeout: 600_000,
       maxSessionTimeout: 600_000,
       maxEphemeralsPerSession: 0,
+      maxSessionsPerAddress: 0,
     },
     memberOptions: (id) => ({
       config:
@@ -41,14 +46,25 @@ export async function start(t: TestContext, smallId: number, first: Target = 'me
     }),
   });
   await ensemble.start();
+  const leader = await ensemble.leader();
+  await until('the leader knows the quota', async () => {
+    return (await figureOf(leader, 'meerkat_data_quota_bytes')) === quotaOf(capBytes);
+  });
   const status = () => runMeerkat(['status', '--url', `127.0.0.1:${adminPort}`]);
   return {
     ensemble,
     small: ensemble.member(smallId),
-    leader: await ensemble.leader(),
+    leader,
     status,
     adminPort,
   };
+}
+
+/** Returns a number of `mntr`; NaN if the member does not have it. */
+export async function figureOf({ port }: ServerProcess, name: string): Promise<number> {
+  return Number(
+    new RegExp(`^zk_${name}\\t(\\d+)`, 'm').exec(await fourLetterWord(port, 'mntr'))?.[1],
+  );
 }
 
 /** Returns the memory of a member that the kernel cannot reclaim, as a share of the cap. */
@@ -66,24 +82,31 @@ export function assertWithinCap(t: TestContext, member: ServerProcess): void {
   assert.ok(peak < 1, `${peak}`);
 }
 
-/**
- * Sends batches until one has a refusal, which must not come early. Returns their requests' number.
- */
+/** Sends batches until one has a refusal. Returns the number of their requests. */
+export async function untilRefused(
+  client: WireClient,
+  batch: number,
+  leak: (n: number) => operations.Operation,
+): Promise<number> {
+  const refusals: number[] = [ErrorCode.apiError, ErrorCode.systemError];
+  for (let count = 0; count < 1e7; ) {
+    const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
+    if (answers.some(({ err }) => refusals.includes(err))) return count;
+  }
+  return assert.fail('nothing is refused');
+}
+
+/** The same for writes, whose refusal has to come at the quota. */
 export async function fill(
   client: WireClient,
   small: ServerProcess,
   batch: number,
   leak: (n: number) => operations.Operation,
 ): Promise<number> {
-  const refusals: number[] = [ErrorCode.apiError, ErrorCode.systemError];
-  for (let count = 0; ; ) {
-    const answers = await client.pipeline(Array.from({ length: batch }, () => leak(count++)));
-    const { now } = sharesOf(small);
-    assert.ok(now < 1, 'nothing is refused');
-    if (!answers.some(({ err }) => refusals.includes(err))) continue;
-    assert.ok(now >= 0.7, `refused at ${now} of the cap`);
-    return count;
-  }
+  const count = await untilRefused(client, batch, leak);
+  const share = (await figureOf(small, 'meerkat_data_bytes')) / quotaOf(capBytes);
+  assert.ok(share > 0.96 && share < 1.025, `refused at ${share} of the quota`);
+  return count;
 }
 
 export async function removeAll(client: WireClient, paths: readonly string[]): Promise<void> {

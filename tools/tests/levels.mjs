@@ -85,6 +85,7 @@ export const seriesFiles = filesIn('packages/simulator/src', [
   'storage/storage-crash',
   'requests/order-property',
   'model/model',
+  'limits/data-quota-seeds',
 ]);
 
 /** Both commands run these files, each with its share of the seeds or releases. */
@@ -110,6 +111,7 @@ const shares = {
   FORK_SEEDS: { quick: '1..2', integration: '1..20' },
   ELECTION_SEEDS: { quick: '1..30', integration: '31..150' },
   STORAGE_SEEDS: { quick: '1..10', integration: '11..30' },
+  QUOTA_SEEDS: { quick: '1..6', integration: '7..40' },
   ORDER_SEEDS: { quick: '1..30', integration: '31..150' },
   MODEL_SEEDS: { quick: '1..3', integration: '4..25' },
   RELEASES: { quick: 'newest', integration: 'earlier' },

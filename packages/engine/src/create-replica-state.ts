@@ -5,12 +5,14 @@ import { ignoredSignIns } from './access/sign-in-events.ts';
 import type { AuditSink } from './audit/audit-records.ts';
 import { AuditTrail } from './audit/audit-trail.ts';
 import type { AuthorTracker } from './audit/author-tracker.ts';
-import { unlimitedMemory } from './base/memory-guard.ts';
+import { restoredWatchLimits } from './base/limits.ts';
+import { MemoryShares } from './base/memory-shares.ts';
 import type { Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { RuleTable } from './rules/rule-table.ts';
 import { SessionTable } from './sessions/session-table.ts';
+import { DataQuota } from './transactions/data-quota.ts';
 import { OutstandingChanges } from './transactions/outstanding-changes.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { Tree } from './tree/tree.ts';
@@ -36,14 +38,15 @@ export function createReplicaState(
     schemes,
     permissions: new Permissions(schemes, config),
     rules: new RuleTable(tree),
-    memory: unlimitedMemory,
+    memory: new MemoryShares(),
+    quotas: { data: new DataQuota(), acl: new DataQuota() },
     signIns: events.signIns ?? ignoredSignIns,
     identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
     audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),
     authors,
     tree,
     watches: new WatchTable(config.limits, tree.hashSeed, (bytes, isRestored) =>
-      state.memory.admitsWatches(bytes, isRestored),
+      admitsWatches(state, bytes, isRestored),
     ),
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions: new SessionTable(config.tickTimeMs),
@@ -55,6 +58,21 @@ export function createReplicaState(
     lastProcessedZxid: 0,
   };
   return state;
+}
+
+/**
+ * Whether the watches of a connection may grow to `bytes`. A client that brings them from another
+ * member would be closed, so it gets a larger share, and has to leave less to the others.
+ */
+function admitsWatches(
+  { memory, watches }: ReplicaState,
+  bytes: number,
+  isRestored: boolean,
+): boolean {
+  if (!isRestored) return memory.freeOf(memory.watchBytesMax, watches.usedBytes) > bytes;
+  const { totalFactor } = restoredWatchLimits;
+  const freeBytes = memory.freeOf(totalFactor * memory.watchBytesMax, watches.usedBytes);
+  return freeBytes > (totalFactor - 1) * bytes;
 }
 
 /** Number of possible seeds for the path index. */

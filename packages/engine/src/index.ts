@@ -16,12 +16,8 @@ export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';
 export { foundingText, type LeaderWait, type VoterContact } from './base/leader-wait.ts';
 export * from './base/limits.ts';
-export {
-  type GrowthKind,
-  type GuardedWrite,
-  type MemoryGuard,
-  unlimitedMemory,
-} from './base/memory-guard.ts';
+export { memoryLimits } from './base/memory-limits.ts';
+export { type ProcessLimits, sessionBytesOf } from './base/memory-shares.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
 export {
@@ -69,6 +65,7 @@ export * from './sessions/session-observer.ts';
 export { passwordBytes, writeSessionPassword } from './sessions/session-password.ts';
 export { SessionTable } from './sessions/session-table.ts';
 export * from './storage/index.ts';
+export { type QuotaKind, quotasOf } from './transactions/data-quota.ts';
 export type { ReplicaState } from './transactions/replica-state.ts';
 export {
   hasPathList,
@@ -83,7 +80,6 @@ export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
-export { aclHeapBytes, openAcl } from './tree/znodes/acl-table.ts';
 export * from './tree/znodes/counters.ts';
 export { digestVersion } from './tree/znodes/digest.ts';
 export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';

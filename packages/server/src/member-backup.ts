@@ -16,7 +16,7 @@ import { backupQuestion, noAnswer } from './members/inquiry.ts';
 /** The parts of a server that its backup uses. */
 export interface BackupParts {
   readonly words: WordContext;
-  readonly replica: Pick<Replica, 'member'>;
+  readonly replica: Pick<Replica, 'member' | 'state'>;
   readonly inquirer: Pick<Inquirer, 'ask'>;
   /** The leader that this member serves with. */
   leaderId(): number | null;
@@ -120,7 +120,7 @@ export class MemberBackup implements TimerListener {
       mntr: () => answerText(mntr, words),
       joinedStores: () => this.#storesOfOthers(),
       keptSinceMs: () => this.#keptSinceMs(),
-      memoryBytes: residentBytes,
+      dataBytes: () => this.#parts.replica.state.tree.dataBytes,
     };
   }
 
@@ -163,14 +163,5 @@ export class MemberBackup implements TimerListener {
   #term(): string | null {
     const leaderId = this.#parts.leaderId();
     return leaderId === null ? null : `${leaderId} ${this.#parts.replica.member?.epoch}`;
-  }
-}
-
-/** Reading the present size needs a file descriptor, and there may be none left. */
-function residentBytes(): number {
-  try {
-    return process.memoryUsage.rss();
-  } catch {
-    return process.resourceUsage().maxRSS * 1024;
   }
 }

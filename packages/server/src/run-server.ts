@@ -23,7 +23,12 @@ import { type Log, silentLog } from './logging/log.ts';
 import { sourceTrace } from './logging/source-trace.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import type { RunningServer } from './running-server.ts';
-import { raiseHeapGrowth, raiseInliningBudget, resetInliningBudget } from './runtime/v8-flags.ts';
+import {
+  allowCollections,
+  raiseHeapGrowth,
+  raiseInliningBudget,
+  resetInliningBudget,
+} from './runtime/v8-flags.ts';
 import { startServer } from './start-server.ts';
 
 /**
@@ -70,6 +75,7 @@ export async function runServer(
     onUnsyncableDirectory((warning) => log.warn(warning));
     const signal = stopSignal();
     process.once('uncaughtException', (error) => exitOnError(error, log));
+    allowCollections();
     const backups = new BackupCounters();
     for (;;) {
       const server = await startServer(config, log, backups, options.launcher);

@@ -39,9 +39,8 @@ import { InquiryDesk } from './members/inquiry-desk.ts';
 import { LossAcceptor } from './members/loss-acceptor.ts';
 import { keepAddresses } from './members/member-addresses.ts';
 import { stepDown } from './members/step-down.ts';
-import { MemoryBudget, withinMemory } from './memory/memory-budget.ts';
-import { MemoryWatch } from './memory/memory-watch.ts';
-import { ProcessMemory } from './memory/process-memory.ts';
+import { MemberQuotas } from './memory/member-quotas.ts';
+import { MemoryWatch, withinMemory } from './memory/memory-watch.ts';
 import { withDiskAdvice } from './messages/disk-advice.ts';
 import { logEnsemble } from './messages/ensemble-log.ts';
 import { logReplica } from './messages/replica-log.ts';
@@ -53,6 +52,7 @@ import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
 import type { RunningServer } from './running-server.ts';
+import { ProcessMemory } from './runtime/process-memory.ts';
 import type { MemberSecurity } from './security/members/member-security.ts';
 import { loadedCertificates } from './security/tls/tls-endpoint.ts';
 import { SyncWatch } from './sync-watch.ts';
@@ -75,7 +75,7 @@ export class Server implements RunningServer {
   readonly #disk = new NodeDisk(
     (bytes) => {
       this.#admin?.health.onRead(bytes);
-      this.#memoryWatch.onRead();
+      this.#memoryWatch.onWork();
     },
     (isBlocked) => this.#admin?.health.onDiskCall(isBlocked),
   );
@@ -100,7 +100,7 @@ export class Server implements RunningServer {
   readonly #syncs: SyncWatch;
   readonly #files: FileWatch;
   readonly #process: ProcessMemory;
-  readonly #memory: MemoryBudget;
+  readonly #quotas: MemberQuotas;
   readonly #memoryWatch: MemoryWatch;
   readonly #backup: MemberBackup;
   readonly #losses: LossAcceptor | null;
@@ -152,7 +152,6 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
-    this.#memory = new MemoryBudget(this.replica, this.#process);
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
     this.#syncs = new SyncWatch(clock, log, () => this.replica.diskBusyMs, warningMs);
     this.#files = new FileWatch(clock, this.replica);
@@ -164,8 +163,9 @@ export class Server implements RunningServer {
     );
     const inquirer = new Inquirer(this.#peers, this.replica);
     this.#backup = this.#createBackup(words, inquirer);
-    const services = { inquirer, clock, log };
-    this.#memoryWatch = new MemoryWatch(this.#memory, this.replica, this.#process, services);
+    this.#quotas = new MemberQuotas(this.replica, this.#process, inquirer);
+    const [replica, quotas] = [this.replica, this.#quotas];
+    this.#memoryWatch = new MemoryWatch({ replica, process: this.#process, quotas, clock, log });
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
     this.#connectPeers(desk);
@@ -311,7 +311,7 @@ export class Server implements RunningServer {
     answers
       .set(backupQuestion, () => this.#backup.joinedStore())
       .set(lossQuestion, () => this.#losses?.answer() ?? noAnswer)
-      .set(roomQuestion, () => this.#memoryWatch.answer())
+      .set(roomQuestion, () => this.#quotas.answer())
       .set(rulesQuestion, () => String(this.replica.state.rules.zxid));
   }
 
@@ -409,7 +409,7 @@ export class Server implements RunningServer {
         ...memberMetrics(this.#config, this.#peers, this.#security.members),
         ['meerkat_start_time_seconds', this.#startTimeMs / 1000],
         ...this.#backup.figures(),
-        ...this.#memory.figures(),
+        ...this.#memoryWatch.figures(),
         ['meerkat_sync_overdue_seconds', this.#syncs.overdueMs / 1000],
       ],
       syncOverdueMs: () => this.#syncs.overdueMs,

@@ -1,3 +1,3 @@
 import { testLeaks } from '../../support/machine/leaks.ts';
 
-testLeaks(2, ['unread replies', 'small znodes', 'growing values', 'ACLs']);
+testLeaks(2, ['unread replies', 'small znodes', 'ACLs']);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
-import { CreateFlag, ErrorCode, OpCode } from '@meerkat/protocol';
+import { CreateFlag, OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { until } from '../../harness/until.ts';
@@ -14,7 +13,9 @@ import {
   capBytes,
   fill,
   removeAll,
+  sharesOf,
   start,
+  untilRefused,
 } from '../../support/small-member.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
@@ -50,7 +51,7 @@ for (const [kind, batch, leak] of leaks) {
     await until('the leader names the member', () => /of server 1 has no room/.test(leader.log));
     await assertOthersContinue(t, small);
     await until('status warns', async () =>
-      /of server\.1 is \d+ % full/.test((await status()).stdout),
+      /of its quota.*of server\.1 is \d+ % full/s.test((await status()).stdout),
     );
     assertWithinCap(t, small);
 
@@ -76,7 +77,7 @@ for (const [kind, batch, leak] of leaks) {
         second,
         Array.from({ length: count }, (_, n) => name(n)),
       );
-    await until('status is content', async () => !/% full/.test((await status()).stdout));
+    await until('status is content', async () => !/limit is near/.test((await status()).stdout));
     const again = await fill(second, small, batch, leak);
     assert.ok(again > count / 2, `${again} after ${count}`);
     assertWithinCap(t, small);
@@ -87,61 +88,77 @@ for (const [sizes, keptEach] of [
   [[4000, 6000, 9000], 7],
   [[20_000, 50_000, 120_000, 500_000], 2],
 ] as const) {
-  test(`the gaps of deleted values of ${sizes[0]} bytes do not let larger ones pass the cap`, async (t) => {
-    const { small, leader, status } = await start(t, 1);
+  test(`the gaps of deleted values of ${sizes[0]} bytes end with a restart`, async (t) => {
+    const { ensemble, small, leader } = await start(t, 1);
     const client = await WireClient.open(leader.port);
     t.after(() => client.connection.destroy());
-    let kept: string[] = [];
+    await client.succeed(create('/leak'));
     for (const size of sizes) {
       const data = new Uint8Array(size);
       const count = await fill(client, small, Math.ceil(2e6 / size), (n) =>
-        create(`/${size}-${n}`, { data }),
+        create(`/leak/${size}-${n}`, { data }),
       );
-      const paths = Array.from({ length: count }, (_, n) => `/${size}-${n}`);
-      kept = [...kept, ...paths.filter((_, n) => n % keptEach === 0)];
+      const paths = Array.from({ length: count }, (_, n) => `/leak/${size}-${n}`);
       await removeAll(
         client,
         paths.filter((_, n) => n % keptEach !== 0),
       );
-      await delay(2500);
     }
+    await fill(client, small, 4, (n) => create(name(n), { data: new Uint8Array(500_000) }));
+    t.diagnostic(
+      `with the gaps, the peak was ${Math.round(100 * sharesOf(small).peak)} % of the cap`,
+    );
+    await small.kill();
+    small.start();
+    await ensemble.untilServing();
     await assertOthersContinue(t, small);
-    await removeAll(client, kept);
-    const large = create('/large', { data: new Uint8Array(900_000) });
-    await until('there is room', async () => (await client.call(large)).err === ErrorCode.ok);
-    await until('status is content', async () => !/% full/.test((await status()).stdout));
     assertWithinCap(t, small);
   });
 }
+
+test('the memory of deleted small znodes holds large values', async (t) => {
+  const { small } = await start(t, 2);
+  const client = await WireClient.open(small.port);
+  t.after(() => client.connection.destroy());
+  await client.succeed(create('/leak'));
+  const count = await fill(client, small, 500, (n) =>
+    create(name(n), { data: new Uint8Array(4000) }),
+  );
+  await removeAll(
+    client,
+    Array.from({ length: count }, (_, n) => name(n)),
+  );
+  await fill(client, small, 4, (n) => create(name(n), { data: new Uint8Array(500_000) }));
+  assertWithinCap(t, small);
+});
 
 test('a leak of watches stops only its client, and leaves room when it ends', async (t) => {
   const { small } = await start(t, 2);
   const [client, other] = [await WireClient.open(small.port), await WireClient.open(small.port)];
   t.after(() => other.connection.destroy());
-  await fill(client, small, 2000, (n) => exists(`/${'w'.repeat(300)}/${n}`, true));
+  const watches = await untilRefused(client, 2000, (n) => exists(`/${'w'.repeat(300)}/${n}`, true));
+  // Half of the share is an eighth of the memory, and a watch takes under 400 bytes.
+  assert.ok(watches > capBytes / 8 / 400, `${watches}`);
   const data = new Uint8Array(500_000);
   await other.succeed(create('/leak', { data }), exists('/leak', true));
   await assertOthersContinue(t, small);
   await client.close();
-  await delay(5000);
-  const count = await fill(other, small, 4, (n) => create(name(n), { data }));
-  assert.ok(count * data.length > 0.4 * capBytes, `${count}`);
+  await fill(other, small, 4, (n) => create(name(n), { data }));
   assertWithinCap(t, small);
 });
 
 test('a leak of sessions stops only its address, where an operator can still block it', async (t) => {
   const { small, adminPort } = await start(t, 2);
-  const clients = [await WireClient.open(small.port)] as [WireClient, ...WireClient[]];
-  t.after(() => {
-    for (const { connection } of clients) connection.destroy();
-  });
-  // Sessions alone would need more descriptors than a test can rely on.
+  const client = await WireClient.open(small.port);
+  t.after(() => client.connection.destroy());
   const data = new Uint8Array(500_000);
-  await fill(clients[0], small, 4, (n) => create(`/${n}`, { data }));
+  await fill(client, small, 4, (n) => create(`/${n}`, { data }));
+  let count = 0;
+  // They leave their sessions behind: connections would need too many descriptors.
   await assert.rejects(async () => {
-    while (clients.length < 900) clients.push(await WireClient.open(small.port));
+    for (; count < 20_000; count++) (await WireClient.open(small.port)).connection.destroy();
   });
-  assert.ok(clients.length > 60, `${clients.length}`);
+  assert.ok(count > 1000, `${count}`);
   await until('the log has the reason', () => /memory is short, and its address/.test(small.log));
   await assertOthersContinue(t, small);
   const url = `127.0.0.1:${adminPort}`;

@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { quotaOf } from '../small-member.ts';
 import { type CgroupVersion, type Machine, machineTest } from './machine.ts';
 import { installPackage, serviceProperty, untilServing } from './operator.ts';
 
@@ -12,7 +13,6 @@ export type Leak =
   | 'small znodes'
   | 'ephemerals'
   | 'ACLs'
-  | 'growing values'
   | 'watches'
   | 'sessions'
   | 'unread replies';
@@ -39,14 +39,16 @@ export function testLeaks(cgroups: CgroupVersion, leaks: readonly Leak[]): void 
         await machine.run('systemctl stop meerkat; rm -rf /var/lib/meerkat/*; dmesg --clear');
         await restartWithLimitOn(machine, 'apps.slice');
         t.diagnostic(`slice: ${await fill(machine, leak, cgroups)}`);
+        if (leak === 'large values') await assertDoctorSkips(machine);
         const znodes = await figure(machine, 'znode_count');
         await restartWithLimitOn(machine, 'meerkat.service');
         assert.equal(await figure(machine, 'znode_count'), znodes);
         t.diagnostic(`service: ${await fill(machine, leak, cgroups)}`);
       });
     }
+    if (cgroups === 2) await t.test('after gaps, a restart suffices', () => leaveGaps(machine, t));
   };
-  machineTest(`under cgroups v${cgroups}, the kernel kills nothing`, body, cgroups);
+  machineTest(`under cgroups v${cgroups}, no leak stops the server`, body, cgroups);
 }
 
 async function restartWithLimitOn(machine: Machine, limitedUnit: string): Promise<void> {
@@ -69,14 +71,41 @@ async function fill(machine: Machine, leak: Leak, cgroups: CgroupVersion): Promi
   await assertNothingKilled(machine);
   assert.equal(code, 0, output);
   assert.equal(await figure(machine, 'meerkat_memory_limit_bytes'), limitBytes);
-  const [refusal = 0, peak] = (/^used (\d+) (\d+)$/m.exec(output) ?? assert.fail(output))
-    .slice(1)
-    .map((bytes) => Math.floor((100 * Number(bytes)) / limitBytes));
-  // Unread replies may take only a part of the free memory.
-  if (leak !== 'unread replies') {
-    assert.ok(refusal >= 70, `refused at ${refusal} % of the limit`);
-  }
-  return `${refusal} % of the limit until the first refusal, ${peak} % at most`;
+  const numbers = (/^used (\d+) (\d+) (\d+)$/m.exec(output) ?? assert.fail(output)).map(Number);
+  const [, refusal = 0, peak] = numbers.map((bytes) => Math.floor((100 * bytes) / limitBytes));
+  const quotaPercent = numbers[3] ?? 0;
+  // One client gets half of a share, which is an eighth of the limit beside the server itself.
+  if (leak === 'watches' || leak === 'sessions')
+    assert.ok(refusal >= 25, `refused at ${refusal} %`);
+  else if (leak !== 'unread replies') assert.ok(quotaPercent >= 97, `refused at ${quotaPercent} %`);
+  return `${quotaPercent} % of the quota; ${refusal} % of the limit until the first refusal, ${peak} % at most`;
+}
+
+async function assertDoctorSkips(machine: Machine): Promise<void> {
+  const { output } = await machine.try(
+    'systemd-run --quiet --wait --pipe --slice=apps.slice meerkat doctor /etc/meerkat/zoo.cfg',
+  );
+  assert.match(output, /skipped\s+data files\s+the memory has no room for a second tree/);
+  await assertNothingKilled(machine);
+}
+
+/** Deleted values leave gaps that larger ones cannot use, so the kernel may kill the server. */
+async function leaveGaps(machine: Machine, t: TestContext): Promise<void> {
+  await machine.run('systemctl stop meerkat; rm -rf /var/lib/meerkat/*; dmesg --clear');
+  await restartWithLimitOn(machine, 'meerkat.service');
+  const { output } = await machine.try(
+    'python3 /run/tests/beside_a_leak.py "growing values" /sys/fs/cgroup/apps.slice',
+  );
+  await untilServing(machine);
+  const restarts = await serviceProperty(machine, 'NRestarts');
+  t.diagnostic(`${restarts} restarts; ${output.split('\n').at(-1)}`);
+  assert.ok(Number(restarts) <= 1, `${restarts} restarts`);
+  assert.ok((await figure(machine, 'meerkat_data_bytes')) > quotaOf(limitBytes) / 2);
+  // The session of the first application still has its znodes.
+  await machine.run(
+    'python3 /run/tests/beside_a_leak.py "large values" /sys/fs/cgroup/apps.slice /second',
+  );
+  assert.equal(await serviceProperty(machine, 'NRestarts'), restarts);
 }
 
 async function assertNothingKilled(machine: Machine): Promise<void> {

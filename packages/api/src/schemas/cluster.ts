@@ -50,6 +50,15 @@ export const ClusterLimit = Type.Object({
 });
 export type ClusterLimit = Static<typeof ClusterLimit>;
 
+/** The size of all data, or of the distinct ACLs, beside its quota. */
+export const ClusterQuota = Type.Object({
+  kind: Type.Enum(['data', 'acl']),
+  level: Level,
+  used: Type.Number({ description: 'Bytes' }),
+  max: Type.Number({ description: 'Above it, writes that add data are refused' }),
+});
+export type ClusterQuota = Static<typeof ClusterQuota>;
+
 /** The memory or the JavaScript heap of a member. */
 export const MemberMemory = Type.Object({
   member: Type.String({ description: 'Its name' }),
@@ -57,7 +66,7 @@ export const MemberMemory = Type.Object({
   level: Level,
   used: Type.Number({ description: 'An estimate, bytes' }),
   max: Type.Number(),
-  refusalBytes: Type.Number({ description: 'From here on, writes that add data are refused' }),
+  refusalBytes: Type.Number({ description: 'The quota that follows from `max`' }),
 });
 export type MemberMemory = Static<typeof MemberMemory>;
 
@@ -193,6 +202,7 @@ export const Cluster = Type.Object({
   members: Type.Array(ClusterMember),
   limits: Type.Array(ClusterLimit, { description: 'The fullest first' }),
   // The commands of earlier releases refuse unknown kinds of limits, but not unknown fields.
+  quotas: Type.Optional(Type.Array(ClusterQuota)),
   memory: Type.Optional(Type.Array(MemberMemory, { description: 'The fullest first' })),
   certificates: Type.Optional(
     Type.Array(ClusterCertificate, {

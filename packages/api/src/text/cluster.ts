@@ -3,6 +3,7 @@ import type {
   ClusterEvent,
   ClusterHealth,
   ClusterLimit,
+  ClusterQuota,
   HeldConnections,
   HoldEndReason,
   LeaderChange,
@@ -28,7 +29,8 @@ import { bytesText, countText, latencyText } from './quantities.ts';
 import { counted, elapsedText, paragraph } from './wording.ts';
 
 type Ensemble = Pick<Cluster, 'health' | 'members' | 'certificates' | 'nowMs'>;
-type Assessed = Ensemble & Partial<Pick<Cluster, 'level' | 'backup' | 'limits' | 'memory'>>;
+type Assessed = Ensemble &
+  Partial<Pick<Cluster, 'level' | 'backup' | 'limits' | 'quotas' | 'memory'>>;
 
 /** The health of an ensemble: one sentence, and further ones with the reasons. */
 export function healthText(
@@ -53,8 +55,7 @@ export function healthText(
 
 /** The level of the whole answer. An earlier release has only the levels of its parts. */
 export function clusterLevel(cluster: Assessed): Level {
-  const { health, backup, limits = [], memory = [] } = cluster;
-  return worstLevel([cluster, health, backup, ...limits, ...memory]);
+  return worstLevel([cluster, cluster.health, cluster.backup, ...limitFindings(cluster, 'en')]);
 }
 
 /** The health with the level of the whole answer. The headline names all causes of that level. */
@@ -62,13 +63,13 @@ export function summaryText(
   cluster: Assessed,
   language: Language,
 ): { level: Level; headline: string; detail: string } {
-  const { health, backup, limits = [], memory = [] } = cluster;
+  const { health, backup } = cluster;
   const { headline, detail } = healthText(cluster, language);
   const level = clusterLevel(cluster);
   if (health.level === 'critical') return { level, headline, detail };
   const alarms = [
     backup && backup.level !== 'ok' ? backupAlarm(backup, language) : null,
-    worstLevel([...limits, ...memory]) === 'ok'
+    worstLevel(limitFindings(cluster, language)) === 'ok'
       ? null
       : { en: 'A limit is near.', zh: '有资源接近上限。' }[language],
   ];
@@ -77,12 +78,17 @@ export function summaryText(
 
 /** The findings about certificates, and about the limits that are near. */
 export function healthFindings(cluster: Assessed, language: Language): HealthFinding[] {
-  const { limits = [], memory = [] } = cluster;
-  const near = [
+  const near = limitFindings(cluster, language).filter(({ level }) => level !== 'ok');
+  return [...certificateFindings(cluster, language), ...near];
+}
+
+function limitFindings(cluster: Assessed, language: Language): HealthFinding[] {
+  const { limits = [], quotas = [], memory = [] } = cluster;
+  return [
     ...limits.map((each) => ({ level: each.level, text: limitText(each, language) })),
+    ...quotas.map((each) => ({ level: each.level, text: quotaText(each, language) })),
     ...memory.map((each) => ({ level: each.level, text: memoryText(each, language) })),
   ];
-  return [...certificateFindings(cluster, language), ...near.filter(({ level }) => level !== 'ok')];
 }
 
 /** Adds the members that wait for their disks. Only a missing leader is more urgent. */
@@ -256,29 +262,53 @@ export function limitText(limit: ClusterLimit, language: Language): string {
   }[limit.kind][language];
 }
 
+/** Gives the size of the data beside its quota, and says what happens above it if that is near. */
+export function quotaText({ kind, level, used, max }: ClusterQuota, language: Language): string {
+  const [percent, size, quota] = [Math.floor((100 * used) / max), bytesText(used), bytesText(max)];
+  const { usage, advice } = {
+    data: {
+      usage: {
+        en: `The data has ${size}, which is ${percent} % of its quota of ${quota}.`,
+        zh: `数据大小为 ${size}，占配额 ${quota} 的 ${percent}%。`,
+      },
+      advice: {
+        en: 'Above it, writes that add data are refused.',
+        zh: '超过配额后将拒绝增加数据的写入。',
+      },
+    },
+    acl: {
+      usage: {
+        en: `The distinct ACLs have ${size}, which is ${percent} % of their quota of ${quota}.`,
+        zh: `不同 ACL 的大小为 ${size}，占配额 ${quota} 的 ${percent}%。`,
+      },
+      advice: {
+        en: 'Above it, new ACLs are refused.',
+        zh: '超过配额后将拒绝新的 ACL。',
+      },
+    },
+  }[kind];
+  return paragraph([usage[language], level === 'ok' ? null : advice[language]], language);
+}
+
 /** Says how much of a member's memory is used, and what to do if it gets short. */
 export function memoryText(memory: MemberMemory, language: Language): string {
-  const { member, kind, level, used, max, refusalBytes } = memory;
-  const [percent, refusal] = [used, refusalBytes].map((bytes) => Math.round((100 * bytes) / max));
+  const { member, kind, level, used, max } = memory;
+  const percent = Math.round((100 * used) / max);
   const usage = {
     en: `The ${kind} of ${member} is ${percent} % full, of ${bytesText(max)}.`,
     zh: `${member} 的${kind === 'heap' ? '堆' : '内存'}已使用 ${percent}%，上限为 ${bytesText(max)}。`,
   };
-  if (level === 'ok') return usage[language];
-  const [en, zh] =
-    kind === 'heap'
-      ? [
-          ['new ACLs', 'raise --max-old-space-size in NODE_OPTIONS'],
-          ['新的 ACL', '调高 NODE_OPTIONS 中的 --max-old-space-size'],
-        ]
-      : [
-          ['writes that add data', 'give it more memory'],
-          ['增加数据的写入', '为它增加内存'],
-        ];
-  return {
-    en: `${usage.en} Delete znodes, or ${en[1]}. From ${refusal} % on, ${en[0]} are refused.`,
-    zh: `${usage.zh}请删除 znode，或${zh[1]}。达到 ${refusal}% 后将拒绝${zh[0]}。`,
-  }[language];
+  const advice = {
+    memory: {
+      en: 'Delete znodes, or give it more memory. If it stays full after a deletion, restart it.',
+      zh: '请删除 znode，或为它增加内存。如果删除后内存仍然很满，请重启它。',
+    },
+    heap: {
+      en: 'Delete znodes, or raise --max-old-space-size in NODE_OPTIONS.',
+      zh: '请删除 znode，或调高 NODE_OPTIONS 中的 --max-old-space-size。',
+    },
+  }[kind];
+  return paragraph([usage[language], level === 'ok' ? null : advice[language]], language);
 }
 
 /** Describes an event, without its time. */

@@ -1,6 +1,5 @@
 /**
- * Reports how far long work has come. Like a log, this has one observer in a process, and no effect
- * on the work.
+ * Reports how far long work has come. Like a log, this has one observer in a process.
  */
 
 /** A step of a command. */
@@ -11,6 +10,8 @@ export interface Phase {
   readonly unit?: string;
   /** May be an estimate. Absent if it is unknown. */
   readonly total?: number | undefined;
+  /** Whether a tree grows in memory meanwhile. The observer may then end the work by an error. */
+  readonly isLoading?: boolean;
 }
 
 /** Is called often, also within work that blocks the event loop. */

@@ -92,7 +92,12 @@ export function readSnapshotFile(
 ): ReturnType<typeof readSnapshot> {
   const openForReading: Disk['openForReading'] = (path, compression) => {
     const total = compression === 'none' ? content.sizeBytes(path) : undefined;
-    const advance = beginPhase({ name: 'Reading a snapshot', unit: 'byte', total });
+    const advance = beginPhase({
+      name: 'Reading a snapshot',
+      unit: 'byte',
+      total,
+      isLoading: true,
+    });
     const readable = content.openForReading(path, compression);
     return {
       read(bytes, offset, length) {

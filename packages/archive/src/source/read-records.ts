@@ -48,8 +48,10 @@ export async function replayRecords(
   // The logs that have ended since `last`. Examining an end takes a buffer of 8 MB, and is not
   // necessary if another log has the very next transaction.
   const ended: OpenLog[] = [];
-  for await (const { log, file, reader } of openLogs(later.slice(0, count), source.readAhead)) {
+  for await (const open of openLogs(later.slice(0, count), source.readAhead)) {
+    const { log, reader } = open;
     while (reader.next()) {
+      open.onRecord();
       const { zxid } = reader;
       if (zxid <= last) continue;
       if (zxid !== last + 1) {
@@ -68,7 +70,7 @@ export async function replayRecords(
       last = zxid;
       if (ended.length > 0) ended.length = 0;
     }
-    ended.unshift({ log, file, reader });
+    ended.unshift(open);
   }
   requireSoundEnds(ended);
   const isComplete =
@@ -126,6 +128,8 @@ export interface OpenLog {
   readonly log: SourceLog;
   readonly file: LogSource;
   readonly reader: LogFileReader;
+  /** Tells the observer of the phases that the work goes on. */
+  readonly onRecord: () => void;
 }
 
 /** Yields a reader for each log, and closes it afterwards. */
@@ -133,10 +137,10 @@ export async function* openLogs(
   logs: readonly SourceLog[],
   readAhead = 0,
 ): AsyncGenerator<OpenLog> {
-  for await (const { log, file } of openAhead(logs, readAhead)) {
+  for await (const { log, file, onRecord } of openAhead(logs, readAhead)) {
     const reader = new LogFileReader(file, log.path);
     try {
-      yield { log, file, reader };
+      yield { log, file, reader, onRecord };
     } finally {
       reader.close();
     }
@@ -147,9 +151,14 @@ export async function* openLogs(
 export async function* openAhead(
   logs: readonly SourceLog[],
   readAhead = 0,
-): AsyncGenerator<{ log: SourceLog; file: LogSource }> {
+): AsyncGenerator<Omit<OpenLog, 'reader'>> {
   const ahead: Promise<LogSource>[] = [];
-  const advance = beginPhase({ name: 'Reading the log', unit: 'file', total: logs.length });
+  const advance = beginPhase({
+    name: 'Reading the log',
+    unit: 'file',
+    total: logs.length,
+    isLoading: true,
+  });
   for (const [i, log] of logs.entries()) {
     const current = ahead.shift() ?? log.open();
     for (const later of logs.slice(i + 1 + ahead.length, i + 1 + readAhead)) {
@@ -158,7 +167,7 @@ export async function* openAhead(
       opening.catch(() => {});
       ahead.push(opening);
     }
-    yield { log, file: await current };
+    yield { log, file: await current, onRecord: () => advance(0) };
     advance(1);
   }
 }

@@ -15,6 +15,7 @@ import {
 import { formatZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { MemoryShortError } from '@meerkat/server/offline';
 import { LocalMember } from '../backup/local-member.ts';
 import type { Change, ChangeOptions } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
@@ -148,6 +149,8 @@ function rehearseAcceptance(
   const fault = recovery instanceof StorageError ? recovery : doubt;
   if (fault !== null && needsSalvage(fault)) return { tree: probeSalvage(replica), doubt: fault };
   const refusal = (why: string): Error => new Error(`Cannot accept a loss here: ${why}`);
+  if (recovery instanceof MemoryShortError)
+    throw refusal(`${recovery.message}. Stop the server, and run this again.`);
   if (recovery instanceof Error) throw refusal(`the data cannot be loaded. ${recovery.message}`);
   if (doubt === null && replica.ensemble === null) {
     throw refusal('the data of this standalone server is complete. Nothing was changed.');

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
-import { freemem } from 'node:os';
-import { bytesText } from '@meerkat/api/text';
+import { memoryLimits } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
-import { type ArchiverJob, spawnOwnExecutable, usableGroupBytes } from '@meerkat/server/members';
+import { type ArchiverJob, spawnOwnExecutable } from '@meerkat/server/members';
+import { SecondTree } from '@meerkat/server/offline';
 import { launcherArguments } from '../base/invocation.ts';
 import { archiverLimits } from '../base/limits.ts';
 
@@ -49,33 +49,11 @@ export async function yieldMemory(pid: number, score: number): Promise<void> {
   await writeFile(`/proc/${pid}/oom_score_adj`, String(score)).catch(() => {});
 }
 
-/**
- * Returns the reason why a drill does not fit beside the server; null if it does. A container may
- * be killed as a whole when it exceeds its limit.
- */
-export function memoryProblem(
-  serverBytes: number,
-  memory: Memory = memoryOfMachine(),
-): string | null {
-  const roomBytes = Math.min(memory.freeBytes, memory.limitBytes - serverBytes);
-  if (roomBytes >= serverBytes) return null;
-  return (
-    `No member has run the restore test, because it needs as much memory as the server, ${bytesText(serverBytes)}, ` +
-    `but only ${bytesText(Math.max(0, roomBytes))} are free. Add memory, or set ` +
-    'backup.drillInterval=never and run `meerkat backup drill` and `meerkat backup prune` on another machine.'
-  );
+/** Returns the reason why a drill of that much data does not fit beside the server, or null. */
+export function memoryProblem(dataBytes: number): string | null {
+  const shortage = new SecondTree().shortage(dataBytes + 2 * memoryLimits.idleBytes);
+  return shortage && `No member has run the restore test, because ${shortage}. ${memoryRemedy}`;
 }
 
-interface Memory {
-  readonly freeBytes: number;
-  /** The part of a container's usable memory that the archiver leaves. */
-  readonly limitBytes: number;
-}
-
-function memoryOfMachine(): Memory {
-  return {
-    // Other systems do not count their caches as free.
-    freeBytes: process.platform === 'linux' ? freemem() : Infinity,
-    limitBytes: usableGroupBytes() - process.memoryUsage.rss(),
-  };
-}
+export const memoryRemedy: string =
+  'Add memory, or set backup.drillInterval=never and run `meerkat backup drill` and `meerkat backup prune` on another machine.';

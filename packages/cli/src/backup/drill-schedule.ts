@@ -45,7 +45,9 @@ export class DrillSchedule {
     const { member, server } = this.#ports;
     this.#dueRounds = this.#seemsDue() ? this.#dueRounds + 1 : 0;
     if (this.#dueRounds === 0) return;
-    const shortage = memoryProblem(await server.ask('memoryBytes'));
+    // Without digests, the member's files are loaded too, for the comparison.
+    const trees = this.#job.hasDigests ? 1 : 2;
+    const shortage = memoryProblem(trees * (await server.ask('dataBytes')));
     const role = (await member.ask()).isLeader ? 'leader' : 'learner';
     if (this.#dueRounds <= patienceRounds[shortage === null ? role : 'shortOfMemory']) return;
     const repository = await this.#ports.openRepository();

@@ -1,8 +1,5 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { allowCollections, collectGarbage } from '@meerkat/server/offline';
 import { archiverLimits } from '../base/limits.ts';
-
-let collectGarbage: (() => void) | undefined;
 
 /**
  * Frees the buffers of a round. An archiver creates few objects but large buffers, of which V8
@@ -10,9 +7,6 @@ let collectGarbage: (() => void) | undefined;
  */
 export function freeBuffers(): void {
   if (process.memoryUsage().arrayBuffers <= archiverLimits.idleBufferBytesMax) return;
-  if (collectGarbage === undefined) {
-    setFlagsFromString('--expose-gc');
-    collectGarbage = runInNewContext('gc') as () => void;
-  }
+  allowCollections();
   collectGarbage();
 }

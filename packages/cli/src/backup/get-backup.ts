@@ -30,7 +30,7 @@ import { stampJson, stampText } from '../base/time-text.ts';
 import { openLine, storeSource } from '../source/open-repository.ts';
 import { storeCommand } from '../source/store-commands.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
-import { terminalProgress } from '../terminal/progress.ts';
+import { secondTreeProgress } from '../terminal/progress.ts';
 import type { ListOptions } from './list-backups.ts';
 
 /** The options of `backup get`. */
@@ -48,7 +48,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
       `${target} exists. Name a new folder, or restore the server: docs/guides/recovery.md#restore-the-ensemble.`,
     );
   }
-  observePhases(terminalProgress());
+  observePhases(secondTreeProgress());
   const { line } = await openLine(options.store, options.keyFile);
   const source = refusingUnverified(await storeSource(line), options);
   const { zxid, lastIn } = await resolvePoint(source, options.at ?? { kind: 'latest' });

@@ -8,7 +8,6 @@ import { readIdentity } from '@meerkat/archive/member-files';
 import { FolderStore, nodeCodec } from '@meerkat/archive/node';
 import { asZxid } from '@meerkat/protocol';
 import type { JoinedStore } from '@meerkat/server/members';
-import { memoryProblem } from './drill-process.ts';
 import { joinByKey } from './join-by-key.ts';
 import { archivedMember } from './local-member.ts';
 
@@ -75,10 +74,4 @@ test('a store that this or another member has joined is not created again', asyn
   await assert.rejects(joinAs('second', [first]), /Mount the folder/);
   assert.ok(!existsSync(store.address));
   await joinAs('second', [{ ...first, store: '/former/store' }]);
-});
-
-test('a drill needs as much memory as the server, on the machine and in its container', () => {
-  assert.equal(memoryProblem(1e9, { freeBytes: 1e9, limitBytes: 2e9 }), null);
-  assert.match(memoryProblem(1e9, { freeBytes: 9e8, limitBytes: Infinity }) ?? '', /only 900 MB/);
-  assert.match(memoryProblem(1e9, { freeBytes: 9e9, limitBytes: 1.5e9 }) ?? '', /only 500 MB/);
 });

@@ -1,5 +1,6 @@
 import { counted, elapsedText } from '@meerkat/api/text';
 import {
+  ArchiveError,
   DrillJournal,
   type DrillReport,
   drill,
@@ -10,13 +11,15 @@ import {
 import { temporaryFile } from '@meerkat/archive/node';
 import { errorText, formatZxid } from '@meerkat/protocol';
 import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
+import { MemoryShortError } from '@meerkat/server/offline';
 import { changeFields, closingLine } from '../base/change.ts';
 import { printJson, printLine, printNote } from '../base/run-operation.ts';
 import { stampText, timeText } from '../base/time-text.ts';
 import { openRepository } from '../source/open-repository.ts';
 import { openSource } from '../source/open-source.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../source/unverified.ts';
-import { terminalProgress } from '../terminal/progress.ts';
+import { secondTreeProgress } from '../terminal/progress.ts';
+import { memoryRemedy } from './drill-process.ts';
 import type { ListOptions } from './list-backups.ts';
 
 /** The options of `meerkat backup drill`. */
@@ -28,7 +31,7 @@ export interface DrillOptions extends ListOptions, UnverifiedOptions {
 
 /** Runs a restore test. Returns 1 if the backup has a gap that no test has reported yet. */
 export async function runDrill(options: DrillOptions): Promise<number> {
-  observePhases(terminalProgress());
+  observePhases(secondTreeProgress());
   const repository = await openRepository(options.store, options.keyFile);
   const member =
     options.member === undefined
@@ -39,6 +42,10 @@ export async function runDrill(options: DrillOptions): Promise<number> {
   const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
   const report = await drill(repository, { ports, stage: temporaryFile, member, save }).catch(
     async (error: unknown) => {
+      // This says nothing about the backup, so it is not recorded.
+      if (error instanceof MemoryShortError) {
+        throw new ArchiveError(`Cannot run the restore test: ${error.message}. ${memoryRemedy}`);
+      }
       await record?.(errorText(error));
       throw error;
     },

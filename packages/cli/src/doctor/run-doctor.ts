@@ -112,7 +112,8 @@ function allChecks(
   const replica = config && completeReplicaConfig(config.replica);
   const configPath = resolve(config?.file ?? '');
   const files =
-    replica && probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED');
+    replica &&
+    probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED', own.dataBytes);
   const hasMembers = Boolean(replica?.ensemble);
   const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
   const loggedZxid = isLogging ? own.zxid : null;

@@ -1,5 +1,6 @@
 import {
   ArchiveError,
+  observePhases,
   type PastZnode,
   type Point,
   resolvePoint,
@@ -9,6 +10,7 @@ import { inBucketOrder } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { openSource } from '../source/open-source.ts';
 import { notingUnverified } from '../source/unverified.ts';
+import { secondTreeProgress } from '../terminal/progress.ts';
 import { znodeJson } from './file-json.ts';
 import { snapshotDate } from './java-dates.ts';
 import { singleFile } from './single-file.ts';
@@ -27,6 +29,7 @@ export interface SnapshotOptions {
 
 /** Runs `meerkat snapshot` for each argument. */
 export function dumpSnapshots(places: readonly string[], options: SnapshotOptions): Promise<void> {
+  observePhases(secondTreeProgress(() => {}));
   const detail = options.data || options.json ? 'data' : 'stats';
   const format = options.json ? jsonLines : options.ncdu ? ncduExport : javaText;
   return ToolTerminal.run(async (terminal) => {

@@ -6,6 +6,7 @@ import {
   authorFilesOf,
   extendSource,
   LogSearch,
+  observePhases,
   type Source,
   storedAuthors,
 } from '@meerkat/archive';
@@ -19,6 +20,7 @@ import { openSource } from '../source/open-source.ts';
 import { ownSourceAfter } from '../source/own-files.ts';
 import { notingUnverified } from '../source/unverified.ts';
 import { PastMembers } from '../status/past-client.ts';
+import { secondTreeProgress } from '../terminal/progress.ts';
 import { type AuthorLookup, withMemberAuthors } from './member-authors.ts';
 
 /** Gets a result from the admin servers, or else from files. */
@@ -41,6 +43,7 @@ export async function fromPast<Result>(
  * @throws ArchiveError
  */
 async function openPast(options: PastOptions): Promise<Past> {
+  observePhases(secondTreeProgress(() => {}));
   const place = options.source ?? options.store;
   const { source: files, notes } =
     place && isStore(place)

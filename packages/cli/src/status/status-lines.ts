@@ -9,6 +9,7 @@ import {
   localWording,
   memberCells,
   memberColumns,
+  quotaText,
   summaryText,
 } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../terminal/prose.ts';
@@ -55,6 +56,8 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   const { backup, heavyClients = [] } = cluster;
   const backupTone = backup && backup.level !== 'ok' ? tones[backup.level] : undefined;
   const backupLine = backup?.explanation ?? unreportedBackup(cluster);
+  // One that is near is among the findings.
+  const quota = cluster.quotas?.find(({ kind, level }) => kind === 'data' && level === 'ok');
   const loss = acceptsLossText(cluster.members, 'en');
   const hidden = cluster.members.flatMap((each) => (each.isHiddenFromCurator ? each.name : []));
   const curator = hidden.length === 0 ? null : curatorText(hidden).join('. ');
@@ -63,6 +66,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
       ...proseLines(title, display, tones[level]),
       ...proseLines(detail, display),
       ...(backupLine === null ? [] : proseLines(backupLine, display, backupTone)),
+      ...(quota ? proseLines(quotaText(quota, 'en'), display) : []),
       ...findings,
       ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
       ...[loss, curator].flatMap((text) =>

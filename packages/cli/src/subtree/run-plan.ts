@@ -22,7 +22,7 @@ import { cliLimits } from '../base/limits.ts';
 import { timeText } from '../base/time-text.ts';
 import { connectOptionsOf } from '../connection/connection.ts';
 import { historyCommand } from '../source/store-commands.ts';
-import { terminalProgress } from '../terminal/progress.ts';
+import { secondTreeProgress } from '../terminal/progress.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, type PlannedPast, printPlan, printResult } from './plan-output.ts';
 import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
@@ -47,7 +47,7 @@ export async function runPlan(
   planner: Planner,
 ): Promise<number> {
   refuseChroot(options.server);
-  observePhases(terminalProgress());
+  observePhases(secondTreeProgress());
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
   try {

@@ -1,10 +1,24 @@
 import { bytesText, counted } from '@meerkat/api/text';
 import type { Phase, PhaseObserver } from '@meerkat/archive';
+import { allowCollections, SecondTree } from '@meerkat/server/offline';
 import { hasStatusLine, showStatus } from './status-line.ts';
 
 /** Returns an observer that shows phases in the status line; a silent one without a terminal. */
 export function terminalProgress(): PhaseObserver {
   return hasStatusLine() ? progressLines(showStatus, () => performance.now()) : () => {};
+}
+
+/**
+ * The same for a command that builds a tree, perhaps beside a server. It ends the work with a
+ * `MemoryShortError` before the kernel would kill both.
+ */
+export function secondTreeProgress(show: PhaseObserver = terminalProgress()): PhaseObserver {
+  allowCollections();
+  const tree = new SecondTree();
+  return (phase, done) => {
+    show(phase, done);
+    if (phase.isLoading) tree.check();
+  };
 }
 
 /**

@@ -22,6 +22,7 @@ export const clusterTexts = {
   '{age}: {lost}; {elected}.': '{age}：{lost}；{elected}。',
   Limits: '资源上限',
   Heap: '堆',
+  'Distinct ACLs': '不同的 ACL',
   'File descriptors': '文件描述符',
   Disk: '磁盘',
   'Largest child list': '最大的子节点列表',

@@ -1,12 +1,14 @@
-import type { Cluster, ClusterLimit } from '@meerkat/api';
-import { limitText, memoryText } from '@meerkat/api/text';
+import type { Cluster, ClusterLimit, ClusterQuota } from '@meerkat/api';
+import { limitText, memoryText, quotaText } from '@meerkat/api/text';
 import { linkTo } from '../base/route.ts';
 import { formatShare } from '../language/format.ts';
 import { language, type PlainText, t } from '../language/translate.ts';
 import { Section } from '../widgets/layout.tsx';
 import { Meter, Status } from '../widgets/status.tsx';
 
-const titles: Record<ClusterLimit['kind'] | 'memory' | 'heap', PlainText> = {
+const titles: Record<ClusterLimit['kind'] | ClusterQuota['kind'] | 'memory' | 'heap', PlainText> = {
+  data: 'Data',
+  acl: 'Distinct ACLs',
   memory: 'Memory',
   heap: 'Heap',
   descriptors: 'File descriptors',
@@ -20,7 +22,11 @@ export function Limits({ cluster }: { cluster: Cluster }) {
   const memory = (['memory', 'heap'] as const).flatMap(
     (kind) => cluster.memory?.find((each) => each.kind === kind) ?? [],
   );
+  const quotas = (cluster.quotas ?? []).filter(
+    ({ kind, level }) => kind === 'data' || level !== 'ok',
+  );
   const limits = [
+    ...quotas.map((each) => ({ ...each, path: null, text: quotaText(each, language.value) })),
     ...cluster.limits.map((limit) => ({ ...limit, text: limitText(limit, language.value) })),
     ...memory.map((each) => ({ ...each, path: null, text: memoryText(each, language.value) })),
   ].sort((a, b) => b.used / b.max - a.used / a.max);

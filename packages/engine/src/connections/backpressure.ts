@@ -1,5 +1,5 @@
 import type { Limits } from '../base/limits.ts';
-import type { MemoryGuard } from '../base/memory-guard.ts';
+import type { MemoryShares } from '../base/memory-shares.ts';
 import type { Network } from '../base/ports.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
 import type { UnsentReplies } from './unsent-replies.ts';
@@ -16,7 +16,7 @@ export interface Load {
 
 /** The parts of a replica that the limits depend on. */
 export interface BackpressureHost {
-  readonly state: { readonly limits: Limits; readonly memory: MemoryGuard };
+  readonly state: { readonly limits: Limits; readonly memory: MemoryShares };
   readonly connections: { readonly count: number };
   readonly unsent: UnsentReplies;
   readonly load: Load;

@@ -1,5 +1,4 @@
 import type { Limits } from '../base/limits.ts';
-import { type MemoryGuard, unlimitedMemory } from '../base/memory-guard.ts';
 import type { ClientConnection } from './client-connection.ts';
 import { largestOfHeaviestAddress } from './heaviest-address.ts';
 
@@ -30,7 +29,7 @@ export class UnfinishedFrames {
    * Returns the connection to close: the one with the largest frame, of the address that uses the
    * most. Null within the limit.
    */
-  findExcess({ queueBytesMax }: MemoryGuard = unlimitedMemory): ClientConnection | null {
+  findExcess(queueBytesMax: number = Infinity): ClientConnection | null {
     const { unfinishedBytesMax, frameBytesMax } = this.#limits;
     if (this.bytes <= 2 * frameBytesMax) return null;
     if (this.bytes <= Math.min(unfinishedBytesMax, queueBytesMax / 2)) return null;

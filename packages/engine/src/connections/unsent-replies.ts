@@ -1,5 +1,5 @@
 import { type Limits, sendBufferBytesMax } from '../base/limits.ts';
-import type { MemoryGuard } from '../base/memory-guard.ts';
+import type { MemoryShares } from '../base/memory-shares.ts';
 import type { Network } from '../base/ports.ts';
 import { Tally } from '../base/tally.ts';
 import type { ClientConnection } from './client-connection.ts';
@@ -18,7 +18,7 @@ export class UnsentReplies {
   /** See `Network`. There is no room meanwhile, but no client is blamed. */
   isCongested = false;
   readonly #network: Network;
-  readonly #state: { readonly limits: Limits; readonly memory: MemoryGuard };
+  readonly #state: { readonly limits: Limits; readonly memory: MemoryShares };
   readonly #cut: (connection: ClientConnection, detail: string) => void;
   /** The connections with more than `shortReplyBytes`. The others cannot be the cause. */
   readonly #behind = new Map<ClientConnection, Arrears>();
@@ -30,7 +30,7 @@ export class UnsentReplies {
   /** @param cut closes a connection and drops its replies; it has to call `forget` */
   constructor(
     network: Network,
-    state: { readonly limits: Limits; readonly memory: MemoryGuard },
+    state: { readonly limits: Limits; readonly memory: MemoryShares },
     cut: (connection: ClientConnection, detail: string) => void,
   ) {
     this.#network = network;

@@ -277,7 +277,7 @@ export class KeeperReads {
   /** Fails the largest requests of the address that uses the most memory. */
   #limitMemory(): void {
     const { keeperReadBytesMax = defaultLimits.keeperReadBytesMax } = this.#state.limits;
-    const bytesMax = Math.min(keeperReadBytesMax, this.#state.memory.queueBytesMax / 2);
+    const bytesMax = Math.min(keeperReadBytesMax, this.#state.memory.queueBytesMax);
     while (this.#bytes > bytesMax) {
       const stored = [...this.#stored.values()].flatMap((entries) => [...entries.values()]);
       const entry = largestOfHeaviestAddress(

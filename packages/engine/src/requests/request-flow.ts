@@ -188,7 +188,7 @@ export class RequestFlow implements FrameReceiver {
     const unfinished = this.#unfinished;
     unfinished.set(connection, connection.frames.partialBytes);
     for (;;) {
-      const excess = unfinished.findExcess(this.#state.memory);
+      const excess = unfinished.findExcess(this.#state.memory.queueBytesMax);
       if (excess === null) return;
       const detail = `unfinished requests take ${unfinished.bytes} bytes, and this address has the most`;
       this.#host.refuse(excess, 'unfinished-frames', detail);

@@ -22,6 +22,7 @@ import {
   JuteWriter,
   OpCode,
 } from '@meerkat/protocol';
+import { sessionBytesOf } from '../base/memory-shares.ts';
 import type { ServerCounters } from '../base/server-counters.ts';
 import type { TurnClock } from '../base/turn-clock.ts';
 import { type ClientConnection, ConnectionPhase } from '../connections/client-connection.ts';
@@ -151,7 +152,9 @@ export class SessionOpening {
       const detail = `its address has ${count} sessions, the limit of maxSessionsPerAddress`;
       return this.#host.refuse(connection, 'address-sessions', detail);
     }
-    if (!memory.admitsSession(count) && !isSuperuser(connection.authIds)) {
+    const usedBytes = sessionBytesOf(sessions.count, this.#host.connections.count);
+    const freeBytes = memory.freeOf(memory.sessionBytesMax, usedBytes);
+    if (sessionBytesOf(count, count) > freeBytes && !isSuperuser(connection.authIds)) {
       const detail = `memory is short, and its address has ${count} sessions. Close some, or give the server more memory`;
       return this.#host.refuse(connection, 'address-sessions', detail);
     }

@@ -7,7 +7,7 @@ import type { AuditTrail } from '../audit/audit-trail.ts';
 import type { AuthorTracker } from '../audit/author-tracker.ts';
 import type { Budget } from '../base/budget.ts';
 import type { Limits } from '../base/limits.ts';
-import type { MemoryGuard } from '../base/memory-guard.ts';
+import type { MemoryShares } from '../base/memory-shares.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { RuleTable } from '../rules/rule-table.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
@@ -15,6 +15,7 @@ import type { KnownChange, Tree } from '../tree/tree.ts';
 import type { LongLists } from '../tree/walks/long-lists.ts';
 import type { RecentChanges } from '../watches/recent-changes.ts';
 import type { WatchTable } from '../watches/watch-table.ts';
+import type { DataQuota, QuotaKind } from './data-quota.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 
 /** The state that all operations of a replica share. */
@@ -24,8 +25,9 @@ export interface ReplicaState {
   readonly schemes: Schemes;
   readonly permissions: Permissions;
   readonly rules: RuleTable;
-  /** Set by a server that knows its memory. */
-  memory: MemoryGuard;
+  /** Both are without limits until a server sets them. */
+  readonly memory: MemoryShares;
+  readonly quotas: Readonly<Record<QuotaKind, DataQuota>>;
   readonly signIns: SignInEvents;
   readonly identityConnections: IdentityConnections;
   /** Null unless writes are recorded in an audit log. */

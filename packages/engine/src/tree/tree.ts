@@ -3,10 +3,10 @@ import { defaultTreeCapacity, type TreeCapacity } from '../base/limits.ts';
 import { defaultThresholds, type Thresholds } from '../base/thresholds.ts';
 import { DigestTracker } from './digest-tracker.ts';
 import { ExpiringZnodes } from './expiring-znodes.ts';
-import { Column, Extra, Stamp } from './memory/node-layout.ts';
+import { Column, Extra, rowInts, Stamp } from './memory/node-layout.ts';
 import { highHalf, type NodeId, noNode } from './memory/node-table.ts';
 import type { Ephemerals } from './memory/owned-nodes.ts';
-import { continueHash } from './memory/path-index.ts';
+import { continueHash, indexEntryBytes } from './memory/path-index.ts';
 import { Quotas } from './quotas/quotas.ts';
 import { TreeLoader } from './tree-loader.ts';
 import type { TreeObserver, TreeReader } from './tree-observer.ts';
@@ -96,9 +96,13 @@ export class Tree {
     return this.#store.approximateDataBytes;
   }
 
-  /** The part of `memory` that znodes occupy, bytes. It is the same on all members. */
-  get usedBytes(): number {
-    return this.#store.nodes.usedBytes + this.#store.slab.usedBytes;
+  /**
+   * The size of the data that the quota limits: the memory of znodes and ACLs without gaps, bytes.
+   * It is the same on all members.
+   */
+  get dataBytes(): number {
+    const { nodes, slab } = this.#store;
+    return nodes.usedBytes + nodes.count * indexEntryBytes + slab.usedBytes + this.acls.heapBytes;
   }
 
   /** Gives up memory of deleted znodes. Its time grows with that memory. */
@@ -430,3 +434,6 @@ export interface TreeOptions extends EphemeralTypeOptions {
 
 /** ZooKeeper's `READ_ACL_UNSAFE`: `world:anyone` may read. */
 const readableAcl: readonly Acl[] = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
+
+/** The part of `Tree.dataBytes` that a znode has beside its name and data. */
+export const znodeBytes: number = 4 * rowInts + indexEntryBytes;

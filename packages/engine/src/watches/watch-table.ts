@@ -8,7 +8,6 @@
  */
 import { assert, EventType, WatcherType, type Zxid } from '@meerkat/protocol';
 import { defaultLimits, type Limits, restoredWatchLimits, spareLimits } from '../base/limits.ts';
-import type { MemoryGuard } from '../base/memory-guard.ts';
 import { Summary } from '../base/summary.ts';
 import { PathHash } from './path-hash.ts';
 import { type WatchedPath, WatchIndex, watchBytes } from './watch-index.ts';
@@ -60,6 +59,9 @@ export type WatchBounds = Pick<
   'watchesMax' | 'watchBytesMax' | 'connectionWatchesMax' | 'connectionWatchBytesMax'
 >;
 
+/** Whether the memory has room for the watches of a connection to grow to `bytes`. */
+type Admits = (bytes: number, isRestored: boolean) => boolean;
+
 /** The watches of a replica. Paths are valid UTF-8 in `bytes[start, end)`. */
 export class WatchTable {
   /** Number of watches that `hasRoomFor` has refused. */
@@ -76,17 +78,13 @@ export class WatchTable {
   readonly #data: WatchIndex;
   readonly #children: WatchIndex;
   readonly #watchers = new WatcherSet();
-  readonly #admits: MemoryGuard['admitsWatches'];
+  readonly #admits: Admits;
   /** For each watcher, the largest size of its watches that the memory has had room for. */
   readonly #admittedBytes: number[] = [];
   #isFiring = false;
 
   /** @param hashSeed 32 random bits, so that clients cannot choose colliding paths */
-  constructor(
-    bounds: WatchBounds = defaultLimits,
-    hashSeed = 0,
-    admits: MemoryGuard['admitsWatches'] = () => true,
-  ) {
+  constructor(bounds: WatchBounds = defaultLimits, hashSeed = 0, admits: Admits = () => true) {
     const limits = { ...defaultLimits, ...bounds };
     this.#bounds = bounds;
     this.#admits = admits;

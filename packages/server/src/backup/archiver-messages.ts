@@ -22,7 +22,8 @@ export interface ServerAnswers {
    * `backup.keep`; 0 for forever. Null unless a majority of the members has answered.
    */
   readonly keptSinceMs: number | null;
-  readonly memoryBytes: number;
+  /** See `Tree.dataBytes`. */
+  readonly dataBytes: number;
 }
 
 /** A question, a line for the server's log, or the result of `hasFirstData`. */

@@ -274,6 +274,8 @@ export interface ServerLimits {
   readonly lockStaleMs: number;
   readonly sendQueue: typeof sendQueue;
   readonly memory: typeof memory;
+  /** The fractions of a limit from which on its use is a warning, and critical. */
+  readonly usageLevels: { readonly warning: number; readonly critical: number };
 }
 
 /** The sizes of a `SendQueue`. */
@@ -289,93 +291,25 @@ const sendQueue = {
   clientPieceBytes: 262_144,
 } as const;
 
-/** The division of the memory (`MemoryBudget`). */
+/** The measurement of the memory. The engine has its division, in `memoryLimits`. */
 const memory = {
-  /** Interval in which an idle server measures it, and any server reads its limit, ms. */
-  intervalMs: 500,
-  /** Interval in which a busy server measures it, ms. */
+  /** Interval in which a server reads its limit and its cgroup, and asks for the quotas, ms. */
+  intervalMs: 2000,
+  /** Interval in which a busy server, or the loader of a second tree, measures itself, ms. */
   busyIntervalMs: 20,
-  /** Interval in which it is measured while a thread builds a second tree, ms. */
-  taskIntervalMs: 5,
-  /** A larger heap is collected by force only when that is urgent, bytes. */
-  quickHeapBytesMax: 268_435_456,
-  /** Free memory that glibc may keep at the end of each heap, once memory was short, bytes. */
-  freeHeapEndBytesMax: 4_194_304,
-  /** From then on, it gets blocks of this size from the kernel one by one, bytes. */
-  mappedBytesMin: 2_097_152,
-  /** The pause after glibc has returned memory, as a multiple of the duration. */
-  trimPauseFactor: 20,
-  /** The pause after a forced collection of garbage, as a multiple of its duration. */
-  collectionPauseFactor: 4,
-  /** Interval in which a leader asks each member for its room, ms. */
-  askIntervalMs: 2000,
-  /** The same for a follower, which may have to lead while the smallest member is down, ms. */
-  followerAskIntervalMs: 60_000,
-  /** Number of sessions that are admitted in any case, so that an operator can sign in. */
-  sessionsMin: 100,
-  /** Superusers may add this much in any case, and one session an eighth of the rest, bytes. */
-  superuserBytesMin: 2_097_152,
-  /** A member whose answer is late by this much counts as down, ms. */
-  silenceMs: 5000,
-  /** A client may have this fraction of the reserve that is still free. */
-  clientFraction: 0.0078125,
-  /** The same for the containers that a client creates faster than the leader deletes them. */
-  containerFraction: 0.125,
-  /**
-   * The parts of the reserve for data that outlives its session, and for superusers. A leak through
-   * ever new sessions fills its whole part, and has to leave room for locks.
-   */
-  reserveParts: { lasting: 0.5, container: 0.625, superuser: 0.75 },
-  /** Fractions of the limit. */
-  shares: {
-    /** Other services that share a limit reduce it in such steps, and by at most this much. */
-    othersStep: 0.03125,
-    othersMax: 0.5,
-    /** From here on the server gives up the memory of removed watches. */
-    trimming: 0.5,
-    /** From here on the server warns. */
-    warning: 0.7,
-    /** From here on sessions and watches need the reserve, so that their leaks stop no writes. */
-    clients: 0.75,
-    /** From here on writes that add data need the reserve. */
-    refusal: 0.8,
-    /** From here on garbage is collected without pauses. */
-    urgent: 0.85,
-    /** The reserve ends here. The rest is for queues and garbage. */
-    reserve: 0.92,
-    /** The thread of a second tree ends here. On a small member, any undo needs the reserve. */
-    task: 0.94,
-    /** Less garbage is not worth a forced collection. */
-    garbage: 0.02,
-    /** The queues are sized as if at least this much were free. */
-    freeMin: 0.1,
-    /** Pending transactions have at most this much, and so have those kept for learners. */
-    transactions: 0.03125,
-    /** The requests of a connection that wait for its writes have at most this much. */
-    deferred: 0.002,
-  },
-  /** Estimates for the heap, for a restart, and for the growth between two measurements, bytes. */
-  sizes: {
-    /** A server that has just loaded its data, without that data. */
-    process: 167_772_160,
-    /** The part of an idle server in the heap of the main thread. */
-    processHeap: 16_777_216,
-    /** A session and a connection in the heap. */
-    session: 1024,
-    connection: 6144,
-    /** The entries of a znode in the index and among the ephemerals. */
-    index: 32,
-    /** The same with its row. */
-    znode: 96,
-    /** The heap takes this multiple of its live objects from the memory, because of garbage. */
-    heapFactor: 3,
-  },
+  /** The fraction of the limit up to which sessions, watches and a second tree may grow. */
+  usableShare: 0.9375,
+  /** A second tree leaves this much of the machine's memory free, bytes. */
+  machineBytesMin: 134_217_728,
+  /** Less garbage than this fraction of the limit is not worth a forced collection. */
+  garbageShare: 0.02,
 } as const;
 
 /** The limits in use. */
 export const serverLimits: ServerLimits = {
   sendQueue,
   memory,
+  usageLevels: { warning: 0.7, critical: 0.9 },
   readBufferBytes: 64 * 1024,
   closeTimeoutMs: 5000,
   lastRepliesTimeoutMs: 1000,

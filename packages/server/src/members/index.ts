@@ -1,7 +1,6 @@
 export * from '../backup/archiver-messages.ts';
 export { spawnOwnExecutable } from '../backup/own-executable.ts';
 export { hostOf, isOneMachine } from '../base/member-names.ts';
-export { usableGroupBytes } from '../base/process-limits.ts';
 export { askWord } from './ask-member.ts';
 export { compareSettings } from './compare-settings.ts';
 export { settingsPath } from './ensemble-znodes.ts';

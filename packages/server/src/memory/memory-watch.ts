@@ -1,170 +1,132 @@
-import type { Clock, Replica, TimerListener } from '@meerkat/engine';
+import {
+  type Clock,
+  memoryLimits,
+  type ProcessLimits,
+  type Replica,
+  type ReplicaConfig,
+  sessionBytesOf,
+  type TimerListener,
+} from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
-import type { Inquirer } from '../members/inquirer.ts';
-import { roomQuestion } from '../members/inquiry.ts';
-import { GarbageCollector } from './garbage-collector.ts';
-import { MallocTrimmer } from './malloc-trimmer.ts';
-import { type MemoryBudget, type Room, roomAfterRestart } from './memory-budget.ts';
-import type { ProcessMemory } from './process-memory.ts';
+import type { ProcessMemory } from '../runtime/process-memory.ts';
+import type { MemberQuotas } from './member-quotas.ts';
 
 /**
- * Keeps a `MemoryBudget` current, and warns when memory gets short. A voter also asks the other
- * members for their room. It keeps the last answer of one that is down, so that it can return.
+ * Gives a replica its quota and its shares, and warns when the data or the memory near their end.
  */
 export class MemoryWatch implements TimerListener {
-  readonly #budget: MemoryBudget;
-  readonly #replica: Pick<Replica, 'member' | 'config' | 'state' | 'intake'>;
-  readonly #process: ProcessMemory;
-  readonly #collector: GarbageCollector;
-  readonly #trimmer: MallocTrimmer;
-  readonly #inquirer: Pick<Inquirer, 'ask'>;
-  readonly #clock: Clock;
-  readonly #log: Log;
-  /** The size of the data at the last question to each member. Infinity means no answer yet. */
-  readonly #asked = new Map<number, { answeredMs: number; dataBytes: number }>();
-  /** When each member has last sent its room. */
-  readonly #heardMs = new Map<number, number>();
+  readonly #parts: Parts;
   #dueMs = 0;
 
-  constructor(
-    budget: MemoryBudget,
-    replica: Pick<Replica, 'member' | 'config' | 'state' | 'intake'>,
-    process: ProcessMemory,
-    { inquirer, clock, log }: { inquirer: Pick<Inquirer, 'ask'>; clock: Clock; log: Log },
-  ) {
-    this.#budget = budget;
-    this.#replica = replica;
-    this.#process = process;
-    this.#collector = new GarbageCollector(process, clock, () => replica.state.tree.trimMemory());
-    this.#trimmer = new MallocTrimmer(clock);
-    this.#inquirer = inquirer;
-    this.#clock = clock;
-    this.#log = log;
+  constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
   /** Starts the watch, too. */
   onTimer(): void {
-    this.#clock.startTimer(intervalMs, this, 0);
-    this.#process.readLimits();
-    this.#trimWatches();
-    this.#update();
-    if (this.#process.share() >= shares.warning) void this.#trimmer.trimIfDue();
-    const { usedShare } = this.#budget;
-    if (usedShare < shares.warning) return;
-    const { othersBytes = 0 } = this.#process.limits;
-    this.#log.warnRateLimited(
+    const { replica, process, clock, log, quotas } = this.#parts;
+    const { state } = replica;
+    clock.startTimer(intervalMs, this, 0);
+    process.readLimits();
+    process.measure();
+    state.memory.resize(process.limits);
+    this.#check();
+    quotas.update(true);
+    const warn = (key: string, share: number, warningShare: number, text: string): void => {
+      if (share >= warningShare)
+        log.warnRateLimited(key, text, { percent: Math.floor(100 * share) });
+    };
+    const { data, acl } = state.quotas;
+    const share = Math.max(
+      state.tree.dataBytes / data.bytesMax,
+      state.tree.acls.heapBytes / acl.bytesMax,
+    );
+    warn(
+      'data-quota',
+      share,
+      levels.warning,
+      'the data nears its quota, above which writes that add data are refused: see meerkat status',
+    );
+    warn(
       'memory',
-      'memory is getting short, and writes that add data will be refused: see meerkat status',
-      {
-        percent: Math.floor(100 * usedShare),
-        ...(othersBytes > 0 && { otherServicesBytes: othersBytes }),
-      },
+      process.usedBytes / process.limits.memoryBytes,
+      levels.critical,
+      'memory is getting short, and the kernel may kill the server: see meerkat status',
     );
   }
 
-  /** Call it after each turn: a busy server can fill its memory between two timers. */
+  /** Call it after each turn and while files are read: memory can fill between two timers. */
   onWork(): void {
-    if (this.#clock.monotonicMs() >= this.#dueMs) this.#update();
+    if (this.#parts.clock.monotonicMs() >= this.#dueMs) this.#check();
   }
 
-  /** Call it while files are read: the replay of a log leaves garbage, and has no turns. */
-  onRead(): void {
-    this.#collector.collectIfDue(this.#budget.heldBytes);
-  }
-
-  /** Answers `roomQuestion`. */
-  answer(): string {
-    return JSON.stringify(this.#budget.rooms.get(this.#replica.config.serverId) ?? null);
-  }
-
-  #trimWatches(): void {
-    const { state, intake } = this.#replica;
-    if (this.#process.share() < shares.trimming || intake.connections.hasWatchesOfClosed) return;
-    const hasRoomForCopy = this.#process.share(state.watches.usedBytes) < shares.reserve;
-    if (hasRoomForCopy && state.watches.trimMemory()) this.#collector.collect();
-  }
-
-  #update(): void {
-    this.#dueMs = this.#clock.monotonicMs() + busyIntervalMs;
-    this.#collector.collectIfDue(this.#budget.heldBytes);
-    this.#askOthers();
-    this.#budget.update();
-  }
-
-  #askOthers(): void {
-    const { member, config } = this.#replica;
-    if (member === null) return;
-    const { members } = member.view.current.config;
-    for (const known of [this.#budget.rooms, this.#asked, this.#heardMs]) {
-      for (const id of known.keys()) if (!members.has(id)) known.delete(id);
+  /** The lines of `mntr`. */
+  *figures(): Generator<[string, number]> {
+    const { state, intake } = this.#parts.replica;
+    const { limits, usedBytes } = this.#parts.process;
+    const { tree, quotas } = state;
+    if (limits.memoryBytes < Infinity) {
+      const clientBytes = sessionBytesOf(state.sessions.count, intake.connections.count);
+      yield ['meerkat_memory_used_bytes', usedBytes];
+      yield ['meerkat_memory_limit_bytes', limits.memoryBytes];
+      yield ['meerkat_heap_used_bytes', clientBytes + tree.acls.heapBytes];
+      yield ['meerkat_heap_limit_bytes', limits.heapBytes];
     }
-    if (member.role !== 'leading' && member.role !== 'following') return;
-    for (const id of members.keys()) {
-      const isDue = id !== config.serverId && this.#isDue(id, member.role === 'leading');
-      if (isDue && member.takesInquiries(id) === true) void this.#ask(id);
+    yield ['meerkat_data_bytes', tree.dataBytes];
+    yield ['meerkat_acl_bytes', tree.acls.heapBytes];
+    for (const [kind, { bytesMax }] of Object.entries(quotas)) {
+      if (bytesMax < Infinity) yield [`meerkat_${kind}_quota_bytes`, Math.floor(bytesMax)];
     }
-    if (member.role === 'leading') this.#expectRestarts();
+    yield ['meerkat_acls', tree.acls.size];
+    yield ['meerkat_memory_refused_writes', quotas.data.refusedCount + quotas.acl.refusedCount];
   }
 
-  #expectRestarts(): void {
-    const { rooms } = this.#budget;
-    for (const [id, heardMs] of this.#heardMs) {
-      const room = rooms.get(id);
-      const isDown = this.#clock.monotonicMs() - heardMs > askIntervalMs + silenceMs;
-      if (isDown && room !== undefined) rooms.set(id, roomAfterRestart(room));
-    }
-  }
-
-  #isDue(id: number, isLeading: boolean): boolean {
-    const asked = this.#asked.get(id);
-    if (asked === undefined) return true;
-    const ageMs = this.#clock.monotonicMs() - asked.answeredMs;
-    if (!isLeading) return ageMs >= followerAskIntervalMs;
-    // Only the member can tell how much memory a change has really taken or freed.
-    const { dataBytes, rooms } = this.#budget;
-    const roomBytes = (rooms.get(id)?.dataBytes ?? Infinity) - dataBytes;
-    const isOutdated = Math.abs(dataBytes - asked.dataBytes) > Math.abs(roomBytes) / 8;
-    return ageMs >= (isOutdated ? busyIntervalMs : askIntervalMs);
-  }
-
-  async #ask(id: number): Promise<void> {
-    const asked = { answeredMs: Infinity, dataBytes: this.#budget.dataBytes };
-    this.#asked.set(id, asked);
-    const result = await this.#inquirer.ask(id, roomQuestion);
-    asked.answeredMs = this.#clock.monotonicMs();
-    if (result === 'unreachable') return;
-    this.#heardMs.set(id, asked.answeredMs);
-    const room = result === 'unsupported' ? null : roomIn(result.answer);
-    if (room === null) this.#budget.rooms.delete(id);
-    else this.#budget.rooms.set(id, room);
-    this.#budget.update();
+  #check(): void {
+    const { replica, process, clock, quotas } = this.#parts;
+    const { state, intake } = replica;
+    this.#dueMs = clock.monotonicMs() + busyIntervalMs;
+    quotas.update(false);
+    if (process.limits.memoryBytes === Infinity) return;
+    // The buffers of sockets matter only while a client does not read.
+    if (!intake.unsent.isEmpty) process.measure();
+    const { sharedBytes, aloneBytes } = process.free();
+    state.memory.freeBytes = aloneBytes;
+    state.memory.socketBytes = process.socketBytes;
+    process.collectIfDue(sharedBytes, () => {
+      state.tree.trimMemory();
+      if (!intake.connections.hasWatchesOfClosed) state.watches.trimMemory();
+    });
   }
 }
 
-const { intervalMs, busyIntervalMs, askIntervalMs, followerAskIntervalMs, silenceMs, shares } =
-  serverLimits.memory;
+interface Parts {
+  readonly replica: Pick<Replica, 'state' | 'intake'>;
+  readonly process: ProcessMemory;
+  readonly quotas: MemberQuotas;
+  readonly clock: Clock;
+  readonly log: Log;
+}
 
-function roomIn(text: string): Room | null {
-  try {
-    const room = JSON.parse(text) as Omit<Room, 'reserve'> & Partial<Room>;
-    const { dataBytes, aclBytes } = room;
-    // Version 0.5 names no reserve, but has a fifth of its memory left.
-    const {
-      reserve = {
-        dataBytes: Math.max(dataBytes, serverLimits.memory.sizes.process) / 8,
-        aclBytes: aclBytes / 8,
-      },
-    } = room;
-    const isValid = [
-      dataBytes,
-      aclBytes,
-      reserve.dataBytes,
-      reserve.aclBytes,
-      room.memoryBytes ?? 0,
-    ].every(Number.isFinite);
-    return isValid ? { ...room, reserve } : null;
-  } catch {
-    return null;
-  }
+const { intervalMs, busyIntervalMs } = serverLimits.memory;
+const levels = serverLimits.usageLevels;
+
+/** Returns a configuration whose queues of transactions suit a small memory. */
+export function withinMemory(config: ReplicaConfig, { memoryBytes }: ProcessLimits): ReplicaConfig {
+  const { ensemble } = config;
+  const { transactionShare, deferredShare } = memoryLimits;
+  const within = (bytes: number, share: number): number =>
+    Math.min(bytes, Math.floor(share * memoryBytes));
+  const limits = {
+    ...config.limits,
+    pendingBytesMax: within(config.limits.pendingBytesMax, transactionShare),
+    deferredBytesMax: within(config.limits.deferredBytesMax, deferredShare),
+  };
+  if (ensemble === null) return { ...config, limits };
+  const recentBytesMax = within(ensemble.limits.recentBytesMax, transactionShare);
+  return {
+    ...config,
+    limits,
+    ensemble: { ...ensemble, limits: { ...ensemble.limits, recentBytesMax } },
+  };
 }

@@ -10,3 +10,5 @@ export { ConfigurationError } from '../configuration/settings/configuration-erro
 export { escapeValue } from '../configuration/static-configuration.ts';
 export { DataDirectoryLock, DirectoryLockedError } from '../directory-lock/data-directory-lock.ts';
 export { NodeDisk } from '../ports/node-disk.ts';
+export { MemoryShortError, SecondTree } from '../runtime/second-tree.ts';
+export { allowCollections, collectGarbage } from '../runtime/v8-flags.ts';

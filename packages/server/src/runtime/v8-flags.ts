@@ -1,10 +1,10 @@
 /*
- * Flags affect the whole process, so only programs whose purpose is a server set those for speed.
- * An embedded server calls only `collectGarbage`, when memory gets short. V8 reports a flag that it
- * does not know on the standard error, and the server runs without it.
+ * Flags affect the whole process, so only the command `meerkat` sets them, and an embedded server
+ * does not. V8 reports a flag that it does not know on the standard error, and runs without it.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 
 /**
  * Raises V8's inlining budget. A request runs through about fifty short functions; the default
@@ -39,8 +39,21 @@ export function raiseHeapGrowth(): void {
 
 let collect: ((options?: { type: 'minor' }) => void) | undefined;
 
+/** Lets `collectGarbage` and `prepareTrim` work, also in the threads that start afterwards. */
+export function allowCollections(): void {
+  setEnvironmentData(collectionsKey, true);
+}
+
+/** Whether `allowCollections` was called, which no embedded server does. */
+export function mayChangeProcess(): boolean {
+  return getEnvironmentData(collectionsKey) === true;
+}
+
+const collectionsKey = 'meerkat.collections';
+
 /** Collects all garbage of this thread. The flag only gives new contexts a function `gc`. */
 export function collectGarbage(): void {
+  if (!mayChangeProcess()) return;
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
     collect = runInNewContext('gc') as () => void;

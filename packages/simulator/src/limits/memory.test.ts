@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defaultReplicaConfig, unlimitedMemory } from '@meerkat/engine';
+import { defaultReplicaConfig } from '@meerkat/engine';
 import { ErrorCode, OpCode, Secret } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
@@ -22,7 +22,7 @@ test('without room, only the writes that add data are refused', () => {
   const server = new InProcessServer().start();
   const client = ScriptedClient.open(server);
   client.call(...create('/a', { data: 'four' }));
-  server.replica.state.memory = { ...unlimitedMemory, admit: () => 'no room' };
+  server.replica.state.quotas.data.set(0, 1);
   const requests = [
     create('/b'),
     setData('/a', 'longer'),
@@ -35,12 +35,13 @@ test('without room, only the writes that add data are refused', () => {
     [apiError, apiError, ok, ok, ok],
   );
   assert.equal(ScriptedClient.open(server).call(OpCode.closeSession).err, ok);
-  assert.deepEqual(server.notices.at(-1), { kind: 'write-refused', detail: 'no room' });
+  assert.equal(server.notices.at(-1)?.kind, 'write-refused');
+  assert.match(server.notices.at(-1)?.detail ?? '', /^the memory of this server has no room/);
 });
 
 test('unread replies that exceed the memory cut the address with the most', () => {
   const server = new InProcessServer({ network: { systemBytesMax: 1000 } }).start();
-  server.replica.state.memory = { ...unlimitedMemory, queueBytesMax: 1_000_000 };
+  server.replica.state.memory.queueBytesMax = 1_000_000;
   ScriptedClient.open(server).call(...setData('/', new Uint8Array(50_000)));
   const stalled = (address: string, reads: number): ScriptedClient => {
     const client = ScriptedClient.open(server, {}, address);
@@ -70,7 +71,7 @@ test('without room, a connection can set its watches again, but its successor ca
   const refusals = (by: ScriptedClient, list: string[]): number =>
     list.filter((path) => by.call(...exists(path, true)).err === ErrorCode.systemError).length;
   assert.equal(refusals(client, paths), 0);
-  server.replica.state.memory = { ...unlimitedMemory, admitsWatches: () => false };
+  server.replica.state.memory.watchBytesMax = 0;
   for (const path of paths) client.call(...create(path));
   assert.equal(client.takeEvents().length, 100);
   assert.equal(refusals(client, [...paths, ...paths]), 0);
@@ -127,8 +128,8 @@ test('a list of children that the memory has no room for fails, and the connecti
   const client = ScriptedClient.open(server);
   for (let i = 100; i < 200; i++) client.call(...create(`/${'n'.repeat(93)}${i}`));
   client.take();
-  for (const queueBytesMax of [9000, 11_000]) {
-    server.replica.state.memory = { ...unlimitedMemory, queueBytesMax };
+  for (const queueBytesMax of [27_000, 33_000]) {
+    server.replica.state.memory.queueBytesMax = queueBytesMax;
     client.send(...getChildren('/'));
     server.advance(100);
   }
@@ -148,7 +149,7 @@ test("the kernel's buffers count as unread replies, but only for clients that do
   const server = new InProcessServer({ network: { systemBytesMax: 1000 } }).start();
   const reading = ScriptedClient.open(server);
   reading.call(...setData('/', new Uint8Array(50_000)));
-  server.replica.state.memory = { ...unlimitedMemory, queueBytesMax: 1e7, socketBytes: 1e8 };
+  Object.assign(server.replica.state.memory, { queueBytesMax: 1e7, socketBytes: 1e8 });
   for (let i = 0; i < 10; i++) {
     const client = ScriptedClient.open(server);
     client.connection.setReading(false);
@@ -160,4 +161,44 @@ test("the kernel's buffers count as unread replies, but only for clients that do
   server.advance(6000);
   assert.equal(counters.slowClientsCut, 1);
   assert.equal(reading.call(...exists('/')).err, ok);
+});
+
+/** Returns how many watches a new connection gets. */
+function watchesOf(server: InProcessServer, name: string): number {
+  const client = ScriptedClient.open(server);
+  let count = 0;
+  while (client.call(...exists(`/${name}${count}`, true)).err === ErrorCode.noNode) count++;
+  return count;
+}
+
+/** Returns how many sessions an address gets. */
+function sessionsOf(server: InProcessServer, address: string): number {
+  const before = server.replica.state.sessions.count;
+  for (let i = 0; i < 200; i++) ScriptedClient.open(server, {}, address);
+  return server.replica.state.sessions.count - before;
+}
+
+test('one client takes at most half of the free share of watches, and of sessions', () => {
+  const server = new InProcessServer().start();
+  const { memory, watches } = server.replica.state;
+  memory.resize({ memoryBytes: 4e6, heapBytes: 4e6 });
+  const [first, second] = [watchesOf(server, 'a'), watchesOf(server, 'b')];
+  assert.ok(first > 2000 && second > first / 4 && second < first, `${first}, ${second}`);
+  assert.ok(watches.usedBytes < 0.95 * memory.watchBytesMax, `${watches.usedBytes}`);
+  assert.deepEqual([sessionsOf(server, '10.0.0.1'), sessionsOf(server, '10.0.0.2')], [69, 34]);
+});
+
+test('a member whose own memory is full turns away many watches and sessions, but no write', () => {
+  const server = new InProcessServer().start();
+  const { memory } = server.replica.state;
+  memory.resize({ memoryBytes: 4e6, heapBytes: 4e6 });
+  memory.freeBytes = -1;
+  assert.equal(ScriptedClient.open(server).call(...create('/a', { data: 'data' })).err, ok);
+  const [sessions, watches] = [sessionsOf(server, '10.0.0.1'), watchesOf(server, 'a')];
+  assert.ok(
+    sessions > 1 && sessions < 9 && watches > 100 && watches < 1000,
+    `${sessions}, ${watches}`,
+  );
+  memory.freeBytes = 1e6;
+  assert.ok(sessionsOf(server, '10.0.0.2') > 50 && watchesOf(server, 'b') > 2000);
 });

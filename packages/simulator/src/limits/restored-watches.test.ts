@@ -1,7 +1,7 @@
 /** After a reconnect, a connection has all of its watches, or is closed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defaultReplicaConfig, unlimitedMemory } from '@meerkat/engine';
+import { defaultReplicaConfig } from '@meerkat/engine';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
@@ -54,10 +54,7 @@ test('a client at the limit of its connection gets all of its watches back', () 
 
 test('a client that moves in has a reserve of memory that new watches cannot use', () => {
   const server = new InProcessServer().start();
-  server.replica.state.memory = {
-    ...unlimitedMemory,
-    admitsWatches: (bytes, isRestored) => isRestored && bytes < 200_000,
-  };
+  server.replica.state.memory.watchBytesMax = 300_000;
   const client = ScriptedClient.open(server);
   assert.equal(client.call(...setWatches(0, { exist: pathsOf(3000) })).err, ErrorCode.ok);
   assert.equal(server.replica.state.watches.watchCount, 3000);

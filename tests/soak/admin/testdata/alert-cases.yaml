@@ -211,18 +211,26 @@ tests:
         exp_samples: [{labels: '{job="bad"}', value: 1}]
   - interval: 1m
     input_series:
-      - {series: 'meerkat_memory_used_bytes{job="bad"}', values: '71x30'}
-      - {series: 'meerkat_memory_used_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_memory_used_bytes{job="bad"}', values: '91x30'}
+      - {series: 'meerkat_memory_used_bytes{job="good"}', values: '89x30'}
       - {series: 'meerkat_memory_limit_bytes{job="bad"}', values: '100x30'}
       - {series: 'meerkat_memory_limit_bytes{job="good"}', values: '100x30'}
-      - {series: 'meerkat_heap_used_bytes{job="heap"}', values: '71x30'}
-      - {series: 'meerkat_heap_used_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_heap_used_bytes{job="heap"}', values: '91x30'}
+      - {series: 'meerkat_heap_used_bytes{job="good"}', values: '89x30'}
       - {series: 'meerkat_heap_limit_bytes{job="heap"}', values: '100x30'}
       - {series: 'meerkat_heap_limit_bytes{job="good"}', values: '100x30'}
+      - {series: 'meerkat_data_bytes{job="data"}', values: '71x30'}
+      - {series: 'meerkat_data_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_data_quota_bytes{job="data"}', values: '100x30'}
+      - {series: 'meerkat_data_quota_bytes{job="good"}', values: '100x30'}
+      - {series: 'meerkat_acl_bytes{job="acl"}', values: '71x30'}
+      - {series: 'meerkat_acl_bytes{job="good"}', values: '69x30'}
+      - {series: 'meerkat_acl_quota_bytes{job="acl"}', values: '100x30'}
+      - {series: 'meerkat_acl_quota_bytes{job="good"}', values: '100x30'}
     promql_expr_test:
       - expr: count by (job) (ALERTS{alertname="MeerkatMemoryAlmostFull",alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{job="bad"}', value: 1}, {labels: '{job="heap"}', value: 1}]
+        exp_samples: [{labels: '{job="bad"}', value: 1}, {labels: '{job="heap"}', value: 1}, {labels: '{job="data"}', value: 1}, {labels: '{job="acl"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'meerkat_largest_child_list_bytes{job="bad"}', values: '80x30'}

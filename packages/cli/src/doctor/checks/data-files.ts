@@ -8,8 +8,9 @@ import {
   setAsideText,
 } from '@meerkat/engine';
 import { asZxid, counterOf, formatZxid } from '@meerkat/protocol';
+import { MemoryShortError } from '@meerkat/server/offline';
 import type { DataFiles, FileEntry } from '../probes/data-files.ts';
-import { critical, type Finding, ok, orOk, warning } from './finding.ts';
+import { critical, type Finding, ok, orOk, skipped, warning } from './finding.ts';
 
 /**
  * Checks that the server could start from its files, and that no other user can change them.
@@ -54,6 +55,11 @@ function* missingEnd({ lastZxid }: RecoveryReport, servedZxid: number | null): G
 }
 
 function failedRecovery(error: Error): Finding {
+  if (error instanceof MemoryShortError) {
+    const remedy =
+      'Give the member more memory, or run the doctor on a copy of its files elsewhere.';
+    return skipped(error.message, remedy);
+  }
   if (error instanceof StorageError) {
     return critical(error.fault, error.remedy);
   }

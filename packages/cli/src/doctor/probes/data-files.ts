@@ -12,6 +12,7 @@ import {
   type StorageError,
 } from '@meerkat/engine';
 import { NodeClock, NodeRandom } from '@meerkat/server';
+import { allowCollections, SecondTree } from '@meerkat/server/offline';
 import { FrozenDisk } from './frozen-disk.ts';
 import { measureTree, type TreeFigures } from './tree-figures.ts';
 
@@ -41,9 +42,16 @@ export interface FileEntry {
   readonly isBusy: boolean;
 }
 
-/** Rehearses the server's start, with its own code. The tree takes as much memory as there. */
-export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFiles {
-  const disk = new FrozenDisk();
+/**
+ * Rehearses the server's start, with its own code. Beside a server that may run, the result is a
+ * `MemoryShortError` if the memory has no room for that.
+ *
+ * @param dataBytes the size of the server's data; 0 if it has not told
+ */
+export function probeDataFiles(config: ReplicaConfig, mayRun: boolean, dataBytes = 0): DataFiles {
+  allowCollections();
+  const memory = mayRun ? new SecondTree() : null;
+  const disk = new FrozenDisk(() => memory?.check());
   const { snapshots, logs } = dataDirectoriesOf(config);
   const entries: FileEntry[] = [];
   let setAside: readonly SetAsideFiles[] = [];
@@ -52,6 +60,7 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean): DataFile
     for (const folder of new Set([snapshots, logs])) {
       for (const entry of entriesOf(folder, disk.list(folder), mayRun)) entries.push(entry);
     }
+    memory?.check(dataBytes);
     const newest = listLogs(disk, logs).at(-1);
     if (mayRun && newest !== undefined) disk.freezeEnd(newest);
     const database = databaseOn(disk, config);

@@ -26,6 +26,8 @@ export interface MemberAnswers {
   readonly hasSlowTls: boolean;
   readonly version: string | null;
   readonly zxid: number | null;
+  /** The size of its data; 0 if it has not told. */
+  readonly dataBytes: number;
   /** Its `myid`. */
   readonly claimedId: number | null;
   readonly quorum: QuorumConfig | null;
@@ -54,6 +56,7 @@ export const notAsked: MemberAnswers = {
   hasSlowTls: false,
   version: null,
   zxid: null,
+  dataBytes: 0,
   claimedId: null,
   quorum: null,
   conf: '',
@@ -100,6 +103,7 @@ export async function askMember(
     hasSlowTls: figures.get('meerkat_tls_slow_openssl') === 1,
     version,
     zxid,
+    dataBytes: figures.get('meerkat_data_bytes') ?? figures.get('approximate_data_size') ?? 0,
     claimedId: id === undefined ? null : Number(id),
     quorum: quorumIn(conf),
     conf,

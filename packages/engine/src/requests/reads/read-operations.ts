@@ -126,8 +126,7 @@ function writeChildren(
   const watch = reader.readBoolean();
   const node = findReadable(state, connection, reader.bytes, path);
   if (node < 0) return node;
-  // The list and its copies would take more than the free memory.
-  if (state.longLists.exceeds(node, state.memory.queueBytesMax)) return ErrorCode.marshallingError;
+  if (state.longLists.exceeds(node, state.memory.listBytesMax)) return ErrorCode.marshallingError;
   if (watch && mayWatch) {
     if (!state.watches.hasRoomFor(connection.slot, path.end - path.start))
       return ErrorCode.systemError;
@@ -159,7 +158,7 @@ export function isAnswerReady(
   const pathEnd = end - 1;
   if (pathEnd < start + 4) return true;
   const node = findReadable(state, connection, bytes, new PathRange(start + 4, pathEnd));
-  if (node < 0 || state.longLists.exceeds(node, state.memory.queueBytesMax)) return true;
+  if (node < 0 || state.longLists.exceeds(node, state.memory.listBytesMax)) return true;
   return state.longLists.prepare(node, nowMs, state.limits.responseBytesMax);
 }
 

@@ -69,7 +69,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
     return ErrorCode.quotaExceeded;
   }
   const nameBytes = name.end - name.start - (slash + 1 - path.start);
-  const error = checkRulesAndRoom(context, request, nameBytes + dataBytes);
+  const error = checkRulesAndRoom(context, request, nameBytes + dataBytes, parent.childCount);
   if (error !== ErrorCode.ok) return error;
   const isRaised = counterMin !== undefined && counterMin > parent.createCounter;
   const counter = isRaised ? counterMin : createCounterAfter(parent.createCounter);
@@ -120,9 +120,10 @@ function checkRulesAndRoom(
   context: WriteContext,
   request: CreateRequest,
   bytes: number,
+  siblingCount: number,
 ): ErrorCode {
   const { name, dataStart, dataLength, ownerHi, ownerLo } = request;
-  const { rules, config } = context.state;
+  const { rules, config, tree } = context.state;
   if (rules.covers(name.bytes, name.start, name.end)) {
     const data = context.reader.bytes.subarray(dataStart, dataStart + Math.max(0, dataLength));
     const error = rules.checkWrite(
@@ -134,9 +135,11 @@ function checkRulesAndRoom(
   }
   const unownedKind = request.type === OpCode.createContainer ? 'container' : 'persistent';
   const kind = isEphemeralOwner(ownerHi, ownerLo, config) ? 'ephemeral' : unownedKind;
+  // Like ZooKeeper's quotas, this uses the applied state.
+  const count = kind === 'ephemeral' ? tree.ephemerals.countOf(ownerHi, ownerLo) : siblingCount;
   const isFull =
-    (kind === 'ephemeral' && exceedsEphemerals(context)) ||
-    exceedsCapacity(context, kind, bytes, request.acl);
+    (kind === 'ephemeral' && exceedsEphemerals(context.state, count)) ||
+    exceedsCapacity(context, kind, bytes, request.acl, bytes, count);
   return isFull ? noRoomCode : ErrorCode.ok;
 }
 

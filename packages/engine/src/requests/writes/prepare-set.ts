@@ -92,7 +92,7 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   }
   if (state.rules.forbids(context.authIds, bytes, start, end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
-  if (exceedsCapacity(context, 'change', 0, acl)) return noRoomCode;
+  if (exceedsCapacity(context, 'change', 0, acl, 0)) return noRoomCode;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
   writer.writeBytes(bytes, start, end);

@@ -1,10 +1,10 @@
 import { type Acl, decodeUtf8 } from '@meerkat/protocol';
 import { spareLimits } from '../../base/limits.ts';
-import type { GrowthKind } from '../../base/memory-guard.ts';
 import { isSuperuser } from '../../rules/rule-set.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
 import { QuotaPart, quotaPartOf, quotaSubject } from '../../tree/quotas/quota-roots.ts';
 import { StatsTrack } from '../../tree/quotas/stats-track.ts';
+import { admitGrowth, type GrowthKind } from './data-quota-check.ts';
 
 /**
  * Whether a write gives a limits or stats znode data that is no quota, or sets a quota for the root
@@ -57,17 +57,19 @@ export function exceedsQuota(
 }
 
 /**
- * Whether the tree or the memory of a member has no room for a write; see `Tree.exceededLimit` and
- * `MemoryGuard.admit`. Call it as the last check.
+ * Whether the tree or the quota of the data has no room for a write; see `Tree.exceededLimit` and
+ * `admitGrowth`. Call it as the last check.
  *
  * @param growthBytes the part of `bytes` that replaces no old data
+ * @param count see `admitGrowth`
  */
 export function exceedsCapacity(
   context: WriteContext,
   kind: GrowthKind,
   bytes: number,
   acl: readonly Acl[] | null,
-  growthBytes: number = bytes,
+  growthBytes: number,
+  count = 0,
 ): boolean {
   const { state } = context;
   const isNew = kind !== 'change';
@@ -78,20 +80,18 @@ export function exceedsCapacity(
   }
   const refusal =
     limit === null
-      ? state.memory.admit(context, kind, growthBytes, acl)
+      ? admitGrowth(context, kind, growthBytes, acl, count)
       : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
   if (refusal !== null) state.onWriteRefused(refusal);
   return refusal !== null;
 }
 
 /**
- * Whether the session has as many ephemeral znodes as its end may delete in one step. Like quotas,
- * this uses the applied state.
+ * Whether a session with `count` ephemeral znodes has as many as its end may delete in one step.
  */
-export function exceedsEphemerals({ state, sessionHi, sessionLo }: WriteContext): boolean {
+export function exceedsEphemerals(state: ReplicaState, count: number): boolean {
   const { sessionEphemeralsMax: countMax = 0 } = state.limits;
-  if (countMax === 0 || state.tree.ephemerals.countOf(sessionHi, sessionLo) < countMax)
-    return false;
+  if (countMax === 0 || count < countMax) return false;
   state.onWriteRefused(
     `a session has ${countMax} ephemerals, the limit of maxEphemeralsPerSession`,
   );

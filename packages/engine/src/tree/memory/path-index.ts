@@ -251,6 +251,8 @@ const countMask = bucketInts - 1;
 const entriesMax = bucketInts - 1;
 /** Numbers of znodes per bucket. With more, the highest would not fit into an entry. */
 const bucketLoad = bucketInts / 2;
+/** The part of the table that each znode causes, bytes. */
+export const indexEntryBytes: number = (4 * bucketInts) / bucketLoad;
 
 /** Whether `names` has `bytes[start, end)` at an offset. Compares four bytes at a time. */
 function isName(

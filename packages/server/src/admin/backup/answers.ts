@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { compressionOf, type DataFile, listSnapshots, versionDirectory } from '@meerkat/engine';
 import { assert, formatZxid } from '@meerkat/protocol';
-import { serverLimits } from '../../base/limits.ts';
 import { systemErrorText } from '../../base/system-error-text.ts';
-import { ProcessMemory } from '../../memory/process-memory.ts';
 import { NodeDisk } from '../../ports/node-disk.ts';
+import { MemoryShortError, SecondTree } from '../../runtime/second-tree.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireOperator, requireServing } from '../access/operator-actions.ts';
 import { ApiError } from '../base/api-error.ts';
-import { TaskMemoryError, TaskThread } from '../base/task-thread.ts';
+import { TaskThread } from '../base/task-thread.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { CopyJob, CopySource } from './copy-worker.ts';
 import { installSnapshot, lastRestoreMs } from './install-snapshot.ts';
@@ -188,11 +187,8 @@ export class BackupAnswers {
   async #copy({ directory, ended: { signal } }: Run, source: CopySource): Promise<DataFile> {
     const config = { ...this.#context.config.replica, ensemble: null };
     const workerData: CopyJob = { config, source, directory };
-    const memory = new ProcessMemory(this.#context.config.memoryLimitBytes ?? null);
-    // A regular download must not take the reserve of the clients each time.
-    const share = memory.share(this.#context.replica.state.tree.usedBytes);
-    if (source.kind === 'own' && share >= serverLimits.memory.shares.urgent)
-      throw new TaskMemoryError();
+    const memory = new SecondTree(this.#context.config.memoryLimitBytes ?? null);
+    if (source.kind === 'own') memory.check(this.#context.replica.state.tree.dataBytes);
     const thread = new TaskThread('#copy-worker', memory, { workerData });
     return await thread.receive<DataFile>(signal).finally(() => thread.stop());
   }
@@ -205,8 +201,8 @@ const seeLog = 'Check the log of the server and the free space in dataDir.';
 
 function failure(code: string, action: string, error: unknown, hint: string): ApiError {
   if (error instanceof ApiError) return error;
-  if (error instanceof TaskMemoryError) {
-    const message = `${action}: the memory has no room for a second tree.`;
+  if (error instanceof MemoryShortError) {
+    const message = `${action}: ${error.message}.`;
     const remedy = 'Use "meerkat backup" and "meerkat restore", or give the member more memory.';
     return new ApiError('TOOLARGE', message, remedy);
   }

@@ -1,26 +1,25 @@
 import { once } from 'node:events';
 import { type MessagePort, Worker, type WorkerOptions } from 'node:worker_threads';
 import { serverLimits } from '../../base/limits.ts';
-import type { ProcessMemory } from '../../memory/process-memory.ts';
-
-/** A task needs more memory than its heap or the server has left. */
-export class TaskMemoryError extends Error {}
+import { prepareTrim } from '../../runtime/malloc.ts';
+import { MemoryShortError, type SecondTree } from '../../runtime/second-tree.ts';
 
 /** A thread for long work on files, which would block clients or probes. */
 export class TaskThread {
   readonly #worker: Worker;
-  readonly #memory: ProcessMemory;
+  readonly #memory: SecondTree;
 
   /** @param program one of the `imports` of package.json */
   constructor(
     program: '#copy-worker' | '#past-worker',
-    memory: ProcessMemory,
+    memory: SecondTree,
     options: WorkerOptions,
   ) {
     this.#memory = memory;
+    const trim = prepareTrim();
     this.#worker = new Worker(new URL(import.meta.resolve(program)), { ...options, execArgv: [] });
     // Without a listener, an error outside of `receive` would end the owner's thread.
-    this.#worker.on('error', () => {});
+    this.#worker.on('error', () => {}).on('exit', trim);
   }
 
   /** Sends a message. It waits if the thread is still starting. */
@@ -32,15 +31,15 @@ export class TaskThread {
    * Returns the next message. Rejects with the error of the thread, or when `signal` aborts. Call
    * `stop` after a rejection.
    *
-   * @throws TaskMemoryError before the kernel would kill the server
+   * @throws MemoryShortError before the kernel would kill the server
    */
   async receive<Message>(signal: AbortSignal): Promise<Message> {
-    const { shares, taskIntervalMs } = serverLimits.memory;
     let timer: NodeJS.Timeout | undefined;
     const full = new Promise<never>((_, reject) => {
       timer = setInterval(() => {
-        if (this.#memory.share() >= shares.task) reject(new TaskMemoryError());
-      }, taskIntervalMs);
+        const shortage = this.#memory.shortage(0);
+        if (shortage !== null) reject(new MemoryShortError(shortage));
+      }, serverLimits.memory.busyIntervalMs);
     });
     try {
       const received = once(this.#worker, 'message', { signal }) as Promise<[Message]>;
@@ -48,7 +47,7 @@ export class TaskThread {
       return message;
     } catch (error) {
       const isHeapFull = (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY';
-      throw isHeapFull ? new TaskMemoryError() : error;
+      throw isHeapFull ? new MemoryShortError('the heap has no room for a second tree') : error;
     } finally {
       clearInterval(timer);
     }

@@ -1,4 +1,5 @@
 import type { ClusterLimit, Level } from '@meerkat/api';
+import { serverLimits } from '../../base/limits.ts';
 import type { Sample } from '../base/sample.ts';
 import type { MachineFigures } from '../metrics/machine-figures.ts';
 
@@ -39,7 +40,9 @@ export function clusterLimits(
   return limits.sort((a, b) => b.used / b.max - a.used / a.max);
 }
 
-function levelOf(share: number): Level {
-  if (share >= 0.9) return 'critical';
-  return share >= 0.7 ? 'warning' : 'ok';
+/** Returns the level for the used fraction of a limit. */
+export function levelOf(share: number): Level {
+  const { warning, critical } = serverLimits.usageLevels;
+  if (share >= critical) return 'critical';
+  return share >= warning ? 'warning' : 'ok';
 }

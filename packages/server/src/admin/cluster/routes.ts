@@ -44,7 +44,7 @@ import { clusterBackup } from './cluster-backup.ts';
 import { clusterCertificates } from './cluster-certificates.ts';
 import { clusterHealth } from './cluster-health.ts';
 import { clusterLimits } from './cluster-limits.ts';
-import { clusterMemory } from './cluster-memory.ts';
+import { clusterMemory, clusterQuotas } from './cluster-memory.ts';
 import { describeMembers } from './describe-members.ts';
 import { storageDirectory } from './member-storage.ts';
 import { writePermit } from './restart-permits.ts';
@@ -208,6 +208,7 @@ export class ClusterRoutes {
         'en',
       ),
       limits: clusterLimits(this.#feed.latest().numbers, machineFigures(settings), largestParent),
+      quotas: clusterQuotas(survey.members),
       memory: clusterMemory(survey.members),
       events: [...facts.events],
     };

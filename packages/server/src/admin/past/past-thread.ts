@@ -1,10 +1,9 @@
 import { MessagePort } from 'node:worker_threads';
-import { serverLimits } from '../../base/limits.ts';
-import { ProcessMemory } from '../../memory/process-memory.ts';
+import { MemoryShortError, SecondTree } from '../../runtime/second-tree.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
-import { TaskMemoryError, TaskThread } from '../base/task-thread.ts';
+import { TaskThread } from '../base/task-thread.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { PastQueries, PastReply, PastRequest, PastSettings } from './past-worker.ts';
 
@@ -14,7 +13,7 @@ import type { PastQueries, PastReply, PastRequest, PastSettings } from './past-w
  */
 export class PastThread {
   readonly #settings: PastSettings;
-  readonly #memory: ProcessMemory;
+  readonly #memory: SecondTree;
   readonly #queryMsMax: number;
   readonly #requests = new Sequence();
   #thread: TaskThread | undefined;
@@ -29,7 +28,7 @@ export class PastThread {
   ) {
     this.#queryMsMax = queryMsMax;
     this.#settings = { dataDir, dataLogDir, memoryLimitBytes };
-    this.#memory = new ProcessMemory(memoryLimitBytes);
+    this.#memory = new SecondTree(memoryLimitBytes);
     main.on('close', () => {
       this.#isClosed = true;
       this.stop();
@@ -54,7 +53,6 @@ export class PastThread {
 
   async #send(request: PastRequest): Promise<PastReply> {
     if (this.#isClosed) throw errorOf('stopped');
-    this.#memory.readLimits();
     this.#thread ??= this.#start();
     this.#thread.send(
       request,
@@ -64,13 +62,13 @@ export class PastThread {
     const { signal } = this.#stopped;
     try {
       const reply = await this.#thread.receive<PastReply>(signal);
-      const isShort = this.#memory.share() >= serverLimits.memory.shares.clients;
+      const { isShort } = this.#memory;
       this.#stopAfter(isShort ? adminLimits.pastThreadIdleMsMin : adminLimits.pastThreadIdleMs);
       return reply;
     } catch (error) {
       if (signal.aborted) throw errorOf('stopped');
       this.stop();
-      throw error instanceof TaskMemoryError ? new PastMemoryError() : error;
+      throw error instanceof MemoryShortError ? new PastMemoryError(error.message) : error;
     }
   }
 
@@ -101,9 +99,9 @@ export class PastThread {
 
 /** The thread was ended in the middle of a query, for lack of memory. */
 export class PastMemoryError extends ApiError {
-  constructor() {
+  constructor(shortage: string) {
     const hint = 'Run the command with --source, and a zoo.cfg or a backup store.';
-    super('TOOLARGE', 'Cannot read that state: it needs too much memory.', hint);
+    super('TOOLARGE', `Cannot read that state: it needs too much memory; ${shortage}.`, hint);
   }
 }
 

@@ -13,9 +13,7 @@ import {
 } from '@meerkat/archive';
 import { DiskError } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { GarbageCollector } from '../../memory/garbage-collector.ts';
-import { ProcessMemory } from '../../memory/process-memory.ts';
-import { NodeClock } from '../../ports/node-clock.ts';
+import { ProcessMemory } from '../../runtime/process-memory.ts';
 import type { AdminSettings } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -60,12 +58,8 @@ export interface PastLevel extends Verification {
 }
 
 const settings = workerData as PastSettings;
-const collector = new GarbageCollector(
-  new ProcessMemory(settings.memoryLimitBytes),
-  new NodeClock(),
-  () => {},
-);
-const files = new PastFiles(settings, () => collector.collectIfDue(0));
+const memory = new ProcessMemory(settings.memoryLimitBytes);
+const files = new PastFiles(settings, () => memory.collectIfDue(memory.free().aloneBytes));
 const { source } = files;
 
 const answers = {

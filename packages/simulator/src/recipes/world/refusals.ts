@@ -1,4 +1,4 @@
-import { formatRules, type Rule, rulesPath, rulesRoot, unlimitedMemory } from '@meerkat/engine';
+import { formatRules, type Rule, rulesPath, rulesRoot } from '@meerkat/engine';
 import { pick, type SeededRandom, textOf } from '@meerkat/world';
 import { superCredentials } from '../../model/model-reconfig.ts';
 import { isRefusal, type RecipeProcess } from './recipe-process.ts';
@@ -31,13 +31,12 @@ export class Refusals {
   /** Sets the memory of the members. One that has restarted needs another call. */
   applyToMemory(): void {
     const kind = this.#current?.kind;
-    const memory = {
-      ...unlimitedMemory,
-      ...(kind === 'no room for data' && { admit: () => 'no room' }),
-      ...(kind === 'no room for watches' && { admitsWatches: () => false }),
-    };
-    for (const { replica } of this.#world.members)
-      if (replica !== null) replica.state.memory = memory;
+    for (const { id, replica } of this.#world.members) {
+      if (replica === null) continue;
+      // A quota of 0 has no reserve, so locks are refused too.
+      replica.state.quotas.data.set(kind === 'no room for data' ? 0 : Infinity, id);
+      replica.state.memory.watchBytesMax = kind === 'no room for watches' ? 0 : Infinity;
+    }
   }
 
   #beginLater(): void {

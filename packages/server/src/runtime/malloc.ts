@@ -1,0 +1,32 @@
+/**
+ * glibc keeps the memory of an ended thread, where the main thread cannot use it. After a second
+ * tree, a server would stay full until it restarts.
+ */
+import { createRequire } from 'node:module';
+import type * as Koffi from 'koffi';
+import { mayChangeProcess } from './v8-flags.ts';
+
+/**
+ * Call it before a thread takes much memory. Returns the function that has glibc give the freed
+ * memory to the kernel, in the background.
+ */
+export function prepareTrim(): () => void {
+  if (!mayChangeProcess()) return () => {};
+  try {
+    const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
+    const libc = koffi.load('libc.so.6');
+    const mallopt = libc.func('int mallopt(int, int)');
+    // `malloc_trim` leaves the free end of a thread's heap alone, which may have 64 MiB by default.
+    mallopt(Threshold.trim, 4 * 2 ** 20);
+    // Now glibc no longer raises this one by itself, and large requests would become slow.
+    mallopt(Threshold.mmap, 2 * 2 ** 20);
+    const trim = libc.func('int malloc_trim(size_t)');
+    return () => void trim.async(0, () => {});
+  } catch {
+    // This system has another C library, or lacks the optional package.
+    return () => {};
+  }
+}
+
+/** `M_TRIM_THRESHOLD` and `M_MMAP_THRESHOLD` of malloc.h. */
+const Threshold = { trim: -1, mmap: -3 } as const;
