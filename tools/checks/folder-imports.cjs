@@ -192,11 +192,6 @@ const layers = {
     admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes admin/record
     admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
-  cli: `
-    terminal base service connection status test-server playground shell/friendly/base shell/friendly/commands
-    shell/friendly shell completion bench init adopt folder certificates user earlier-init
-    member ensemble source subtree backup restore
-    set-up restart files doctor/probes doctor/checks doctor history undo accept-loss`,
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness harm
     branches recorded regressions recipes/world recipes/scenarios recipes subtree backup series mutants explorer`,

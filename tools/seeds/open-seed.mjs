@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { runPlayground } from '#packages/cli/dist/playground/run-playground.js';
+import { runPlayground } from '#packages/cli/dist/commands/playground/run-playground.js';
 import { isSeedOptions } from '#packages/playground/dist/seeds/checks.js';
 import { seedLimits } from '#packages/playground/dist/seeds/limits.js';
 import { encodeSeedLink } from '#packages/playground/dist/seeds/seed-link.js';

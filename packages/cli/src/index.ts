@@ -1,8 +1,8 @@
-export * from './bench/bench-options.ts';
-export { Histogram } from './bench/histogram.ts';
-export * from './bench/load.ts';
-export { LoadConnection } from './bench/load-connection.ts';
-export { Recorder } from './bench/recorder.ts';
-export { MixSource, type RequestSource, SequenceSource } from './bench/request-source.ts';
-export * from './bench/request-template.ts';
-export * from './connection/dial.ts';
+export * from './base/dial.ts';
+export * from './commands/bench/bench-options.ts';
+export { Histogram } from './commands/bench/histogram.ts';
+export * from './commands/bench/load.ts';
+export { LoadConnection } from './commands/bench/load-connection.ts';
+export { Recorder } from './commands/bench/recorder.ts';
+export { MixSource, type RequestSource, SequenceSource } from './commands/bench/request-source.ts';
+export * from './commands/bench/request-template.ts';

@@ -1,34 +1,40 @@
 import { shellWord } from '@meerkat/protocol';
-import type { RunServerOptions } from '@meerkat/server';
-import { Command, Option } from 'commander';
-import { acceptLossCommand, discardDataCommand } from './accept-loss/accept-loss-command.ts';
-import { adoptCommand } from './adopt/adopt-command.ts';
-import { addAliases } from './aliases.ts';
-import { backupCommand } from './backup/backup-command.ts';
-import { keyValue } from './base/argument-parsers.ts';
-import { commandName, launcherArguments } from './base/invocation.ts';
+import { Command } from 'commander';
+import { commandName } from './base/invocation.ts';
 import { manualFolder } from './base/manual-folder.ts';
 import { guardOutput } from './base/output.ts';
 import { packageVersion } from './base/package-version.ts';
-import { benchCommand } from './bench/bench-command.ts';
-import { certificatesCommand } from './certificates/certificates-command.ts';
-import { completionCommand } from './completion/completion-command.ts';
-import { doctorCommand } from './doctor/doctor-command.ts';
-import { withEarlierOptions } from './earlier-init/earlier-options.ts';
-import { ensembleCommand } from './ensemble/ensemble-command.ts';
-import { logCommand, snapshotCommand } from './files/file-commands.ts';
-import { folderCommand } from './folder/folder-command.ts';
-import { historyCommand } from './history/history-commands.ts';
-import { initCommand } from './init/init-command.ts';
-import { memberCommand } from './member/member-command.ts';
-import { playgroundCommand } from './playground/playground-command.ts';
-import { restartCommand } from './restart/restart-command.ts';
-import { restoreCommand } from './restore/restore-commands.ts';
-import { setUpCommand } from './set-up/set-up-command.ts';
-import { adminCommands } from './status/admin-commands.ts';
-import { testServerCommand } from './test-server/test-server-command.ts';
-import { undoCommand } from './undo/undo-command.ts';
-import { userCommand } from './user/user-command.ts';
+import { acceptLossCommand } from './commands/accept-loss/accept-loss-command.ts';
+import { adoptCommand } from './commands/adopt/adopt-command.ts';
+import { backupCommand } from './commands/backup/backup-command.ts';
+import { benchCommand } from './commands/bench/bench-command.ts';
+import { certificatesCommand } from './commands/certificates/certificates-command.ts';
+import { completionCommand } from './commands/completion/completion-command.ts';
+import { doctorCommand } from './commands/doctor/doctor-command.ts';
+import { ensembleCommand } from './commands/ensemble/ensemble-command.ts';
+import { folderCommand } from './commands/folder/folder-command.ts';
+import { historyCommand } from './commands/history/history-command.ts';
+import { initCommand } from './commands/init/init-command.ts';
+import { locksCommand } from './commands/locks/locks-command.ts';
+import { logCommand } from './commands/log/log-command.ts';
+import { memberCommand } from './commands/member/member-command.ts';
+import { playgroundCommand } from './commands/playground/playground-command.ts';
+import { restartCommand } from './commands/restart/restart-command.ts';
+import { restoreCommand } from './commands/restore/restore-command.ts';
+import { rulesCommand } from './commands/rules/rules-command.ts';
+import { serverCommand } from './commands/server/server-command.ts';
+import { sessionsCommand } from './commands/sessions/sessions-command.ts';
+import { setUpCommand } from './commands/set-up/set-up-command.ts';
+import { shellCommand } from './commands/shell/shell-command.ts';
+import { snapshotCommand } from './commands/snapshot/snapshot-command.ts';
+import { statusCommand } from './commands/status/status-command.ts';
+import { testServerCommand } from './commands/test-server/test-server-command.ts';
+import { topCommand } from './commands/top/top-command.ts';
+import { undoCommand } from './commands/undo/undo-command.ts';
+import { userCommand } from './commands/user/user-command.ts';
+import { addAliases } from './former/aliases.ts';
+import { withEarlierOptions } from './former/earlier-options.ts';
+import { withExitStatus } from './target/admin-options.ts';
 
 /** The commands in the order of the help, with an operator's daily ones first. */
 const groups = {
@@ -47,19 +53,6 @@ Examples:
   meerkat shell get /app/config          read a znode
   meerkat history -r /billing            list the changes to a subtree and their users
   meerkat member --help                  list the verbs of a command
-`;
-
-const serverHelp = `
-The arguments are those of zkServer: a configuration file (zoo.cfg), or the client port and
-the data directory, optionally followed by tickTime and maxClientCnxns.
-
-SIGTERM and SIGINT (Ctrl-C) stop the server. Exit status: 0 stopped by a signal, 1 unexpected
-error, 2 invalid arguments or configuration, 3 unusable data directory, 4 the admin server did
-not start, 14 the election port cannot be opened.
-
-Examples:
-  meerkat server zoo.cfg
-  meerkat server 2181 ./data
 `;
 
 /** Parses the command line and runs the command. */
@@ -82,10 +75,12 @@ export function buildProgram(): Command {
     .addHelpText('after', () => `${examples}\n${manualHelp()}`)
     .showHelpAfterError('See: meerkat --help')
     .enablePositionalOptions();
-  addInGroups(program, [...allCommands(), completionCommand(program)]);
+  addInGroups(program, [...allCommands(), completionCommand(program, shellOutline)]);
   addAliases(program);
   return program;
 }
+
+const shellOutline = async () => (await import('./commands/shell/shell-outline.ts')).shellOutline;
 
 function addInGroups(program: Command, commands: readonly Command[]): void {
   for (const [heading, names] of Object.entries(groups)) {
@@ -113,59 +108,6 @@ async function refuseShellCommand(program: Command, words: readonly string[]): P
   program.error(`error: ${name} is a command of the shell. Run: ${commandName} shell ${line}`);
 }
 
-function serverCommand(): Command {
-  return new Command('server')
-    .description('Run a server')
-    .usage('[options] <zoo.cfg> | <port> <dataDir> [tickTime] [maxClientCnxns]')
-    .argument('[file-or-arguments...]')
-    .option(
-      '-D, --define <key=value>',
-      'a key that zoo.cfg does not set; may be repeated',
-      keyValue,
-    )
-    .addOption(
-      new Option('--log-format <format>', 'default: pretty on a terminal, otherwise json').choices([
-        'json',
-        'pretty',
-      ]),
-    )
-    .addOption(
-      new Option(
-        '--log-level <level>',
-        'default: warn for a standalone server with the format pretty, otherwise info',
-      ).choices(['silent', 'fatal', 'error', 'warn', 'info', 'debug']),
-    )
-    .addOption(new Option('--print-client-ports').hideHelp())
-    .addHelpText('after', serverHelp)
-    .on('beforeHelp', guardOutput)
-    .action(async (args: string[], options: RunServerOptions & { printClientPorts?: true }) => {
-      if (options.printClientPorts) {
-        const { printClientPorts } = await import('./base/print-client-ports.ts');
-        process.exitCode = printClientPorts(args[0] ?? '', options.define);
-        return;
-      }
-      const { runServer } = await import('@meerkat/server/run-server');
-      process.exit(await runServer(args, { ...options, commandName, launcher: launcherArguments }));
-    });
-}
-
-/** The shell parses its own arguments, since zkCli's long options have one hyphen. */
-function shellCommand(): Command {
-  return new Command('shell')
-    .description('Run zkCli commands: interactively, from a script, or a single one')
-    .usage('[options] [command [argument...]]')
-    .argument('[arguments...]')
-    .helpOption(false)
-    .allowUnknownOption()
-    .passThroughOptions()
-    .action(async (args: string[]) => {
-      const { runShell } = await import('./shell/run-shell.ts');
-      const exitCode = await runShell(args);
-      // Exits although stdin may be open, but only after the output has been written.
-      process.stdout.write('', () => process.exit(exitCode));
-    });
-}
-
 /** Each command loads its code when it runs. */
 function allCommands(): Command[] {
   return [
@@ -178,12 +120,14 @@ function allCommands(): Command[] {
     certificatesCommand(),
     folderCommand(),
     setUpCommand(),
-    memberCommand().addCommand(discardDataCommand()),
+    memberCommand(),
     shellCommand(),
     playgroundCommand(),
     benchCommand(),
     testServerCommand(),
-    ...adminCommands(),
+    ...[statusCommand(), locksCommand(), sessionsCommand(), topCommand(), rulesCommand()].map(
+      withExitStatus,
+    ),
     doctorCommand(),
     historyCommand(),
     backupCommand(),

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import type * as Archive from '@meerkat/archive';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
-import type * as Stores from '#packages/cli/dist/source/open-repository.js';
+import type * as Stores from '#packages/cli/dist/past/open-repository.js';
 import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
@@ -115,7 +115,7 @@ async function writeStore(release: Release, folder: string): Promise<void> {
 export async function restoreClaim(release: Release, folder: string): Promise<Expected> {
   await writeStore(release, folder);
   const { RestoredLine } = (await release.load('archive/dist/index.js')) as typeof Archive;
-  const stores = (await release.load('cli/dist/source/open-repository.js')) as typeof Stores;
+  const stores = (await release.load('cli/dist/past/open-repository.js')) as typeof Stores;
   const line = await (await stores.openRepository(join(folder, 'store'))).currentLine();
   assert.ok(line);
   return { facts: await RestoredLine.claim(line, 2) };

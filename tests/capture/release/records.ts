@@ -2,8 +2,8 @@
 
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as Accounts from '#packages/cli/dist/init/account-file.js';
-import type * as Records from '#packages/cli/dist/init/ensemble-record.js';
+import type * as Accounts from '#packages/cli/dist/folder/account-file.js';
+import type * as Records from '#packages/cli/dist/folder/ensemble-record.js';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
@@ -62,7 +62,7 @@ export async function record(release: Release, folder: string): Promise<Expected
   await run(`rules block 10.0.3.0/24 --for 36500d ${admin}`);
   await until('a permit is granted', () => run(`status --can-stop 2 ${admin}`).catch(() => false));
   const { rules } = JSON.parse(await run(`rules --json ${admin}`)) as { rules: unknown };
-  const records = (await release.load('cli/dist/init/ensemble-record.js')) as typeof Records;
+  const records = (await release.load('cli/dist/folder/ensemble-record.js')) as typeof Records;
   const server = members[0]?.split(':', 2).join(':') ?? '';
   const options = { tls: tlsOfUser(cluster, 'admin') };
   const tree = await records.EnsembleRecord.use(server, options, async (stored) => {
@@ -100,7 +100,7 @@ export async function adoptedFolder({ command }: Release, folder: string): Promi
 
 /** The user of an adopted service. The command writes this file only beside a unit of systemd. */
 export async function serviceAccount(release: Release, folder: string): Promise<Expected> {
-  const accounts = (await release.load('cli/dist/init/account-file.js')) as typeof Accounts;
+  const accounts = (await release.load('cli/dist/folder/account-file.js')) as typeof Accounts;
   const account = { user: 'kafka', group: 'streams' };
   writeFileSync(join(folder, accounts.accountName), accounts.formatAccount(account));
   return { facts: account };

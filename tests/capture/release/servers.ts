@@ -5,8 +5,8 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ZooKeeper } from '@meerkat/client';
-import type * as Install from '#packages/cli/dist/set-up/installation.js';
-import type * as Members from '#packages/cli/dist/set-up/member-directory.js';
+import type * as Install from '#packages/cli/dist/commands/set-up/installation.js';
+import type * as Members from '#packages/cli/dist/commands/set-up/member-directory.js';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
@@ -172,9 +172,11 @@ export async function installationOf(
   id: number,
 ): Promise<Install.Installation> {
   const { Installation } = (await release.load(
-    'cli/dist/set-up/installation.js',
+    'cli/dist/commands/set-up/installation.js',
   )) as typeof Install;
-  const directories = (await release.load('cli/dist/set-up/member-directory.js')) as typeof Members;
+  const directories = (await release.load(
+    'cli/dist/commands/set-up/member-directory.js',
+  )) as typeof Members;
   return new Installation(home, directories.readMemberDirectory(join(cluster, `zk${id}`)));
 }
 

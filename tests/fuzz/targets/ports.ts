@@ -45,7 +45,9 @@ export async function clientPort(): Promise<Target> {
 
 /** HTTP requests to the control port of `meerkat test-server`. */
 export async function controlPort(): Promise<Target> {
-  const { ControlServer } = await import('#packages/cli/dist/test-server/control-server.js');
+  const { ControlServer } = await import(
+    '#packages/cli/dist/commands/test-server/control-server.js'
+  );
   // The real ensemble would carry out `/kill` or `/advance-time` and change all later inputs.
   const status: Record<string | symbol, unknown> = { connectString: '', members: [] };
   const ensemble = new Proxy(status, { get: (_, name) => status[name] ?? (() => []) });

@@ -26,11 +26,11 @@ import {
 import { ConfigCenter } from '@meerkat/client/recipes';
 import { isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
-import { accountName, readAccount } from '#packages/cli/dist/init/account-file.js';
-import { readRevision } from '#packages/cli/dist/init/settings-record.js';
-import { Installation } from '#packages/cli/dist/set-up/installation.js';
-import { readMemberDirectory } from '#packages/cli/dist/set-up/member-directory.js';
-import { openRepository } from '#packages/cli/dist/source/open-repository.js';
+import { Installation } from '#packages/cli/dist/commands/set-up/installation.js';
+import { readMemberDirectory } from '#packages/cli/dist/commands/set-up/member-directory.js';
+import { accountName, readAccount } from '#packages/cli/dist/folder/account-file.js';
+import { readRevision } from '#packages/cli/dist/folder/settings-record.js';
+import { openRepository } from '#packages/cli/dist/past/open-repository.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
 import { readHistoryRecord } from '#packages/engine/dist/storage/index.js';
 import { filesIn } from '../../harness/paths.ts';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
-import { openSource } from '#packages/cli/dist/source/open-source.js';
+import { openSource } from '#packages/cli/dist/past/open-source.js';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { fourLetterWord } from '../../harness/four-letter-words.ts';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';

@@ -8,7 +8,7 @@ import { pipeline } from 'node:stream';
 import { after, test } from 'node:test';
 import { creatorAllAcl, type MultiOperation, openAcl } from '@meerkat/client';
 import { formatZxid } from '@meerkat/protocol';
-import { PlanFolder } from '#packages/cli/dist/subtree/plan-folder.js';
+import { PlanFolder } from '#packages/cli/dist/past/subtree/plan-folder.js';
 import { track } from '../../harness/child-processes.ts';
 import { runMeerkat } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { subtreeAt } from '@meerkat/archive';
 import { type Acl, creatorAllAcl, openAcl, parsePerms } from '@meerkat/client';
-import { openSource } from '#packages/cli/dist/source/open-source.js';
+import { openSource } from '#packages/cli/dist/past/open-source.js';
 import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';

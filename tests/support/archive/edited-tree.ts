@@ -13,7 +13,7 @@ import {
 } from '@meerkat/archive';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { asZxid, type Zxid } from '@meerkat/protocol';
-import { openSource } from '#packages/cli/dist/source/open-source.js';
+import { openSource } from '#packages/cli/dist/past/open-source.js';
 import { until } from '../../harness/until.ts';
 
 /** A server, or a member of an ensemble. */

@@ -46,3 +46,10 @@ export function sessionId(text: string): string {
   if (/^-?\d{1,19}$/.test(text)) return `0x${BigInt.asUintN(64, BigInt(text)).toString(16)}`;
   throw new InvalidArgumentError('Expected a session id, as in 0x1000a2f.');
 }
+
+/** Leading zeros are refused, because Java would read an octal number. */
+export function javaNumber(text: string): number {
+  const value = Number(text);
+  if (/^(0|-?[1-9]\d*|0x[\da-f]+)$/i.test(text) && Number.isSafeInteger(value)) return value;
+  throw new InvalidArgumentError('Expected a decimal number, or a hexadecimal one after 0x.');
+}

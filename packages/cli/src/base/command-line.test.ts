@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { test } from 'node:test';
-import { printable } from '../terminal/printable.ts';
 import { asSameUser, commandLine, completeCommands } from './command-line.ts';
 import { commandName } from './invocation.ts';
+import { printable } from './terminal/printable.ts';
 
 test('a printed command has only the options with a value, and no needless quotes', () => {
   const options = { server: 'a:1,b:2', apply: true, clone: false, path: undefined, store: null };

@@ -1,5 +1,7 @@
 /** The limits of the commands. */
 export const cliLimits = {
+  /** The newest logs, from which the doctor computes rates. */
+  recentLogsMax: 2,
   /** Time after which a restore takes a silent member for stopped. */
   runningMemberTimeoutMs: 3000,
   /** Time for a running server to take the decision of `accept-loss`, ms. */

@@ -1,7 +1,7 @@
-import { printable } from '../terminal/printable.ts';
-import { clearStatus } from '../terminal/status-line.ts';
 import { completeCommands, type KnownArguments } from './command-line.ts';
 import { ExitCode, exitCodeOf } from './exit-codes.ts';
+import { printable } from './terminal/printable.ts';
+import { clearStatus } from './terminal/status-line.ts';
 
 /** The options that decide how a command fails. */
 export interface OperationOptions extends KnownArguments {

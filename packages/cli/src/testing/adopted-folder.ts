@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Change } from '../base/change.ts';
-import { type Adoption, adoptEnsemble } from '../init/adopt-ensemble.ts';
-import { InitFolder } from '../init/init-folder.ts';
-import { environmentPath, parseService, type Service } from '../service/unit-properties.ts';
-import { unitText } from '../service/unit-text.ts';
+import { type Adoption, adoptEnsemble } from '../folder/adopt-ensemble.ts';
+import { InitFolder } from '../folder/init-folder.ts';
+import { environmentPath, parseService, type Service } from '../machine/unit-properties.ts';
+import { unitText } from '../machine/unit-text.ts';
 
 interface AdoptedFolder extends Adoption {
   readonly folder: InitFolder;

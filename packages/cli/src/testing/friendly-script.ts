@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Shell } from '@meerkat/shell';
 import { TestEnsemble } from '@meerkat/testing';
-import { Connection } from '../connection/connection.ts';
-import { Cluster } from '../shell/friendly/base/cluster.ts';
-import type { Dialogue } from '../shell/friendly/base/friendly-command.ts';
-import { friendlyDialect } from '../shell/friendly/friendly-dialect.ts';
-import { nodePlatform } from '../shell/node-platform.ts';
-import { plainStyle } from '../terminal/style.ts';
+import { plainStyle } from '../base/terminal/style.ts';
+import { Cluster } from '../commands/shell/friendly/base/cluster.ts';
+import type { Dialogue } from '../commands/shell/friendly/base/friendly-command.ts';
+import { friendlyDialect } from '../commands/shell/friendly/friendly-dialect.ts';
+import { nodePlatform } from '../commands/shell/node-platform.ts';
+import { Connection } from '../target/connection.ts';
 
 /** Starts a friendly shell without colours and admin server, and a server in this process. */
 export async function friendlyScript(

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
-import { EnsembleRecord } from '../init/ensemble-record.ts';
+import { EnsembleRecord } from '../folder/ensemble-record.ts';
 
 /** A server whose superuser is `super:s3`. */
 export interface RecordServer {

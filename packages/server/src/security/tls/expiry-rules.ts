@@ -26,7 +26,7 @@ export function clientExpiryOf(lifetime: Lifetime, nowMs: number): Expiry {
   return { endMs, dueMs: isShort && !isFromInit(lifetime) && nowMs < dueMs ? null : dueMs };
 }
 
-/** `cli/init/authorities.ts` gives these names. */
+/** `cli/folder/authorities.ts` gives these names. */
 function isFromInit({ issuer }: Lifetime): boolean {
   return /^CN=Meerkat (members|clients) CA [\da-f]+$/.test(issuer);
 }

@@ -1,0 +1,109 @@
+import type { Cluster, ClusterMember } from '@meerkat/api';
+import {
+  acceptsLossText,
+  busyClientText,
+  eventText,
+  findingText,
+  healthFindings,
+  isServing,
+  localWording,
+  memberCells,
+  memberColumns,
+  quotaText,
+  summaryText,
+} from '@meerkat/api/text';
+import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
+import type { Tone } from '../base/terminal/style.ts';
+import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
+import { curatorText } from './curator-text.ts';
+
+/** Returns the health of an ensemble, its members and its last events. */
+export function statusLines(cluster: Cluster, display: Display): string[] {
+  const wording = localWording('en', cluster.nowMs);
+  const events = tableLines(
+    [
+      { title: 'TIME', cell: ({ timeMs }) => wording.time(timeMs) },
+      { title: 'EVENT', cell: (event) => eventText(event, cluster, 'en') },
+    ],
+    cluster.events.slice(0, shownEvents),
+    display,
+  );
+  const lost = cluster.events.find(({ kind }) => kind === 'leaderLost');
+  const reason =
+    lost?.reason === undefined || lost.handedOver
+      ? []
+      : proseLines(
+          `Leader lost at ${wording.time(lost.timeMs)} (${lost.reason.code}): ${lost.reason.text}.`,
+          display,
+        );
+  return joinBlocks(overviewLines(cluster, display), events, reason);
+}
+
+/**
+ * Returns the health of an ensemble, its backup and certificates, limits that are near, heavy
+ * clients, and its members.
+ */
+export function overviewLines(cluster: Cluster, display: Display): string[] {
+  const { level, headline, detail } = summaryText(cluster, 'en');
+  const title = cluster.name === null ? headline : `[${cluster.name}] ${headline}`;
+  const findings = healthFindings(cluster, 'en').flatMap((each) =>
+    proseLines(
+      findingText(each, 'en'),
+      display,
+      each.level === 'ok' ? undefined : tones[each.level],
+    ),
+  );
+  const { backup, heavyClients = [] } = cluster;
+  const backupTone = backup && backup.level !== 'ok' ? tones[backup.level] : undefined;
+  const backupLine = backup?.explanation ?? unreportedBackup(cluster);
+  // One that is near is among the findings.
+  const quota = cluster.quotas?.find(({ kind, level }) => kind === 'data' && level === 'ok');
+  const loss = acceptsLossText(cluster.members, 'en');
+  const hidden = cluster.members.flatMap((each) => (each.isHiddenFromCurator ? each.name : []));
+  const curator = hidden.length === 0 ? null : curatorText(hidden).join('. ');
+  return joinBlocks(
+    [
+      ...proseLines(title, display, tones[level]),
+      ...proseLines(detail, display),
+      ...(backupLine === null ? [] : proseLines(backupLine, display, backupTone)),
+      ...(quota ? proseLines(quotaText(quota, 'en'), display) : []),
+      ...findings,
+      ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
+      ...[loss, curator].flatMap((text) =>
+        text === null ? [] : proseLines(text, display, tones.warning),
+      ),
+    ],
+    tableLines(memberColumns('en').map(memberColumn), cluster.members, display),
+  );
+}
+
+/** Names the member to ask if the answering member is from before 0.4.0, and another one is not. */
+function unreportedBackup({ members }: Cluster): string | null {
+  const isOld = ({ version }: ClusterMember) => /^0\.[0-3]\./.test(version ?? '');
+  const old = members.find((member) => member.self && isOld(member));
+  const newer = members.find((member) => member.product === 'Meerkat' && !isOld(member));
+  if (old === undefined || newer === undefined) return null;
+  return `${old.name} runs ${old.version}, which does not report a backup. Ask ${newer.name} with --url ${newer.adminUrl ?? '<its admin server>'}.`;
+}
+
+function memberColumn(title: string, index: number): Column<ClusterMember> {
+  const isNumber = ['Behind', 'Latency', 'Connections', 'Outstanding'].includes(title);
+  return {
+    title: title.toUpperCase(),
+    isNumber,
+    isOptional: isNumber || title === 'Version',
+    cell(member) {
+      const text = memberCells(member, 'en')[index] ?? '';
+      const tone = toneOf(member);
+      return tone === null ? text : [text, tone];
+    },
+  };
+}
+
+function toneOf({ state, slow }: ClusterMember): Tone | null {
+  if (slow !== null || state === 'unknown') return 'yellow';
+  return isServing(state) ? null : 'red';
+}
+
+const tones = { ok: 'green', warning: 'yellow', critical: 'red' } as const;
+const shownEvents = 5;

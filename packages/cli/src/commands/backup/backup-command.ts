@@ -1,0 +1,246 @@
+import { Command, Option } from 'commander';
+import { wholeNumber } from '../../base/argument-parsers.ts';
+import {
+  durationArgument,
+  pointArgument,
+  pointHelp,
+  unverifiedOption,
+  withApplyOptions,
+} from '../../base/arguments.ts';
+import { runChange, withChangeOptions } from '../../base/change.ts';
+import { withExitCodes } from '../../base/exit-codes.ts';
+import { archiverLimits } from '../../base/limits.ts';
+import { runOperation } from '../../base/run-operation.ts';
+import type { InitOptions, JoinOptions, NowOptions } from '../../past/backup/init-backup.ts';
+import { enableBackupCommand } from './enable-backup-command.ts';
+import type { GetOptions } from './get-backup.ts';
+import type { StoreOptions } from './own-store.ts';
+import type { PruneOptions } from './prune-backups.ts';
+import type { RunOptions } from './run-archiver.ts';
+import type { DrillOptions } from './run-drill.ts';
+
+/** Returns the command `backup` with its verbs. */
+export function backupCommand(): Command {
+  const backup = new Command('backup')
+    .description('Back up continuously to a folder or S3; list and test the backup')
+    .addHelpText('after', help);
+  const verbs = [
+    enableBackupCommand(),
+    list(),
+    withExitCodes(drillCommand()),
+    now(),
+    get(),
+    prune(),
+  ];
+  for (const verb of verbs) backup.addCommand(verb);
+  for (const verb of [init(), join(), run()])
+    backup.addCommand(verb.helpGroup('For members that run ZooKeeper:'));
+  const supervised = new Command('supervised').action(() =>
+    runOperation({}, async () => (await import('./run-supervised.ts')).runSupervised()),
+  );
+  return backup.addCommand(supervised, { hidden: true });
+}
+
+const help = `
+A Meerkat server with backup.store in its zoo.cfg backs up, tests the restore and prunes by itself.
+A backup has all data of the ensemble, including secrets and password hashes.
+S3 is configured with AWS_REGION, AWS_ENDPOINT_URL, and keys or a role.
+
+Examples:
+  meerkat backup list --store s3://backups/zk
+`;
+
+const memberHelp = 'the zoo.cfg or the data directory of a server on this machine';
+const storeHelp =
+  'Without --store, the store is that of the member on this machine, or of the ensemble folder.';
+
+/** The options of a verb before `withStore` has found the store. */
+type Given<Options> = Omit<Options, 'store'> & StoreOptions;
+
+function init(): Command {
+  return withTimelineOption(withMemberOptions(new Command('init')), ['packing', 'onlyFrom'])
+    .description('Create a backup store for an ensemble, and add this member to it')
+    .argument('<member>', memberHelp)
+    .addOption(new Option('--packing <kind>', 'default: gzip').choices(['gzip', 'none']))
+    .option(
+      '--only-from <id>',
+      'the only server that archives',
+      wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    )
+    .addHelpText('after', examples('init /etc/meerkat/zoo.cfg --store /mnt/backups --dry-run'))
+    .action((place: string, options: InitOptions) =>
+      runChange({ ...options, member: place }, async (change) => {
+        const { asArchiver, initBackup } = await import('../../past/backup/init-backup.ts');
+        return asArchiver(place, options, () => initBackup(place, options, change));
+      }),
+    );
+}
+
+function join(): Command {
+  return withTimelineOption(withMemberOptions(new Command('join')), [])
+    .description('Allow this member to write to the store of its ensemble')
+    .argument('<member>', memberHelp)
+    .addHelpText('after', examples('join /etc/meerkat/zoo.cfg --store s3://backups/zk'))
+    .action((place: string, options: JoinOptions) =>
+      runChange({ ...options, member: place }, async (change) => {
+        const { asArchiver, joinBackup } = await import('../../past/backup/init-backup.ts');
+        return asArchiver(place, options, () => joinBackup(place, options, change));
+      }),
+    );
+}
+
+function run(): Command {
+  return new Command('run')
+    .description('Store the new transactions of this member until the process is stopped')
+    .argument('<member>', memberHelp)
+    .addOption(
+      new Option('--interval <duration>', 'the time between two uploads')
+        .argParser(durationArgument)
+        .default(10_000, '10s'),
+    )
+    .option('--spool <folder>', 'keeps transactions while the store is down; default: in dataDir')
+    .option(
+      '--spool-mb <size>',
+      'the limit of the spool',
+      wholeNumber(0, 1e6),
+      archiverLimits.spoolMbMax,
+    )
+    .option('--json', 'print JSON')
+    .addHelpText('after', examples('run /etc/meerkat/zoo.cfg'))
+    .action((place: string, options: RunOptions) =>
+      runOperation({ ...options, member: place }, async () =>
+        (await import('./run-archiver.ts')).runArchiver(place, options),
+      ),
+    );
+}
+
+function now(): Command {
+  return withMemberOptions(new Command('now'))
+    .description('Take one backup of a running server; creates the store if necessary')
+    .argument('[member]', `${memberHelp}; default: that of its service`)
+    .option('--source <member>')
+    .addHelpText('after', examples('now /etc/meerkat/zoo.cfg'))
+    .action((argument: string | undefined, options: NowOptions) =>
+      runOperation({ ...options, member: argument ?? options.source }, async () => {
+        const { asArchiver, backUpNow } = await import('../../past/backup/init-backup.ts');
+        const { ownMemberFile } = await import('./own-store.ts');
+        const place = argument ?? options.source ?? ownMemberFile();
+        await asArchiver(place, options, () => backUpNow(place, options));
+      }),
+    );
+}
+
+function list(): Command {
+  return withFoundStore(new Command('list'))
+    .description('Show the timelines with their full backups, restorable ranges and gaps')
+    .addHelpText('after', `\n${storeHelp}\n${examples('list --store s3://backups/zk')}`)
+    .action((options: StoreOptions) =>
+      runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        await withStore(options, (await import('../../past/backup/list-backups.ts')).listBackups);
+      }),
+    );
+}
+
+/** Returns `backup drill` without its exit codes. */
+export function drillCommand(): Command {
+  const command = withChangeOptions(withFoundStore(new Command('drill')))
+    .description('Run a restore test: restore the backup in memory, and verify it')
+    .addOption(new Option('--source <store>').conflicts('folder'))
+    .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
+    .addOption(unverifiedOption())
+    .option('--no-save')
+    .addHelpText('after', drillHelp)
+    .action((options: Given<DrillOptions> & { source?: string }) => {
+      if (options.source !== undefined && command.getOptionValueSource('store') === 'cli')
+        command.error("error: option '--store <address>' cannot be used with option '--source'");
+      const named = { ...options, ...(options.source !== undefined && { store: options.source }) };
+      return runOperation(named, async () => {
+        const { withStore } = await import('./own-store.ts');
+        return withStore(named, (await import('./run-drill.ts')).runDrill);
+      });
+    });
+  return command;
+}
+
+const drillHelp = `
+It stores the result, and the verified tree as a full backup; --dry-run writes nothing to the store.
+It fails if the backup has a new gap.
+${storeHelp}
+${examples('drill --store s3://backups/zk --dry-run')}`;
+
+function get(): Command {
+  return withFoundStore(new Command('get'))
+    .description('Write a plain data directory, which Meerkat and ZooKeeper can read')
+    .argument('<directory>', 'the new data directory')
+    .option('--at <point>', 'the state at this point in time; default: latest', pointArgument)
+    .addOption(unverifiedOption())
+    .addHelpText('after', getHelp)
+    .action((directory: string, options: Given<GetOptions>) =>
+      runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        const { getBackup } = await import('./get-backup.ts');
+        await withStore(options, (found) => getBackup(directory, found));
+      }),
+    );
+}
+
+const getHelp = `
+${storeHelp}
+With the store of the member, root writes as the user of the service.
+${pointHelp}
+${examples('get copy --store s3://backups/zk')}`;
+
+function prune(): Command {
+  return withApplyOptions(withFoundStore(new Command('prune')))
+    .description('Remove old backups; keeps at least two that have passed a restore test')
+    .requiredOption('--keep <duration>', 'the period that stays restorable: 35d', durationArgument)
+    .addHelpText('after', pruneHelp)
+    .action((options: Given<PruneOptions>, command: Command) => {
+      const isNamed = (options.store ?? options.folder) !== undefined;
+      // Nothing brings removed backups back, and the store here may be that of another ensemble.
+      if (options.apply && !isNamed)
+        command.error('error: --apply needs --store or --folder. A dry run names the store');
+      return runOperation(options, async () => {
+        const { withStore } = await import('./own-store.ts');
+        const { pruneBackups } = await import('./prune-backups.ts');
+        await withStore(options, (found) => pruneBackups(found, isNamed));
+      });
+    });
+}
+
+const pruneHelp = `
+${storeHelp}
+That is enough for a dry run. --apply needs --store or --folder.
+${examples('prune --store s3://backups/zk --keep 35d --apply')}`;
+
+function withMemberOptions(command: Command): Command {
+  return withStoreOptions(command)
+    .option('--server <host:port>', "this member's client port; default: that in zoo.cfg, or 2181")
+    .option('--client-configuration <file>', 'for TLS; default: client.properties beside zoo.cfg');
+}
+
+function withTimelineOption(command: Command, conflicts: string[]): Command {
+  const text = "make this member's data the latest state of an existing store, as after a fork";
+  return withChangeOptions(command)
+    .addOption(new Option('--new-timeline', text).implies({ newLine: true }).conflicts(conflicts))
+    .addOption(new Option('--new-line').conflicts(conflicts));
+}
+
+function withFoundStore(command: Command): Command {
+  const folder = new Option('-f, --folder <folder>', 'use the store of this ensemble folder');
+  return withStoreOptions(command).addOption(folder.conflicts('store'));
+}
+
+function withStoreOptions(command: Command): Command {
+  const store = new Option('--store <address>', 'a folder, or s3://bucket/folder');
+  const keyFile = new Option('--key-file <file>', 'the key of an encrypted store');
+  return command
+    .addOption(store.env('MEERKAT_STORE'))
+    .addOption(keyFile.env('MEERKAT_KEY_FILE'))
+    .option('--json', 'print JSON');
+}
+
+function examples(words: string): string {
+  return `\nExamples:\n  meerkat backup ${words}\n`;
+}

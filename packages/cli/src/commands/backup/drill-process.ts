@@ -1,0 +1,59 @@
+import { writeFile } from 'node:fs/promises';
+import { memoryLimits } from '@meerkat/engine';
+import { errorText } from '@meerkat/protocol';
+import { type ArchiverJob, spawnOwnExecutable } from '@meerkat/server/members';
+import { SecondTree } from '@meerkat/server/offline';
+import { launcherArguments } from '../../base/invocation.ts';
+import { archiverLimits } from '../../base/limits.ts';
+
+/**
+ * Runs `meerkat backup drill` in a process of its own, so that the archiver continues meanwhile,
+ * and the memory is free afterwards.
+ *
+ * @returns the reason of its failure; null if it has passed
+ */
+export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<string | null> {
+  // The earlier name, which also works if the program has meanwhile been replaced by an older one.
+  const args = ['drill', '--store', job.store, ...(job.hasDigests ? [] : ['--member', job.place])];
+  return new Promise<string | null>((resolve, reject) => {
+    const child = spawnOwnExecutable([...launcherArguments, ...args], {
+      // The variable of npx makes the drill exit with its parent.
+      env: { ...process.env, MEERKAT_KEY_FILE: job.keyFile ?? '', npm_lifecycle_event: 'npx' },
+      stdio: ['ignore', 'ignore', 'pipe'],
+      timeout: archiverLimits.drillMsMax,
+      killSignal: 'SIGKILL',
+      windowsHide: true,
+      signal,
+    });
+    if (child.pid !== undefined) void yieldMemory(child.pid, 1000);
+    let output = '';
+    child.stderr?.on('data', (chunk) => {
+      output = `${output}${chunk}`.slice(0, archiverLimits.drillProblemLengthMax);
+    });
+    child.on('error', reject);
+    child.on('close', (code, ending) => {
+      if (code === 0) return resolve(null);
+      const killed = `The restore test was ended by ${ending}. It needs as much free memory as the server.`;
+      resolve(
+        ending === null ? output.trim() || `The restore test has exited with ${code}.` : killed,
+      );
+    });
+  }).catch((error: unknown) => `Cannot run the restore test: ${errorText(error)}.`);
+}
+
+/**
+ * Has Linux choose a process before the server when memory runs out. Needs no privilege. In a
+ * cgroup with `memory.oom.group`, as in Kubernetes, the server is killed with it.
+ */
+export async function yieldMemory(pid: number, score: number): Promise<void> {
+  await writeFile(`/proc/${pid}/oom_score_adj`, String(score)).catch(() => {});
+}
+
+/** Returns the reason why a drill of that much data does not fit beside the server, or null. */
+export function memoryProblem(dataBytes: number): string | null {
+  const shortage = new SecondTree().shortage(dataBytes + 2 * memoryLimits.idleBytes);
+  return shortage && `No member has run the restore test, because ${shortage}. ${memoryRemedy}`;
+}
+
+export const memoryRemedy: string =
+  'Add memory, or set backup.drillInterval=never and run `meerkat backup drill` and `meerkat backup prune` on another machine.';

@@ -1,0 +1,58 @@
+import { existsSync } from 'node:fs';
+import { runChange } from '../../base/change.ts';
+import { storeAdvice } from '../../folder/advice.ts';
+import { changeSettings } from '../../folder/change-ensemble.ts';
+import type { FolderOptions } from '../../folder/folder-options.ts';
+import { InitError } from '../../folder/init-error.ts';
+import type { InitFolder } from '../../folder/init-folder.ts';
+import { changeFolder, openFolder, refresh } from '../../folder/open-folder.ts';
+import { memberResults } from '../../folder/results.ts';
+import { readSettings, settingOf, valuesOf } from '../../folder/settings-file.ts';
+import { readRevision } from '../../folder/settings-record.ts';
+
+const key = 'backup.store';
+
+/** Runs `meerkat backup enable`. */
+export function enableBackup(store: string, options: FolderOptions): Promise<void> {
+  return runChange(options, (change) =>
+    changeFolder(folderFor(store, options), change, async (folder) => {
+      await refresh(folder, change, false);
+      const { members } = await folder.readManifest();
+      const place = `into the zoo.cfg of each member in ${folder.path}`;
+      if (members.every(({ id }) => storeIn(folder.member(id, 'zoo.cfg')) === store))
+        change.print(`Each zoo.cfg in ${folder.path} has this ${key} already.`);
+      else {
+        const write = () => changeSettings(folder, [settingOf(key, store)]);
+        if (await change.step(`write ${key} ${place}`, write))
+          change.print(`Wrote ${key} ${place}.`);
+      }
+      const pending = members.filter(
+        ({ id }) => readRevision(folder.member(id))?.values[key] !== store,
+      );
+      if (pending.length > 0) {
+        for (const line of storeAdvice(store)) change.print(line);
+        change.print(
+          "To start the backup, copy each member's directory to its machine, and run meerkat set-up there.",
+        );
+      }
+      return { store, needSetUp: memberResults(folder, pending) };
+    }),
+  );
+}
+
+/** The backup is no reason to adopt an ensemble. */
+function folderFor(store: string, options: FolderOptions): InitFolder {
+  try {
+    return openFolder(options);
+  } catch (error) {
+    if (!(error instanceof InitError) || options.folder !== undefined) throw error;
+    throw new InitError(
+      `Cannot turn the backup on: there is no ensemble folder here. Name it with --folder; without one, add the line ${settingOf(key, store).text} to the zoo.cfg of each member, and run \`meerkat restart\` there`,
+    );
+  }
+}
+
+/** A dry run has not written the directory of a member that another operator has added. */
+function storeIn(file: string): string | undefined {
+  return existsSync(file) ? valuesOf(readSettings(file)).get(key) : undefined;
+}

@@ -1,0 +1,168 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Cluster } from '@meerkat/api';
+import { completeReplicaConfig } from '@meerkat/engine';
+import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { asSameUser, commandLine } from '../../base/command-line.ts';
+import { dialOf, parseHosts } from '../../base/dial.ts';
+import { printJson, printLine } from '../../base/run-operation.ts';
+import { asService } from '../../machine/as-service.ts';
+import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
+import { probeDataFiles } from '../../past/files/data-files.ts';
+import { findOwnSource } from '../../past/own-files.ts';
+import { type Connection, findEnsemble } from '../../target/connection.ts';
+import type { ConnectionOptions } from '../../target/connection-options.ts';
+import { checkAgreement } from './checks/agreement.ts';
+import { checkBackup } from './checks/backup.ts';
+import { checkClocks } from './checks/clocks.ts';
+import { checkAcceptsLoss, checkConfiguration, checkNode } from './checks/configuration.ts';
+import { checkDataFiles } from './checks/data-files.ts';
+import { checkLogDisk, checkRoom } from './checks/disks.ts';
+import { checkEnsemble } from './checks/ensemble.ts';
+import { type Check, critical, type Finding, skipped, warning } from './checks/finding.ts';
+import { checkHealth, followingHealth } from './checks/health.ts';
+import { checkNumbers } from './checks/numbers.ts';
+import { checkSecurity } from './checks/security.ts';
+import { checkService } from './checks/service.ts';
+import { checkSessions } from './checks/sessions.ts';
+import { checkSetUp } from './checks/set-up.ts';
+import { checkSizes } from './checks/sizes.ts';
+import { probeBackup } from './probes/backup.ts';
+import { probeRoom, probeSyncs } from './probes/disks.ts';
+import { type NamedServers, probeExpiries } from './probes/expiries.ts';
+import { probeHealth } from './probes/health.ts';
+import { type Survey, surveyEnsemble } from './probes/survey.ts';
+
+/** The options of `meerkat doctor`. */
+export interface DoctorOptions extends ConnectionOptions {
+  readonly json?: true;
+}
+
+/** Runs all checks, prints their findings, and returns the exit status. */
+export async function runDoctor(
+  target: string | undefined,
+  options: DoctorOptions,
+): Promise<number> {
+  let status = 0;
+  for (const [check, run] of Object.entries(await prepareChecks(target, options))) {
+    for (const { level, measured, remedy } of await findingsOf(run)) {
+      status = Math.max(status, exitStatuses[level]);
+      const line = `${level.padEnd(10)}${check.padEnd(15)}${measured}`;
+      if (options.json) printJson({ check, level, measured, remedy });
+      else printLine(remedy === null ? line : `${line}. ${remedy}`);
+    }
+  }
+  return status;
+}
+
+type Identity = Pick<Connection, 'tls' | 'file'> & { readonly named: NamedServers | null };
+
+const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
+
+async function prepareChecks(
+  target: string | undefined,
+  options: DoctorOptions,
+): Promise<Record<string, Check>> {
+  const given = options.server === undefined ? undefined : parseHosts(options.server);
+  let local: LoadedConfiguration | null;
+  let survey: Survey;
+  let identity: Identity;
+  let ownFile: string | undefined;
+  try {
+    const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
+    local = isFile ? readConfigurationInForce(target) : null;
+    const memberFile = isFile ? target : undefined;
+    const connection = await findEnsemble(options, { memberFile });
+    // With an argument, a variable or a default file may name another ensemble.
+    const isNamed = (target === undefined || options.url !== undefined) && connection.hasAdminUrls;
+    const named = isNamed ? { urls: connection.adminUrls(), auth: connection.auth } : null;
+    identity = { tls: connection.tls, file: connection.file, named };
+    if (target === undefined) ownFile = await findOwnSource(options).catch(() => undefined);
+    survey = await surveyEnsemble(
+      local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
+      await dialOf(connection.file),
+      given,
+    );
+  } catch (error) {
+    return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
+  }
+  const health = await probeHealth(survey, local?.config ?? null, identity.tls, identity.named);
+  const checks = allChecks(local, survey, health, identity, filesRemedy(ownFile, options));
+  return followingHealth(health, checks);
+}
+
+/**
+ * The file is only named: its findings would change the exit status for programs that pass none.
+ */
+function filesRemedy(file: string | undefined, { clientConfiguration }: DoctorOptions): string {
+  if (file === undefined) return 'Pass its zoo.cfg on its machine.';
+  const command = commandLine(['doctor', file], { 'client-configuration': clientConfiguration });
+  return `Run \`${asSameUser(command)}\`.`;
+}
+
+function allChecks(
+  local: LoadedConfiguration | null,
+  survey: Survey,
+  health: Cluster | string,
+  { tls, file, named }: Identity,
+  remedyForFiles: string,
+): Record<string, Check> {
+  const { members, own } = survey;
+  const config = local?.config ?? null;
+  const replica = config && completeReplicaConfig(config.replica);
+  const configPath = resolve(config?.file ?? '');
+  const files =
+    replica &&
+    probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED', own.dataBytes);
+  const hasMembers = Boolean(replica?.ensemble);
+  const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
+  const loggedZxid = isLogging ? own.zxid : null;
+  const tree = files?.tree ?? null;
+  const remote = [skipped('needs the files of a member', remedyForFiles)];
+  return {
+    health: () => checkHealth(health),
+    'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
+    room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
+    'data files': () => (files ? checkDataFiles(files, loggedZxid) : remote),
+    ensemble: () => checkEnsemble(survey, typeof health !== 'string'),
+    configuration: () => [
+      ...checkConfiguration(survey, local?.notices ?? null),
+      ...checkAcceptsLoss(survey, config?.acceptsLoss === true),
+      ...(config ? [...checkSetUp(config), ...checkService(config)] : []),
+      ...checkNode(survey),
+    ],
+    agreement: () => checkAgreement(members),
+    clocks: () => checkClocks(members),
+    numbers: () => checkNumbers(survey, tree, Date.now()),
+    sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
+    sessions: async () =>
+      checkSessions(await probeExpiries(members, hasMembers, tls, named), Date.now(), {
+        url: own.adminUrl,
+        'client-configuration': file,
+      }),
+    backup: async () =>
+      config
+        ? checkBackup(
+            await asService(config.file, () => probeBackup(config)),
+            Date.now(),
+            configPath,
+          )
+        : remote,
+    security: () => (config ? checkSecurity(config, tree?.rootAcl ?? null) : remote),
+  };
+}
+
+/** A check that fails must not hide the findings of the others. */
+async function findingsOf(run: Check): Promise<Finding[]> {
+  try {
+    return await run();
+  } catch (error) {
+    return [
+      warning(reasonOf(error), "Run the doctor as the server's user, in its working directory."),
+    ];
+  }
+}
+
+function reasonOf(error: unknown): string {
+  return (error as Error).message.replace(/\.$/, '');
+}

@@ -1,0 +1,170 @@
+import { type UndoBody, UndoReport } from '@meerkat/api';
+import { ArchiveError, planAgainAdvice, refuse, zxidRangeText } from '@meerkat/archive';
+import { asZxid, formatZxid, parentOf, type Zxid } from '@meerkat/protocol';
+import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
+import { commandLine } from '../../base/command-line.ts';
+import { printLine } from '../../base/run-operation.ts';
+import { timeText } from '../../base/time-text.ts';
+import { askHistory } from '../../past/history/ask-history.ts';
+import { historyLine } from '../../past/history/change-lines.ts';
+import { ownSourceAfter } from '../../past/own-files.ts';
+import { PastMembers } from '../../past/past-client.ts';
+import { addressOptions } from '../../past/store-commands.ts';
+import { PlanFolder } from '../../past/subtree/plan-folder.ts';
+import { conflictLines, printPlan, printResult } from '../../past/subtree/plan-output.ts';
+import { refuseChroot } from '../../past/subtree/run-plan.ts';
+import { subjectText } from '../../past/subtree/run-subtree.ts';
+import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
+import { findEnsemble } from '../../target/connection.ts';
+
+/** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
+export type AskedUndoOptions = Omit<UndoOptions, 'server'> & { readonly server?: string };
+
+/**
+ * `meerkat undo` through an admin server, which plans from its own files and also writes.
+ *
+ * @returns the zoo.cfg to use as the source instead, if no admin server has made a plan
+ */
+export async function askUndo(
+  subject: UndoSubject,
+  options: AskedUndoOptions,
+): Promise<string | undefined> {
+  const connection = await findEnsemble(options);
+  refuseChroot(connection.server);
+  const flags = { raise: options.raise, unverifiedIsFine: options.unverifiedIsFine === true };
+  let planned: Planned;
+  try {
+    planned = await previewOf(options, { ...selectionOf(subject, options), ...flags });
+  } catch (error) {
+    // With a client file, the undo may be written to another member, and these files may be old.
+    if (connection.namedBy !== 'nothing') throw error;
+    return ownSourceAfter(error, options);
+  }
+  const { members, client, preview } = planned;
+  const { selection, digest } = preview;
+  // A later run may reach another member first.
+  const server = members.urls.toSorted().join();
+  const folder = new PlanFolder({ ...options, server }, subjectText(subject));
+  if (typeof subject === 'string' && !options.json) await printChange(members, selection);
+  refuse(conflictLines(preview.conflicts), conflictAdvice(preview, options));
+  const shown = options.apply ? folder.readShown() : null;
+  if (shown !== null && shown.hashes.get('/') !== digest) {
+    refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
+  }
+  const output = { ...options, server: client.url };
+  const plan = { ...preview.plan, skipped: [] };
+  const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
+  // Without an address, `history` would read the store of the variable, which lags behind.
+  const needsUrl = process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration);
+  const place = {
+    server: options.server,
+    url: options.url ?? (needsUrl ? client.url : undefined),
+    clientConfiguration: options.clientConfiguration,
+  };
+  const undone = { ...selection, subject, firstZxid, lastZxid, place };
+  printPlan(plan, output, { splitDeletion: splitOf(preview), undone });
+  if (!options.apply) {
+    const hashes = new Map([['/', digest]]);
+    folder.saveShown({ timeMs: Date.now(), words: '', zxid: undefined, hashes });
+    return undefined;
+  }
+  folder.remove();
+  if (plan.parts === 0) return undefined;
+  const { written, writer } = await write(client, { ...selection, ...flags, digest }, options);
+  const [from = '', to = from] = [written[0], written.at(-1)];
+  // Other sessions may have written between the parts.
+  const back = { from, to, ...(written.length > 1 && { session: writer }) };
+  printResult(plan, written.map(zxidOf), output, undoCommandLine(back, options));
+  return undefined;
+}
+
+function selectionOf(subject: UndoSubject, { path, session }: AskedUndoOptions): UndoBody {
+  if (typeof subject === 'string') return { path: subject };
+  const [from, to] = [formatZxid(subject[0]), formatZxid(subject[1])];
+  return { from, to, ...(path && { path }), ...(session && { session }) };
+}
+
+interface Planned {
+  readonly members: PastMembers;
+  /** The member that has made the plan. */
+  readonly client: AdminClient;
+  readonly preview: UndoReport;
+}
+
+/** Members purge their files at different times, and a new one has none of the past. */
+async function previewOf(options: AskedUndoOptions, body: UndoBody): Promise<Planned> {
+  const members = await PastMembers.find(options);
+  const ask = async (client: AdminClient): Promise<Planned> => {
+    return { members, client, preview: await client.post('/undo', UndoReport, body) };
+  };
+  try {
+    return await ask(members.client);
+  } catch (error) {
+    if (!(error instanceof AdminError && ofOneMember.includes(error.code))) throw error;
+    for (const other of await members.others()) {
+      const planned = await ask(other).catch(() => null);
+      if (planned !== null) return planned;
+    }
+    throw error;
+  }
+}
+
+/** The failures of a plan that may come from the files or the load of one member. */
+const ofOneMember = ['TOOOLD', 'TOOLARGE', 'CANNOTUNDO', 'OPERATIONTIMEOUT'];
+
+/** Prints the change that a path stands for, as `history` does. */
+async function printChange(
+  members: PastMembers,
+  selection: UndoReport['selection'],
+): Promise<void> {
+  const { path = '/', session } = selection;
+  const pointOf = (text: string) => ({ kind: 'zxid', zxid: zxidOf(text) }) as const;
+  const [from, to] = [pointOf(selection.from), pointOf(selection.to)];
+  const filter = { from, to, ...(session && { session }), recursive: true, fold: true };
+  for await (const change of await askHistory(members, path, filter)) {
+    if ('change' in change && change.change.path === path)
+      return printLine(`undo:  ${historyLine(change)}`);
+  }
+}
+
+async function write(
+  client: AdminClient,
+  body: UndoBody & UndoReport['selection'],
+  options: AskedUndoOptions,
+): Promise<UndoReport> {
+  try {
+    const report = await client.post('/undo', UndoReport, { ...body, apply: true });
+    refuse(conflictLines(report.conflicts), planAgainAdvice);
+    return report;
+  } catch (error) {
+    if (!(error instanceof AdminError) || error.code !== 'OPERATIONTIMEOUT') throw error;
+    // A path could now stand for the undo itself.
+    throw new ArchiveError(
+      `${error.message}\nSome or all of it may be written. To list the missing parts: ${undoCommandLine(body, options)}`,
+    );
+  }
+}
+
+function conflictAdvice({ conflicts: [first] }: UndoReport, options: AskedUndoOptions): string {
+  const path = first?.path ?? '/';
+  if (first?.reason.includes('parent')) {
+    const undo = commandLine(['undo', parentOf(path)], addressOptions(options));
+    return `If the parent was deleted too, \`${undo}\` brings it back.`;
+  }
+  const history = commandLine(['history', path], addressOptions(options));
+  return `\`${history}\` shows the later changes. Undo them first, or undo the zxids with a smaller --path.`;
+}
+
+function undoCommandLine(selection: UndoReport['selection'], options: AskedUndoOptions): string {
+  const { from, to, path, session } = selection;
+  const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
+  return commandLine(words, { path, session, ...addressOptions(options) });
+}
+
+function splitOf({ splitDeletion: split }: UndoReport) {
+  return split && { path: split.path, first: { zxid: zxidOf(split.from), timeMs: split.time } };
+}
+
+function zxidOf(text: string): Zxid {
+  return asZxid(Number(text));
+}

@@ -1,0 +1,91 @@
+import type { Zxid } from '@meerkat/protocol';
+import { Command, InvalidArgumentError } from 'commander';
+import { sessionId, znodePath } from '../../base/argument-parsers.ts';
+import {
+  asksMember,
+  sourceOption,
+  unverifiedOption,
+  withApplyOptions,
+  withStoreOption,
+  zxidArgument,
+} from '../../base/arguments.ts';
+import { commandLine } from '../../base/command-line.ts';
+import { runOperation } from '../../base/run-operation.ts';
+import { withVerbs } from '../../base/verbs.ts';
+import { storeCommand } from '../../past/store-commands.ts';
+import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
+import { withConnectionOptions } from '../../target/connection-options.ts';
+import { subtreeCommand, writingOptions } from './subtree-command.ts';
+
+const help = `
+A path stands for the latest deletion or change of that znode; a recursive delete is one change.
+Without --source, a member plans and writes the undo, for a superuser.
+
+Examples:
+  meerkat undo /billing            a dry run, which shows the plan
+  meerkat undo 0x5000a1f14 --source /etc/meerkat/zoo.cfg
+  meerkat undo /billing --apply    writes it
+`;
+
+/** Returns `meerkat undo` with its verb. */
+export function undoCommand(): Command {
+  const command = withConnectionOptions(withStoreOption(new Command('undo')))
+    .description('Take a deletion or other changes back in a running ensemble')
+    .usage('[options] <path|zxid[..zxid]> | subtree [options] <path>')
+    .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
+    .addOption(sourceOption())
+    .option('--path <path>', 'with zxids: only the changes in this subtree', znodePath)
+    .option('--session <id>', 'with zxids: only the transactions of this session', sessionId)
+    .addOption(unverifiedOption())
+    .addHelpText('after', help)
+    .action((subject: UndoSubject, options: UndoOptions) => {
+      if (typeof subject === 'string' && (options.path ?? options.session) !== undefined)
+        command.error('error: --path and --session limit zxids, and cannot be used with a path');
+      if (options.url !== undefined && (options.resume || options.rollBack))
+        command.error("error: option '--url' cannot be used with --resume or --roll-back");
+      // A store lags behind, so the latest change of a path in it may not be the latest one.
+      const isAsked = asksMember(command, typeof subject === 'string');
+      const run = async (): Promise<number> => {
+        let { source } = options;
+        if (isAsked && !options.resume && !options.rollBack) {
+          const { failWithAdvice } = await import('../../past/past-client.ts');
+          const { askUndo } = await import('./ask-undo.ts');
+          source = await askUndo(subject, options).catch(failWithAdvice);
+          if (source === undefined) return 0;
+        }
+        const { undo } = await import('../../past/subtree/run-subtree.ts');
+        return undo(subject, { ...options, ...(source && { source }) });
+      };
+      return runOperation(options, () =>
+        run().catch((error: unknown) => {
+          if (error instanceof Error && typeof subject === 'string')
+            error.message = withAddresses(error.message, subject, options, isAsked);
+          throw error;
+        }),
+      );
+    });
+  for (const option of writingOptions()) command.addOption(option);
+  return withVerbs(withApplyOptions(command), subtreeCommand());
+}
+
+/** Completes the undo that a refusal advises. Its author does not know the addresses. */
+function withAddresses(text: string, path: string, options: UndoOptions, isAsked: boolean): string {
+  const { source, server, url, clientConfiguration } = options;
+  const values = { path, server, url, 'client-configuration': clientConfiguration };
+  return text.replace(/(?<=`)meerkat undo (0x\w+) --path .*(?=`)/, (_, zxid: string) =>
+    isAsked
+      ? commandLine(['undo', zxid], values)
+      : storeCommand(['undo', zxid], { ...values, source }),
+  );
+}
+
+function undoSubject(text: string): UndoSubject {
+  if (text.startsWith('/')) return znodePath(text);
+  if (!/^0x/i.test(text))
+    throw new InvalidArgumentError(
+      'Expected a path that starts with /, or a zxid as in 0x5000a1f14.',
+    );
+  const [first, last = first, ...rest] = text.split('..').map(zxidArgument) as [Zxid, ...Zxid[]];
+  if (rest.length === 0 && first > 0 && first <= last) return [first, last];
+  throw new InvalidArgumentError('Expected a zxid above 0, or the first and the last: 0x5a..0x7f.');
+}

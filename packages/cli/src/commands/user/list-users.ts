@@ -1,0 +1,92 @@
+import { NoAuthError } from '@meerkat/client';
+import { explained } from '../../admin/admin-client.ts';
+import { Members } from '../../admin/members.ts';
+import { printJson, printLine, runOperation } from '../../base/run-operation.ts';
+import { type Column, displayOf, tableLines } from '../../base/terminal/table.ts';
+import { EnsembleRecord } from '../../folder/ensemble-record.ts';
+import type { FolderOptions } from '../../folder/folder-options.ts';
+import { reasonOf } from '../../folder/init-error.ts';
+import { subtreeOf, superuser } from '../../folder/manifest.ts';
+import { ensembleOf } from '../../folder/open-folder.ts';
+import { readAccess } from '../../folder/user-access.ts';
+import { type Connection, findEnsemble } from '../../target/connection.ts';
+import type { ConnectionOptions } from '../../target/connection-options.ts';
+
+interface ListedUser {
+  readonly name: string;
+  /** As in ACLs and rules. */
+  readonly identity: string;
+  /** `notAdmitted`: the record has the user, but the ACL of `/` has not. */
+  readonly state: 'superuser' | 'admitted' | 'notAdmitted' | 'blocked';
+  /** Null if it is not confined. */
+  readonly subtree: string | null;
+}
+
+const columns: readonly Column<ListedUser>[] = [
+  { title: 'USER', cell: ({ name }) => name },
+  { title: 'IDENTITY', cell: ({ identity }) => identity },
+  { title: 'STATE', cell: ({ state }) => (state === 'notAdmitted' ? 'not admitted' : state) },
+  { title: 'CONFINED TO', cell: ({ subtree }) => subtree },
+];
+
+/** Runs `meerkat user list`. It shows what the ensemble enforces, whatever a folder says. */
+export function listUsers(options: FolderOptions): Promise<void> {
+  return runOperation(options, async () => {
+    const users = await askForUsers(ensembleOf(options));
+    if (options.json) printJson({ users });
+    else if (users.length > 0)
+      console.log(tableLines(columns, users, displayOf(process.stdout)).join('\n'));
+    else {
+      printLine(
+        'This ensemble has no users of meerkat user add. To see the identities of its clients, run meerkat sessions.',
+      );
+    }
+  });
+}
+
+async function askForUsers(options: ConnectionOptions): Promise<ListedUser[]> {
+  const connection = await findEnsemble(options);
+  const server = await clientAddresses(connection, options);
+  const identity = connection.clientOptions();
+  try {
+    return await EnsembleRecord.read(server, identity, usersIn);
+  } catch (error) {
+    const remedy =
+      error instanceof NoAuthError
+        ? "Sign in as a superuser, with --client-configuration or MEERKAT_AUTH='digest user:password'"
+        : 'Name the ensemble with --server, --client-configuration or --folder';
+    const reason = reasonOf(error).replace(/\.( .*|$)/s, '');
+    throw new Error(`Cannot list the users: ${reason}. ${remedy}`, { cause: error });
+  }
+}
+
+/** If only admin servers are named, they tell the addresses. */
+async function clientAddresses(
+  connection: Connection,
+  options: ConnectionOptions,
+): Promise<string> {
+  const { server, hasAdminUrls } = connection;
+  if (options.server || !hasAdminUrls || (server !== undefined && !options.url))
+    return (server ?? 'localhost:2181').replace(/\/.*/, '');
+  const { cluster } = await Members.find(options).catch((error: unknown) => {
+    throw explained(error);
+  });
+  return cluster.members.flatMap(({ address }) => address ?? []).join();
+}
+
+async function usersIn(record: EnsembleRecord): Promise<ListedUser[]> {
+  const { admitted, blocked, hasSuperuser } = await readAccess(record.zk);
+  const recorded = (await record.manifest())?.manifest.users ?? [];
+  const others = [...new Set([...admitted.users, ...recorded, ...blocked])].sort();
+  const stateOf = (name: string): ListedUser['state'] => {
+    if (name === superuser) return 'superuser';
+    if (blocked.includes(name)) return 'blocked';
+    return admitted.users.includes(name) ? 'admitted' : 'notAdmitted';
+  };
+  return [...(hasSuperuser ? [superuser] : []), ...others].map((name) => ({
+    name,
+    identity: `x509:CN=${name}`,
+    state: stateOf(name),
+    subtree: subtreeOf(name, admitted) ?? null,
+  }));
+}

@@ -1,0 +1,77 @@
+import { Command } from 'commander';
+import { withExitCodes } from '../../base/exit-codes.ts';
+import {
+  appendNames,
+  daysOption,
+  type FolderOptions,
+  type IssuingOptions,
+  withFolderOptions,
+} from '../../folder/folder-options.ts';
+import { withConnectionOptions } from '../../target/connection-options.ts';
+
+const help = `
+A user has a certificate from the folder of meerkat init, and an entry in the ACL of /. In an ensemble
+that came from ZooKeeper, clients keep their own passwords and certificates: meerkat sessions shows
+them, and meerkat rules block locks one out.
+
+Examples:
+  meerkat user list
+`;
+
+const addHelp = `
+Admits the users to the running ensemble, and writes their files into clients in the ensemble
+folder. That needs the directory authority there. A user that exists stays as it is.
+
+Examples:
+  meerkat user add reports
+  meerkat user add billing=/billing --folder cluster    may use only this subtree
+`;
+
+const removeHelp = `
+Blocks the user at once, which closes its connections, and takes it out of the ACL of /. Its znodes
+stay. Keep the rule that blocks it until its certificates have expired.
+
+Examples:
+  meerkat user remove billing --dry-run
+  meerkat user remove billing
+`;
+
+const listHelp = `
+Examples:
+  meerkat user list
+  meerkat user list --json
+`;
+
+/** `meerkat user`: manages the users of an ensemble of `meerkat init`. */
+export function userCommand(): Command {
+  const list = new Command('list')
+    .description('Show the users of the running ensemble')
+    .option('-f, --folder <folder>', 'ask the ensemble of this folder')
+    .option('--json', 'print JSON')
+    .addHelpText('after', listHelp)
+    .action(async (options: FolderOptions) => {
+      await (await import('./list-users.ts')).listUsers(options);
+    });
+  const add = new Command('add')
+    .description('Add users, and write their certificates')
+    .argument('<name...>', 'a name, or name=/subtree to confine the user there', appendNames)
+    .addOption(daysOption())
+    .addHelpText('after', addHelp)
+    .action(async (names: readonly string[], options: IssuingOptions) => {
+      await (await import('./change-users.ts')).runAddition(names, options);
+    });
+  const remove = new Command('remove')
+    .description('Lock a user out of the running ensemble')
+    .argument('<name>', 'as in meerkat user list')
+    .addHelpText('after', removeHelp)
+    .action(async (name: string, options: FolderOptions) => {
+      await (await import('./change-users.ts')).runRemoval(name, options);
+    });
+  const noun = new Command('user')
+    .description('List, add and remove users')
+    .addCommand(withExitCodes(withConnectionOptions(list)))
+    .addCommand(withExitCodes(withFolderOptions(add)))
+    .addCommand(withExitCodes(withFolderOptions(remove)))
+    .addHelpText('after', help);
+  return withExitCodes(noun);
+}

@@ -1,0 +1,166 @@
+import { apiLimits, type Revision as Listed, RevisionsPage } from '@meerkat/api';
+import { decodeData } from '@meerkat/api/transfer';
+import { type Change, type ChangeFilter, isGap, type Point, type Value } from '@meerkat/archive';
+import { parsePerms } from '@meerkat/client';
+import { asZxid, formatZxid, OpCode } from '@meerkat/protocol';
+import { type AdminClient, AdminError, type Query } from '../../admin/admin-client.ts';
+import { cliLimits } from '../../base/limits.ts';
+import { printNote } from '../../base/run-operation.ts';
+import { stampJson } from '../../base/time-text.ts';
+import type { PastMembers } from '../past-client.ts';
+import type { DescribedChange, ExplainedGap } from './change-lines.ts';
+import { dataDiff } from './data-diff.ts';
+
+/** The changes to ask for. */
+export interface AskedFilter extends ChangeFilter {
+  readonly fold?: boolean;
+  readonly limit?: number | undefined;
+  readonly full?: boolean;
+}
+
+/** Changes, and the gaps between them. */
+export type Changes = AsyncIterable<DescribedChange | ExplainedGap>;
+
+/**
+ * Returns the changes that the admin servers list, newest first. Where the log of one member
+ * begins, another one continues. The first page is read at once, so a refusal precedes any output.
+ */
+export async function askHistory(
+  members: PastMembers,
+  path: string,
+  options: AskedFilter,
+): Promise<Changes> {
+  const { recursive, fold, session, only, limit = Infinity, from, to } = options;
+  const filter = { path, recursive, fold, session, only: only?.join(), from: bound(from) };
+  const query = { ...filter, limit: Math.min(limit, apiLimits.changesPageMax) };
+  const first = await pageOf(members.client, { ...query, to: bound(to) });
+  return changesFrom(first, members, query, options.full);
+}
+
+/** Returns the changes of the data that the admin servers list, oldest first. */
+export async function askDiff(
+  members: PastMembers,
+  path: string,
+  options: AskedFilter,
+): Promise<(DescribedChange | ExplainedGap)[]> {
+  const filter = { ...options, only: ['create', 'set', 'delete'], limit: undefined } as const;
+  const changes: (DescribedChange | ExplainedGap)[] = [];
+  let bytes = 0;
+  for await (const each of await askHistory(members, path, filter)) {
+    changes.push(each);
+    if (!isGap(each)) bytes += changeBytes + 2 * (dataOf(each.change)?.length ?? 0);
+    if (bytes <= cliLimits.askedChangesBytesMax) continue;
+    const hint = 'Choose a shorter time with --since, or pass --source with a zoo.cfg or a store.';
+    throw new AdminError({ code: 'TOOLARGE', message: `${path} has too many changes.`, hint });
+  }
+  // The API has no data of a deleted znode. Unless other sessions are left out, it was seen before.
+  const values = new Map<string, Value | undefined>();
+  return changes.reverse().map((each) => {
+    if (isGap(each) || options.session !== undefined) return each;
+    const before = values.get(each.change.path);
+    values.set(each.change.path, dataOf(each.change));
+    if (each.change.type !== 'delete') return each;
+    return { ...each, before, diff: dataDiff({ ...each, before }, options.full) };
+  });
+}
+
+/** Returns a point as a parameter of the API; undefined for `latest`. */
+export function bound(point: Point | undefined): string | undefined {
+  if (point?.kind === 'zxid') return formatZxid(point.zxid);
+  return point?.kind === 'time' ? new Date(point.timeMs).toJSON() : undefined;
+}
+
+/** Prints the note for an answer that crosses an unverified election. */
+export function noteUnverified({ unverifiedElection }: { unverifiedElection?: string }): void {
+  if (unverifiedElection !== undefined)
+    printNote(`No digest shows whether transactions are missing before ${unverifiedElection}.`);
+}
+
+/** Estimated memory of the objects of a change. */
+const changeBytes = 1000;
+
+type Page = RevisionsPage & { readonly client: AdminClient };
+
+async function pageOf(client: AdminClient, query: Query): Promise<Page> {
+  return { ...(await client.get('/revisions', RevisionsPage, query)), client };
+}
+
+async function* changesFrom(first: Page, members: PastMembers, query: Query, isFull?: boolean) {
+  for (let page = first; ; ) {
+    noteUnverified(page);
+    for (const revision of page.revisions) yield described(revision, isFull);
+    if (page.next !== null) {
+      page = await pageOf(page.client, { ...query, to: page.next });
+      continue;
+    }
+    if (page.missingBefore === null) return;
+    const beforeZxid = Number(page.missingBefore);
+    const earlier = await earlierPage(members, page.client, query, beforeZxid);
+    if (earlier === undefined) {
+      const others = members.hasUnnamed ? ' Other members may have them: add them to --url.' : '';
+      const text = `${page.client.url} shows no transactions before ${page.missingBefore}.${others} ${page.hint}`;
+      yield { afterZxid: 0, beforeZxid, text };
+      return;
+    }
+    page = earlier;
+  }
+}
+
+/** Returns the page of another member whose log reaches back beyond a zxid. */
+async function earlierPage(
+  members: PastMembers,
+  asked: AdminClient,
+  query: Query,
+  beforeZxid: number,
+): Promise<Page | undefined> {
+  const to = formatZxid(asZxid(beforeZxid - 1));
+  for (const client of [members.client, ...(await members.others())]) {
+    if (client.url === asked.url) continue;
+    const page = await pageOf(client, { ...query, to }).catch((error: unknown) => {
+      if (error instanceof AdminError) return null;
+      throw error;
+    });
+    if (page !== null && Number(page.missingBefore) < beforeZxid) return page;
+  }
+  return undefined;
+}
+
+function dataOf(change: Change): Value | undefined {
+  return 'data' in change ? change.data : undefined;
+}
+
+function described(listed: Listed, isFull: boolean | undefined): DescribedChange {
+  const { session, address, users, folded } = listed;
+  const stamp = { zxid: asZxid(Number(listed.zxid)), timeMs: listed.time };
+  const type = listed.sessionEnded ? OpCode.closeSession : OpCode.multi;
+  const revision = {
+    transaction: { ...stamp, session, type, cxid: 0 },
+    change: changeOf(listed),
+    before: listed.before && decodeData(listed.before),
+  };
+  const author = address === null && users.length === 0 ? null : { address, ids: users };
+  return {
+    ...revision,
+    ...(folded && {
+      descendants: folded.descendants,
+      first: { zxid: asZxid(Number(folded.from)), timeMs: folded.time },
+      parent: folded.withRoot ? null : folded.path,
+    }),
+    authorship: { ...stampJson(stamp), session, author, leader: null },
+    diff: dataDiff(revision, isFull),
+  };
+}
+
+/** The API leaves out the fields of a change that no command prints. */
+function changeOf({ type, path, version, kind, acl, after }: Listed): Change {
+  const data: Value | undefined = after && decodeData(after);
+  const entries = acl?.map(({ permissions, ...id }) => ({ id, perms: parsePerms(permissions) }));
+  return {
+    type,
+    path,
+    version,
+    ...(kind && { kind }),
+    ...(entries && { acl: entries }),
+    ...(data !== undefined && { data }),
+  } as Change;
+}

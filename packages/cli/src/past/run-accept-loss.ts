@@ -1,0 +1,163 @@
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ArchiveError } from '@meerkat/archive';
+import {
+  type AcceptedTree,
+  completeReplicaConfig,
+  lossMarkerPath,
+  lossText,
+  needsSalvage,
+  type ReplicaConfig,
+  readCurrentEpoch,
+  StorageError,
+} from '@meerkat/engine';
+import { formatZxid } from '@meerkat/protocol';
+import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
+import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { MemoryShortError } from '@meerkat/server/offline';
+import type { Change, ChangeOptions } from '../base/change.ts';
+import { commandLine } from '../base/command-line.ts';
+import { cliLimits } from '../base/limits.ts';
+import { printNote } from '../base/run-operation.ts';
+import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
+import { findOwnServer } from '../machine/running-members.ts';
+import { LocalMember } from './backup/local-member.ts';
+import { probeDataFiles, probeSalvage } from './files/data-files.ts';
+
+/** The options of `meerkat accept-loss` and `member discard-data`. */
+export interface AcceptLossOptions extends ChangeOptions {
+  readonly discard?: true;
+}
+
+const lostRulesNote =
+  'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat folder update if you have an ensemble folder.';
+
+/**
+ * Leaves a decision in the data directory. A running server takes it only while it has no leader;
+ * otherwise the decision is withdrawn, so that it cannot apply to a later fault.
+ *
+ * @returns the fields of `--json`
+ */
+export async function runAcceptLoss(
+  file: string,
+  isDiscard: boolean,
+  change: Change,
+): Promise<{ effect: string; atNextStart: boolean }> {
+  const cannot = isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
+  const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isDirectory && existsSync(`${file}/myid`)) {
+    throw new Error(`${cannot}: ${file} belongs to a member. Pass its zoo.cfg.`);
+  }
+  const path = resolve(file);
+  const { config } = isDirectory
+    ? readConfigurationArguments(['0', file], process.env)
+    : readBesideFile(path);
+  const replica = completeReplicaConfig(config.replica);
+  const isRunning = (await findOwnServer(config)) !== null;
+  const beganMs = Date.now();
+  const effect = isDiscard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);
+  const result = { effect, atNextStart: !isRunning };
+  const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
+  const refusal = new Error(
+    `${cannot}: the server has a leader, or runs ZooKeeper or an earlier release. ` +
+      `Check it with ${doctor}. Nothing was changed.`,
+  );
+  const marker = lossMarkerPath(resolve(replica.dataDir), isDiscard ? 'discard' : 'accept');
+  if (change.isDryRun) {
+    if (isRunning && (await hasLeader(path))) throw refusal;
+    change.mark();
+    change.print(`Without --dry-run, ${isRunning ? '' : 'at its next start, '}${effect}.`);
+    return result;
+  }
+  const isNew = !existsSync(marker);
+  writeFileSync(marker, '');
+  if (!isDiscard) printNote(lostRulesNote);
+  if (!isRunning) {
+    if (isNew) change.mark();
+    change.print(`At its next start, ${effect}.`);
+    change.print(`To withdraw this before, remove ${marker}.`);
+    return result;
+  }
+  // The server may have to load its data again, as this command has.
+  const untilMs = Date.now() + cliLimits.decisionTimeoutMs + 3 * (Date.now() - beganMs);
+  while (existsSync(marker) && Date.now() < untilMs) await sleep(100);
+  if (existsSync(marker)) {
+    rmSync(marker, { force: true });
+    throw refusal;
+  }
+  change.mark();
+  change.print(`Now ${effect}. Follow it with ${doctor}.`);
+  return result;
+}
+
+/** False also if the server cannot be asked. */
+async function hasLeader(file: string): Promise<boolean> {
+  try {
+    await new LocalMember(file).archived({ server: null, clientConfiguration: null }).ask();
+    return true;
+  } catch (error) {
+    if (error instanceof ArchiveError) return false;
+    throw error;
+  }
+}
+
+/**
+ * A relative `dataDir` starts in the server's working directory, which is unknown here. If there is
+ * data beside the zoo.cfg, as after `meerkat init`, the command must not act on another member's.
+ */
+function readBesideFile(file: string): LoadedConfiguration {
+  const current = process.cwd();
+  try {
+    process.chdir(dirname(file));
+    const loaded = readConfigurationInForce(file);
+    if (existsSync(`${loaded.config.replica.dataDir}/version-2`)) return loaded;
+  } catch {
+    // Reading the file again reports the error, if it remains.
+  }
+  process.chdir(current);
+  return readConfigurationInForce(file);
+}
+
+function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {
+  if (ensemble === null) {
+    throw new Error(
+      'Cannot discard the data of a standalone server: no other server has a copy. To start with ' +
+        `an empty tree, move ${dataDir}/version-2 away.`,
+    );
+  }
+  return `server ${ensemble.myId} sets its files aside, and takes the data of its ensemble`;
+}
+
+function describeAcceptance(replica: ReplicaConfig, isRunning: boolean): string {
+  const { tree, doubt } = rehearseAcceptance(replica, isRunning);
+  const own = `its tree at ${formatZxid(tree.lastZxid)}`;
+  const cost =
+    doubt === null ? '' : `, in spite of this: ${doubt.fault}. That gives up ${lossText(tree)}`;
+  if (replica.ensemble === null) return `the server continues with ${own}${cost}`;
+  const offer = `server ${replica.ensemble.myId} offers ${own} to voters that have lost their data${cost}`;
+  if (doubt?.kind !== 'historyIdDamaged') return offer;
+  return `${offer}. If a voter has an intact historyId, run the command there too, or it refuses this tree`;
+}
+
+/** Returns the tree that the server would have. Refuses files that it could not serve from. */
+function rehearseAcceptance(
+  replica: ReplicaConfig,
+  isRunning: boolean,
+): { tree: AcceptedTree; doubt: StorageError | null } {
+  const { recovery, doubt } = probeDataFiles(replica, isRunning);
+  const fault = recovery instanceof StorageError ? recovery : doubt;
+  if (fault !== null && needsSalvage(fault)) return { tree: probeSalvage(replica), doubt: fault };
+  const refusal = (why: string): Error => new Error(`Cannot accept a loss here: ${why}`);
+  if (recovery instanceof MemoryShortError)
+    throw refusal(`${recovery.message}. Stop the server, and run this again.`);
+  if (recovery instanceof Error) throw refusal(`the data cannot be loaded. ${recovery.message}`);
+  if (doubt === null && replica.ensemble === null) {
+    throw refusal('the data of this standalone server is complete. Nothing was changed.');
+  }
+  const epoch = readCurrentEpoch(new NodeDisk(), recovery.directories.snapshots);
+  if (doubt === null && recovery.lastZxid <= 0 && epoch === 0) {
+    throw refusal('this member has no data. Run the command on a voter that has.');
+  }
+  return { tree: { lastZxid: recovery.lastZxid, gaps: [] }, doubt };
+}

@@ -1,0 +1,188 @@
+import { bytesText, counted } from '@meerkat/api/text';
+import {
+  type Edit,
+  type EditConflict,
+  type KeyChange,
+  type PlanNote,
+  type PlanReport,
+  type ResolvedPoint,
+  zxidRangeText,
+} from '@meerkat/archive';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
+import { applyAdvice, changeFields, closingLine } from '../../base/change.ts';
+import { cliLimits } from '../../base/limits.ts';
+import { printJson, printLine } from '../../base/run-operation.ts';
+import { stampJson, stampText } from '../../base/time-text.ts';
+import { type SplitDeletion, splitJson, splitWarning } from '../split-deletion.ts';
+import type { WritingOptions } from './subtree-options.ts';
+import { type Undone, undoAdvice } from './undo-advice.ts';
+
+/** The state to which a plan returns. */
+export interface PlannedPast {
+  /** Only of a restore. */
+  readonly target?: ResolvedPoint;
+  readonly splitDeletion?: SplitDeletion | null;
+  /** Only of an undo. */
+  readonly undone?: Undone;
+}
+
+/** Prints a plan. Only JSON has all paths. */
+export function printPlan(plan: PlanReport, options: WritingOptions, past: PlannedPast = {}): void {
+  const { target, splitDeletion, undone } = past;
+  const hasWork = Boolean(plan.parts > 0 || options.resume || options.rollBack);
+  // Otherwise the result follows.
+  const isLast = !options.apply || !hasWork;
+  if (options.json) {
+    const fields = isLast && changeFields(!options.apply, hasWork);
+    return printJson({ plan: planJson(plan, past), ...fields });
+  }
+  if (target !== undefined) {
+    printLine(
+      `state: ${target.lastIn === null ? formatZxid(target.zxid) : stampText(target.lastIn)}`,
+    );
+    if (target.firstOut !== null)
+      printLine(`       the first transaction after it: ${stampText(target.firstOut)}`);
+  }
+  printLine(`plan:  ${summary(plan)}`);
+  const lines = [
+    ...Object.entries(verbs).flatMap(([type, [verb]]) =>
+      listed(editsOf(plan, type).map(({ path }) => `${verb} ${path}`)),
+    ),
+    ...noteLines(plan),
+    ...conflictLines(plan.skipped).map((line) => `skipped: ${line}`),
+    sizeLine(plan, options.server),
+  ];
+  for (const line of lines) printLine(`       ${line}`);
+  if (splitDeletion)
+    printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
+  const advice = undone && undoAdvice(plan, undone, !options.apply);
+  if (advice) printLine(advice);
+  if (hasWork && !options.apply) printLine(applyAdvice(options));
+  const last = closingLine(!options.apply, hasWork);
+  if (last !== null) printLine(last);
+}
+
+/** Prints the result of at least one transaction. @param undo the command that takes it back */
+export function printResult(
+  plan: PlanReport,
+  zxids: readonly Zxid[],
+  { json }: WritingOptions,
+  undo: string | null,
+): void {
+  if (json) return printJson({ written: zxids.map(formatZxid), undo, changed: true });
+  const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
+    ifAny(editsOf(plan, type), (count) => `${verb} ${counted(count, 'znode')}`),
+  );
+  const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
+  printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
+}
+
+/** Returns a line for each of the first conflicts. */
+export function conflictLines(conflicts: readonly EditConflict[]): string[] {
+  return listed(conflicts.map(({ path, reason }) => `${path} ${reason}`));
+}
+
+/** Returns the first lines, and the number of the others. */
+export function listed(lines: readonly string[]): string[] {
+  const more = lines.length - cliLimits.listedPathsMax;
+  return more > 1
+    ? [...lines.slice(0, -more), `and ${more.toLocaleString('en')} more`]
+    : [...lines];
+}
+
+function summary(plan: PlanReport): string {
+  return [
+    `create ${editsOf(plan, 'create').length}, change ${editsOf(plan, 'set').length}`,
+    ...ifAny(editsOf(plan, 'delete'), (count) => `delete ${count}`),
+    ...ifAny(editsOf(plan, 'setAcl'), (count) => `set ${counted(count, 'ACL')}`),
+    ...ifAny(
+      notesOf(plan, 'ephemeral'),
+      (count) => `leave out ${counted(count, 'ephemeral')} (their owners make them again)`,
+    ),
+    ...ifAny(plan.raisedCounters, (count) => `raise ${counted(count, 'sequence counter')}`),
+  ].join(', ');
+}
+
+function noteLines(plan: PlanReport): string[] {
+  const merges = plan.notes.flatMap((note) =>
+    note.type === 'merged'
+      ? [
+          `${note.path} has changed since, in other keys: only ${listed(note.keys.map(keyText)).join(', ')}`,
+        ]
+      : [],
+  );
+  return [
+    ...listed(merges),
+    ...listed(
+      notesOf(plan, 'extra').map(({ path }) => `keep ${path}, which is newer (see --delete-extra)`),
+    ),
+    ...listed(
+      notesOf(plan, 'otherAcl').map(({ path }) => `keep the newer ACL of ${path} (see --acl)`),
+    ),
+    ...ifAny(
+      notesOf(plan, 'unseenDeletion'),
+      (count) =>
+        `the source shows no deletion of ${counted(count, 'znode')}, so it may lack the last versions and sequence numbers`,
+    ),
+    ...ifAny(
+      plan.lowVersions,
+      (count) =>
+        `${counted(count, 'version')} will be lower than before: raising versions needs a superuser, and Meerkat as leader`,
+    ),
+  ];
+}
+
+function keyText({ key, after }: KeyChange): string {
+  if (after === null) return `${key} is removed`;
+  return `${key} goes back${after.length > cliLimits.listedValueCharactersMax ? '' : ` to ${after}`}`;
+}
+
+function sizeLine({ parts, bytes }: PlanReport, server: string): string {
+  if (parts === 0) return `${server} needs no change`;
+  const size = `${bytesText(bytes)} to ${server}`;
+  return parts === 1
+    ? `1 transaction of ${size}: all or nothing`
+    : `not atomic: ${parts} parts, ${size}`;
+}
+
+function planJson(plan: PlanReport, { target, splitDeletion }: PlannedPast): object {
+  const { edits, notes, skipped, raisedCounters, lowVersions, parts, bytes } = plan;
+  return {
+    target: target && {
+      zxid: formatZxid(target.zxid),
+      lastIn: target.lastIn && stampJson(target.lastIn),
+      firstOut: target.firstOut && stampJson(target.firstOut),
+    },
+    splitDeletion: splitJson(splitDeletion),
+    edits,
+    notes,
+    skipped,
+    raisedCounters,
+    lowVersions,
+    parts,
+    bytes,
+  };
+}
+
+function editsOf({ edits }: PlanReport, type: string): PlanReport['edits'] {
+  return edits.filter((edit) => edit.type === type);
+}
+
+function notesOf({ notes }: PlanReport, type: PlanNote['type']): PlanNote[] {
+  return notes.filter((note) => note.type === type);
+}
+
+function ifAny(items: readonly unknown[], text: (count: number) => string): string[] {
+  return items.length === 0 ? [] : [text(items.length)];
+}
+
+function rangeOf(zxids: readonly Zxid[]): string {
+  return zxidRangeText(zxids[0] as Zxid, zxids.at(-1) as Zxid);
+}
+
+const verbs: Record<Edit['type'], readonly [planned: string, done: string]> = {
+  create: ['create', 'created'],
+  set: ['change', 'changed'],
+  delete: ['delete', 'deleted'],
+  setAcl: ['set the ACL of', 'set the ACL of'],
+};

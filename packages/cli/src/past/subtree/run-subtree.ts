@@ -1,0 +1,100 @@
+import {
+  AbsentSubtreeError,
+  ArchiveError,
+  findSplitDeletion,
+  LogSearch,
+  latestChange,
+  planSubtree,
+  planUndo,
+  pointBefore,
+  repeatedUndo,
+  resolvePoint,
+  splitByUndo,
+  takenBackBy,
+  zxidRangeText,
+} from '@meerkat/archive';
+import { printLine } from '../../base/run-operation.ts';
+import { findEnsemble } from '../../target/connection.ts';
+import { openSource } from '../open-source.ts';
+import { findOwnSource } from '../own-files.ts';
+import { splitOf } from '../split-deletion.ts';
+import { historyCommand } from '../store-commands.ts';
+import { refusingUnverified } from '../unverified.ts';
+import { runPlan } from './run-plan.ts';
+import type {
+  RestoreSubtreeOptions,
+  UndoOptions,
+  UndoSubject,
+  WritingOptions,
+} from './subtree-options.ts';
+
+/** `meerkat undo subtree`: returns the exit status. */
+export async function undoSubtree(options: RestoreSubtreeOptions): Promise<number> {
+  const source = options.source || (await findOwnSource(options));
+  return restoreSubtree({ ...(await withServer(options)), ...(source && { source }) });
+}
+
+/**
+ * Adds the client addresses. The credential of a default file goes only where that file is named.
+ */
+async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
+  const { server = 'localhost:2181', namedBy, auth, file } = await findEnsemble(options);
+  const needsFile = namedBy === 'file' && auth !== undefined;
+  return { ...options, server, ...(needsFile && { clientConfiguration: file }) };
+}
+
+function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> {
+  const { path, at, before } = options;
+  if (path === undefined)
+    throw new ArchiveError('--server needs --path. For the whole tree, pass --path /.');
+  return runPlan(options, path, async (tree, shownZxid) => {
+    const point = before === undefined ? at : pointBefore(before);
+    if (point === undefined || before?.kind === 'latest')
+      throw new ArchiveError('No target is given. Pass --at or --before with a zxid or time.');
+    const source = refusingUnverified(await openSource(options.source), options);
+    const target = await resolvePoint(
+      source,
+      shownZxid === undefined ? point : { kind: 'zxid', zxid: shownZxid },
+    );
+    const { zxid } = target;
+    const plan = await planSubtree(source, tree, { ...options, path, zxid }).catch(
+      (error: unknown) => {
+        if (error instanceof AbsentSubtreeError)
+          error.message += ` Find its deletion with: ${historyCommand(path, options)}`;
+        throw error;
+      },
+    );
+    const split = await findSplitDeletion(source, path, zxid);
+    return { plan, target, splitDeletion: split && splitOf(split) };
+  });
+}
+
+/** `meerkat undo` with a source: returns the exit status. */
+export async function undo(subject: UndoSubject, given: UndoOptions): Promise<number> {
+  const options = await withServer(given);
+  return runPlan(options, subjectText(subject), async (tree) => {
+    const source = refusingUnverified(await openSource(options.source), options);
+    const request =
+      typeof subject === 'string'
+        ? await latestChange(source, await LogSearch.open(source), subject)
+        : { ...options, firstZxid: subject[0], lastZxid: subject[1] };
+    if (typeof subject === 'string') {
+      const earlier = await takenBackBy(source, request);
+      if (earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
+      if (!options.json)
+        printLine(`undo:  ${zxidRangeText(request.firstZxid, request.lastZxid)} in ${subject}`);
+    }
+    const plan = await planUndo(source, tree, request);
+    const split = await splitByUndo(source, request, plan);
+    const { firstZxid, lastZxid, path, session } = request;
+    const undone = { subject, firstZxid, lastZxid, path, session, place: given };
+    return { plan, splitDeletion: split && splitOf(split), undone };
+  });
+}
+
+/** Names the subject of an undo, for messages and for the folder of its plan. */
+export function subjectText(subject: UndoSubject): string {
+  return typeof subject === 'string'
+    ? `the latest change of ${subject}`
+    : zxidRangeText(...subject);
+}

@@ -1,0 +1,51 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { decodeTransaction, recordAt, zxidRangeText } from '@meerkat/archive';
+import type { Zxid } from '@meerkat/protocol';
+import { commandLine } from '../../base/command-line.ts';
+import { cliLimits } from '../../base/limits.ts';
+import { isStore } from '../open-repository.ts';
+import { openSource } from '../open-source.ts';
+import { defaultMaxBuffer, type WritingOptions } from './subtree-options.ts';
+
+/**
+ * Returns the command that takes a run back. It names a source only if that has the run: the source
+ * of the run itself may be a single backup, an earlier timeline, or the files of another ensemble.
+ * Without one, the command asks the members.
+ */
+export async function undoHint(
+  zxids: readonly Zxid[],
+  sessionId: bigint,
+  options: WritingOptions,
+): Promise<string> {
+  const [firstZxid, lastZxid] = [zxids[0] as Zxid, zxids.at(-1) as Zxid];
+  const session = `0x${BigInt.asUintN(64, sessionId).toString(16)}`;
+  let source: string | undefined;
+  for (const place of new Set([options.source, 'zoo.cfg'])) {
+    if (!place || isStore(place)) continue;
+    // The run is written, so unreadable files are no reason to fail.
+    if (await hasLogged(place, lastZxid, session).catch(() => false)) source = place;
+    if (source !== undefined) break;
+  }
+  return commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
+    // Other sessions may have written between the parts.
+    session: zxids.length > 1 && session,
+    server: options.server,
+    url: source === undefined && options.url,
+    'client-configuration': options.clientConfiguration ?? process.env.MEERKAT_CLIENT_CONFIGURATION,
+    'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
+    journal: options.journal,
+    'unverified-is-fine': options.unverifiedIsFine,
+    source,
+  });
+}
+
+/** A transaction is committed by a quorum, so the log of one member may get it a moment later. */
+async function hasLogged(place: string, zxid: Zxid, session: string): Promise<boolean> {
+  const source = await openSource(place);
+  for (let pauseMs = 50; ; pauseMs *= 2) {
+    const record = await recordAt(await source.logs(), zxid);
+    if (record !== null) return decodeTransaction(record, 0, record.length).session === session;
+    if (pauseMs > cliLimits.undoSourcePauseMsMax) return false;
+    await delay(pauseMs);
+  }
+}
