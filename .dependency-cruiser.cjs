@@ -68,6 +68,42 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
   ];
 });
 
+/** The libraries of `cli`, lowest level first. The commands stand above them. */
+const cliLevels = [['base'], ['machine', 'admin'], ['target'], ['folder', 'past']];
+
+const cliRules = [
+  ...cliLevels.flatMap((level, at) =>
+    level.map((name) => cliRule(name, name, [name, ...cliLevels.slice(0, at).flat()])),
+  ),
+  cliRule('commands', 'commands/([^/]+)', ['commands/$1', ...cliLevels.flat()]),
+  {
+    name: 'cli-folders',
+    comment: 'A new library needs a level in .dependency-cruiser.cjs',
+    severity: 'error',
+    from: {
+      path: '^packages/cli/src/.+/',
+      pathNot: `${testSource}|^packages/cli/src/(${cliLevels.flat().join('|')}|commands|former)/`,
+    },
+    to: {},
+  },
+];
+
+/**
+ * @param {string} name of the rule
+ * @param {string} folder a pattern
+ * @param {readonly string[]} allowed the folders that it may import
+ */
+function cliRule(name, folder, allowed) {
+  const source = '^packages/cli/src/';
+  return {
+    name: `cli-${name}-imports`,
+    comment: 'A library imports only lower ones, and a command imports no other command',
+    severity: 'error',
+    from: { path: `${source}${folder}/`, pathNot: testSource },
+    to: { path: source, pathNot: `${source}(${allowed.join('|')})/` },
+  };
+}
+
 /**
  * @param {string} name of the rule
  * @param {{ path: string, pathNot?: string }} from
@@ -115,6 +151,7 @@ module.exports = {
   forbidden: [
     ...directions,
     ...folderRules,
+    ...cliRules,
     {
       name: 'packages-by-name',
       comment: 'Another package is imported by its name, through an index.ts that it exports',

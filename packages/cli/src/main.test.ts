@@ -126,7 +126,7 @@ test('bench prints its result as JSON', async () => {
   });
   const refused = await meerkat(['bench', '--server', '127.0.0.1:1', '--duration', '0.1']);
   assert.equal(refused.code, 1);
-  assert.match(refused.err, /^Connection to 127\.0\.0\.1:1 failed: /);
+  assert.match(refused.err, /^Ensemble: .*\nConnection to 127\.0\.0\.1:1 failed: /);
 });
 
 test('bench refuses an option that its workload does not use', async () => {

@@ -1,6 +1,6 @@
-import { shellWord } from '@meerkat/protocol';
+import { existsSync } from 'node:fs';
 import { Command } from 'commander';
-import { commandName } from './base/invocation.ts';
+import { commandLine } from './base/command-line.ts';
 import { manualFolder } from './base/manual-folder.ts';
 import { guardOutput } from './base/output.ts';
 import { packageVersion } from './base/package-version.ts';
@@ -33,7 +33,6 @@ import { topCommand } from './commands/top/top-command.ts';
 import { undoCommand } from './commands/undo/undo-command.ts';
 import { userCommand } from './commands/user/user-command.ts';
 import { addAliases } from './former/aliases.ts';
-import { withEarlierOptions } from './former/earlier-options.ts';
 import { withExitStatus } from './target/admin-options.ts';
 
 /** The commands in the order of the help, with an operator's daily ones first. */
@@ -60,7 +59,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
   const program = buildProgram();
   // The server writes its log to the descriptors, whose mode the streams of Node.js would change.
   if (argv[2] !== 'server') guardOutput();
-  await refuseShellCommand(program, argv.slice(2));
+  await refuseGuess(program, argv.slice(2));
   await program.parseAsync([...argv]);
 }
 
@@ -77,6 +76,13 @@ export function buildProgram(): Command {
     .enablePositionalOptions();
   addInGroups(program, [...allCommands(), completionCommand(program, shellOutline)]);
   addAliases(program);
+  for (const noun of program.commands.filter((each) => each.registeredArguments.length === 0)) {
+    const verbs = noun
+      .createHelp()
+      .visibleCommands(noun)
+      .map((verb) => verb.name());
+    if (verbs.length > 0) noun.showHelpAfterError(`Its verbs are: ${verbs.join(', ')}`);
+  }
   return program;
 }
 
@@ -98,14 +104,33 @@ function manualHelp(): string {
   return `Messages refer to the manual in docs/. It is in ${folder}, beside the alerts in deploy/.\n`;
 }
 
-/** Points from `meerkat get /app` to the shell. */
-async function refuseShellCommand(program: Command, words: readonly string[]): Promise<void> {
-  const [name = ''] = words;
-  if (program.commands.some((command) => command.name() === name)) return;
-  const { shellCommands } = await import('@meerkat/shell');
-  if (!shellCommands.has(name)) return;
-  const line = words.map(shellWord).join(' ');
-  program.error(`error: ${name} is a command of the shell. Run: ${commandName} shell ${line}`);
+/** The words that users try, with the command that they mean. */
+const guesses = new Map([
+  ['leader', 'status'],
+  ['health', 'status'],
+  ['certificates list', 'status'],
+  ['backup status', 'backup list'],
+  ['backup restore', 'restore'],
+  ['user delete', 'user remove'],
+  ['member delete', 'member remove'],
+  ...['rules', 'sessions', 'locks'].map((name) => [`${name} list`, name] as const),
+]);
+
+/** Answers a guess, such as `meerkat get /app`, with the right command. */
+async function refuseGuess(program: Command, words: readonly string[]): Promise<void> {
+  const [name = '', second = ''] = words;
+  const command = program.commands.find((each) => each.name() === name);
+  const refuse = (reason: string, line: readonly string[]): never =>
+    (command ?? program).error(`error: ${reason}. Run: ${commandLine(line)}`);
+  for (const typed of [[name], [name, second]]) {
+    const meant = guesses.get(typed.join(' '))?.split(' ');
+    if (meant)
+      refuse(`there is no command ${typed.join(' ')}`, [...meant, ...words.slice(typed.length)]);
+  }
+  if (['status', 'top'].includes(name) && /^[^-]/.test(second) && existsSync(second))
+    refuse('a folder needs its option', [name, '--folder', ...words.slice(1)]);
+  if (command === undefined && (await import('@meerkat/shell')).shellCommands.has(name))
+    refuse(`${name} is a command of the shell`, ['shell', ...words]);
 }
 
 /** Each command loads its code when it runs. */
@@ -113,7 +138,7 @@ function allCommands(): Command[] {
   return [
     serverCommand(),
     ensembleCommand(),
-    withEarlierOptions(initCommand()),
+    initCommand(),
     adoptCommand(),
     restartCommand(),
     userCommand(),

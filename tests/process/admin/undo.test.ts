@@ -240,7 +240,10 @@ describe('history and undo through the admin server', () => {
     await meerkat.output('undo /jobs');
     await zk.create('/jobs', 'other');
     const conflict = await meerkat.refusal('undo /jobs --apply');
-    assert.match(conflict, /^\/jobs exists again\nNothing is written\. `.*history \/jobs`/);
+    assert.match(
+      conflict,
+      /^Ensemble: .*\n\/jobs exists again\nNothing is written\. `.*history \/jobs`/,
+    );
     const report = await accepted<UndoReport>(undo({ path: '/jobs', apply: true }));
     assert.ok(Check(UndoReport, report));
     assert.deepEqual([report.written, await zk.getChildren('/jobs')], [[], []]);

@@ -99,11 +99,9 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
     );
   });
 
-  await t.test('the doctor names the command that checks the files of the member', async () => {
-    const { stdout } = await run('doctor');
-    const line = /^skipped +data files.*/m.exec(stdout)?.[0] ?? stdout;
-    assert.ok(line.endsWith(`meerkat doctor ${server.configPath}\`.`), line);
-    assert.match((await run(`doctor ${server.connectString}`)).stdout, /Pass its zoo\.cfg/);
+  await t.test('the doctor checks the files of the member, unless a server is named', async () => {
+    assert.match((await run('doctor')).stdout, /^ok +data files/m);
+    assert.match((await run(`doctor ${server.connectString}`)).stdout, /^skipped +data files/m);
   });
 
   await t.test('a shell that is blocked after it was connected does not suspect TLS', async () => {

@@ -35,7 +35,6 @@ class Reader {
     // These members have no service, and no key that names their store.
     this.#blocks = blocks.map((block) =>
       block
-        .replaceAll('/var/lib/meerkat/', '')
         .replaceAll(/--at 2026\S+/g, '--at latest --source /mnt/store')
         .replaceAll('undo subtree', '$& --source zoo.cfg')
         .replace('--as', '--source /mnt/store --as'),
@@ -55,8 +54,9 @@ class Reader {
     let output = '';
     for (const { connectString, directory } of members) {
       const script = (start + block).replaceAll('zk1:2181', connectString);
-      output += (await runProgramOk('sh', ['-ec', script], { cwd: directory, env: this.#env }))
-        .stdout;
+      // As in a container, these variables name the member.
+      const env = { ...this.#env, ZOO_CONF_DIR: directory, ZOO_DATA_DIR: directory };
+      output += (await runProgramOk('sh', ['-ec', script], { cwd: directory, env })).stdout;
     }
     return output;
   }

@@ -10,7 +10,7 @@ import { internalExport } from './surface/internal-export.ts';
 /* The earlier spellings of commands. The records of the surface show that they are accepted. */
 
 /** `tests/docs.test.ts` searches the manual. */
-const exempt = /\.test\.ts$|\/test(ing|data)\/|\/aliases\.ts$|\.(png|gif|webp)$/;
+const exempt = /\.test\.ts$|\/test(ing|data)\/|\/former\/|\.(png|gif|webp)$/;
 
 test('no message or deployment uses an earlier spelling', {
   skip: !isInHistory('HEAD') && 'this is no git clone',

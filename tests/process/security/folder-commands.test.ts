@@ -80,9 +80,13 @@ test('an older copy of the folder is updated, and no command guesses between two
   await json('user add reports');
   await dryRun('folder update copy', copy);
   const env = { MEERKAT_CLIENT_CONFIGURATION: join(copy, 'clients/admin/client.properties') };
-  assert.match(String((await json('folder update', 2, home, env)).error), /Name one with --folder/);
+  assert.match(
+    String((await json('folder update', 2, home, env)).error),
+    /in the folder copy, but .* run: .*folder update --json --folder cluster/,
+  );
   const redirected = { ...env, MEERKAT_SERVER: '127.0.0.1:1' };
-  assert.match(String((await json('folder update', 1, elsewhere, redirected)).error), /cluster/);
+  const refusal = await json('folder update', 2, elsewhere, redirected);
+  assert.match(String(refusal.error), /MEERKAT_SERVER names .*, but MEERKAT_CLIENT_CONF/);
   assert.equal((await json('folder update', 0, elsewhere, env)).changed, true);
   assert.ok(existsSync(join(copy, 'clients/reports/connect.txt')));
   assert.equal((await json('folder update', 0, copy)).changed, false);
@@ -92,7 +96,10 @@ test('the folder here is not changed while a variable names another ensemble', a
   const other = `127.0.0.1:${await freePort()}`;
   for (const variable of ['MEERKAT_SERVER', 'MEERKAT_ADMIN_URL']) {
     const { error, changed } = await json('user remove billing', 2, home, { [variable]: other });
-    assert.match(String(error), new RegExp(`${variable} names no member of the folder cluster`));
+    assert.match(
+      String(error),
+      new RegExp(`${variable} names ${other}, but the folder cluster names`),
+    );
     assert.equal(changed, false);
   }
   await json('folder update --folder cluster', 0, home, { MEERKAT_SERVER: other });

@@ -1,6 +1,6 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { ErrorBody } from '@meerkat/api';
+import { Cluster, ErrorBody } from '@meerkat/api';
 import { type TlsOptions, tlsDialerOf } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import type { Static, TSchema } from 'typebox';
@@ -21,6 +21,8 @@ export interface AdminTarget {
   readonly timeoutMs?: number;
   /** Aborts all requests. */
   readonly signal?: AbortSignal;
+  /** Called before the first request to an origin. It throws if that is of another ensemble. */
+  readonly check?: (origin: string, cluster: Cluster) => Promise<void>;
 }
 
 /** Parameters of a request. Undefined ones are left out. */
@@ -29,6 +31,7 @@ export type Query = Readonly<Record<string, string | number | boolean | undefine
 /** A client of `/api/v1`. Its methods throw {@link AdminError}. */
 export class AdminClient {
   readonly #target: AdminTarget;
+  readonly #checked = new Set<string>();
   /** The origin that has answered last. */
   url: string;
 
@@ -81,6 +84,7 @@ export class AdminClient {
         if (value !== undefined) url.searchParams.set(name, String(value));
       }
       try {
+        await this.#check(origin);
         return await this.#requestWithCertificate(call, url);
       } catch (error) {
         if (!isAbsence(error) && !isOwnLack(error, call)) throw error;
@@ -96,6 +100,16 @@ export class AdminClient {
     const [{ code, hint }] = failures as [AdminError];
     const remedy = hint === silenceHint ? (remoteRefusalHint(refused) ?? hint) : hint;
     throw new AdminError({ code, message: joinedMessages(failures), hint: remedy });
+  }
+
+  async #check(origin: string): Promise<void> {
+    const { check } = this.#target;
+    if (check === undefined || this.#checked.has(origin)) return;
+    const url = new URL('/api/v1/cluster', origin);
+    const { body } = await this.#requestWithCertificate({ method: 'GET' }, url);
+    if (!Check(Cluster, body)) throw foreignAnswer(origin, 'unexpected content');
+    await check(origin, body);
+    this.#checked.add(origin);
   }
 
   /** A port that has both HTTP and HTTPS sees the certificate only with the latter. */
@@ -184,6 +198,8 @@ export class AdminError extends Error {
 
   /** The hint, with the advice that only a command has. */
   get advice(): string {
+    if (this.message === 'This port needs TLS.')
+      return 'That is the admin port. Name the ensemble with --folder or --client-configuration.';
     if (this.code !== 'NOTSIGNEDIN') return this.hint;
     if (this.message.endsWith(' with sasl.'))
       return `${this.hint} On a member, history and undo also work with --source <zoo.cfg>.`;

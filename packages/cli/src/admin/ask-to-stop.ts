@@ -1,10 +1,15 @@
 import { Cluster, ClusterMember } from '@meerkat/api';
 import { type AdminClient, AdminError } from './admin-client.ts';
-import type { StatusOptions } from './options.ts';
 
-type Question = Pick<StatusOptions, 'canStop' | 'permit' | 'force'> & {
-  readonly needsPermit?: boolean | undefined;
-};
+/** The question whether a member can stop. */
+export interface StopQuestion {
+  /** Its id or name; default: the member that is asked. */
+  readonly member?: string | undefined;
+  /** Whether it gets the permit with a yes. Default: true. */
+  readonly permit?: boolean;
+  readonly force?: boolean | undefined;
+  readonly needsPermit?: boolean;
+}
 
 /**
  * Asks whether a member can stop, and gets the permit with a yes. An earlier release has no
@@ -15,9 +20,8 @@ type Question = Pick<StatusOptions, 'canStop' | 'permit' | 'force'> & {
  */
 export async function askToStop(
   client: AdminClient,
-  { canStop, permit, force, needsPermit }: Question,
+  { member: wanted, permit, force, needsPermit }: StopQuestion,
 ): Promise<ClusterMember> {
-  const wanted = typeof canStop === 'string' ? canStop : undefined;
   try {
     const body = { member: wanted, force };
     if (permit !== false) return await client.post('/cluster/restart-permit', ClusterMember, body);

@@ -1,38 +1,7 @@
 import { Cluster } from '@meerkat/api';
 import { isServing } from '@meerkat/api/text';
 import { cliLimits } from '../base/limits.ts';
-import { type Connection, findEnsemble } from '../target/connection.ts';
-import type { ConnectionOptions } from '../target/connection-options.ts';
-import { AdminClient, AdminError, type AdminTarget, unusableSettings } from './admin-client.ts';
-
-/** The options of a command that asks admin servers. */
-export interface TargetOptions extends ConnectionOptions {
-  /** Seconds. */
-  readonly timeout?: number;
-}
-
-/** The ensemble of a command, and its admin servers. */
-export type FoundTarget = AdminTarget & { readonly connection: Connection };
-
-/**
- * Returns the admin servers of a command.
- *
- * @param isForOneMember see `Connection.adminUrls`
- * @throws AdminError
- */
-export async function findTarget(
-  options: TargetOptions,
-  isForOneMember = false,
-): Promise<FoundTarget> {
-  try {
-    const connection = await findEnsemble(options);
-    const { tls, auth } = connection;
-    const timeoutMs = (options.timeout ?? 10) * 1000;
-    return { connection, urls: connection.adminUrls(isForOneMember), tls, auth, timeoutMs };
-  } catch (error) {
-    return unusableSettings(error);
-  }
-}
+import { AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
 
 /** A member with its view of the ensemble. */
 export interface Answer {
@@ -57,15 +26,10 @@ export class Members {
     this.chosen = chosen;
   }
 
-  /** Finds the ensemble of a command, and asks it. @throws AdminError */
-  static async find(options: TargetOptions, query: Freshness = {}): Promise<Members> {
-    return Members.ask(await findTarget(options), query);
-  }
-
   /** @throws AdminError if no member answers */
   static async ask(target: AdminTarget, query: Freshness = {}): Promise<Members> {
     const first = await answerOf(target, query);
-    if (serves(first)) return new Members(target, first, first);
+    if (serves(first.cluster)) return new Members(target, first, first);
     // In an outage, the answer must not wait long for machines that are gone.
     const hurried = { ...target, timeoutMs: cliLimits.otherMembersTimeoutMs };
     const [chosen = first] = await servingAfter(first, hurried, query);
@@ -99,21 +63,25 @@ async function answerOf(target: AdminTarget, query: Freshness): Promise<Answer> 
 /** Asks the members that are listed after one, all at once. */
 async function servingAfter(known: Answer, target: AdminTarget, query: Freshness) {
   const answers = await Promise.all(
-    target.urls.slice(target.urls.indexOf(known.url) + 1).map((url) =>
-      answerOf({ ...target, urls: [url] }, query).catch((error: unknown) => {
-        if (error instanceof AdminError) return null;
-        throw error;
-      }),
-    ),
+    target.urls
+      .slice(target.urls.indexOf(known.url) + 1)
+      .map((url) => answerOf({ ...target, urls: [url] }, query).catch(noAnswer)),
   );
   const found = new Map([[known.cluster.selfId, known]]);
   for (const answer of answers) {
-    if (answer && serves(answer) && !found.has(answer.cluster.selfId))
+    if (answer && serves(answer.cluster) && !found.has(answer.cluster.selfId))
       found.set(answer.cluster.selfId, answer);
   }
   return [...found.values()].slice(1);
 }
 
-function serves({ cluster }: Answer): boolean {
+/** Whether the member with this view serves. */
+export function serves(cluster: Cluster): boolean {
   return cluster.members.some(({ self, state }) => self && isServing(state));
+}
+
+/** Catches the failure of a member that may be left out. Throws other errors. */
+export function noAnswer(error: unknown): null {
+  if (error instanceof AdminError) return null;
+  throw error;
 }

@@ -2,7 +2,8 @@ import { type RuleBody, type Session, SessionList } from '@meerkat/api';
 import { cliLimits } from '../base/limits.ts';
 import { joinBlocks } from '../base/terminal/prose.ts';
 import type { Display } from '../base/terminal/table.ts';
-import { type AdminClient, AdminError } from './admin-client.ts';
+import type { AdminClient } from './admin-client.ts';
+import { noAnswer } from './members.ts';
 import { omittedLines, sessionTable } from './session-lines.ts';
 
 /** Returns the sessions that a rule would meet. A member that does not list them is no failure. */
@@ -16,10 +17,7 @@ export async function sessionsMetBy(
   const filter = network === undefined ? { user: client } : { address };
   const list = await admin
     .get('/sessions', SessionList, { ...filter, limit: cliLimits.searchedSessionsMax })
-    .catch((error: unknown) => {
-      if (error instanceof AdminError) return null;
-      throw error;
-    });
+    .catch(noAnswer);
   // Imported here, because the engine would slow down the start of all reports.
   const { addressMatches } = await import('@meerkat/engine');
   const isMet = ({ address, users }: Session): boolean =>

@@ -1,5 +1,4 @@
 import type { RuleBody, RuleRemoval } from '@meerkat/api';
-import type { ConnectionOptions } from '../target/connection-options.ts';
 
 /** The exit statuses of the commands. They are those of Nagios plugins. */
 export const ExitStatus = { ok: 0, no: 1, warning: 1, critical: 2, noAnswer: 3 } as const;
@@ -34,21 +33,11 @@ export function costOrderOf(order: Order = 'load'): Exclude<Order, 'latency'> {
 }
 
 /** The options of all commands, as parsed by commander. */
-export interface AdminOptions extends ConnectionOptions {
+export interface AdminOptions {
   readonly json?: true;
   readonly dryRun?: boolean;
-  /** Set by `withExitCodes`. */
-  readonly hasExitCodes?: boolean;
   /** Seconds. */
   readonly timeout: number;
-}
-
-/** The options of `meerkat status`, and of the questions whether a member can stop. */
-export interface StatusOptions extends AdminOptions {
-  readonly canStop?: string | true;
-  /** False with `--no-permit`. */
-  readonly permit?: boolean;
-  readonly force?: true;
 }
 
 /** The options of `meerkat member step-down`. */
@@ -71,7 +60,6 @@ export interface SessionsOptions extends AdminOptions {
   readonly by?: (typeof costGroups)[number];
   readonly sort?: Order;
   readonly limit: number;
-  readonly close?: true;
 }
 
 /** The options of `meerkat top`. */

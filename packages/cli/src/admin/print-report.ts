@@ -2,8 +2,7 @@ import { changeFields, closingLine } from '../base/change.ts';
 import { printJson, runOperation } from '../base/run-operation.ts';
 import { printable } from '../base/terminal/printable.ts';
 import { type Display, displayOf } from '../base/terminal/table.ts';
-import { AdminClient, AdminError, explained } from './admin-client.ts';
-import { findTarget, Members } from './members.ts';
+import { AdminError, explained } from './admin-client.ts';
 import { type AdminOptions, ExitStatus } from './options.ts';
 
 /** The answer of a command, for scripts and for people. */
@@ -15,50 +14,37 @@ export interface Report {
   lines(display: Display): string[];
 }
 
-/** Prints the report of a member that serves, or the failure, and sets the exit status. */
-export function printReport(
-  options: AdminOptions,
-  ask: (client: AdminClient) => Promise<Report>,
-): Promise<void> {
-  return printAnswer(options, async () => ask(await servingClient(options)));
-}
-
-/** Returns a client that begins with a member that serves, if there is a choice. */
-export async function servingClient(
-  options: AdminOptions,
-  signal?: AbortSignal,
-): Promise<AdminClient> {
-  const target = { ...(await findTarget(options)), ...(signal && { signal }) };
-  try {
-    if (target.urls.length > 1) return (await Members.ask(target)).client;
-  } catch (error) {
-    // A member that does not show its state may still answer the question itself.
-    if (!(error instanceof AdminError) || error.code === 'CONNECTIONLOSS') throw error;
-  }
-  return new AdminClient(target);
-}
-
-/** Like `printAnswer`. The JSON of a failure says whether the change may have happened. */
-export function printChange(options: AdminOptions, ask: () => Promise<Report>): Promise<void> {
-  return printAnswer(options, ask, ({ code }) => ({ changed: code === 'OPERATIONTIMEOUT' }));
-}
-
 /** Prints a report or its failure, and sets the exit status of the process. */
-export async function printAnswer(
+export type Printer = (options: AdminOptions, ask: () => Promise<Report>) => Promise<void>;
+
+/** For `status` and its like, which have the exit statuses of `ExitStatus`. */
+export const printView: Printer = async (options, ask) => {
+  try {
+    print(await ask(), options, (value) => console.log(jsonLines(value).join('\n')));
+  } catch (error) {
+    printFailure(error, options);
+  }
+};
+
+/** For a question with the codes of `ExitCode`. */
+export function printAnswer(
   options: AdminOptions,
   ask: () => Promise<Report>,
   failureFields?: (error: AdminError) => object,
 ): Promise<void> {
-  try {
-    const report = await ask();
-    print(report, options);
-    process.exitCode = report.exitStatus;
-  } catch (error) {
-    if (!(options.hasExitCodes && error instanceof AdminError)) return printFailure(error, options);
-    const fields = (): object => ({ code: error.code, ...failureFields?.(error) });
-    await runOperation(options, () => Promise.reject<number>(explained(error)), fields);
-  }
+  return ask().then(
+    (report) => print(report, options, printJson),
+    (error: unknown) => {
+      if (!(error instanceof AdminError)) throw error;
+      const fields = (): object => ({ code: error.code, ...failureFields?.(error) });
+      return runOperation(options, () => Promise.reject<number>(explained(error)), fields);
+    },
+  );
 }
+
+/** The same for a change. The JSON of a failure says whether it may have happened. */
+export const printChange: Printer = (options, ask) =>
+  printAnswer(options, ask, ({ code }) => ({ changed: code === 'OPERATIONTIMEOUT' }));
 
 /** Prints an `AdminError` to stderr and sets an `ExitStatus`. Throws other errors. */
 export function printFailure(error: unknown, options: AdminOptions): void {
@@ -69,10 +55,11 @@ export function printFailure(error: unknown, options: AdminOptions): void {
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;
 }
 
-function print(report: Report, { json, dryRun = false, hasExitCodes }: AdminOptions): void {
-  const { hasChange } = report;
+function print(report: Report, options: AdminOptions, printValue: (value: object) => void): void {
+  const [{ hasChange }, { json, dryRun = false }] = [report, options];
+  process.exitCode = report.exitStatus;
   const value = { ...report.json, ...(hasChange !== undefined && changeFields(dryRun, hasChange)) };
-  if (json) return hasExitCodes ? printJson(value) : console.log(jsonLines(value).join('\n'));
+  if (json) return printValue(value);
   const last = hasChange === undefined ? null : closingLine(dryRun, hasChange);
   console.log(
     report

@@ -10,7 +10,7 @@ import {
 import { clusterLevel, laxMemberText, ruleText } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
-import { type AdminClient, AdminError } from './admin-client.ts';
+import { type AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
 import { costLines } from './cost-lines.ts';
 import { lockLines } from './lock-lines.ts';
 import { Members } from './members.ts';
@@ -29,8 +29,8 @@ import { endedSessionLines, sessionDetailLines, sessionLines } from './session-l
 import { statusLines } from './status-lines.ts';
 
 /** `meerkat status`. */
-export async function statusReport(options: AdminOptions): Promise<Report> {
-  const { first, chosen } = await Members.find(options, { fresh: true });
+export async function statusReport(target: AdminTarget): Promise<Report> {
+  const { first, chosen } = await Members.ask(target, { fresh: true });
   // Only a member itself knows why it waits, so its view stays unless it lacks the leader.
   const { cluster } = first.cluster.leaderId === null ? chosen : first;
   const wait = cluster === first.cluster ? undefined : first.cluster.health.wait?.text;
@@ -157,7 +157,7 @@ const signInAdvice =
 export async function sessionReport(
   client: AdminClient,
   id: string,
-  { close }: Pick<SessionsOptions, 'close'>,
+  { close }: { close?: true } = {},
 ): Promise<Report> {
   if (close) await client.delete(`/sessions/${id}`);
   const session = await client.get(`/sessions/${id}`, AnySession);

@@ -1,5 +1,6 @@
 import { errorText } from '@meerkat/protocol';
 import { InvalidArgumentError } from 'commander';
+import { parseHosts } from './dial.ts';
 
 /** Makes commander report errors of `parse` as invalid arguments. */
 export function asArgument<T>(parse: (text: string) => T): (text: string) => T {
@@ -52,4 +53,10 @@ export function javaNumber(text: string): number {
   const value = Number(text);
   if (/^(0|-?[1-9]\d*|0x[\da-f]+)$/i.test(text) && Number.isSafeInteger(value)) return value;
   throw new InvalidArgumentError('Expected a decimal number, or a hexadecimal one after 0x.');
+}
+
+/** Checks a list of client addresses. */
+export function hostsArgument(text: string): string {
+  asArgument(parseHosts)(text);
+  return text;
 }

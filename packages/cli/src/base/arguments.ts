@@ -10,23 +10,15 @@ export const pointHelp: string =
   'A point in time is a zxid (0x5000a1f14), a time ago (-90s, -15m, -2h, -7d), a time with its zone\n' +
   '(2026-12-17T03:00Z, "2026-12-17 11:00:00+08:00"), or latest.';
 
+/** The places that stand for a file, for the help of a command. */
+export const placeHelp =
+  'a data directory, a zoo.cfg or a backup store; default: the member on this machine';
+
 /** Returns the option `--source`, whose value is for `openSource`. */
 export function sourceOption(): Option {
   return new Option('--source <place>', 'a backup store, a zoo.cfg or a data directory').env(
     'MEERKAT_STORE',
   );
-}
-
-/** Adds `--store` to a command that reads one `--source`, as another way to name it. */
-export function withStoreOption(command: Command): Command {
-  return command
-    .option('--store <address>', 'the source, if it is a store: a folder, or s3://bucket/folder')
-    .hook('preAction', () => {
-      if (['store', 'source'].every((name) => command.getOptionValueSource(name) === 'cli')) {
-        command.error("error: option '--store <address>' cannot be used with option '--source'");
-      }
-      storeAsSource(command);
-    });
 }
 
 /** A hook that makes a typed `--store` the source, in place of `MEERKAT_STORE`. */

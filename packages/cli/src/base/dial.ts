@@ -30,17 +30,3 @@ export type Dial = (server: HostAndPort, onread?: OnReadOpts) => Socket;
 
 /** Connects without TLS. */
 export const dialPlain: Dial = (server, onread) => connect({ ...server, noDelay: true, onread });
-
-/**
- * Returns the way to connect that a properties file of Java's client asks for; without one, plain.
- *
- * @throws Error when the file or its stores cannot be used
- */
-export async function dialOf(clientConfiguration: string | undefined): Promise<Dial> {
-  if (clientConfiguration === undefined) return dialPlain;
-  // Imported here, because every command loads this file.
-  const { Connection } = await import('../target/connection.ts');
-  const { tlsDialerOf } = await import('@meerkat/client');
-  const { tls } = new Connection({ clientConfiguration });
-  return tls === undefined ? dialPlain : await tlsDialerOf(tls);
-}

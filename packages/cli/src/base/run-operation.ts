@@ -1,13 +1,11 @@
 import { completeCommands, type KnownArguments } from './command-line.ts';
-import { ExitCode, exitCodeOf } from './exit-codes.ts';
+import { ExitCode, failureCodeOf } from './exit-codes.ts';
 import { printable } from './terminal/printable.ts';
 import { clearStatus } from './terminal/status-line.ts';
 
 /** The options that decide how a command fails. */
 export interface OperationOptions extends KnownArguments {
   readonly json?: boolean;
-  /** Set by `withExitCodes`. */
-  readonly hasExitCodes?: boolean;
 }
 
 /**
@@ -30,7 +28,7 @@ export async function runOperation(
     const message = completeCommands(error.message, options);
     if (options.json) printJson({ error: message, ...failureFields?.() });
     process.stderr.write(`${message.split('\n').map(printable).join('\n')}\n`);
-    process.exitCode = options.hasExitCodes ? exitCodeOf(error) : ExitCode.failed;
+    process.exitCode = failureCodeOf(error);
   }
 }
 

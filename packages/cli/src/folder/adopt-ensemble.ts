@@ -20,7 +20,7 @@ import {
   readClientFile,
   serverKey,
 } from '../target/client-file.ts';
-import { Connection } from '../target/connection.ts';
+import { Target } from '../target/target.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
 import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';
@@ -72,7 +72,7 @@ export async function adoptEnsemble(
     );
   }
   await requireOptions();
-  const connection = new Connection({ clientConfiguration }, { memberFile: file });
+  const connection = new Target({ clientConfiguration }, { memberFile: file });
   const beside = (name: string): string => join(dirname(file), name);
   const hasAuthorities = ['tools.pem', 'members-ca.pem'].map(beside).every(existsSync);
   const start = { options: new Map<string, string>(), workingDirectory: '.', ...service, file };
@@ -155,7 +155,7 @@ async function requireOptions(): Promise<void> {
 }
 
 /** The password of a new superuser would not get the commands past a required SASL. */
-function requireSignIn({ file, replica }: ServerConfig, connection: Connection): void {
+function requireSignIn({ file, replica }: ServerConfig, connection: Target): void {
   if (replica.access.requiredSchemes.join() !== 'sasl' || connection.clientOptions().sasl) return;
   throw new InitError(
     `Cannot adopt the ensemble of ${file}: its clients need SASL. Pass --client-configuration with a file in which java.security.auth.login.config names a JAAS file with a section Client`,
@@ -166,7 +166,7 @@ function requireSignIn({ file, replica }: ServerConfig, connection: Connection):
 async function membersOf(
   { file, replica, listener, admin }: ServerConfig,
   hasAuthorities: boolean,
-  connection: Connection,
+  connection: Target,
 ): Promise<Member[]> {
   const refusal = (why: string) => new InitError(`Cannot adopt the ensemble of ${file}: ${why}`);
   if (replica.ensemble === null) throw refusal('it is a standalone server, and needs no folder');
@@ -212,7 +212,7 @@ function toolsIdentity(beside: (name: string) => string): Map<string, Uint8Array
 }
 
 /** Returns the files that the operator signs in with, by their names. */
-function identityOf({ file, auth }: Connection): Map<string, Uint8Array> {
+function identityOf({ file, auth }: Target): Map<string, Uint8Array> {
   const paths = [...(file === undefined ? [] : readClientFile(file))].flatMap(([key, value]) =>
     pathKeys.test(key) && key !== authFileKey && value !== '' ? value : [],
   );
@@ -222,7 +222,7 @@ function identityOf({ file, auth }: Connection): Map<string, Uint8Array> {
 
 function addProperties(
   identity: Map<string, Uint8Array>,
-  { file }: Connection,
+  { file }: Target,
   members: readonly Member[],
 ): void {
   const lines = [...(file === undefined ? [] : readClientFile(file))]
@@ -241,7 +241,7 @@ function missingSettings(
   settings: readonly Setting[],
   { replica }: ServerConfig,
   identity: Map<string, Uint8Array>,
-  { auth }: Connection,
+  { auth }: Target,
 ): Setting[] {
   const values = new Map([...valuesOf(settings)].map(([key, value]) => [plainKey(key), value]));
   const wanted = new Map<string, string>();

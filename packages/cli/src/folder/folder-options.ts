@@ -2,11 +2,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
 import { type ChangeOptions, withChangeOptions } from '../base/change.ts';
-import type { ConnectionOptions } from '../target/connection-options.ts';
+import { type TargetOptions, withTargetOptions } from '../target/target-options.ts';
 
 /** Those of `withFolderOptions`. */
-export interface FolderOptions extends ChangeOptions, ConnectionOptions {
-  readonly folder?: string | undefined;
+export interface FolderOptions extends ChangeOptions, TargetOptions {
   readonly server?: string | undefined;
   readonly clientConfiguration?: string | undefined;
 }
@@ -16,21 +15,9 @@ export interface IssuingOptions extends FolderOptions {
   readonly days: number;
 }
 
-export const defaultFolder = 'cluster';
-
-const folderHelp = `Without --folder, the ensemble folder is ./${defaultFolder}, the working directory, or the one that has the
-client.properties in use. The addresses and the identity are those of that folder.`;
-
 /** Adds the options of a command that changes an existing folder and its ensemble. */
 export function withFolderOptions(command: Command): Command {
-  return withChangeOptions(command)
-    .optionsGroup('Connection:')
-    .option('-f, --folder <folder>', 'the ensemble folder, from meerkat init or meerkat adopt')
-    .option('--server <host:port,...>', 'other client addresses of its members, in their order')
-    .option('--url <url>', 'other addresses of their admin servers, with commas')
-    .option('--client-configuration <file>', 'the client.properties of a superuser')
-    .optionsGroup('Options:')
-    .addHelpText('after', folderHelp);
+  return withTargetOptions(withChangeOptions(command));
 }
 
 /** Returns `--days`. */

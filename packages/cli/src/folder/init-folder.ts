@@ -3,8 +3,9 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type ConnectOptions, fileStore } from '@meerkat/client';
 import { decodeText, fileLimits, readBytes, readText } from '@meerkat/protocol/node';
-import { Connection } from '../target/connection.ts';
-import type { ConnectionOptions } from '../target/connection-options.ts';
+import { isEnsembleFolder } from '../target/client-file.ts';
+import { Target } from '../target/target.ts';
+import type { TargetOptions } from '../target/target-options.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import {
   connectStringOf,
@@ -15,7 +16,7 @@ import {
 } from './manifest.ts';
 
 /** The options of a command that concern its folder. */
-export interface FolderUse extends ConnectionOptions {
+export interface FolderUse extends TargetOptions {
   readonly dryRun?: boolean;
 }
 
@@ -36,7 +37,7 @@ export class InitFolder {
 
   /** Whether `meerkat init` has created this folder. */
   get hasManifest(): boolean {
-    return existsSync(this.manifestPath);
+    return isEnsembleFolder(this.path);
   }
 
   /** The paths of the files with which the superuser connects. */
@@ -53,12 +54,12 @@ export class InitFolder {
   /** The identity of the superuser. That of an adopted ensemble may have a password. */
   connectOptions(): ConnectOptions {
     const { clientConfiguration: named } = this.use;
-    if (named !== undefined) return new Connection({ clientConfiguration: named }).clientOptions();
+    if (named !== undefined) return new Target({ clientConfiguration: named }).clientOptions();
     const clientConfiguration = this.user(superuser, 'client.properties');
     // Only users with certificates of this folder have that file.
     const isOwn = existsSync(this.user(superuser, 'connect.txt'));
     if (isOwn || !existsSync(clientConfiguration)) return { tls: this.superuserTls };
-    return new Connection({ clientConfiguration }, { environment: {} }).clientOptions();
+    return new Target({ clientConfiguration }, { environment: {} }).clientOptions();
   }
 
   /** The first member whose directory is complete. */

@@ -3,27 +3,28 @@
 import { Cluster, type ClusterMember, type MemberState, type StopAdvice } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
+import { askWord, parseSrvr } from '@meerkat/server/members';
 import { AdminClient, AdminError } from '../admin/admin-client.ts';
 import { askToStop } from '../admin/ask-to-stop.ts';
+import { type HostAndPort, parseHosts } from '../base/dial.ts';
 import { NoAnswerError } from '../base/exit-codes.ts';
 import { memberChangeLimits } from '../base/limits.ts';
 import { poll } from '../base/poll.ts';
 import { printLine } from '../base/run-operation.ts';
 import { isActive } from '../machine/service.ts';
-import { Connection } from '../target/connection.ts';
-import { stateAtClientPort } from './client-port.ts';
+import { Target } from '../target/target.ts';
 import { EnsembleRecord } from './ensemble-record.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { SettingsRecord } from './settings-record.ts';
 
 /** The addresses and the identity in the `client.properties` of a member's tools. */
-export function toolsIn(file: string): Connection {
-  return new Connection({ clientConfiguration: file }, { environment: {} });
+export function toolsIn(file: string): Target {
+  return new Target({ clientConfiguration: file }, { environment: {} });
 }
 
 export class LocalServer {
   readonly #id: number;
-  readonly #connection: () => Connection;
+  readonly #connection: () => Target;
   readonly #waitMs: number;
   readonly #hasAdminServer: boolean;
   readonly #ownAdmin: AdminClient | undefined;
@@ -34,7 +35,7 @@ export class LocalServer {
    */
   constructor(
     id: number,
-    connection: () => Connection,
+    connection: () => Target,
     waitMs: number,
     hasAdminServer = true,
     admin?: AdminClient,
@@ -231,4 +232,11 @@ function answerOf<T>(request: Promise<T>): Promise<T | AdminError> {
     if (error instanceof AdminError) return error;
     throw error;
   });
+}
+
+/** Asks the server on this machine for `srvr` at its client port, which needs no admin server. */
+async function stateAtClientPort(target: Target): Promise<MemberState> {
+  const [own] = parseHosts(target.server ?? '') as [HostAndPort];
+  const dial = await target.dial();
+  return parseSrvr(await askWord(dial(own), 'srvr').catch(() => '')).state;
 }

@@ -47,9 +47,9 @@ export async function updateFolder(
   change: Change,
 ): Promise<void> {
   const own = await folder.readManifest();
-  if (folder.use.clientConfiguration !== undefined)
-    requireCommonMember(folder, own, await record.config());
   const stored = await record.manifest();
+  if ((folder.use.server ?? folder.use.clientConfiguration) !== undefined)
+    requireCommonMember(folder, own, await record.config(), stored?.manifest.former ?? []);
   const isBehind = stored !== null && revisionOf(stored.manifest) > revisionOf(own);
   if (isBehind && stored.trust !== trustHash(folder.trusted(own, 'members'))) {
     throw new InitError(
@@ -86,15 +86,24 @@ export async function publishFolder(
   await publish(folder, record, await record.manifest(), change);
 }
 
-/** With the folder's own identity, another ensemble would have refused the session. */
-function requireCommonMember(folder: InitFolder, own: Manifest, config: QuorumConfig): void {
+/** An option may name another ensemble that accepts the identity, as a trial of the folder does. */
+function requireCommonMember(
+  folder: InitFolder,
+  own: Manifest,
+  config: QuorumConfig,
+  former: readonly Pick<Member, 'id' | 'host'>[],
+): void {
+  const hasLeft = ({ id, host }: Member) =>
+    former.some((each) => each.id === id && each.host === host);
   const isRunning = ({ id, host, quorumPort }: Member): boolean =>
     (config.members.get(id)?.addresses ?? []).some(
       (address) => isSameHost(address.host, host) && address.quorumPort === quorumPort,
     );
-  if (own.members.some(isRunning)) return;
+  if (own.members.some((member) => isRunning(member) || hasLeft(member))) return;
+  // A standalone server has no lines to compare.
+  if (config.members.size === 0 && own.members.length === 1) return;
   throw new InitError(
-    `Cannot use ${folder.path}: the ensemble that answers has none of its members. Name the folder of that ensemble with --folder, or leave --client-configuration out`,
+    `Cannot use ${folder.path}: the ensemble that answers has none of its members. Name the folder of that ensemble with --folder, or leave --server and --client-configuration out`,
   );
 }
 

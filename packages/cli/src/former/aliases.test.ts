@@ -31,10 +31,3 @@ test('each earlier spelling is accepted, and only its present one is shown', () 
   for (const { was, now } of aliases)
     assert.deepEqual([isAccepted(was), isShown(was), isShown(now)], [true, false, true], was);
 });
-
-test('a command that has moved does not have the new exit codes under its earlier name', () => {
-  for (const { was } of aliases.filter(({ command }) => command !== undefined)) {
-    const command = program.commands.find((each) => each.name() === was);
-    assert.equal(command?.getOptionValue('hasExitCodes'), undefined, was);
-  }
-});

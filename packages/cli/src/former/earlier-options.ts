@@ -1,7 +1,6 @@
 /** The options with which `meerkat init` has changed an existing folder until 0.5.0. */
 import { type Command, Option } from 'commander';
-import { asArgument, wholeNumber } from '../base/argument-parsers.ts';
-import { parseHosts } from '../base/dial.ts';
+import { hostsArgument, wholeNumber } from '../base/argument-parsers.ts';
 import { appendNames, waitOption } from '../folder/folder-options.ts';
 import type { EarlierOptions } from './run-earlier-init.ts';
 
@@ -11,7 +10,7 @@ const notRenewal = [...creation, 'addUser', 'removeUser', 'addMember', 'removeMe
 const notUpdate = [...notRenewal, 'renew', 'newAuthority'];
 
 /** Adds them to `meerkat init`. The table of aliases hides them. */
-export function withEarlierOptions(init: Command): Command {
+export function addEarlierOptions(init: Command): void {
   const options = [
     new Option('--add-user <name,...>').argParser(appendNames).conflicts(creation),
     new Option('--remove-user <name>').conflicts([
@@ -30,18 +29,14 @@ export function withEarlierOptions(init: Command): Command {
     new Option('--update').conflicts(notUpdate),
     new Option('--renew').conflicts(notRenewal),
     new Option('--new-authority').conflicts(notRenewal),
-    new Option('--server <host:port,...>').argParser(asArgument(checkHosts)),
+    new Option('--server <host:port,...>').argParser(hostsArgument),
     waitOption(''),
   ];
   for (const option of options) init.addOption(option);
-  return init.action(async (folder: string | undefined, given: EarlierOptions) => {
+  init.action(async (folder: string | undefined, given: EarlierOptions) => {
     const { runEarlierInit } = await import('./run-earlier-init.ts');
     const hasLayout = layout.some((name) => init.getOptionValueSource(name) === 'cli');
-    await runEarlierInit({ ...given, folder: folder ?? given.folder, hasLayout });
+    const isFolderTyped = folder !== undefined || init.getOptionValueSource('folder') === 'cli';
+    await runEarlierInit({ ...given, folder: folder ?? given.folder, hasLayout, isFolderTyped });
   });
-}
-
-function checkHosts(text: string): string {
-  parseHosts(text);
-  return text;
 }

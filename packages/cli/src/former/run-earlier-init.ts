@@ -19,6 +19,7 @@ import { publish, refresh, runOnFolder } from '../folder/open-folder.ts';
 export interface EarlierOptions extends InitOptions {
   /** Whether an option describes the members, users or name of a new ensemble. */
   readonly hasLayout: boolean;
+  readonly isFolderTyped: boolean;
   readonly addUser?: readonly string[];
   readonly removeUser?: string;
   readonly addMember?: string;
@@ -35,8 +36,11 @@ export interface EarlierOptions extends InitOptions {
 /** Runs the command that the options of `meerkat init` stand for. */
 export function runEarlierInit(given: EarlierOptions): Promise<void> {
   if (given.adopt !== undefined) return runAdopt(given.adopt, given);
-  // Only an adoption has used that file.
-  const options = { ...given, clientConfiguration: undefined };
+  const exists = new InitFolder(given.folder).hasManifest;
+  // The default folder is compared with the other sources, and none of them replaces it.
+  const named = given.isFolderTyped || !exists ? given.folder : undefined;
+  // Only an adoption has used a client.properties.
+  const options = { ...given, folder: named, clientConfiguration: undefined };
   const { addUser, removeUser: user, addMember, removeMember: id, backup, days } = options;
   const run = (action: (folder: InitFolder, change: Change) => Promise<void>): Promise<void> =>
     runOnFolder(options, async (folder, change) => {
@@ -54,8 +58,8 @@ export function runEarlierInit(given: EarlierOptions): Promise<void> {
   if (addMember !== undefined)
     return run((folder, change) => grow(folder, change, addMember, days));
   if (id !== undefined) return run((folder, change) => shrink(folder, change, id));
-  const isExisting = new InitFolder(options.folder).hasManifest && !options.hasLayout;
-  return backup !== undefined && isExisting ? enableBackup(backup, options) : runInit(options);
+  const isExisting = exists && !given.hasLayout;
+  return backup !== undefined && isExisting ? enableBackup(backup, options) : runInit(given);
 }
 
 /** Changes only the files, and prints the commands that change the ensemble. */

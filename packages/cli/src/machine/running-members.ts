@@ -1,7 +1,8 @@
-import { bracketed, isWildcardHost, votersOf } from '@meerkat/engine';
+import { bracketed, votersOf } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { dialPort } from '../base/dial-port.ts';
 import { cliLimits } from '../base/limits.ts';
+import { hostOr } from './own-address.ts';
 
 /**
  * Looks for this member, since a Java server takes no lock, and for a leader.
@@ -55,7 +56,7 @@ async function probe(
   listedHost: string | null,
   port: number,
 ): Promise<string | null> {
-  const host = listedHost === null || isWildcardHost(listedHost) ? 'localhost' : listedHost;
+  const host = hostOr(listedHost, 'localhost');
   const failure = await dialPort({ host, port }, cliLimits.runningMemberTimeoutMs);
   return failure === null ? `${meaning} (${bracketed(host)}:${port} is open)` : null;
 }

@@ -1,18 +1,16 @@
 /** The files of the member on this machine, as the source of a command that names none. */
+
 import { accessSync, constants } from 'node:fs';
 import { AdminError, isAbsence } from '../admin/admin-client.ts';
 import { printNote } from '../base/run-operation.ts';
-import { findEnsemble } from '../target/connection.ts';
-import type { ConnectionOptions } from '../target/connection-options.ts';
-import { findMemberFile, isServiceDisplaced } from '../target/this-member.ts';
+import { findTarget } from '../target/find-target.ts';
+import type { TargetOptions } from '../target/target-options.ts';
 import { dataFolders } from './open-source.ts';
 
 /** Returns the member's zoo.cfg, if it has the ensemble of the options and readable data. */
-export async function findOwnSource(options: ConnectionOptions): Promise<string | undefined> {
-  const connection = await findEnsemble(options);
-  const file = findMemberFile(connection);
+export async function findOwnSource(options: TargetOptions): Promise<string | undefined> {
+  const { memberFile: file } = await findTarget(options);
   if (file === undefined) return undefined;
-  if (connection.namedBy === 'nothing' && (await isServiceDisplaced())) return undefined;
   try {
     for (const folder of Object.values(dataFolders(file))) accessSync(folder, constants.R_OK);
     return file;
@@ -27,7 +25,7 @@ export async function findOwnSource(options: ConnectionOptions): Promise<string 
  *
  * @throws the failure of the admin servers, if the files are no remedy
  */
-export async function ownSourceAfter(error: unknown, options: ConnectionOptions): Promise<string> {
+export async function ownSourceAfter(error: unknown, options: TargetOptions): Promise<string> {
   const refusals = ['NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN', 'TOOLARGE'];
   const isRefusal = error instanceof AdminError && refusals.includes(error.code);
   const file = isRefusal || isAbsence(error) ? await findOwnSource(options) : undefined;

@@ -16,19 +16,15 @@ import { formatZxid } from '@meerkat/protocol';
 import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { MemoryShortError } from '@meerkat/server/offline';
-import type { Change, ChangeOptions } from '../base/change.ts';
+import type { Change } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
 import { findOwnServer } from '../machine/running-members.ts';
+import { memberFileOr } from '../target/this-member.ts';
 import { LocalMember } from './backup/local-member.ts';
 import { probeDataFiles, probeSalvage } from './files/data-files.ts';
-
-/** The options of `meerkat accept-loss` and `member discard-data`. */
-export interface AcceptLossOptions extends ChangeOptions {
-  readonly discard?: true;
-}
 
 const lostRulesNote =
   'Note: lost writes may have removed or confined a user. Afterwards, check meerkat rules, and run meerkat folder update if you have an ensemble folder.';
@@ -40,10 +36,11 @@ const lostRulesNote =
  * @returns the fields of `--json`
  */
 export async function runAcceptLoss(
-  file: string,
+  argument: string | undefined,
   isDiscard: boolean,
   change: Change,
 ): Promise<{ effect: string; atNextStart: boolean }> {
+  const file = memberFileOr(argument);
   const cannot = isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
   const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory && existsSync(`${file}/myid`)) {

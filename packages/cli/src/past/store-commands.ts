@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { shellWord } from '@meerkat/protocol';
 import { commandLine, type OptionValues } from '../base/command-line.ts';
-import type { ConnectionOptions } from '../target/connection-options.ts';
+import type { TargetOptions } from '../target/target-options.ts';
 
 /** @param keyFile null for a store without encryption; default: `MEERKAT_KEY_FILE` */
 export function storeCommand(
@@ -15,7 +15,7 @@ export function storeCommand(
 }
 
 /** The options that name the past: a source, or else an ensemble. */
-export type PastPlace = ConnectionOptions & { readonly source?: string; readonly store?: string };
+export type PastPlace = TargetOptions & { readonly source?: string; readonly store?: string };
 
 /** Returns the command that lists the changes of a znode in the same source. */
 export function historyCommand(path: string, options: PastPlace): string {
@@ -30,7 +30,7 @@ export function pastCommand(words: readonly string[], options: PastPlace): strin
 }
 
 /** Returns the options with which another command reaches the same ensemble. */
-export function addressOptions(options: ConnectionOptions): OptionValues {
-  const { server, url, clientConfiguration } = options;
-  return { server, url, 'client-configuration': clientConfiguration };
+export function addressOptions(options: TargetOptions): OptionValues {
+  const { server, url, clientConfiguration, folder } = options;
+  return { server, url, folder, 'client-configuration': clientConfiguration };
 }

@@ -13,7 +13,15 @@ export type AddressKind = 'server' | 'url';
 export type Addresses = { readonly [kind in AddressKind]?: string | undefined };
 
 /** The addresses of a source, and for each kind the mistake that may hide it, with its remedy. */
-export type AddressSource = Addresses & { readonly mistakes: Mistakes };
+export interface AddressSource extends Addresses {
+  /** Typed on the command line, exported, or found by the command itself. */
+  readonly rank: 'option' | 'variable' | 'found';
+  /** For messages, as in `MEERKAT_SERVER`. */
+  readonly name: string;
+  /** The `client.properties` that has the addresses. */
+  readonly file?: string;
+  readonly mistakes?: Mistakes;
+}
 
 /**
  * Returns the first source that has one of these kinds.
@@ -27,7 +35,7 @@ export function firstSourceWith(
   for (const source of sources) {
     for (const kind of wanted) {
       if (source[kind]) return source;
-      const mistake = source.mistakes[kind];
+      const mistake = source.mistakes?.[kind];
       if (mistake === undefined) continue;
       throw new CliError(`Cannot tell which ensemble is meant: ${mistake}.`, invalidInvocation);
     }
@@ -47,11 +55,18 @@ export function sourceInOptions(
   }
   if (server === '') mistakes.server = '--server is empty; add the addresses';
   if (url === '') mistakes.url = '--url is empty; add the addresses';
-  return { server, url, mistakes };
+  const isUrl = server?.includes('://') === true;
+  if (isUrl) mistakes.server = '--server takes host:port; for an admin server, use --url';
+  const name = server === undefined ? '--url' : '--server';
+  return { rank: 'option', name, server: isUrl ? undefined : server, url, mistakes };
 }
 
 /** Checks the values of a file. `readClientFile` has checked its keys. */
-export function sourceInFile(properties: ReadonlyMap<string, string>, file: string): AddressSource {
+export function sourceInFile(
+  properties: ReadonlyMap<string, string>,
+  file: string,
+  origin: Pick<AddressSource, 'rank' | 'name'>,
+): AddressSource {
   const found: Partial<Record<AddressKind, string>> = {};
   const mistakes: Mistakes = {};
   for (const kind of kinds) {
@@ -67,7 +82,7 @@ export function sourceInFile(properties: ReadonlyMap<string, string>, file: stri
       mistakes[kind] = `${keys[kind]} has quotes or a comment in ${file}; remove them`;
     else found[kind] = value;
   }
-  return { ...found, mistakes };
+  return { ...origin, ...found, file, mistakes };
 }
 
 /**
@@ -84,7 +99,8 @@ export function sourceInVariables(environment: Environment): AddressSource {
     const isFile = nearestKey(name, [file, 'MEERKAT_CLIENT_CONFIG'])?.isMisspelt;
     if (isFile && environment[file] === undefined) mistakes.server = text(file);
   }
-  return { server: environment[server], url: environment[url], mistakes };
+  const name = environment[server] ? server : url;
+  return { rank: 'variable', name, server: environment[server], url: environment[url], mistakes };
 }
 
 /**
@@ -95,9 +111,9 @@ export function lastSource(properties: ReadonlyMap<string, string>, file: string
   for (const [key, value] of properties) {
     if (!addressKeysOfOthers.test(key) || defaultAddress.test(value)) continue;
     const server = `${key} in ${file} has no effect; add ${serverKey}, or use --server`;
-    return { mistakes: { server } };
+    return { rank: 'found', name: file, mistakes: { server } };
   }
-  return { mistakes: {} };
+  return { rank: 'found', name: file };
 }
 
 /** Those of Kafka, HBase, Hadoop, Solr, NiFi and Curator, and their like. */
@@ -124,4 +140,9 @@ function misspeltKind(
 
 function lacksPrefix(name: string, key: string): boolean {
   return `meerkat.${name.toLowerCase().replace(/^zookeeper\.|s$/g, '')}` === key.toLowerCase();
+}
+
+/** Returns the items of a list with commas. */
+export function itemsOf(list = ''): string[] {
+  return list.split(',').flatMap((item) => item.trim() || []);
 }

@@ -65,6 +65,10 @@ const ownKeys = [serverKey, adminUrlKey, authFileKey];
 const fileName = 'client.properties';
 
 function readProperties(file: string): Map<string, string> {
+  if (existsSync(join(file, fileName))) {
+    const message = `Cannot read ${file}: it is a directory. Name ${join(file, fileName)}`;
+    throw new CliError(message, invalidInvocation);
+  }
   try {
     return parseProperties(readText(file));
   } catch (error) {
@@ -116,3 +120,14 @@ function isOwn(file: string): boolean {
 
 /** The folder in which `set-up` installs a member. */
 export const memberFolder = '/var/lib/meerkat';
+
+/** Whether `meerkat init` or `meerkat adopt` has written a folder. */
+export function isEnsembleFolder(path: string): boolean {
+  return existsSync(join(path, 'ensemble.json'));
+}
+
+/** Returns the file of the superuser in an ensemble folder. A lost folder has none for a while. */
+export function superuserFile(folder: string): string | undefined {
+  const file = join(folder, 'clients', 'admin', fileName);
+  return existsSync(file) ? file : undefined;
+}

@@ -1,72 +1,87 @@
-/** Finds the member on this machine. */
+/** Finds the member on this machine, or in this container. */
 import { accessSync, constants } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
+import { CliError, invalidInvocation } from '@meerkat/shell';
 import { dialPort } from '../base/dial-port.ts';
 import { memberChangeLimits } from '../base/limits.ts';
+import { printNote } from '../base/run-operation.ts';
 import { findService } from '../machine/service.ts';
-import type { Addresses } from './address-sources.ts';
+import type { AddressSource } from './address-sources.ts';
 import { memberFolder } from './client-file.ts';
 
-/**
- * Returns the zoo.cfg of the member on this machine, if the ensemble of a `Connection` is that of
- * the member, and this user can read the file.
- */
-export function findMemberFile(connection: {
-  readonly namedBy: 'file' | 'other' | 'nothing';
-  readonly file: string | undefined;
-}): string | undefined {
-  if (connection.namedBy !== 'file')
-    return connection.namedBy === 'nothing' ? serviceFile() : undefined;
-  const folder = dirname(resolve(connection.file ?? ''));
-  return (folder === memberFolder && serviceFile()) || ifReadable(join(folder, 'zoo.cfg'));
-}
-
-/** Returns the zoo.cfg of the service, if that is installed and this user can read the file. */
-export function serviceFile(): string | undefined {
+/** Returns the zoo.cfg of the service, or that of the image, if this user can read it. */
+export function findMemberFile(): string | undefined {
   const service = findService();
-  return service?.unitFile ? ifReadable(service.file) : undefined;
+  if (service?.unitFile) return ifReadable(service.file);
+  const { ZOO_CONF_DIR: settings, ZOO_DATA_DIR: data } = process.env;
+  if (!settings || !data) return undefined;
+  return ifReadable(join(settings, 'zoo.cfg')) ?? ifReadable(join(data, 'generated', 'zoo.cfg'));
+}
+
+/** Returns the zoo.cfg of the member to which a `client.properties` belongs. */
+export function memberBeside(clientFile: string | undefined): string | undefined {
+  if (clientFile === undefined) return undefined;
+  const folder = dirname(resolve(clientFile));
+  const ofService = folder === memberFolder ? findMemberFile() : undefined;
+  return ofService ?? ifReadable(join(folder, 'zoo.cfg'));
 }
 
 /**
- * Returns the ports of the service. There are none without a usable zoo.cfg, or if another server
- * has a default port: commands without addresses have always gone there.
+ * Returns the argument of a command that works on the files of a member. The default is the member
+ * on this machine, whichever ensemble the variables name.
+ *
+ * @param preferred replaces that default
+ * @throws CliError
  */
-export async function addressesOfService(hasTls: boolean): Promise<Addresses> {
-  const config = await serviceConfig();
-  if (config === undefined) return {};
+export function memberFileOr(argument: string | undefined, preferred?: string): string {
+  if (argument !== undefined) return argument;
+  const file = preferred ?? findMemberFile();
+  if (file === undefined) {
+    const message = 'No zoo.cfg is given, and this user finds no member on this machine.';
+    throw new CliError(
+      `${message} Run the command there as root, or name the file.`,
+      invalidInvocation,
+    );
+  }
+  printNote(`Ensemble: that of the member on this machine, from ${file}.`);
+  return file;
+}
+
+/** The same for a command that takes several files. */
+export function filesOr(given: string[]): string[] {
+  return given.length > 0 ? given : [memberFileOr(undefined)];
+}
+
+/**
+ * Returns the member as a source of addresses. There is none if another server has the default
+ * client port, and it has no addresses if one has the default admin port: commands without
+ * addresses have always gone there.
+ */
+export async function sourceOfMember(file: string, hasTls: boolean): Promise<AddressSource | null> {
+  const config = await readUsable(file);
+  if (config === undefined) return null;
   const { listener, admin } = config;
-  const adminPort = admin.port ?? defaultPorts.admin;
-  for (const port of Object.values(defaultPorts))
-    if (await isOfAnother(port, [listener.port, adminPort])) return {};
-  const { bracketed, isWildcardHost } = await import('@meerkat/engine');
-  const address = (host: string | null, fallback: string, port: number): string =>
-    `${host === null || isWildcardHost(host) ? fallback : bracketed(host)}:${port}`;
+  const own = [listener.port, listener.secure?.port, admin.port ?? 8080];
+  if (!own.includes(2181) && (await isListening(2181))) return null;
+  const source = { rank: 'found', name: `the member on this machine, ${file}` } as const;
+  if (!own.includes(8080) && (await isListening(8080))) return source;
+  const { bracketed } = await import('@meerkat/engine');
+  const { adminAddressOf, hostOr } = await import('../machine/own-address.ts');
   const { host, port } = (hasTls ? listener.secure : null) ?? listener;
-  const scheme = admin.forceHttps ? 'https' : 'http';
   return {
-    server: port === null ? undefined : address(host, 'localhost', port),
-    url: `${scheme}://${address(admin.host, '127.0.0.1', adminPort)}`,
+    ...source,
+    server: port === null ? undefined : `${bracketed(hostOr(host, 'localhost'))}:${port}`,
+    url: `${admin.forceHttps ? 'https' : 'http'}://${adminAddressOf(admin)}`,
   };
 }
 
-/** Whether a command without addresses is the client of another server than the service. */
-export async function isServiceDisplaced(): Promise<boolean> {
-  const listener = (await serviceConfig())?.listener;
-  if (listener === undefined) return false;
-  return isOfAnother(defaultPorts.client, [listener.port, listener.secure?.port ?? null]);
-}
-
-const defaultPorts = { client: 2181, admin: 8080 };
-
-async function isOfAnother(port: number, ownPorts: readonly (number | null)[]): Promise<boolean> {
-  if (ownPorts.includes(port)) return false;
+/** Whether a program on this machine has the port. */
+export async function isListening(port: number): Promise<boolean> {
   return (await dialPort({ host: '127.0.0.1', port }, memberChangeLimits.localDialMs)) === null;
 }
 
-async function serviceConfig(): Promise<ServerConfig | undefined> {
-  const file = serviceFile();
-  if (file === undefined) return undefined;
+async function readUsable(file: string): Promise<ServerConfig | undefined> {
   // Imported here, because the reader of a zoo.cfg would slow down the start of every command.
   const { readConfigurationInForce } = await import('../machine/configuration-in-force.ts');
   const { ConfigurationError } = await import('@meerkat/server/offline');

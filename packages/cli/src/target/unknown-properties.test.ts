@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderConfigurationPage } from '@meerkat/server';
 import { parseProperties } from '@meerkat/shell';
-import { Connection } from './connection.ts';
+import { Target } from './target.ts';
 import { checkUnknownProperties } from './unknown-properties.ts';
 
 const secure = 'zookeeper.client.secure=true';
@@ -14,7 +14,7 @@ function check(...lines: string[]): string[] {
 
 function tlsOf(...lines: string[]) {
   const javaFlags = [secure, ...lines].map((line) => `-D${line}`);
-  return new Connection({}, { environment: {}, javaFlags }).tls;
+  return new Target({}, { environment: {}, javaFlags }).tls;
 }
 
 test('an unknown property of TLS or SASL is refused only while that is in use', () => {

@@ -1,9 +1,14 @@
 import { printNote } from '../base/run-operation.ts';
 
-const warned = new Set<string>();
+const printed = new Set<string>();
 
-/** Prints a warning unless it has been printed: a command may read its properties several times. */
+/** Prints a note unless it has been printed: a command may look for its target several times. */
+export function noteOnce(text: string): void {
+  if (!printed.has(text)) printNote(text);
+  printed.add(text);
+}
+
+/** The same for a warning. */
 export function warnOnce(text: string): void {
-  if (!warned.has(text)) printNote(`Warning: ${text}`);
-  warned.add(text);
+  noteOnce(`Warning: ${text}`);
 }

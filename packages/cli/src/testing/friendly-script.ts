@@ -9,7 +9,7 @@ import { Cluster } from '../commands/shell/friendly/base/cluster.ts';
 import type { Dialogue } from '../commands/shell/friendly/base/friendly-command.ts';
 import { friendlyDialect } from '../commands/shell/friendly/friendly-dialect.ts';
 import { nodePlatform } from '../commands/shell/node-platform.ts';
-import { Connection } from '../target/connection.ts';
+import { Target } from '../target/target.ts';
 
 /** Starts a friendly shell without colours and admin server, and a server in this process. */
 export async function friendlyScript(
@@ -27,7 +27,7 @@ export async function friendlyScript(
   const write = (text: string): void => {
     output += text;
   };
-  const connection = new Connection({}, { environment: {} });
+  const connection = new Target({}, { environment: {} });
   const cluster = new Cluster({ connection, connectString: 'zoo:2181', name: 'orders' }, () => {});
   t.mock.method(cluster, 'adminServerOf', async () => 'No admin server.');
   const dialect = friendlyDialect({ cluster, terminal, write, display: { style: plainStyle } });

@@ -1,6 +1,5 @@
 import { Command } from 'commander';
-import { runChange, withChangeOptions } from '../../base/change.ts';
-import type { AcceptLossOptions } from '../../past/run-accept-loss.ts';
+import { type ChangeOptions, runChange, withChangeOptions } from '../../base/change.ts';
 
 const acceptHelp = `
 Run it on the machine of a server whose log asks for it. The server may be running or stopped.
@@ -13,20 +12,17 @@ Of incomplete or damaged files, the server keeps all that it can read, and sets 
 The command says which transactions that gives up.
 
 Examples:
-  meerkat accept-loss /etc/meerkat/zoo.cfg --dry-run
+  meerkat accept-loss --dry-run
 `;
 
 /** `meerkat accept-loss`: ends a wait that protects acknowledged writes. */
 export function acceptLossCommand(): Command {
   return withChangeOptions(new Command('accept-loss'))
     .description('Let a server continue although acknowledged writes may be lost')
-    .argument('<file>', "the server's zoo.cfg, or the data directory of a server without one")
-    .option('--discard')
+    .argument('[file]', 'a zoo.cfg or a data directory; default: the member on this machine')
     .addHelpText('after', acceptHelp)
-    .action(decide);
-}
-
-async function decide(file: string, options: AcceptLossOptions): Promise<void> {
-  const { runAcceptLoss } = await import('../../past/run-accept-loss.ts');
-  await runChange(options, (change) => runAcceptLoss(file, options.discard === true, change));
+    .action(async (file: string | undefined, options: ChangeOptions) => {
+      const { runAcceptLoss } = await import('../../past/run-accept-loss.ts');
+      await runChange(options, (change) => runAcceptLoss(file, false, change));
+    });
 }

@@ -1,7 +1,9 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import { daysOption, defaultFolder, type IssuingOptions } from '../../folder/folder-options.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
+import { daysOption } from '../../folder/folder-options.ts';
+import { defaultFolder } from '../../target/target-options.ts';
 
 const help = `
 Run it once, as root on a member of an ensemble that meerkat init has not created, such as one that
@@ -13,8 +15,8 @@ If the ensemble has a superuser, sign in as that, with MEERKAT_AUTH='digest user
 --client-configuration. Otherwise the folder gets one. The command also rebuilds a lost folder.
 
 Examples:
-  meerkat adopt /etc/meerkat/zoo.cfg --folder adopted --dry-run
-  meerkat adopt /etc/meerkat/zoo.cfg --folder adopted
+  meerkat adopt --folder adopted --dry-run
+  meerkat adopt --folder adopted
 `;
 
 /** `meerkat adopt`: writes the folder of a running ensemble. */
@@ -26,8 +28,6 @@ export function adoptCommand(): Command {
     .option('--client-configuration <file>', 'the client.properties of a superuser')
     .addOption(daysOption())
     .addHelpText('after', help)
-    .action(async (file: string | undefined, options: IssuingOptions) => {
-      await (await import('./run-adopt.ts')).runAdopt(file, options);
-    });
+    .action(lazyAction(async () => (await import('./run-adopt.ts')).runAdopt));
   return withExitCodes(withChangeOptions(command));
 }

@@ -4,19 +4,19 @@ import { commandLine } from '../../base/command-line.ts';
 import { adoptEnsemble } from '../../folder/adopt-ensemble.ts';
 import { setUpAdvice } from '../../folder/advice.ts';
 import { renewCertificates } from '../../folder/change-ensemble.ts';
-import { defaultFolder, type IssuingOptions } from '../../folder/folder-options.ts';
-import { InitError } from '../../folder/init-error.ts';
+import type { IssuingOptions } from '../../folder/folder-options.ts';
 import { InitFolder } from '../../folder/init-folder.ts';
 import type { Manifest } from '../../folder/manifest.ts';
 import { changeFolder } from '../../folder/open-folder.ts';
 import { memberResults } from '../../folder/results.ts';
-import { findService } from '../../machine/service.ts';
+import { defaultFolder } from '../../target/target-options.ts';
+import { memberFileOr } from '../../target/this-member.ts';
 
 /** Runs `meerkat adopt`, and prints what to do next. @param file a member's zoo.cfg */
 export function runAdopt(file: string | undefined, options: IssuingOptions): Promise<void> {
   return runChange(options, (change) =>
     changeFolder(new InitFolder(options.folder ?? defaultFolder), change, (folder) =>
-      adopt(folder, change, file ?? fileOfService(), options),
+      adopt(folder, change, memberFileOr(file), options),
     ),
   );
 }
@@ -65,12 +65,4 @@ async function issueKeys(
     `It has no keys of members and users. Copy authority into it, and run: ${command('renew')}`,
   );
   change.print(`If authority is lost too, run: ${command('replace-authorities')}`);
-}
-
-function fileOfService(): string {
-  const service = findService();
-  if (service !== null && service.unitFile !== '') return service.file;
-  throw new InitError(
-    'Cannot adopt the ensemble: this machine has no service meerkat. Run the command on a member, and name its zoo.cfg',
-  );
 }

@@ -9,10 +9,11 @@ import {
 } from '../../base/arguments.ts';
 import { runChange, withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
 import { archiverLimits } from '../../base/limits.ts';
-import { runOperation } from '../../base/run-operation.ts';
+import { type OperationOptions, runOperation } from '../../base/run-operation.ts';
+import { storeArgument, withFolderOptions } from '../../folder/folder-options.ts';
 import type { InitOptions, JoinOptions, NowOptions } from '../../past/backup/init-backup.ts';
-import { enableBackupCommand } from './enable-backup-command.ts';
 import type { GetOptions } from './get-backup.ts';
 import type { StoreOptions } from './own-store.ts';
 import type { PruneOptions } from './prune-backups.ts';
@@ -50,7 +51,7 @@ Examples:
   meerkat backup list --store s3://backups/zk
 `;
 
-const memberHelp = 'the zoo.cfg or the data directory of a server on this machine';
+const memberHelp = 'a zoo.cfg or a data directory; default: the member on this machine';
 const storeHelp =
   'Without --store, the store is that of the member on this machine, or of the ensemble folder.';
 
@@ -60,31 +61,31 @@ type Given<Options> = Omit<Options, 'store'> & StoreOptions;
 function init(): Command {
   return withTimelineOption(withMemberOptions(new Command('init')), ['packing', 'onlyFrom'])
     .description('Create a backup store for an ensemble, and add this member to it')
-    .argument('<member>', memberHelp)
+    .argument('[member]', memberHelp)
     .addOption(new Option('--packing <kind>', 'default: gzip').choices(['gzip', 'none']))
     .option(
       '--only-from <id>',
       'the only server that archives',
       wholeNumber(0, Number.MAX_SAFE_INTEGER),
     )
-    .addHelpText('after', examples('init /etc/meerkat/zoo.cfg --store /mnt/backups --dry-run'))
-    .action((place: string, options: InitOptions) =>
-      runChange({ ...options, member: place }, async (change) => {
-        const { asArchiver, initBackup } = await import('../../past/backup/init-backup.ts');
-        return asArchiver(place, options, () => initBackup(place, options, change));
-      }),
-    );
+    .addHelpText('after', examples('init --store /mnt/backups --dry-run'))
+    .action(timelineAction('initBackup'));
 }
 
 function join(): Command {
   return withTimelineOption(withMemberOptions(new Command('join')), [])
     .description('Allow this member to write to the store of its ensemble')
-    .argument('<member>', memberHelp)
-    .addHelpText('after', examples('join /etc/meerkat/zoo.cfg --store s3://backups/zk'))
-    .action((place: string, options: JoinOptions) =>
+    .argument('[member]', memberHelp)
+    .addHelpText('after', examples('join --store s3://backups/zk'))
+    .action(timelineAction('joinBackup'));
+}
+
+function timelineAction(verb: 'initBackup' | 'joinBackup') {
+  return (argument: string | undefined, options: InitOptions & JoinOptions): Promise<void> =>
+    onMember(argument, options, (place) =>
       runChange({ ...options, member: place }, async (change) => {
-        const { asArchiver, joinBackup } = await import('../../past/backup/init-backup.ts');
-        return asArchiver(place, options, () => joinBackup(place, options, change));
+        const backup = await import('../../past/backup/init-backup.ts');
+        return backup.asArchiver(place, options, () => backup[verb](place, options, change));
       }),
     );
 }
@@ -92,7 +93,7 @@ function join(): Command {
 function run(): Command {
   return new Command('run')
     .description('Store the new transactions of this member until the process is stopped')
-    .argument('<member>', memberHelp)
+    .argument('[member]', memberHelp)
     .addOption(
       new Option('--interval <duration>', 'the time between two uploads')
         .argParser(durationArgument)
@@ -106,10 +107,12 @@ function run(): Command {
       archiverLimits.spoolMbMax,
     )
     .option('--json', 'print JSON')
-    .addHelpText('after', examples('run /etc/meerkat/zoo.cfg'))
-    .action((place: string, options: RunOptions) =>
-      runOperation({ ...options, member: place }, async () =>
-        (await import('./run-archiver.ts')).runArchiver(place, options),
+    .addHelpText('after', examples('run'))
+    .action((argument: string | undefined, options: RunOptions) =>
+      onMember(argument, options, (place) =>
+        runOperation({ ...options, member: place }, async () =>
+          (await import('./run-archiver.ts')).runArchiver(place, options),
+        ),
       ),
     );
 }
@@ -117,17 +120,33 @@ function run(): Command {
 function now(): Command {
   return withMemberOptions(new Command('now'))
     .description('Take one backup of a running server; creates the store if necessary')
-    .argument('[member]', `${memberHelp}; default: that of its service`)
-    .option('--source <member>')
-    .addHelpText('after', examples('now /etc/meerkat/zoo.cfg'))
+    .argument('[member]', memberHelp)
+    .addHelpText('after', examples('now'))
     .action((argument: string | undefined, options: NowOptions) =>
-      runOperation({ ...options, member: argument ?? options.source }, async () => {
-        const { asArchiver, backUpNow } = await import('../../past/backup/init-backup.ts');
-        const { ownMemberFile } = await import('./own-store.ts');
-        const place = argument ?? options.source ?? ownMemberFile();
-        await asArchiver(place, options, () => backUpNow(place, options));
-      }),
+      onMember(argument, options, (place) =>
+        runOperation({ ...options, member: place }, async () => {
+          const { asArchiver, backUpNow } = await import('../../past/backup/init-backup.ts');
+          await asArchiver(place, options, () => backUpNow(place, options));
+        }),
+      ),
     );
+}
+
+/**
+ * Runs a verb with the zoo.cfg of its member. Its messages repeat that file in their commands. The
+ * default is the member beside the `client.properties` in use, or else that of this machine.
+ */
+async function onMember(
+  argument: string | undefined,
+  options: OperationOptions,
+  run: (place: string) => Promise<void>,
+): Promise<void> {
+  const { memberBeside, memberFileOr } = await import('../../target/this-member.ts');
+  const { Target } = await import('../../target/target.ts');
+  await runOperation(options, async () => {
+    await run(argument ?? memberFileOr(undefined, memberBeside(new Target({}).source?.file)));
+    return Number(process.exitCode ?? 0);
+  });
 }
 
 function list(): Command {
@@ -144,23 +163,17 @@ function list(): Command {
 
 /** Returns `backup drill` without its exit codes. */
 export function drillCommand(): Command {
-  const command = withChangeOptions(withFoundStore(new Command('drill')))
+  return withChangeOptions(withFoundStore(new Command('drill')))
     .description('Run a restore test: restore the backup in memory, and verify it')
-    .addOption(new Option('--source <store>').conflicts('folder'))
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
     .addOption(unverifiedOption())
-    .option('--no-save')
     .addHelpText('after', drillHelp)
-    .action((options: Given<DrillOptions> & { source?: string }) => {
-      if (options.source !== undefined && command.getOptionValueSource('store') === 'cli')
-        command.error("error: option '--store <address>' cannot be used with option '--source'");
-      const named = { ...options, ...(options.source !== undefined && { store: options.source }) };
-      return runOperation(named, async () => {
+    .action((options: Given<DrillOptions>) =>
+      runOperation(options, async () => {
         const { withStore } = await import('./own-store.ts');
-        return withStore(named, (await import('./run-drill.ts')).runDrill);
-      });
-    });
-  return command;
+        return withStore(options, (await import('./run-drill.ts')).runDrill);
+      }),
+    );
 }
 
 const drillHelp = `
@@ -222,9 +235,9 @@ function withMemberOptions(command: Command): Command {
 
 function withTimelineOption(command: Command, conflicts: string[]): Command {
   const text = "make this member's data the latest state of an existing store, as after a fork";
-  return withChangeOptions(command)
-    .addOption(new Option('--new-timeline', text).implies({ newLine: true }).conflicts(conflicts))
-    .addOption(new Option('--new-line').conflicts(conflicts));
+  return withChangeOptions(command).addOption(
+    new Option('--new-timeline', text).conflicts(conflicts),
+  );
 }
 
 function withFoundStore(command: Command): Command {
@@ -243,4 +256,24 @@ function withStoreOptions(command: Command): Command {
 
 function examples(words: string): string {
   return `\nExamples:\n  meerkat backup ${words}\n`;
+}
+
+const enableHelp = `
+Writes backup.store into each zoo.cfg of the ensemble folder. The backup begins when meerkat set-up
+has applied that on the members. Without a folder, add the line to the zoo.cfg of each member, and
+run meerkat restart there. The user of the service must be able to write to a folder that is the store.
+See docs/guides/backup.md.
+
+Examples:
+  meerkat backup enable s3://backups/zk --folder cluster
+`;
+
+/** `meerkat backup enable`: changes only the ensemble folder. */
+function enableBackupCommand(): Command {
+  const command = new Command('enable')
+    .description('Turn the continuous backup of an ensemble on')
+    .argument('<store>', 'a folder that all members share, or s3://bucket/folder', storeArgument)
+    .addHelpText('after', enableHelp)
+    .action(lazyAction(async () => (await import('./enable-backup.ts')).enableBackup));
+  return withExitCodes(withFolderOptions(command));
 }

@@ -14,8 +14,8 @@ const key = 'backup.store';
 
 /** Runs `meerkat backup enable`. */
 export function enableBackup(store: string, options: FolderOptions): Promise<void> {
-  return runChange(options, (change) =>
-    changeFolder(folderFor(store, options), change, async (folder) => {
+  return runChange(options, async (change) =>
+    changeFolder(await folderFor(store, options), change, async (folder) => {
       await refresh(folder, change, false);
       const { members } = await folder.readManifest();
       const place = `into the zoo.cfg of each member in ${folder.path}`;
@@ -41,11 +41,11 @@ export function enableBackup(store: string, options: FolderOptions): Promise<voi
 }
 
 /** The backup is no reason to adopt an ensemble. */
-function folderFor(store: string, options: FolderOptions): InitFolder {
+async function folderFor(store: string, options: FolderOptions): Promise<InitFolder> {
   try {
-    return openFolder(options);
+    return await openFolder(options);
   } catch (error) {
-    if (!(error instanceof InitError) || options.folder !== undefined) throw error;
+    if (!(error instanceof InitError)) throw error;
     throw new InitError(
       `Cannot turn the backup on: there is no ensemble folder here. Name it with --folder; without one, add the line ${settingOf(key, store).text} to the zoo.cfg of each member, and run \`meerkat restart\` there`,
     );

@@ -1,24 +1,22 @@
 /** Finds the store of a command that names none. */
+
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { readIdentity } from '@meerkat/archive/member-files';
 import { CliError } from '@meerkat/shell';
 import { ExitCode } from '../../base/exit-codes.ts';
 import { printNote } from '../../base/run-operation.ts';
-import { findFolder, openFolder } from '../../folder/open-folder.ts';
+import { InitFolder } from '../../folder/init-folder.ts';
+import { readSettings, valuesOf } from '../../folder/settings-file.ts';
 import { asService } from '../../machine/as-service.ts';
 import type { ListOptions } from '../../past/backup/list-backups.ts';
 import { LocalMember } from '../../past/backup/local-member.ts';
-import { Connection } from '../../target/connection.ts';
-import { findMemberFile, serviceFile } from '../../target/this-member.ts';
-import { storeOfFolder } from './folder-store.ts';
+import { findTarget } from '../../target/find-target.ts';
+import { findMemberFile } from '../../target/this-member.ts';
 
 /** The options of a command that finds its store. */
 export interface StoreOptions extends Partial<ListOptions> {
   readonly folder?: string;
-}
-
-/** Returns the zoo.cfg of the member on this machine, whichever ensemble the variables name. */
-export function ownMemberFile(): string | undefined {
-  return findMemberFile(new Connection({})) ?? serviceFile();
 }
 
 /**
@@ -46,10 +44,11 @@ export async function withStore<Options extends StoreOptions, Result>(
     printNote(`Using the store of ${place}: ${found.store}`);
     return action({ ...found, ...options, store: found.store });
   };
-  const isOnMember = path === undefined && findMemberFile(new Connection({})) !== undefined;
-  const file = path === undefined ? ownMemberFile() : undefined;
-  if (!isOnMember) {
-    const folder = path === undefined ? findFolder() : openFolder({ folder: path });
+  const memberFile = path === undefined ? (await findTarget({})).memberFile : undefined;
+  const file = path === undefined ? (memberFile ?? findMemberFile()) : undefined;
+  if (memberFile === undefined) {
+    const { folder: place } = await findTarget({ folder: path }, 'folder', { isQuiet: true });
+    const folder = place === undefined ? undefined : new InitFolder(place);
     const found = folder && (await storeOfFolder(folder));
     if (folder && found) return run(folder.path, found);
     if (folder && file === undefined) {
@@ -70,5 +69,28 @@ export async function withStore<Options extends StoreOptions, Result>(
 function noStore(reason: string): Error {
   return new Error(
     `No store is given, and ${reason}. Pass --store with a folder or s3://bucket/folder, name the ensemble folder with --folder, or run the command as root on a member with backup.store.`,
+  );
+}
+
+/**
+ * Returns the store in the zoo.cfg files of an ensemble folder, with its key if that is on this
+ * machine. Returns undefined if they name none.
+ *
+ * @throws Error if they name several
+ */
+async function storeOfFolder(
+  folder: InitFolder,
+): Promise<{ readonly store: string; readonly keyFile?: string } | undefined> {
+  const found = (await folder.readManifest()).members.flatMap(({ id }) => {
+    const file = folder.member(id, 'zoo.cfg');
+    const values = valuesOf(existsSync(file) ? readSettings(file) : []);
+    const [store, key] = [values.get('backup.store'), values.get('backup.keyFile')];
+    const keyFile = key && resolve(folder.member(id), key);
+    return store ? [{ store, ...(keyFile && existsSync(keyFile) && { keyFile }) }] : [];
+  });
+  const stores = [...new Set(found.map(({ store }) => store))];
+  if (stores.length <= 1) return found[0];
+  throw new Error(
+    `Cannot tell which store is meant: the members in ${folder.path} have ${stores.join(' and ')}. Name one with --store.`,
   );
 }

@@ -25,7 +25,6 @@ import { memoryRemedy } from './drill-process.ts';
 /** The options of `meerkat backup drill`. */
 export interface DrillOptions extends ListOptions, UnverifiedOptions {
   readonly member?: string;
-  readonly save: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -37,7 +36,7 @@ export async function runDrill(options: DrillOptions): Promise<number> {
     options.member === undefined
       ? null
       : refusingUnverified(await openSource(options.member), options);
-  const save = options.save && !options.dryRun;
+  const save = !options.dryRun;
   const record = save ? await recorderOf(repository) : null;
   const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
   const report = await drill(repository, { ports, stage: temporaryFile, member, save }).catch(

@@ -10,19 +10,19 @@ import {
 import { readBackupFiles, requireIdentity, requireJoined } from '@meerkat/archive/member-files';
 import { openStore } from '@meerkat/archive/node';
 import { DiskError, versionDirectory } from '@meerkat/engine';
+import { errorText } from '@meerkat/protocol';
 import type { ArchiverJob } from '@meerkat/server/members';
 import { completeCommands } from '../../base/command-line.ts';
 import { archiverLimits } from '../../base/limits.ts';
 import { archivedMember, lowerPriority } from '../../past/backup/local-member.ts';
 import { openIndexer } from '../../past/open-indexes.ts';
-import { openCodec } from '../../past/open-repository.ts';
+import { hasRepository, openCodec } from '../../past/open-repository.ts';
 import { yieldMemory } from './drill-process.ts';
 import { DrillSchedule } from './drill-schedule.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { joinByKey } from './join-by-key.ts';
 import { LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
 import { ServerChannel } from './server-channel.ts';
-import { watchStore } from './watch-store.ts';
 
 /** Archives, drills and prunes for the server that has started this process, until that ends. */
 export async function runSupervised(): Promise<void> {
@@ -180,4 +180,25 @@ function problemOf(error: unknown): string {
   const isKnown = error instanceof ArchiveError || error instanceof DiskError;
   if (isKnown || (error instanceof Error && 'syscall' in error)) return error.message;
   throw error;
+}
+
+/**
+ * Tells a server that has only its first data whether the store has a backup, until that is known.
+ */
+async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void> {
+  for (;;) {
+    const answer = await hasBackup(job).catch(errorText);
+    server.tellOfStore(answer);
+    if (typeof answer === 'boolean') return;
+    await delay(archiverLimits.storeCheckPauseMs);
+  }
+}
+
+async function hasBackup({ store: address, keyFile }: ArchiverJob): Promise<boolean> {
+  const store = await openStore(address);
+  if (!(await hasRepository(store))) return false;
+  for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
+    if (await line.hasBegun()) return true;
+  }
+  return false;
 }

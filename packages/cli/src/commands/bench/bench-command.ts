@@ -1,12 +1,8 @@
 import { errorText } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { asArgument, wholeNumber } from '../../base/argument-parsers.ts';
-import { dialOf, parseHosts } from '../../base/dial.ts';
-import {
-  clientConfigurationOption,
-  connectionHelp,
-  dropUntypedAddresses,
-} from '../../target/connection-options.ts';
+import { asArgument, hostsArgument, wholeNumber } from '../../base/argument-parsers.ts';
+import { parseHosts } from '../../base/dial.ts';
+import { targetHelp } from '../../target/target-options.ts';
 import { type BenchOptions, parseMix, workloadNameOf } from './bench-options.ts';
 import { formatProgress, formatResult } from './report.ts';
 
@@ -33,7 +29,8 @@ Examples:
 
 /** The options as parsed by commander. */
 interface ParsedOptions {
-  readonly server: BenchOptions['hosts'] | undefined;
+  readonly server?: string;
+  readonly folder?: string;
   readonly mix: BenchOptions['mix'];
   readonly connections: number;
   readonly depth: number;
@@ -53,11 +50,7 @@ interface ParsedOptions {
 export function benchCommand(): Command {
   return new Command('bench')
     .description('Measure throughput and latency of any ZooKeeper server')
-    .addOption(
-      new Option('--server <host:port,...>', 'servers to connect to, in turn')
-        .argParser(asArgument(parseHosts))
-        .default(parseHosts('localhost:2181'), 'localhost:2181'),
-    )
+    .option('--server <host:port,...>', 'servers to connect to, in turn', hostsArgument)
     .addOption(
       new Option('-m, --mix <mix>', 'operations to run')
         .argParser(asArgument(parseMix))
@@ -87,17 +80,18 @@ export function benchCommand(): Command {
       wholeNumber(1, 2 ** 31 - 1),
       30_000,
     )
-    .addOption(clientConfigurationOption())
+    .option('--client-configuration <file>', 'addresses and identity: a client.properties')
+    .option('-f, --folder <folder>', 'the ensemble folder, from meerkat init or meerkat adopt')
     .option('--keep', 'do not delete the znodes afterwards')
     .option('--json', 'print the result as JSON')
-    .addHelpText('after', `\n${connectionHelp}\n${examples}`)
-    .hook('preAction', dropUntypedAddresses)
+    .addHelpText('after', `\n${targetHelp}\n${examples}`)
     .action(runBench);
 }
 
 async function runBench(parsed: ParsedOptions, command: Command): Promise<void> {
   const { runLoad } = await import('./load.ts');
-  const { findEnsemble } = await import('../../target/connection.ts');
+  const { findTarget } = await import('../../target/find-target.ts');
+  const { checkClientAddresses } = await import('../../target/find-admin.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());
@@ -105,14 +99,11 @@ async function runBench(parsed: ParsedOptions, command: Command): Promise<void> 
   const eraseLine = '\r\u001b[K';
   try {
     refuseUnusedOptions(parsed, command);
-    const connection = await findEnsemble({ clientConfiguration: parsed.clientConfiguration });
-    const server = parsed.server === undefined ? connection.server : undefined;
-    const hosts = parsed.server ?? parseHosts(server ?? 'localhost');
-    if (server !== undefined) {
-      process.stderr.write(`Putting load on ${server}.\n`);
-    }
+    const target = await findTarget(parsed, 'change');
+    await checkClientAddresses(target, 'change');
+    const hosts = parseHosts(target.server ?? 'localhost');
     const result = await runLoad(benchOptions(parsed, hosts), {
-      dial: await dialOf(connection.file),
+      dial: await target.dial(),
       signal: stop.signal,
       onProgress: (progress) => {
         if (isTerminal) process.stderr.write(`${eraseLine}${formatProgress(progress)}`);

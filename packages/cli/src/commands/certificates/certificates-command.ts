@@ -1,12 +1,7 @@
 import { Command } from 'commander';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import {
-  daysOption,
-  type IssuingOptions,
-  waitOption,
-  withFolderOptions,
-} from '../../folder/folder-options.ts';
-import type { RotationOptions } from './run-certificates.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
+import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-options.ts';
 
 const help = `
 These commands need the folder of meerkat init. In an adopted ensemble, you keep issuing the
@@ -39,17 +34,13 @@ export function certificatesCommand(): Command {
     .description('Give all members and users new keys and certificates')
     .addOption(daysOption())
     .addHelpText('after', renewHelp)
-    .action(async (options: IssuingOptions) => {
-      await (await import('./run-certificates.ts')).runRenewal(options);
-    });
+    .action(lazyAction(async () => (await import('./run-certificates.ts')).runRenewal));
   const replace = new Command('replace-authorities')
     .description('Replace the authorities and all certificates, in three runs')
     .addOption(daysOption())
     .addOption(waitOption('time for the members to load their files'))
     .addHelpText('after', replaceHelp)
-    .action(async (options: RotationOptions) => {
-      await (await import('./run-certificates.ts')).runRotation(options);
-    });
+    .action(lazyAction(async () => (await import('./run-certificates.ts')).runRotation));
   const noun = new Command('certificates')
     .description('Renew the certificates, or replace their authorities')
     .addCommand(withExitCodes(withFolderOptions(renew)))

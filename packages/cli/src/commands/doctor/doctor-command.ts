@@ -1,23 +1,23 @@
 import { Command } from 'commander';
 import { runOperation } from '../../base/run-operation.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 import type { DoctorOptions } from './run-doctor.ts';
 
 const help = `
-Changes nothing. The checks of disks, data and backups need the zoo.cfg of a member on this
-machine. Exit status: 0 no findings, 1 warnings, 2 act now. See docs/reference/log-messages.md#the-doctor.
+Changes nothing. The checks of disks, data and backups need a member on this machine.
+Exit status: 0 no findings, 1 warnings, 2 act now. See docs/reference/log-messages.md#the-doctor.
 If the server.N lines have no client addresses, list all members in --server, in the order of their ids.
 
 Examples:
-  meerkat doctor /etc/meerkat/zoo.cfg
+  meerkat doctor
   meerkat doctor --server zk1.example:2181 --json
 `;
 
 /** `meerkat doctor`: examines a member and its ensemble. */
 export function doctorCommand(): Command {
-  return withConnectionOptions(new Command('doctor'))
+  return withTargetOptions(new Command('doctor'))
     .description('Check disks, data, members, clocks and backups, and say what to do')
-    .argument('[file-or-address]', 'a zoo.cfg, or the host:port of a member')
+    .argument('[file-or-address]', 'a zoo.cfg, or a host:port; default: the member on this machine')
     .option('--json', 'print one object for each finding')
     .addHelpText('after', help)
     .action(async (target: string | undefined, options: DoctorOptions) => {

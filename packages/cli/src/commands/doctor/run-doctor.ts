@@ -3,15 +3,15 @@ import { resolve } from 'node:path';
 import type { Cluster } from '@meerkat/api';
 import { completeReplicaConfig } from '@meerkat/engine';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
-import { asSameUser, commandLine } from '../../base/command-line.ts';
-import { dialOf, parseHosts } from '../../base/dial.ts';
+import { parseHosts } from '../../base/dial.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { asService } from '../../machine/as-service.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
 import { probeDataFiles } from '../../past/files/data-files.ts';
 import { findOwnSource } from '../../past/own-files.ts';
-import { type Connection, findEnsemble } from '../../target/connection.ts';
-import type { ConnectionOptions } from '../../target/connection-options.ts';
+import { findTarget } from '../../target/find-target.ts';
+import { Target } from '../../target/target.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 import { checkAgreement } from './checks/agreement.ts';
 import { checkBackup } from './checks/backup.ts';
 import { checkClocks } from './checks/clocks.ts';
@@ -34,7 +34,7 @@ import { probeHealth } from './probes/health.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
 
 /** The options of `meerkat doctor`. */
-export interface DoctorOptions extends ConnectionOptions {
+export interface DoctorOptions extends TargetOptions {
   readonly json?: true;
 }
 
@@ -55,49 +55,38 @@ export async function runDoctor(
   return status;
 }
 
-type Identity = Pick<Connection, 'tls' | 'file'> & { readonly named: NamedServers | null };
+type Identity = Pick<Target, 'tls' | 'file'> & { readonly named: NamedServers | null };
 
 const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
 
 async function prepareChecks(
-  target: string | undefined,
+  argument: string | undefined,
   options: DoctorOptions,
 ): Promise<Record<string, Check>> {
   const given = options.server === undefined ? undefined : parseHosts(options.server);
   let local: LoadedConfiguration | null;
   let survey: Survey;
   let identity: Identity;
-  let ownFile: string | undefined;
   try {
+    // With an argument, a variable or a default file may name another ensemble.
+    const found = argument === undefined ? await findTarget(options) : undefined;
+    const target = argument ?? (found?.memberFile && (await findOwnSource(options)));
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationInForce(target) : null;
-    const memberFile = isFile ? target : undefined;
-    const connection = await findEnsemble(options, { memberFile });
-    // With an argument, a variable or a default file may name another ensemble.
-    const isNamed = (target === undefined || options.url !== undefined) && connection.hasAdminUrls;
+    const connection = found ?? new Target(options, { memberFile: isFile ? target : undefined });
+    const isNamed = (found !== undefined || options.url !== undefined) && connection.hasAdminUrls;
     const named = isNamed ? { urls: connection.adminUrls(), auth: connection.auth } : null;
     identity = { tls: connection.tls, file: connection.file, named };
-    if (target === undefined) ownFile = await findOwnSource(options).catch(() => undefined);
     survey = await surveyEnsemble(
       local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
-      await dialOf(connection.file),
+      await connection.dial(),
       given,
     );
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
   const health = await probeHealth(survey, local?.config ?? null, identity.tls, identity.named);
-  const checks = allChecks(local, survey, health, identity, filesRemedy(ownFile, options));
-  return followingHealth(health, checks);
-}
-
-/**
- * The file is only named: its findings would change the exit status for programs that pass none.
- */
-function filesRemedy(file: string | undefined, { clientConfiguration }: DoctorOptions): string {
-  if (file === undefined) return 'Pass its zoo.cfg on its machine.';
-  const command = commandLine(['doctor', file], { 'client-configuration': clientConfiguration });
-  return `Run \`${asSameUser(command)}\`.`;
+  return followingHealth(health, allChecks(local, survey, health, identity));
 }
 
 function allChecks(
@@ -105,7 +94,6 @@ function allChecks(
   survey: Survey,
   health: Cluster | string,
   { tls, file, named }: Identity,
-  remedyForFiles: string,
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
@@ -118,7 +106,9 @@ function allChecks(
   const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
   const loggedZxid = isLogging ? own.zxid : null;
   const tree = files?.tree ?? null;
-  const remote = [skipped('needs the files of a member', remedyForFiles)];
+  const remote = [
+    skipped('needs the files of a member', 'Run the doctor on its machine, as root.'),
+  ];
   return {
     health: () => checkHealth(health),
     'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),

@@ -2,10 +2,11 @@ import { apiLimits, FormerChildrenPage, FormerZnode, PastPoint } from '@meerkat/
 import { decodeData } from '@meerkat/api/transfer';
 import type { PastZnode, Point, Stamp } from '@meerkat/archive';
 import { parsePerms } from '@meerkat/client';
-import { asZxid, joinPaths, type Zxid } from '@meerkat/protocol';
+import { joinPaths, type Zxid } from '@meerkat/protocol';
 import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { bound, noteUnverified } from '../../past/history/ask-history.ts';
+import { zxidOf } from '../../past/past-client.ts';
 
 /** A znode, or a subtree, at a point. */
 export interface PastState {
@@ -65,10 +66,6 @@ function pastZnodeOf(znode: FormerZnode): PastZnode {
     aversion,
     createCounter: ((stat.cversion >>> 0) + stat.numChildren) >>> 1,
   };
-}
-
-function zxidOf(text: string): Zxid {
-  return asZxid(Number(text));
 }
 
 function tooLarge(path: string): AdminError {

@@ -12,7 +12,7 @@ import {
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 import type { PastOptions } from './open-past.ts';
 
 /** Returns `meerkat history` with its verbs. */
@@ -62,7 +62,7 @@ export function showCommand(): Command {
 
 function pastAction(load: () => Promise<(path: string, options: PastOptions) => Promise<void>>) {
   return (path: string, options: PastOptions, command: Command): Promise<void> => {
-    const isNamed = (options.server ?? options.clientConfiguration) !== undefined;
+    const isNamed = (options.server ?? options.clientConfiguration ?? options.folder) !== undefined;
     const asksMembers = asksMember(command, isNamed);
     return runOperation(options, async () => {
       const { failWithAdvice } = await import('../../past/past-client.ts');
@@ -88,7 +88,7 @@ function stateCommand(name: string, examples: readonly string[]): Command {
 function pastCommand(name: string, examples: readonly string[]): Command {
   const store = "a backup store that adds older logs to a member's files in --source";
   const lines = examples.map((example) => `  meerkat history ${example}\n`);
-  return withConnectionOptions(new Command(name))
+  return withTargetOptions(new Command(name))
     .argument('<path>', 'a znode, which need not exist any more', znodePath)
     .addOption(sourceOption())
     .addOption(new Option('--store <address>', store).env('MEERKAT_STORE'))

@@ -21,7 +21,7 @@ import { openSource } from '../../past/open-source.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
 import { PastMembers } from '../../past/past-client.ts';
 import { notingUnverified } from '../../past/unverified.ts';
-import type { ConnectionOptions } from '../../target/connection-options.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 
 /** Gets a result from the admin servers, or else from files. */
 export async function fromPast<Result>(
@@ -56,7 +56,7 @@ async function openPast(options: PastOptions): Promise<Past> {
 }
 
 /** The options that all commands about the past have. */
-export interface PastOptions extends ConnectionOptions {
+export interface PastOptions extends TargetOptions {
   /** Whether admin servers are asked, since no source is named. */
   readonly asksMembers?: boolean;
   readonly source?: string;

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { LocksOptions } from '../../admin/options.ts';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
-import { withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, withAdminOptions } from '../../target/admin-options.ts';
 
 const locksHelp = `
 Shows the locks, semaphores and elections of Curator, kazoo and Meerkat, and the
@@ -21,9 +21,7 @@ export function locksCommand(): Command {
     .option('-w, --waiting', 'only locks with waiters')
     .option('-n, --limit <count>', 'number of locks', wholeNumber(1, 1000), 200)
     .addHelpText('after', locksHelp)
-    .action(async (path: string | undefined, options: LocksOptions) => {
-      const { printReport } = await import('../../admin/print-report.ts');
-      const { locksReport } = await import('../../admin/reports.ts');
-      await printReport(options, (client) => locksReport(client, path, options));
-    });
+    .action((path: string | undefined, options: LocksOptions) =>
+      printReport(options, (client, { locksReport }) => locksReport(client, path, options)),
+    );
 }

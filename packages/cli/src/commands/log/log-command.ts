@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { javaNumber, sessionId, znodePath } from '../../base/argument-parsers.ts';
-import { pointArgument, pointHelp } from '../../base/arguments.ts';
+import { placeHelp, pointArgument, pointHelp } from '../../base/arguments.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { LogOptions } from './run-log.ts';
 
@@ -11,7 +11,7 @@ ${pointHelp}
 
 Examples:
   meerkat log data/version-2/log.100000001
-  meerkat log /etc/meerkat/zoo.cfg --path /billing --op delete --from -1h --json
+  meerkat log --path /billing --op delete --from -1h --json
   meerkat log -c -z 0x5000a1f14 data/version-2/log.100000001
 `;
 
@@ -20,7 +20,7 @@ export function logCommand(): Command {
   const printing = ['json', 'path', 'session', 'from', 'to', 'op'];
   return new Command('log')
     .description('Print transaction logs, or write a repaired or shortened copy')
-    .argument('<file...>', 'a log, a data directory, a zoo.cfg or a backup store')
+    .argument('[file...]', `a log, ${placeHelp}`)
     .option('-d, --dump', 'print the transactions (default)')
     .option('--json', 'print one object for each transaction')
     .option('--path <path>', 'only transactions that change this subtree', znodePath)
@@ -47,7 +47,8 @@ export function logCommand(): Command {
       if ((options.chop === undefined) !== (options.zxid === undefined)) {
         command.error('error: --chop and --zxid need each other');
       }
+      const { filesOr } = await import('../../target/this-member.ts');
       const { runLog } = await import('./run-log.ts');
-      await runOperation(options, () => runLog(places, options));
+      await runOperation(options, () => runLog(filesOr(places), options));
     });
 }

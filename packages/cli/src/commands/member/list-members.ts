@@ -3,16 +3,17 @@ import { isVoter, isWildcardHost, type QuorumMember } from '@meerkat/engine';
 import { askWord, parseSrvr } from '@meerkat/server/members';
 import { AdminError, explained } from '../../admin/admin-client.ts';
 import { Members } from '../../admin/members.ts';
-import { dialOf, type HostAndPort, parseHosts } from '../../base/dial.ts';
+import { type HostAndPort, parseHosts } from '../../base/dial.ts';
 import { printJson, runOperation } from '../../base/run-operation.ts';
 import { type Column, displayOf, tableLines } from '../../base/terminal/table.ts';
 import { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import type { FolderOptions } from '../../folder/folder-options.ts';
 import { reasonOf } from '../../folder/init-error.ts';
 import { formatAddress, isLoopback, isSameHost } from '../../folder/manifest.ts';
-import { ensembleOf } from '../../folder/open-folder.ts';
-import { type Connection, findEnsemble } from '../../target/connection.ts';
-import type { ConnectionOptions } from '../../target/connection-options.ts';
+import { findAdmin } from '../../target/find-admin.ts';
+import { findTarget } from '../../target/find-target.ts';
+import type { Target } from '../../target/target.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 
 interface ListedMember {
   readonly id: number;
@@ -37,9 +38,8 @@ const columns: readonly Column<ListedMember>[] = [
 /** Runs `meerkat member list`. Without an admin server, as on ZooKeeper, it asks a client port. */
 export function listMembers(options: FolderOptions): Promise<void> {
   return runOperation(options, async () => {
-    const ensemble = ensembleOf(options);
-    const connection = await findEnsemble(ensemble);
-    const members = await askAdminServer(ensemble).catch((error: unknown) => {
+    const connection = await findTarget(options);
+    const members = await askAdminServer(options).catch((error: unknown) => {
       if (!(error instanceof AdminError)) throw error;
       // The default address may be that of another ensemble.
       if (connection.hasAdminUrls && (options.url || connection.server === undefined))
@@ -51,14 +51,14 @@ export function listMembers(options: FolderOptions): Promise<void> {
   });
 }
 
-async function askAdminServer(options: ConnectionOptions): Promise<ListedMember[]> {
-  const { members } = (await Members.find(options, { fresh: true })).cluster;
+async function askAdminServer(options: TargetOptions): Promise<ListedMember[]> {
+  const { members } = (await Members.ask(await findAdmin(options), { fresh: true })).cluster;
   return members.map(({ id, host, voter, isJoining = false, state, address }) => {
     return { id: Number(id), host, role: voter ? 'voter' : 'observer', isJoining, state, address };
   });
 }
 
-async function askClientPort(connection: Connection): Promise<ListedMember[]> {
+async function askClientPort(connection: Target): Promise<ListedMember[]> {
   const server = (connection.server ?? 'localhost:2181').replace(/\/.*/, '');
   const config = await EnsembleRecord.read(server, connection.clientOptions(), (record) =>
     record.config(),
@@ -72,7 +72,7 @@ async function askClientPort(connection: Connection): Promise<ListedMember[]> {
     const host = server.replace(/(:\d+)?(,.*)?$/, '');
     return [{ id: 0, host, role: 'voter', isJoining: false, state: 'standalone', address: server }];
   }
-  const [listed, dial] = [parseHosts(server), await dialOf(connection.file)];
+  const [listed, dial] = [parseHosts(server), await connection.dial()];
   const members = [...config.members.values()].map(async (line): Promise<ListedMember> => {
     const { id, addresses } = line;
     const host = addresses[0]?.host ?? '';

@@ -15,8 +15,9 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { counted } from '@meerkat/api/text';
 import { ZooKeeperError } from '@meerkat/client';
-import { isVoter, parseMember, type QuorumConfig } from '@meerkat/engine';
+import { isVoter, parseMember, type QuorumConfig, votersOf } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import type { Change } from '../../base/change.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
@@ -35,7 +36,6 @@ import {
   checkRemoval,
   type Resolver,
 } from './refusals.ts';
-import { removalPreview } from './removal-preview.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
 
 /** Everything that a change works with. */
@@ -388,4 +388,19 @@ function requireMajorities({ groups }: QuorumConfig): void {
   throw new Error(
     'Cannot change the members: the ensemble has groups and weights. Run `reconfig -members` with the whole list in `meerkat shell`',
   );
+}
+
+/** Describes the removal of a member, and the majority that the other voters then need. */
+function removalPreview(config: QuorumConfig, members: readonly Member[], leaving: number): string {
+  const nameOf = (id: number): string => {
+    const host = members.find((member) => member.id === id)?.host;
+    return host === undefined ? `${id}` : `${id} (${host})`;
+  };
+  const voters = [...votersOf(config)].filter((id) => id !== leaving).sort((a, b) => a - b);
+  const quorum = Math.floor(voters.length / 2) + 1;
+  return [
+    `Would remove member ${nameOf(leaving)}.`,
+    `That leaves ${counted(voters.length, 'voter')}: ${voters.map(nameOf).join(', ')}.`,
+    `A quorum needs ${quorum}, so ${voters.length - quorum || 'none'} may fail${voters.length === 2 ? ', unless they have an oracle' : ''}.`,
+  ].join(' ');
 }

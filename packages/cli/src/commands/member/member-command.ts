@@ -1,14 +1,10 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../../base/argument-parsers.ts';
+import { type ChangeOptions, runChange, withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import {
-  daysOption,
-  type FolderOptions,
-  waitOption,
-  withFolderOptions,
-} from '../../folder/folder-options.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
-import { discardDataCommand } from './discard-data.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
+import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 import type { MemberChange, MemberName } from './member-change.ts';
 import { memberVerbs } from './member-verbs.ts';
 import type { MemberOptions } from './run-member-change.ts';
@@ -78,13 +74,10 @@ export function memberCommand(): Command {
 function list(): Command {
   const command = new Command('list')
     .description('Show the members with their ids, roles and addresses')
-    .option('-f, --folder <folder>', 'ask the ensemble of this folder')
     .option('--json', 'print JSON')
     .addHelpText('after', listHelp)
-    .action(async (options: FolderOptions) => {
-      await (await import('./list-members.ts')).listMembers(options);
-    });
-  return withExitCodes(withConnectionOptions(command));
+    .action(lazyAction(async () => (await import('./list-members.ts')).listMembers));
+  return withExitCodes(withTargetOptions(command));
 }
 
 function changes(): Command[] {
@@ -127,4 +120,25 @@ async function run(
   action: (change: MemberChange) => Promise<void>,
 ): Promise<void> {
   await (await import('./run-member-change.ts')).runMemberChange(options, action);
+}
+
+const discardHelp = `
+Run it on the machine of a member whose log asks for it. The member may be stopped, or running
+without a leader. Its files are not deleted: they move to a directory beside version-2.
+
+Examples:
+  meerkat member discard-data --dry-run
+`;
+
+/** `meerkat member discard-data`. */
+function discardDataCommand(): Command {
+  const command = withChangeOptions(new Command('discard-data'))
+    .description('Set the data of a member aside, and take that of the ensemble')
+    .argument('[zoo.cfg]', 'default: that of the member on this machine')
+    .addHelpText('after', discardHelp)
+    .action(async (file: string | undefined, options: ChangeOptions) => {
+      const { runAcceptLoss } = await import('../../past/run-accept-loss.ts');
+      await runChange(options, (change) => runAcceptLoss(file, true, change));
+    });
+  return withExitCodes(command);
 }

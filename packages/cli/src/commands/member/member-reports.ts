@@ -7,18 +7,19 @@ import {
 } from '@meerkat/api';
 import { handoverRefusal, isServing, stopText } from '@meerkat/api/text';
 import { AdminClient, AdminError } from '../../admin/admin-client.ts';
-import { askToStop } from '../../admin/ask-to-stop.ts';
-import { findTarget, Members } from '../../admin/members.ts';
-import { ExitStatus, type StatusOptions, type StepDownOptions } from '../../admin/options.ts';
+import { askToStop, type StopQuestion } from '../../admin/ask-to-stop.ts';
+import { Members } from '../../admin/members.ts';
+import { type AdminOptions, ExitStatus, type StepDownOptions } from '../../admin/options.ts';
 import type { Report } from '../../admin/print-report.ts';
 import { proseLines } from '../../base/terminal/prose.ts';
+import { findAdmin } from '../../target/find-admin.ts';
 
 /** `meerkat member can-stop` and `take-permit`. */
-export async function stopReport(options: StatusOptions): Promise<Report> {
-  const { canStop, permit, hasExitCodes } = options;
+export async function stopReport(options: AdminOptions, question: StopQuestion): Promise<Report> {
+  const { permit, needsPermit } = question;
   // The answer of another member would be about that member.
-  const client = new AdminClient(await findTarget(options, canStop === true));
-  const member = await askToStop(client, { ...options, needsPermit: hasExitCodes });
+  const admin = await findAdmin(options, permit ? 'change' : 'read', question.member === undefined);
+  const member = await askToStop(new AdminClient(admin), question);
   const { safe, hasPermit, obstacle, hasExpired, hasUnusableFiles } = member.stop;
   const sentences = [stopText(member, 'en').sentence];
   if ((obstacle !== undefined || hasExpired || hasUnusableFiles) && permit)
@@ -33,7 +34,7 @@ export async function stopReport(options: StatusOptions): Promise<Report> {
   return {
     json: member,
     exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
-    ...(permit && hasExitCodes && { hasChange: safe && hasPermit === true }),
+    ...(needsPermit && { hasChange: safe && hasPermit === true }),
     lines: (display) => proseLines(sentences.join(' '), display, safe ? 'green' : 'red'),
   };
 }
@@ -41,8 +42,9 @@ export async function stopReport(options: StatusOptions): Promise<Report> {
 /** `meerkat member step-down`. */
 export async function stepDownReport(options: StepDownOptions): Promise<Report> {
   const { to } = options;
-  if (options.dryRun) return plannedStepDown(await Members.find(options, { fresh: true }), to);
-  const client = new AdminClient(await findTarget(options));
+  const admin = await findAdmin(options, 'change');
+  if (options.dryRun) return plannedStepDown(await Members.ask(admin, { fresh: true }), to);
+  const client = new AdminClient(admin);
   const change = await client.post('/cluster/step-down', LeaderChange, { to });
   return {
     json: change,

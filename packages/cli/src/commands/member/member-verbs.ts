@@ -1,9 +1,9 @@
 /** The verbs of `meerkat member` that ask an admin server. */
 import { Command } from 'commander';
-import type { StatusOptions, StepDownOptions } from '../../admin/options.ts';
+import type { AdminOptions, StepDownOptions } from '../../admin/options.ts';
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import { withAdminOptions, withExitStatus } from '../../target/admin-options.ts';
+import { withAdminOptions } from '../../target/admin-options.ts';
 
 /** Returns `can-stop`, `take-permit` and `step-down`. */
 export function memberVerbs(): Command[] {
@@ -28,12 +28,10 @@ function canStopCommand(): Command {
     .description('Ask whether the ensemble can do without a member now')
     .argument('[member]', memberHelp)
     .addHelpText('after', canStopHelp)
-    .action(async (member: string | undefined, options: StatusOptions) => {
+    .action(async (member: string | undefined, options: AdminOptions) => {
       const { printAnswer } = await import('../../admin/print-report.ts');
       const { stopReport } = await import('./member-reports.ts');
-      await printAnswer(options, () =>
-        stopReport({ ...options, canStop: member ?? true, permit: false }),
-      );
+      await printAnswer(options, () => stopReport(options, { member, permit: false }));
     });
 }
 
@@ -55,11 +53,11 @@ function takePermitCommand(): Command {
       "ignore another member's permit, expired certificates, and the last observer",
     )
     .addHelpText('after', takePermitHelp)
-    .action(async (member: string | undefined, options: StatusOptions) => {
+    .action(async (member: string | undefined, options: AdminOptions & { force?: true }) => {
       const { printChange } = await import('../../admin/print-report.ts');
       const { stopReport } = await import('./member-reports.ts');
       await printChange(options, () =>
-        stopReport({ ...options, canStop: member ?? true, permit: true }),
+        stopReport(options, { member, permit: true, needsPermit: true, force: options.force }),
       );
     });
 }
@@ -73,13 +71,8 @@ Examples:
   meerkat member step-down --to 2 --dry-run
 `;
 
-/** Returns `step-down`, which has the exit statuses of `status`. */
-export function earlierStepDownCommand(): Command {
-  const statuses = 'Exit status: 0 the wanted member leads, 1 another one, 3 no answer or refused.';
-  return withExitStatus(stepDownCommand()).addHelpText('after', statuses);
-}
-
-function stepDownCommand(): Command {
+/** Returns `step-down` without its exit codes. */
+export function stepDownCommand(): Command {
   return withChangeOptions(withAdminOptions(new Command('step-down'), 'change'))
     .description('Have the leader hand over to a follower, and wait for the new leader')
     .option('--to <member>', 'the next leader, by id or name; default: the first that is ready')

@@ -7,7 +7,6 @@ import { awaitReconnection } from '@meerkat/shell';
 import { AdminClient } from '../../admin/admin-client.ts';
 import { adminOrigin } from '../../admin/admin-origin.ts';
 import type { Change } from '../../base/change.ts';
-import { dialOf } from '../../base/dial.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { addressesOf } from '../../folder/client-properties.ts';
 import { EnsembleRecord, unrecordedText } from '../../folder/ensemble-record.ts';
@@ -16,6 +15,7 @@ import type { InitFolder } from '../../folder/init-folder.ts';
 import { type Member, superuser } from '../../folder/manifest.ts';
 import { asSuperuser } from '../../folder/root-acl.ts';
 import { publishFolder, updateFolder } from '../../folder/update-folder.ts';
+import { Target } from '../../target/target.ts';
 
 /** The requests that a change of the members sends to the ensemble. */
 export interface RunningEnsemble {
@@ -94,9 +94,10 @@ type MemberState = Pick<ClusterMember, 'id' | 'voter' | 'state' | 'lagTransactio
 
 /** The admin ports of an adopted ensemble may be closed, and its members may run ZooKeeper. */
 async function askEach(folder: InitFolder, members: readonly Member[]): Promise<MemberState[]> {
-  const dial = await dialOf(
-    folder.use.clientConfiguration ?? folder.user(superuser, 'client.properties'),
-  );
+  const dial = await new Target({
+    clientConfiguration:
+      folder.use.clientConfiguration ?? folder.user(superuser, 'client.properties'),
+  }).dial();
   const reports = await Promise.all(
     members.map(async ({ id, host, clientPort: port }) => {
       const text = await askWord(dial({ host, port }), 'srvr').catch(() => '');

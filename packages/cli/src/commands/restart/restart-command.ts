@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
 import { waitOption } from '../../folder/folder-options.ts';
-import type { RestartOptions } from './run-restart.ts';
 
 const help = `
 Run it as root on the member's machine. It checks the zoo.cfg, waits for the restart permit,
@@ -26,8 +26,6 @@ export function restartCommand(): Command {
     .addOption(waitOption('time limit of each wait'))
     .option('--client-configuration <file>', 'identity; default: client.properties beside zoo.cfg')
     .addHelpText('after', help)
-    .action(async (options: RestartOptions) => {
-      await (await import('./run-restart.ts')).runRestart(options);
-    });
+    .action(lazyAction(async () => (await import('./run-restart.ts')).runRestart));
   return withExitCodes(withChangeOptions(command), '0 it serves again, 1 refused or failed');
 }

@@ -1,16 +1,16 @@
-import { isWildcardHost } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
 import { ConfigurationError, readConfigurationFile } from '@meerkat/server/offline';
 import { AdminClient } from '../../admin/admin-client.ts';
-import type { ChangeOptions } from '../../base/change.ts';
-import { runChange } from '../../base/change.ts';
+import { type ChangeOptions, runChange } from '../../base/change.ts';
+import { printNote } from '../../base/run-operation.ts';
 import { LocalServer } from '../../folder/local-server.ts';
 import { formatAddress } from '../../folder/manifest.ts';
 import { valuesOf } from '../../folder/settings-file.ts';
 import { readSettingsInForce } from '../../folder/settings-in-force.ts';
+import { adminAddressOf, hostOr } from '../../machine/own-address.ts';
 import { findService, isActive, systemctl } from '../../machine/service.ts';
 import type { Service } from '../../machine/unit-properties.ts';
-import { Connection } from '../../target/connection.ts';
+import { Target } from '../../target/target.ts';
 
 /** The options of `meerkat restart`. */
 export interface RestartOptions extends ChangeOptions {
@@ -27,6 +27,7 @@ export function runRestart(options: RestartOptions): Promise<void> {
     // A mistake in the file must show while the member still runs.
     const config = configurationOf(service);
     const { serverId: id } = config.replica;
+    printNote(`Ensemble: that of the member on this machine, from ${service.file}.`);
     const hasAdminServer = config.admin.enabled !== false;
     const { connection, admin } = ownAddresses(config, options);
     const waitMs = options.wait * 1000;
@@ -87,19 +88,17 @@ function configurationOf(service: Service): ServerConfig {
 function ownAddresses(
   config: ServerConfig,
   { clientConfiguration }: RestartOptions,
-): { connection: Connection; admin: AdminClient } {
+): { connection: Target; admin: AdminClient } {
   const environment = { MEERKAT_AUTH: process.env.MEERKAT_AUTH };
   const context = { environment, memberFile: config.file ?? undefined };
   const { admin, listener } = config;
-  const { tls, auth } = new Connection({ clientConfiguration }, context);
+  const { tls, auth } = new Target({ clientConfiguration }, context);
   const client = (tls !== undefined && listener.secure) || listener;
-  const addressOf = (host: string | null, port: number): string =>
-    formatAddress(host === null || isWildcardHost(host) ? '127.0.0.1' : host, port);
-  const server = addressOf(client.host, client.port ?? 2181);
+  const server = formatAddress(hostOr(client.host, '127.0.0.1'), client.port ?? 2181);
   const schemes = admin.forceHttps ? ['https'] : tls ? ['https', 'http'] : ['http'];
-  const urls = schemes.map((scheme) => `${scheme}://${addressOf(admin.host, admin.port ?? 8080)}`);
+  const urls = schemes.map((scheme) => `${scheme}://${adminAddressOf(admin)}`);
   return {
-    connection: new Connection({ clientConfiguration, server }, context),
+    connection: new Target({ clientConfiguration, server }, context),
     admin: new AdminClient({ urls, tls, auth }),
   };
 }

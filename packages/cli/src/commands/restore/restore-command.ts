@@ -6,12 +6,9 @@ import {
   unverifiedOption,
   withApplyOptions,
   withPointOptions,
-  withStoreOption,
 } from '../../base/arguments.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { RestoreOptions } from '../../past/restore/restore-options.ts';
-import type { RestoreSubtreeOptions } from '../../past/subtree/subtree-options.ts';
-import { subtreeOptions } from '../undo/subtree-command.ts';
 
 const help = `
 Stop all members first, and run it on each: the first one prints the command of the others. The
@@ -20,66 +17,33 @@ For a part of the tree in a running ensemble, use meerkat undo subtree.
 ${pointHelp}
 
 Examples:
-  meerkat restore /etc/meerkat/zoo.cfg --at latest               a dry run, which shows the plan
-  meerkat restore /etc/meerkat/zoo.cfg --before 0x5000a1f14
+  meerkat restore --at latest               a dry run, which shows the plan
+  meerkat restore --before 0x5000a1f14
 `;
 
-/**
- * Returns `meerkat restore`. With `--server` or without a zoo.cfg, it is `meerkat undo subtree`.
- */
+/** `meerkat restore`. */
 export function restoreCommand(): Command {
-  const command = withApplyOptions(withPointOptions(withStoreOption(new Command('restore'))))
+  const command = withApplyOptions(withPointOptions(new Command('restore')))
     .description('Take a stopped member back to a zxid or time')
-    .usage('[options] <zoo.cfg>')
-    .argument('[zoo.cfg]', 'the member whose files are replaced')
+    .argument('[zoo.cfg]', 'the member whose files are replaced; default: that on this machine')
     .addOption(sourceOption())
     .addOption(unverifiedOption())
     .option('--client-configuration <file>', 'for the TLS of an archiver beside ZooKeeper')
-    .option('--server <host:port,...>')
     .addHelpText('after', help)
-    .action((file: string | undefined, options: RestoreOptions | RestoreSubtreeOptions) =>
+    .action((argument: string | undefined, options: RestoreOptions) =>
       runOperation(options, async () => {
-        const isSubtree =
-          'server' in options || (file === undefined && (await hasEnsemble(command)));
-        checkMode(command, file, isSubtree);
-        if (isSubtree) {
-          const { undoSubtree } = await import('../../past/subtree/run-subtree.ts');
-          return undoSubtree(options as RestoreSubtreeOptions);
-        }
         const { runRestore } = await import('../../past/restore/run-restore.ts');
         const { asService } = await import('../../machine/as-service.ts');
+        const file = (await import('../../target/this-member.ts')).memberFileOr(argument);
         await asService(file, () => runRestore(file, options));
-        return 0;
       }),
     );
-  for (const option of subtreeOptions()) command.addOption(option);
-  for (const option of memberOptions()) command.addOption(option.conflicts('server'));
+  for (const option of memberOptions()) command.addOption(option);
   return command.option('--path <path>', 'with --clone: only this subtree', znodePath);
 }
 
-/** Whether the options are those for a subtree, and a variable or a file names the ensemble. */
-async function hasEnsemble(command: Command): Promise<boolean> {
-  const options = command.opts();
-  const isForMember = memberOptions().some((option) => option.attributeName() in options);
-  if (isForMember || !('path' in options)) return false;
-  const { Connection } = await import('../../target/connection.ts');
-  return new Connection(options).server !== undefined;
-}
-
-/** An option that is ignored could make an operator replace the whole tree instead of a part. */
-function checkMode(command: Command, file: string | undefined, isSubtree: boolean): void {
-  if (isSubtree && file === undefined) return;
-  const given = [new Option('--server'), ...subtreeOptions()].find(
-    (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
-  );
-  if (given === undefined) return;
-  throw new Error(
-    `Cannot restore: ${given.long} is for a running ensemble. Use meerkat undo subtree <path>, without a zoo.cfg.`,
-  );
-}
-
-/** Returns the options that apply only together with a zoo.cfg. */
-function memberOptions(): Option[] {
+/** Returns the options that a restore of a subtree has not had. */
+export function memberOptions(): Option[] {
   const ofFirstMember = [
     new Option('--back', 'return to the files that the last restore has moved aside').conflicts([
       'at',

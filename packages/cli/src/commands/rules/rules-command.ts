@@ -5,7 +5,7 @@ import { Argument, Command, InvalidArgumentError } from 'commander';
 import type { AdminOptions, RuleChange } from '../../admin/options.ts';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
 import { withChangeOptions } from '../../base/change.ts';
-import { withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, withAdminOptions } from '../../target/admin-options.ts';
 
 const help = `
 A client is an address, a network, or a user as meerkat top shows it. A new rule replaces the one of
@@ -48,9 +48,8 @@ export function rulesCommand(): Command {
       const change = changeOf(command, options);
       // Only if it is set, since an earlier release refuses the field.
       if (change !== null && options.dryRun) change.body.dryRun = true;
-      const { printReport } = await import('../../admin/print-report.ts');
-      const { rulesReport } = await import('../../admin/reports.ts');
-      await printReport(options, (admin) => rulesReport(admin, change));
+      const use = change === null ? 'read' : 'change';
+      await printReport(options, (admin, { rulesReport }) => rulesReport(admin, change), use);
     });
 }
 

@@ -9,7 +9,7 @@ import { sessionId, wholeNumber, znodePath } from '../../base/argument-parsers.t
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { withVerbs } from '../../base/verbs.ts';
-import { sortOption, withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, sortOption, withAdminOptions } from '../../target/admin-options.ts';
 
 const sessionsHelp = `
 Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer or refused.
@@ -35,23 +35,19 @@ export function sessionsCommand(): Command {
     .addOption(
       new Option('--by <name>', 'add up the costs, with those of ended sessions')
         .choices(costGroups)
-        .conflicts(['ended', 'address', 'user', 'path', 'close']),
+        .conflicts(['ended', 'address', 'user', 'path']),
     )
     .addOption(sortOption().conflicts('ended'))
     .option('-n, --limit <count>', 'number of sessions', wholeNumber(1, 10_000), 1000)
-    .option('--close')
     .addHelpText('after', sessionsHelp)
     .action(async (id: string | undefined, options: SessionsOptions, command: Command) => {
-      if (id === undefined && options.close) command.error('error: --close needs a session id');
       const { by, sort } = options;
       if (id !== undefined && by !== undefined) command.error('error: --by takes no session id');
       if (by === undefined && sort !== undefined && sessionOrderOf(sort) !== sort) {
         command.error(`error: --sort ${sort} needs --by`);
       }
-      const reports = await import('../../admin/reports.ts');
-      const { printReport } = await import('../../admin/print-report.ts');
-      await printReport(options, (client) => {
-        if (id !== undefined) return reports.sessionReport(client, id, options);
+      await printReport(options, (client, reports) => {
+        if (id !== undefined) return reports.sessionReport(client, id);
         return (by === undefined ? reports.sessionsReport : reports.costsReport)(client, options);
       });
     });
@@ -71,10 +67,11 @@ function closeCommand(): Command {
     .argument('<id>', 'a session from meerkat sessions or meerkat locks', sessionId)
     .addHelpText('after', closeHelp)
     .action(async (id: string, options: AdminOptions) => {
-      const { printChange, servingClient } = await import('../../admin/print-report.ts');
+      const { printChange } = await import('../../admin/print-report.ts');
+      const { servingClient } = await import('../../target/find-admin.ts');
       const { closeReport } = await import('../../admin/reports.ts');
       await printChange(options, async () =>
-        closeReport(await servingClient(options), id, options),
+        closeReport(await servingClient(options, 'change'), id, options),
       );
     });
   return withExitCodes(command, '0 the session has ended, 1 refused or unknown');

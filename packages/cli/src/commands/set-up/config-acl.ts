@@ -4,7 +4,7 @@ import { connect } from '@meerkat/client';
 import { errorText, Perms } from '@meerkat/protocol';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { openSource } from '../../past/open-source.ts';
-import { Connection } from '../../target/connection.ts';
+import { Target } from '../../target/target.ts';
 
 const path = '/zookeeper/config';
 
@@ -31,7 +31,7 @@ export async function isConfigWritable(clientFile: string, memberFile: string): 
 }
 
 async function askedAcl(clientConfiguration: string): Promise<Entries> {
-  const connection = new Connection({ clientConfiguration }, { environment: {} });
+  const connection = new Target({ clientConfiguration }, { environment: {} });
   const connectTimeoutMs = memberChangeLimits.recordTimeoutMs;
   const zk = await connect(connection.server ?? '', {
     ...connection.clientOptions(),

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
 import { appendNames, waitOption } from '../../folder/folder-options.ts';
-import type { SetUpOptions } from './planner.ts';
 
 const help = `
 Run it as root on the member's machine, with a copy of its directory from the ensemble folder. It
@@ -43,9 +43,6 @@ export function setUpCommand(): Command {
     .option('--no-start', 'neither enable the service, nor start it if it is stopped')
     .addOption(waitOption('time limit of each wait'))
     .addHelpText('after', help)
-    .action(async (directory: string, options: SetUpOptions) => {
-      const { runSetUp } = await import('./run-set-up.ts');
-      await runSetUp(directory, options);
-    });
+    .action(lazyAction(async () => (await import('./run-set-up.ts')).runSetUp));
   return withChangeOptions(command);
 }

@@ -1,11 +1,13 @@
 import { fstatSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { type ConnectOptions, open } from '@meerkat/client';
+import { errorText } from '@meerkat/protocol';
 import { FileContentError, readLines } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { commandLine } from '../../base/command-line.ts';
 import { outputFailed } from '../../base/output.ts';
 import { displayOf } from '../../base/terminal/table.ts';
+import { findTarget } from '../../target/find-target.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
@@ -23,14 +25,42 @@ export async function runShell(args: readonly string[]): Promise<number> {
       process.stdout.write(shellHelp());
       return 0;
     }
-    const { server = options.connectString } = await options.connection.withThisMember();
-    return await start({ ...options, connectString: server });
+    return await start(await withTarget(options));
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     process.stderr.write(`${error.message}\n`);
     return error.exitCode;
   }
 }
+
+/** A script or a terminal may write, so only a single command that reads counts as a read. */
+async function withTarget(options: StartOptions): Promise<StartOptions> {
+  const [named, context] = options.lookup;
+  const use = reads.includes(options.words[0] ?? '') ? 'read' : 'change';
+  try {
+    // With its own options, the shell prints what zkCli prints.
+    const isQuiet = named.server !== undefined || options.isZkCli;
+    const target = await findTarget(named, use, { ...context, isQuiet });
+    const { adminUrl } = options;
+    if (adminUrl !== undefined || (target.source?.url && !target.source.file))
+      await (await import('../../target/find-admin.ts')).checkClientAddresses(
+        target,
+        use,
+        adminUrl,
+      );
+    const identity = target.file === options.connection.file ? {} : target.clientOptions();
+    const [connectString, client] = [
+      target.server ?? options.connectString,
+      { ...options.client, ...identity },
+    ];
+    return { ...options, connection: target, connectString, client };
+  } catch (error) {
+    throw new CliError(errorText(error), invalidInvocation);
+  }
+}
+
+const reads = `config export find get getAcl getAllChildrenNumber getEphemerals help listquota locks
+  ls sessions stat tree version whoami`.split(/\s+/);
 
 async function start(options: StartOptions): Promise<number> {
   const { connectString, client, waitForConnection, words, scriptForm } = options;
@@ -101,7 +131,7 @@ function misplacedOption(error: string, { words, isZkCli }: StartOptions): strin
 /** A port with TLS closes the connection of a plain client without a word. */
 function withTlsHint(error: string, { tls }: ConnectOptions, file: string | undefined): string {
   if (tls !== undefined && file !== undefined && error.includes('ConnectionLoss')) {
-    return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''.\n`;
+    return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''. ${ruleHint}\n`;
   }
   if (tls !== undefined || !closedByServer.test(error)) return error;
   return `${error}If that port needs TLS, pass -client-configuration with your client.properties. ${ruleHint}\n`;

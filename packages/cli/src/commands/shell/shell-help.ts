@@ -1,4 +1,4 @@
-import { signInHelp } from '../../target/connection-options.ts';
+import { signInHelp } from '../../target/target-options.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { commandList } from './friendly/commands/help.ts';
 
@@ -28,6 +28,7 @@ export const startOptionTable: readonly StartOption[] = [
     value: '<file>',
     description: 'addresses and identity: a client.properties',
   },
+  { flags: ['--folder'], value: '<folder>', description: 'the ensemble folder, from meerkat init' },
   {
     flags: ['-waitforconnection'],
     description: 'wait for the connection, and fail if there is none',

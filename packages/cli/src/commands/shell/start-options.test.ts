@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { parseStartOptions } from './start-options.ts';
 
 function settingsOf(args: readonly string[]): object {
-  const { connection: _, ...settings } = parseStartOptions(args);
+  const { connection: _, lookup: __, ...settings } = parseStartOptions(args);
   return settings;
 }
 

@@ -1,7 +1,8 @@
 import type { ConnectOptions } from '@meerkat/client';
 import { CliError, invalidInvocation, parseWhole } from '@meerkat/shell';
 import type { Environment } from '../../target/client-file.ts';
-import { Connection } from '../../target/connection.ts';
+import { Target, type TargetContext } from '../../target/target.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 import { rgbOf } from './friendly/base/badge.ts';
 import type { ClusterOptions } from './friendly/base/cluster.ts';
 import type { ScriptForm } from './friendly/script-dialect.ts';
@@ -15,7 +16,9 @@ interface Appearance extends Omit<ClusterOptions, 'connection'> {
 
 /** The parsed options of `meerkat shell`. */
 export interface StartOptions extends Appearance {
-  readonly connection: Connection;
+  readonly connection: Target;
+  /** The arguments of `findTarget`. */
+  readonly lookup: readonly [TargetOptions, TargetContext];
   readonly connectString: string;
   readonly client: ConnectOptions;
   readonly waitForConnection: boolean;
@@ -27,7 +30,7 @@ export interface StartOptions extends Appearance {
 /**
  * Parses the options before the command.
  *
- * @param environment see `Connection`
+ * @param environment see `Target`
  * @throws CliError with exit code 2 for an unknown option or a missing or invalid value
  */
 export function parseStartOptions(
@@ -42,6 +45,7 @@ export function parseStartOptions(
   let at = 0;
   const javaFlags: string[] = [];
   let clientConfiguration: string | undefined;
+  let folder: string | undefined;
   const valueOf = (option: string): string => {
     const value = args[++at];
     if (value === undefined) throw usageError(`Error: no argument found for option ${option}`);
@@ -55,6 +59,7 @@ export function parseStartOptions(
     else if (name === 'timeout') client = { ...client, ...sessionTimeout(valueOf(option)) };
     else if (name === 'r') client = { ...client, canBeReadOnly: true };
     else if (name === 'client-configuration') clientConfiguration = valueOf(option);
+    else if (name === 'folder') folder = valueOf(option);
     else if (/^-D./.test(option)) javaFlags.push(option);
     else if (name === 'waitforconnection') waitForConnection = true;
     else if (name === 'h' || name === 'help') showHelp = true;
@@ -67,12 +72,17 @@ export function parseStartOptions(
     else throw usageError(`Error: unknown option ${option}. See meerkat shell --help`);
   }
   checkOneOutput(args.slice(0, at));
-  const connection = new Connection({ server, clientConfiguration }, { environment, javaFlags });
+  const lookup = [
+    { server, clientConfiguration, folder },
+    { environment, javaFlags },
+  ] as const;
+  const connection = new Target(...lookup);
   // Scripts that export the password for `restore` must not send it to every address they type.
   const signsIn = server === undefined && connection.server !== undefined;
   return {
     ...appearance,
     connection,
+    lookup,
     connectString: connection.server ?? 'localhost:2181',
     client: { ...connection.clientOptions(signsIn), ...client },
     waitForConnection,

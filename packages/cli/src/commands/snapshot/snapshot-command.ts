@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { javaNumber, sessionId, wholeNumber, znodePath } from '../../base/argument-parsers.ts';
-import { pointArgument, pointHelp } from '../../base/arguments.ts';
+import { placeHelp, pointArgument, pointHelp } from '../../base/arguments.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { CompareOptions } from './compare-snapshots.ts';
 import type { SnapshotOptions } from './dump-snapshot.ts';
@@ -12,17 +12,18 @@ ${pointHelp}
 
 Examples:
   meerkat snapshot -d data/version-2/snapshot.100000a2f
-  meerkat snapshot /etc/meerkat/zoo.cfg --at -1h --path /app --json
+  meerkat snapshot --at -1h --path /app --json
 `;
 
 const compareHelp = `
 Examples:
-  meerkat snapshot compare --left s3://backups/zk --right /etc/meerkat/zoo.cfg
+  meerkat snapshot compare --left s3://backups/zk --right data/version-2/snapshot.100000a2f
 `;
 
 const summaryHelp = `
 Examples:
-  meerkat snapshot summary /etc/meerkat/zoo.cfg / 2
+  meerkat snapshot summary
+  meerkat snapshot summary s3://backups/zk / 2
 `;
 
 /** `meerkat snapshot`: prints, compares and summarises snapshots. */
@@ -32,7 +33,7 @@ export function snapshotCommand(): Command {
   return new Command('snapshot')
     .description('Print, compare or summarise snapshots')
     .enablePositionalOptions()
-    .argument('<file...>', 'a snapshot, a data directory, a zoo.cfg or a backup store')
+    .argument('[file...]', `a snapshot, ${placeHelp}`)
     .option('-d, --data', 'print the data in Base64 instead of its length')
     .option('--json', 'print one object for each znode, with data and ACL')
     .addOption(
@@ -48,8 +49,9 @@ export function snapshotCommand(): Command {
     .addCommand(compareCommand())
     .addCommand(summaryCommand())
     .action(async (places: string[], options: SnapshotOptions) => {
+      const { filesOr } = await import('../../target/this-member.ts');
       const { dumpSnapshots } = await import('./dump-snapshot.ts');
-      await runOperation(options, () => dumpSnapshots(places, options));
+      await runOperation(options, () => dumpSnapshots(filesOr(places), options));
     });
 }
 
@@ -78,13 +80,18 @@ function compareCommand(): Command {
 function summaryCommand(): Command {
   return new Command('summary')
     .description('Print the sizes of subtrees, like zkSnapshotRecursiveSummaryToolkit.sh')
-    .argument('<file>', 'a snapshot, a data directory, a zoo.cfg or a backup store')
+    .argument('[file]', `a snapshot, ${placeHelp}`)
     .argument('[path]', 'the subtree', znodePath, '/')
     .argument('[depth]', 'levels to print; 0 means all', wholeNumber(0, 2 ** 31 - 1), 0)
     .option('--json', 'print one object for each parent')
     .addHelpText('after', summaryHelp)
-    .action(async (place: string, path: string, depth: number, options: { json?: true }) => {
-      const { summariseSnapshot } = await import('./summarise-snapshot.ts');
-      await runOperation(options, () => summariseSnapshot(place, { ...options, path, depth }));
-    });
+    .action(
+      async (place: string | undefined, path: string, depth: number, options: { json?: true }) => {
+        const { memberFileOr } = await import('../../target/this-member.ts');
+        const { summariseSnapshot } = await import('./summarise-snapshot.ts');
+        await runOperation(options, () =>
+          summariseSnapshot(memberFileOr(place), { ...options, path, depth }),
+        );
+      },
+    );
 }

@@ -1,5 +1,5 @@
-import { Command, Option } from 'commander';
-import type { StatusOptions } from '../../admin/options.ts';
+import { Command } from 'commander';
+import type { AdminOptions } from '../../admin/options.ts';
 import { withAdminOptions } from '../../target/admin-options.ts';
 
 const statusHelp = `
@@ -17,19 +17,11 @@ Examples:
 export function statusCommand(): Command {
   return withAdminOptions(new Command('status'))
     .description('Show the health of an ensemble, and which members can be stopped')
-    .option('--can-stop [member]')
-    .option('--no-permit')
-    .addOption(new Option('--force').conflicts('permit'))
     .addHelpText('after', statusHelp)
-    .action(async (options: StatusOptions, command: Command) => {
-      if (options.canStop === undefined && (options.force || !options.permit)) {
-        command.error('error: --force and --no-permit need --can-stop');
-      }
-      const { printAnswer } = await import('../../admin/print-report.ts');
-      await printAnswer(options, async () =>
-        options.canStop === undefined
-          ? (await import('../../admin/reports.ts')).statusReport(options)
-          : (await import('../member/member-reports.ts')).stopReport(options),
-      );
+    .action(async (options: AdminOptions) => {
+      const { printView } = await import('../../admin/print-report.ts');
+      const { statusReport } = await import('../../admin/reports.ts');
+      const { findAdmin } = await import('../../target/find-admin.ts');
+      await printView(options, async () => statusReport(await findAdmin(options)));
     });
 }

@@ -1,8 +1,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TestEnsemble } from '@meerkat/testing';
-import { ControlError } from './control-error.ts';
-import { type ControlBody, controlVerbs, runVerb, statusOf, unknownPath } from './control-verbs.ts';
+import {
+  type ControlBody,
+  ControlError,
+  controlVerbs,
+  runVerb,
+  statusOf,
+  unknownPath,
+} from './control-verbs.ts';
 
 /** The largest request body that is accepted. */
 const bodyBytesMax = 64 * 1024;

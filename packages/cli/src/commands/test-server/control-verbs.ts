@@ -1,6 +1,5 @@
 import { errorText } from '@meerkat/protocol';
 import type { PartitionGroup, TestEnsemble } from '@meerkat/testing';
-import { ControlError } from './control-error.ts';
 
 /** The body of a request. */
 export type ControlBody = Readonly<Record<string, unknown>>;
@@ -135,4 +134,15 @@ function invalidField(name: string, value: unknown, wanted: string): ControlErro
     400,
     `Cannot handle the request: ${name} is ${shown}, expected ${wanted}`,
   );
+}
+
+/** An error reply of the control server, with its HTTP status. */
+export class ControlError extends Error {
+  override readonly name: string = 'ControlError';
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
 }

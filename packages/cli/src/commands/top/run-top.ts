@@ -1,11 +1,13 @@
 import { localWording } from '@meerkat/api/text';
 import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
 import { ExitStatus, type Order, orders, type TopOptions } from '../../admin/options.ts';
-import { printFailure, printReport, servingClient } from '../../admin/print-report.ts';
+import { printFailure } from '../../admin/print-report.ts';
 import { FullScreen, type ScreenEvents } from '../../base/terminal/full-screen.ts';
 import { joinBlocks, proseLines } from '../../base/terminal/prose.ts';
 import { plainStyle } from '../../base/terminal/style.ts';
 import { displayOf } from '../../base/terminal/table.ts';
+import { printReport } from '../../target/admin-options.ts';
+import { servingClient } from '../../target/find-admin.ts';
 import { askTopView, type TopView, topLines } from './top-view.ts';
 
 /** `meerkat top`. Resolves when the user quits. */
@@ -18,7 +20,7 @@ export async function runTop(options: TopOptions): Promise<void> {
   }
   try {
     const quit = new AbortController();
-    const client = await servingClient(options, quit.signal);
+    const client = await servingClient(options, 'read', quit.signal);
     await new LiveTop(options, client, quit, await askTopView(client, options.sort)).run();
   } catch (error) {
     printFailure(error, options);

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import type { TopOptions } from '../../admin/options.ts';
 import { wholeNumber } from '../../base/argument-parsers.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
 import { sortOption, withAdminOptions } from '../../target/admin-options.ts';
 
 const topHelp = `
@@ -20,8 +20,5 @@ export function topCommand(): Command {
     .option('-i, --interval <seconds>', 'time between updates', wholeNumber(1, 3600), 2)
     .addOption(sortOption().default('load'))
     .addHelpText('after', topHelp)
-    .action(async (options: TopOptions) => {
-      const { runTop } = await import('./run-top.ts');
-      await runTop(options);
-    });
+    .action(lazyAction(async () => (await import('./run-top.ts')).runTop));
 }

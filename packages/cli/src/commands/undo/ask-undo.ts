@@ -1,6 +1,6 @@
 import { type UndoBody, UndoReport } from '@meerkat/api';
 import { ArchiveError, planAgainAdvice, refuse, zxidRangeText } from '@meerkat/archive';
-import { asZxid, formatZxid, parentOf, type Zxid } from '@meerkat/protocol';
+import { formatZxid, parentOf } from '@meerkat/protocol';
 import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
 import { commandLine } from '../../base/command-line.ts';
 import { printLine } from '../../base/run-operation.ts';
@@ -8,14 +8,14 @@ import { timeText } from '../../base/time-text.ts';
 import { askHistory } from '../../past/history/ask-history.ts';
 import { historyLine } from '../../past/history/change-lines.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
-import { PastMembers } from '../../past/past-client.ts';
+import { PastMembers, zxidOf } from '../../past/past-client.ts';
 import { addressOptions } from '../../past/store-commands.ts';
 import { PlanFolder } from '../../past/subtree/plan-folder.ts';
 import { conflictLines, printPlan, printResult } from '../../past/subtree/plan-output.ts';
 import { refuseChroot } from '../../past/subtree/run-plan.ts';
 import { subjectText } from '../../past/subtree/run-subtree.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
-import { findEnsemble } from '../../target/connection.ts';
+import { findTarget } from '../../target/find-target.ts';
 
 /** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
 export type AskedUndoOptions = Omit<UndoOptions, 'server'> & { readonly server?: string };
@@ -29,15 +29,15 @@ export async function askUndo(
   subject: UndoSubject,
   options: AskedUndoOptions,
 ): Promise<string | undefined> {
-  const connection = await findEnsemble(options);
-  refuseChroot(connection.server);
+  const { server: named, source } = await findTarget(options, 'change');
+  refuseChroot(named);
   const flags = { raise: options.raise, unverifiedIsFine: options.unverifiedIsFine === true };
   let planned: Planned;
   try {
     planned = await previewOf(options, { ...selectionOf(subject, options), ...flags });
   } catch (error) {
     // With a client file, the undo may be written to another member, and these files may be old.
-    if (connection.namedBy !== 'nothing') throw error;
+    if (source !== undefined && (source.rank !== 'found' || source.file)) throw error;
     return ownSourceAfter(error, options);
   }
   const { members, client, preview } = planned;
@@ -55,11 +55,13 @@ export async function askUndo(
   const plan = { ...preview.plan, skipped: [] };
   const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
   // Without an address, `history` would read the store of the variable, which lags behind.
-  const needsUrl = process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration);
+  const needsUrl =
+    process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration ?? options.folder);
   const place = {
     server: options.server,
     url: options.url ?? (needsUrl ? client.url : undefined),
     clientConfiguration: options.clientConfiguration,
+    folder: options.folder,
   };
   const undone = { ...selection, subject, firstZxid, lastZxid, place };
   printPlan(plan, output, { splitDeletion: splitOf(preview), undone });
@@ -93,7 +95,7 @@ interface Planned {
 
 /** Members purge their files at different times, and a new one has none of the past. */
 async function previewOf(options: AskedUndoOptions, body: UndoBody): Promise<Planned> {
-  const members = await PastMembers.find(options);
+  const members = await PastMembers.find(options, 'change');
   const ask = async (client: AdminClient): Promise<Planned> => {
     return { members, client, preview: await client.post('/undo', UndoReport, body) };
   };
@@ -163,8 +165,4 @@ function undoCommandLine(selection: UndoReport['selection'], options: AskedUndoO
 
 function splitOf({ splitDeletion: split }: UndoReport) {
   return split && { path: split.path, first: { zxid: zxidOf(split.from), timeMs: split.time } };
-}
-
-function zxidOf(text: string): Zxid {
-  return asZxid(Number(text));
 }

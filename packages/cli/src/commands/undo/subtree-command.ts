@@ -6,7 +6,6 @@ import {
   unverifiedOption,
   withApplyOptions,
   withPointOptions,
-  withStoreOption,
 } from '../../base/arguments.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
@@ -14,20 +13,20 @@ import {
   defaultMaxBuffer,
   type RestoreSubtreeOptions,
 } from '../../past/subtree/subtree-options.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 
 const help = `
 On a member, the default source is its own files. Elsewhere, name the backup store with --source.
 ${pointHelp}
 
 Examples:
-  meerkat undo subtree /billing --before 0x5000a1f14 --source /etc/meerkat/zoo.cfg
+  meerkat undo subtree /billing --before 0x5000a1f14
   meerkat undo subtree /app --at latest --source s3://backups/zk --apply
 `;
 
 /** Returns `meerkat undo subtree`. */
 export function subtreeCommand(): Command {
-  const command = withPointOptions(withConnectionOptions(withStoreOption(new Command('subtree'))))
+  const command = withPointOptions(withTargetOptions(new Command('subtree')))
     .description('Put a subtree back as it was at a zxid or time')
     .argument('<path>', 'its root; / for the whole tree', znodePath)
     .addOption(sourceOption())

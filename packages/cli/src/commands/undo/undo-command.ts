@@ -6,15 +6,14 @@ import {
   sourceOption,
   unverifiedOption,
   withApplyOptions,
-  withStoreOption,
   zxidArgument,
 } from '../../base/arguments.ts';
 import { commandLine } from '../../base/command-line.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
-import { storeCommand } from '../../past/store-commands.ts';
+import { addressOptions, storeCommand } from '../../past/store-commands.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 import { subtreeCommand, writingOptions } from './subtree-command.ts';
 
 const help = `
@@ -23,13 +22,13 @@ Without --source, a member plans and writes the undo, for a superuser.
 
 Examples:
   meerkat undo /billing            a dry run, which shows the plan
-  meerkat undo 0x5000a1f14 --source /etc/meerkat/zoo.cfg
+  meerkat undo 0x5000a1f14 --source s3://backups/zk
   meerkat undo /billing --apply    writes it
 `;
 
 /** Returns `meerkat undo` with its verb. */
 export function undoCommand(): Command {
-  const command = withConnectionOptions(withStoreOption(new Command('undo')))
+  const command = withTargetOptions(new Command('undo'))
     .description('Take a deletion or other changes back in a running ensemble')
     .usage('[options] <path|zxid[..zxid]> | subtree [options] <path>')
     .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)
@@ -70,8 +69,7 @@ export function undoCommand(): Command {
 
 /** Completes the undo that a refusal advises. Its author does not know the addresses. */
 function withAddresses(text: string, path: string, options: UndoOptions, isAsked: boolean): string {
-  const { source, server, url, clientConfiguration } = options;
-  const values = { path, server, url, 'client-configuration': clientConfiguration };
+  const [{ source }, values] = [options, { path, ...addressOptions(options) }];
   return text.replace(/(?<=`)meerkat undo (0x\w+) --path .*(?=`)/, (_, zxid: string) =>
     isAsked
       ? commandLine(['undo', zxid], values)

@@ -7,10 +7,11 @@ import { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import type { FolderOptions } from '../../folder/folder-options.ts';
 import { reasonOf } from '../../folder/init-error.ts';
 import { subtreeOf, superuser } from '../../folder/manifest.ts';
-import { ensembleOf } from '../../folder/open-folder.ts';
 import { readAccess } from '../../folder/user-access.ts';
-import { type Connection, findEnsemble } from '../../target/connection.ts';
-import type { ConnectionOptions } from '../../target/connection-options.ts';
+import { findAdmin } from '../../target/find-admin.ts';
+import { findTarget } from '../../target/find-target.ts';
+import type { Target } from '../../target/target.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 
 interface ListedUser {
   readonly name: string;
@@ -32,7 +33,7 @@ const columns: readonly Column<ListedUser>[] = [
 /** Runs `meerkat user list`. It shows what the ensemble enforces, whatever a folder says. */
 export function listUsers(options: FolderOptions): Promise<void> {
   return runOperation(options, async () => {
-    const users = await askForUsers(ensembleOf(options));
+    const users = await askForUsers(options);
     if (options.json) printJson({ users });
     else if (users.length > 0)
       console.log(tableLines(columns, users, displayOf(process.stdout)).join('\n'));
@@ -44,8 +45,8 @@ export function listUsers(options: FolderOptions): Promise<void> {
   });
 }
 
-async function askForUsers(options: ConnectionOptions): Promise<ListedUser[]> {
-  const connection = await findEnsemble(options);
+async function askForUsers(options: TargetOptions): Promise<ListedUser[]> {
+  const connection = await findTarget(options);
   const server = await clientAddresses(connection, options);
   const identity = connection.clientOptions();
   try {
@@ -61,16 +62,15 @@ async function askForUsers(options: ConnectionOptions): Promise<ListedUser[]> {
 }
 
 /** If only admin servers are named, they tell the addresses. */
-async function clientAddresses(
-  connection: Connection,
-  options: ConnectionOptions,
-): Promise<string> {
+async function clientAddresses(connection: Target, options: TargetOptions): Promise<string> {
   const { server, hasAdminUrls } = connection;
   if (options.server || !hasAdminUrls || (server !== undefined && !options.url))
     return (server ?? 'localhost:2181').replace(/\/.*/, '');
-  const { cluster } = await Members.find(options).catch((error: unknown) => {
-    throw explained(error);
-  });
+  const { cluster } = await findAdmin(options)
+    .then((admin) => Members.ask(admin))
+    .catch((error: unknown) => {
+      throw explained(error);
+    });
   return cluster.members.flatMap(({ address }) => address ?? []).join();
 }
 

@@ -1,13 +1,8 @@
 import { Command } from 'commander';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import {
-  appendNames,
-  daysOption,
-  type FolderOptions,
-  type IssuingOptions,
-  withFolderOptions,
-} from '../../folder/folder-options.ts';
-import { withConnectionOptions } from '../../target/connection-options.ts';
+import { lazyAction } from '../../base/lazy-action.ts';
+import { appendNames, daysOption, withFolderOptions } from '../../folder/folder-options.ts';
+import { withTargetOptions } from '../../target/target-options.ts';
 
 const help = `
 A user has a certificate from the folder of meerkat init, and an entry in the ACL of /. In an ensemble
@@ -46,30 +41,23 @@ Examples:
 export function userCommand(): Command {
   const list = new Command('list')
     .description('Show the users of the running ensemble')
-    .option('-f, --folder <folder>', 'ask the ensemble of this folder')
     .option('--json', 'print JSON')
     .addHelpText('after', listHelp)
-    .action(async (options: FolderOptions) => {
-      await (await import('./list-users.ts')).listUsers(options);
-    });
+    .action(lazyAction(async () => (await import('./list-users.ts')).listUsers));
   const add = new Command('add')
     .description('Add users, and write their certificates')
     .argument('<name...>', 'a name, or name=/subtree to confine the user there', appendNames)
     .addOption(daysOption())
     .addHelpText('after', addHelp)
-    .action(async (names: readonly string[], options: IssuingOptions) => {
-      await (await import('./change-users.ts')).runAddition(names, options);
-    });
+    .action(lazyAction(async () => (await import('./change-users.ts')).runAddition));
   const remove = new Command('remove')
     .description('Lock a user out of the running ensemble')
     .argument('<name>', 'as in meerkat user list')
     .addHelpText('after', removeHelp)
-    .action(async (name: string, options: FolderOptions) => {
-      await (await import('./change-users.ts')).runRemoval(name, options);
-    });
+    .action(lazyAction(async () => (await import('./change-users.ts')).runRemoval));
   const noun = new Command('user')
     .description('List, add and remove users')
-    .addCommand(withExitCodes(withConnectionOptions(list)))
+    .addCommand(withExitCodes(withTargetOptions(list)))
     .addCommand(withExitCodes(withFolderOptions(add)))
     .addCommand(withExitCodes(withFolderOptions(remove)))
     .addHelpText('after', help);

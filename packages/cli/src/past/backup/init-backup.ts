@@ -41,7 +41,7 @@ import { filesOfMembers } from './other-members.ts';
 export interface JoinOptions extends Partial<ListOptions> {
   readonly server?: string;
   readonly clientConfiguration?: string;
-  readonly newLine?: boolean;
+  readonly newTimeline?: boolean;
 }
 
 /** The options of `backup init`. */
@@ -51,9 +51,7 @@ export interface InitOptions extends JoinOptions {
 }
 
 /** The options of `backup now`. */
-export interface NowOptions extends JoinOptions {
-  readonly source?: string;
-}
+export interface NowOptions extends JoinOptions {}
 
 /**
  * Lets root use the `backup.store` of the service as its archiver does, which could not use files
@@ -86,7 +84,7 @@ export async function initBackup(
   const member = new LocalMember(place);
   const settings = settingsOf(member, options);
   const { store } = settings;
-  if (options.newLine) {
+  if (options.newTimeline) {
     const line = await beginFork(await openJoined(member, settings), member, change);
     if (line !== null)
       change.print(`began timeline ${line.number} of ${store}. ${nextStep(member, place)}`);
@@ -139,10 +137,10 @@ export async function joinBackup(
   const { store, keyFile } = settings;
   const repository = await openRepository(store, keyFile);
   const { id } = repository.settings;
-  const line = await (options.newLine
+  const line = await (options.newTimeline
     ? beginFork(repository, member, change)
     : repository.currentLine());
-  if (line !== null && !options.newLine) {
+  if (line !== null && !options.newTimeline) {
     const stored = { repository, line, stage: temporaryFile };
     await requireJoinable(member.stopped(), member.history(), stored);
   }
@@ -150,7 +148,7 @@ export async function joinBackup(
   if (!(await hasIdentity(member.dataDir, wanted)))
     await change.step(`add this member to ${store}`, () => writeIdentity(member.dataDir, wanted));
   else if (change.isDryRun) change.print(`This member has joined ${store} already.`);
-  const timeline = options.newLine ? ` with timeline ${line?.number}` : '';
+  const timeline = options.newTimeline ? ` with timeline ${line?.number}` : '';
   if (!change.isDryRun) change.print(`joined ${store}${timeline}. ${nextStep(member, place)}`);
   return { store, id, line: line?.number ?? null };
 }
@@ -176,7 +174,7 @@ function nextStep({ configured }: LocalMember, place: string): string {
 }
 
 /** Takes one backup, and prints its timeline. */
-export async function backUpNow(place: string | undefined, options: NowOptions): Promise<void> {
+export async function backUpNow(place: string, options: NowOptions): Promise<void> {
   if (!place) throw new ArchiveError('No server is given. Name its zoo.cfg or its data directory.');
   const local = new LocalMember(place);
   const settings = settingsOf(local, options);

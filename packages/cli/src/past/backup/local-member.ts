@@ -14,9 +14,10 @@ import { asZxid } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
 import { NodeDisk, type ServerConfig } from '@meerkat/server';
 import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
-import { dialOf, type HostAndPort, parseHosts } from '../../base/dial.ts';
+import { dialPlain, type HostAndPort, parseHosts } from '../../base/dial.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
 import { findClientFile } from '../../target/client-file.ts';
+import { Target } from '../../target/target.ts';
 import { dataFolders } from '../open-source.ts';
 
 /** A server on this machine, known by its zoo.cfg or its data directory. */
@@ -90,7 +91,8 @@ export class LocalMember {
     }
     return archivedMember(this.#folders, `${address.host}:${address.port}`, async () => {
       // The certificates are read each time, since they may have been renewed.
-      const dial = await dialOf(clientConfiguration ?? undefined);
+      const dial =
+        clientConfiguration === null ? dialPlain : await new Target({ clientConfiguration }).dial();
       return (word) => askWord(dial(address), word);
     });
   }

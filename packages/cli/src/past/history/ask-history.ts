@@ -4,10 +4,11 @@ import { type Change, type ChangeFilter, isGap, type Point, type Value } from '@
 import { parsePerms } from '@meerkat/client';
 import { asZxid, formatZxid, OpCode } from '@meerkat/protocol';
 import { type AdminClient, AdminError, type Query } from '../../admin/admin-client.ts';
+import { noAnswer } from '../../admin/members.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { printNote } from '../../base/run-operation.ts';
 import { stampJson } from '../../base/time-text.ts';
-import type { PastMembers } from '../past-client.ts';
+import { type PastMembers, zxidOf } from '../past-client.ts';
 import type { DescribedChange, ExplainedGap } from './change-lines.ts';
 import { dataDiff } from './data-diff.ts';
 
@@ -116,10 +117,7 @@ async function earlierPage(
   const to = formatZxid(asZxid(beforeZxid - 1));
   for (const client of [members.client, ...(await members.others())]) {
     if (client.url === asked.url) continue;
-    const page = await pageOf(client, { ...query, to }).catch((error: unknown) => {
-      if (error instanceof AdminError) return null;
-      throw error;
-    });
+    const page = await pageOf(client, { ...query, to }).catch(noAnswer);
     if (page !== null && Number(page.missingBefore) < beforeZxid) return page;
   }
   return undefined;
@@ -131,7 +129,7 @@ function dataOf(change: Change): Value | undefined {
 
 function described(listed: Listed, isFull: boolean | undefined): DescribedChange {
   const { session, address, users, folded } = listed;
-  const stamp = { zxid: asZxid(Number(listed.zxid)), timeMs: listed.time };
+  const stamp = { zxid: zxidOf(listed.zxid), timeMs: listed.time };
   const type = listed.sessionEnded ? OpCode.closeSession : OpCode.multi;
   const revision = {
     transaction: { ...stamp, session, type, cxid: 0 },
@@ -143,7 +141,7 @@ function described(listed: Listed, isFull: boolean | undefined): DescribedChange
     ...revision,
     ...(folded && {
       descendants: folded.descendants,
-      first: { zxid: asZxid(Number(folded.from)), timeMs: folded.time },
+      first: { zxid: zxidOf(folded.from), timeMs: folded.time },
       parent: folded.withRoot ? null : folded.path,
     }),
     authorship: { ...stampJson(stamp), session, author, leader: null },

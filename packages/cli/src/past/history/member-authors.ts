@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs';
 import { ChangesPage } from '@meerkat/api';
 import type { Author, Authors } from '@meerkat/archive';
-import { bracketed, isWildcardHost } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { AdminClient } from '../../admin/admin-client.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
-import { Connection } from '../../target/connection.ts';
+import { adminAddressOf } from '../../machine/own-address.ts';
+import { Target } from '../../target/target.ts';
 
 /** Finds the client behind a transaction, or at least the leader that may know it. */
 export type AuthorLookup = Pick<Authors, 'find' | 'leaderAt'>;
@@ -18,11 +18,10 @@ export function withMemberAuthors(own: Authors, place: string | undefined): Auth
   if (!place || statSync(place, { throwIfNoEntry: false })?.isFile() !== true) return own;
   const { admin, replica } = readConfigurationInForce(place).config;
   if (replica.ensemble === null || admin.enabled === false) return own;
-  const host = admin.host === null || isWildcardHost(admin.host) ? '127.0.0.1' : admin.host;
   let isAnswering = true;
   const ask = async (zxid: string, session: string): Promise<Author | null> => {
-    const connection = new Connection({}, { memberFile: place });
-    const urls = connection.origins(`${bracketed(host)}:${admin.port ?? 8080}`);
+    const connection = new Target({}, { memberFile: place });
+    const urls = connection.origins(adminAddressOf(admin));
     const client = new AdminClient({ urls, tls: connection.tls, auth: connection.auth });
     const query = { from: zxid, to: zxid, session, limit: 1 };
     const [change] = (await client.get('/changes', ChangesPage, query)).changes;

@@ -3,7 +3,7 @@ import { basename, resolve } from 'node:path';
 import { counted } from '@meerkat/api/text';
 import type { RestorePlan, StoppedMember } from '@meerkat/archive';
 import { isBucket } from '@meerkat/archive/node';
-import { votersOf } from '@meerkat/engine';
+import { type Rule, votersOf } from '@meerkat/engine';
 import { formatZxid, shellWord } from '@meerkat/protocol';
 import { applyAdvice, changeFields, closingLine } from '../../base/change.ts';
 import { asSameUser, commandLine, type OptionValues } from '../../base/command-line.ts';
@@ -12,7 +12,7 @@ import { stampJson, stampText } from '../../base/time-text.ts';
 import { filesOfMembers } from '../backup/other-members.ts';
 import { splitJson, splitOf, splitWarning } from '../split-deletion.ts';
 import { storeCommand } from '../store-commands.ts';
-import { accessNotes } from './access-notes.ts';
+import { listed } from '../subtree/plan-output.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
 /** Prints the plan or the result of a restore, and the next step. */
@@ -244,4 +244,24 @@ function planJson(plan: RestorePlan): object {
     products,
     access: plan.access,
   };
+}
+
+/** Says what a restore does with rules and users, and what it cannot know. */
+function accessNotes({ access }: RestorePlan, isClone: boolean): string[] {
+  if (access === null) return [];
+  if (isClone)
+    return ['a clone has the rules of that time, so users that were removed since get in'];
+  const { keptRules, returnedRules, hasLaterRecord, isComplete } = access;
+  const update = 'after the start, run meerkat folder update with the latest ensemble folder';
+  return [
+    keptRules.length > 0 && `later rules stay: ${rulesText(keptRules)}`,
+    returnedRules.length > 0 && `removed rules hold again: ${rulesText(returnedRules)}`,
+    hasLaterRecord && `users that were added later lack their ACL entries: ${update}`,
+    !isComplete &&
+      `rules that no file has are lost, so a user that was just removed or confined may be free: ${update}, and check meerkat rules`,
+  ].filter((note) => note !== false);
+}
+
+function rulesText(rules: readonly Rule[]): string {
+  return listed(rules.map(({ kind, client }) => `${kind} ${JSON.stringify(client)}`)).join(', ');
 }

@@ -24,12 +24,7 @@ import { type Outcome, printRestore } from './restore-output.ts';
 import { openHistories, replacedId, repositoryOf, snapshotFile } from './restore-sources.ts';
 
 /** Runs `meerkat restore <zoo.cfg>`. */
-export async function runRestore(file: string | undefined, given: RestoreOptions): Promise<void> {
-  if (file === undefined) {
-    throw new ArchiveError(
-      'Cannot restore: no zoo.cfg is given. Pass that of a stopped member, or use meerkat undo subtree for a running ensemble.',
-    );
-  }
+export async function runRestore(file: string, given: RestoreOptions): Promise<void> {
   checkOptions(given);
   observePhases(terminalProgress());
   const { config } = readConfigurationInForce(file);
@@ -86,7 +81,7 @@ function explainFullDisk(error: unknown): never {
 function checkOptions({ at, before, as, back, path, clone }: RestoreOptions): void {
   if (!(at || before || as || back) || before?.kind === 'latest') {
     throw new ArchiveError(
-      'Cannot restore: no state is named. Pass --at latest, --at or --before with a zxid or time, --as, or --back.',
+      'Cannot restore: no state is named. Pass --at latest, --at or --before with a zxid or time, --as, or --back. To take back a change of a znode, use meerkat undo <path>.',
     );
   }
   if (path !== undefined && !clone) {

@@ -14,8 +14,8 @@ import { cliLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { stampJson, stampText } from '../../base/time-text.ts';
 import { type SplitDeletion, splitJson, splitWarning } from '../split-deletion.ts';
-import type { WritingOptions } from './subtree-options.ts';
-import { type Undone, undoAdvice } from './undo-advice.ts';
+import { historyCommand, type PastPlace, pastCommand } from '../store-commands.ts';
+import type { UndoSubject, WritingOptions } from './subtree-options.ts';
 
 /** The state to which a plan returns. */
 export interface PlannedPast {
@@ -186,3 +186,28 @@ const verbs: Record<Edit['type'], readonly [planned: string, done: string]> = {
   delete: ['delete', 'deleted'],
   setAcl: ['set the ACL of', 'set the ACL of'],
 };
+
+/** The changes that an undo takes back. */
+export interface Undone {
+  readonly subject: UndoSubject;
+  readonly firstZxid: number;
+  readonly lastZxid: number;
+  /** Of the options `--path` and `--session`. */
+  readonly path?: string | undefined;
+  readonly session?: string | undefined;
+  readonly place: PastPlace;
+}
+
+/** Names the command that tells more than the plan of an undo; null if there is no need. */
+function undoAdvice(plan: PlanReport, undone: Undone, isPreview: boolean): string | null {
+  const { subject, firstZxid, lastZxid, path = '/', session, place } = undone;
+  if (plan.parts === 0 && plan.skipped.length === 0 && typeof subject === 'string')
+    return `Nothing of that change is left to undo. For an earlier one, pass its zxid from: ${historyCommand(subject, place)}`;
+  const [first, second] = plan.edits.filter(({ type }) => type === 'set');
+  if (first === undefined || !isPreview) return null;
+  const paths = second === undefined ? [first.path] : ['-r', path];
+  const range = ['--since', formatZxid(firstZxid), '--until', formatZxid(lastZxid)];
+  const author = session === undefined ? [] : ['--session', session];
+  const words = ['history', 'diff', ...paths, ...range, ...author];
+  return `To see the values that it takes back: ${pastCommand(words, place)}`;
+}

@@ -14,7 +14,8 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { printLine } from '../../base/run-operation.ts';
-import { findEnsemble } from '../../target/connection.ts';
+import { checkClientAddresses } from '../../target/find-admin.ts';
+import { findTarget } from '../../target/find-target.ts';
 import { openSource } from '../open-source.ts';
 import { findOwnSource } from '../own-files.ts';
 import { splitOf } from '../split-deletion.ts';
@@ -38,8 +39,10 @@ export async function undoSubtree(options: RestoreSubtreeOptions): Promise<numbe
  * Adds the client addresses. The credential of a default file goes only where that file is named.
  */
 async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
-  const { server = 'localhost:2181', namedBy, auth, file } = await findEnsemble(options);
-  const needsFile = namedBy === 'file' && auth !== undefined;
+  const target = await findTarget(options, 'change');
+  await checkClientAddresses(target, 'change');
+  const { server = 'localhost:2181', source, auth, file } = target;
+  const needsFile = source?.file !== undefined && auth !== undefined;
   return { ...options, server, ...(needsFile && { clientConfiguration: file }) };
 }
 

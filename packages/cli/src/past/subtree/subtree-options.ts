@@ -1,10 +1,10 @@
 import type { Point, SubtreeRequest, UndoRequest } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
-import type { ConnectionOptions } from '../../target/connection-options.ts';
+import type { TargetOptions } from '../../target/target-options.ts';
 import type { UnverifiedOptions } from '../unverified.ts';
 
 /** The options of the commands that write the past into a running ensemble. */
-export interface WritingOptions extends ConnectionOptions, UnverifiedOptions {
+export interface WritingOptions extends TargetOptions, UnverifiedOptions {
   readonly server: string;
   readonly source?: string;
   readonly apply?: boolean;

@@ -26,12 +26,14 @@ export async function undoHint(
     if (await hasLogged(place, lastZxid, session).catch(() => false)) source = place;
     if (source !== undefined) break;
   }
+  const exported = options.folder === undefined && process.env.MEERKAT_CLIENT_CONFIGURATION;
   return commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
     // Other sessions may have written between the parts.
     session: zxids.length > 1 && session,
     server: options.server,
     url: source === undefined && options.url,
-    'client-configuration': options.clientConfiguration ?? process.env.MEERKAT_CLIENT_CONFIGURATION,
+    folder: options.folder,
+    'client-configuration': options.clientConfiguration ?? exported,
     'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
     journal: options.journal,
     'unverified-is-fine': options.unverifiedIsFine,

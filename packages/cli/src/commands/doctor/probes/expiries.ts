@@ -42,14 +42,22 @@ export function maySignIn(url: string, isHostConfigured: boolean): boolean {
   return isLoopbackUrl(url) || (isHostConfigured && url.startsWith('https:'));
 }
 
-async function ask(target: AdminTarget): Promise<Expiry[] | string> {
+/** Returns the answer of an admin server, or the reason why there is none. */
+export async function askAdmin<T>(
+  target: AdminTarget,
+  question: (client: AdminClient) => Promise<T>,
+): Promise<T | string> {
   const client = new AdminClient({ ...target, timeoutMs: probeLimits.timeoutMs });
-  try {
+  return question(client).catch((error: unknown) => {
+    if (!(error instanceof AdminError)) throw error;
+    return error.message.replace(/\.$/, '');
+  });
+}
+
+function ask(target: AdminTarget): Promise<Expiry[] | string> {
+  return askAdmin(target, async (client) => {
     const query = { ended: true, limit: probeLimits.endedSessionsMax };
     const { sessions } = await client.get('/sessions', EndedSessionList, query);
     return sessions.filter(({ endedBy }) => endedBy === 'timeout');
-  } catch (error) {
-    if (!(error instanceof AdminError)) throw error;
-    return error.message.replace(/\.$/, '');
-  }
+  });
 }

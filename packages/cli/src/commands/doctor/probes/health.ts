@@ -1,12 +1,10 @@
 import { Cluster } from '@meerkat/api';
-import { isServing } from '@meerkat/api/text';
 import type { TlsOptions } from '@meerkat/client';
-import { isWildcardHost } from '@meerkat/engine';
 import type { ServerConfig } from '@meerkat/server';
-import { AdminClient, AdminError, type AdminTarget } from '../../../admin/admin-client.ts';
-import { maySignIn, type NamedServers } from './expiries.ts';
-import { probeLimits } from './limits.ts';
-import { addressText } from './member.ts';
+import type { AdminTarget } from '../../../admin/admin-client.ts';
+import { serves } from '../../../admin/members.ts';
+import { adminAddressOf } from '../../../machine/own-address.ts';
+import { askAdmin, maySignIn, type NamedServers } from './expiries.ts';
 import type { Survey } from './survey.ts';
 
 /**
@@ -29,34 +27,25 @@ export async function probeHealth(
   const isMute = own.version === null && own.failure !== 'ECONNREFUSED';
   const ownUrls = own.adminUrl === null ? (isMute ? configuredUrls(config) : []) : [own.adminUrl];
   const answers = ownUrls.length > 0 ? [await askMember(ownUrls, ownId)] : [];
-  if (!answers.some(serves)) {
+  if (!answers.some(isOfServing)) {
     const others = members.flatMap(({ adminUrl, id }) =>
       adminUrl === null || adminUrl === own.adminUrl ? [] : askMember([adminUrl], id),
     );
     answers.push(...(await Promise.all(named ? [...others, ask({ ...named, tls })] : others)));
   }
-  const best = answers.find(serves) ?? answers.find((answer) => typeof answer !== 'string');
+  const best = answers.find(isOfServing) ?? answers.find((answer) => typeof answer !== 'string');
   return best ?? answers[0] ?? 'no admin server of Meerkat is known';
 }
 
 function configuredUrls(config: ServerConfig | null): string[] {
   if (config === null || config.admin.enabled === false) return [];
-  const { host, port, forceHttps } = config.admin;
-  const address = { host: host && !isWildcardHost(host) ? host : '127.0.0.1', port: port ?? 8080 };
-  return [`${forceHttps ? 'https' : 'http'}://${addressText(address)}`];
+  return [`${config.admin.forceHttps ? 'https' : 'http'}://${adminAddressOf(config.admin)}`];
 }
 
-function serves(answer: Cluster | string): boolean {
-  if (typeof answer === 'string') return false;
-  return answer.members.some(({ self, state }) => self && isServing(state));
+function isOfServing(answer: Cluster | string): boolean {
+  return typeof answer !== 'string' && serves(answer);
 }
 
-async function ask(target: AdminTarget): Promise<Cluster | string> {
-  const client = new AdminClient({ ...target, timeoutMs: probeLimits.timeoutMs });
-  try {
-    return await client.get('/cluster', Cluster, { fresh: true });
-  } catch (error) {
-    if (!(error instanceof AdminError)) throw error;
-    return error.message.replace(/\.$/, '');
-  }
+function ask(target: AdminTarget): Promise<Cluster | string> {
+  return askAdmin(target, (client) => client.get('/cluster', Cluster, { fresh: true }));
 }

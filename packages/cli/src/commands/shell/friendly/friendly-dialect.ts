@@ -11,10 +11,14 @@ import { commandName } from '../../../base/invocation.ts';
 import { printable } from '../../../base/terminal/printable.ts';
 import { badge } from './base/badge.ts';
 import { printableText } from './base/data-text.ts';
-import type { FriendlyCommand, Surroundings } from './base/friendly-command.ts';
+import {
+  type FriendlyCommand,
+  resolvePath,
+  type Surroundings,
+  type WorkingPath,
+} from './base/friendly-command.ts';
 import { plainError } from './base/plain-error.ts';
 import { unknownCommandText } from './base/unknown-command.ts';
-import { resolvePath, type WorkingPath } from './base/working-path.ts';
 import { additionalCommands, friendlyCommands, operandsOf } from './command-table.ts';
 import { helpCommand } from './commands/help.ts';
 

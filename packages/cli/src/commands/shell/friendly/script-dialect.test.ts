@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { ZnodeStat } from '@meerkat/api';
 import { Shell } from '@meerkat/shell';
-import { Connection } from '../../../target/connection.ts';
+import { Target } from '../../../target/target.ts';
 import { friendlyScript } from '../../../testing/friendly-script.ts';
 import { nodePlatform } from '../node-platform.ts';
 import { Cluster } from './base/cluster.ts';
@@ -26,7 +26,7 @@ async function script(t: TestContext, form: ScriptForm) {
   const writeError = (text: string) => {
     errors += text;
   };
-  const connection = new Connection({}, { environment: {} });
+  const connection = new Target({}, { environment: {} });
   const cluster = new Cluster({ connection, connectString: 'zoo:2181' }, () => {});
   const ports = { platform: nodePlatform, open: () => client, write, writeError };
   const shell = new Shell('zoo:2181', ports, scriptDialect(form, cluster, write));

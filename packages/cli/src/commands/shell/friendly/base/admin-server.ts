@@ -4,7 +4,7 @@ import { CliError, hex, shellLimits } from '@meerkat/shell';
 import { AdminClient, AdminError } from '../../../../admin/admin-client.ts';
 import type { Report } from '../../../../admin/print-report.ts';
 import { sessionReport, sessionsReport } from '../../../../admin/reports.ts';
-import type { Connection } from '../../../../target/connection.ts';
+import type { Target } from '../../../../target/target.ts';
 
 /** The questions of the shell to the HTTP API. */
 export interface AdminServer {
@@ -21,7 +21,7 @@ export interface AdminServer {
  */
 export async function findAdminServer(
   { server, sessionId }: ConnectedState,
-  connection: Connection,
+  connection: Target,
   givenUrl: string | undefined = process.env.MEERKAT_ADMIN_URL || undefined,
 ): Promise<AdminServer | string> {
   const limit = shellLimits.rowsMax;

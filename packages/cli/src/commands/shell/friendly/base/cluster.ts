@@ -1,6 +1,6 @@
 import { type ConnectionState, isConnected } from '@meerkat/client';
 import type { ShellClient } from '@meerkat/shell';
-import type { Connection } from '../../../../target/connection.ts';
+import type { Target } from '../../../../target/target.ts';
 import type { AdminServer } from './admin-server.ts';
 
 /** The name of a cluster, and its colour as `#rrggbb`. */
@@ -12,7 +12,7 @@ export interface Label {
 /** The options of the shell that describe the cluster of `-server`. */
 export interface ClusterOptions extends Label {
   readonly adminUrl?: string;
-  readonly connection: Connection;
+  readonly connection: Target;
 }
 
 /** The facts about a cluster that the client protocol does not have. */

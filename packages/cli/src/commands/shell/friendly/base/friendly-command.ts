@@ -1,7 +1,7 @@
+import { posix } from 'node:path';
 import type { CommandContext, ParsedCommandLine, ShellCommand } from '@meerkat/shell';
 import type { Display } from '../../../../base/terminal/table.ts';
 import type { Cluster } from './cluster.ts';
-import type { WorkingPath } from './working-path.ts';
 
 /**
  * A command of the friendly dialect. It accepts no more arguments than it has `operands`, and gets
@@ -36,4 +36,14 @@ export interface Dialogue {
   ask(question: string): Promise<string | undefined>;
   /** Leaves the terminal to another program. The session stays alive meanwhile. */
   lend<Result>(program: () => Promise<Result>): Promise<Result>;
+}
+
+/** The znode at which the relative paths of a shell begin. `cd` changes it. */
+export interface WorkingPath {
+  current: string;
+}
+
+/** Resolves a relative path. Other words stay as they are, so that their errors show them. */
+export function resolvePath(workingPath: string, word: string): string {
+  return word === '' || word.startsWith('/') ? word : posix.join(workingPath, word);
 }

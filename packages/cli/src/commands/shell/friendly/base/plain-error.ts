@@ -13,7 +13,7 @@ export function plainError(error: unknown, command?: ShellCommand): string {
   }
   if (cause.code === ErrorCode.connectionLoss) {
     const reason = cause.cause instanceof Error ? ` (${reasonOf(cause.cause)})` : '';
-    return `No server answers${reason}. Check the address, and that the ensemble has a leader.`;
+    return `No server answers${reason}. Check the address, that the ensemble has a leader, and that your user is not removed or expired: see meerkat user list.`;
   }
   const explain = explanations[cause.code];
   return explain === undefined || cause.path === null

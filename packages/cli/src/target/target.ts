@@ -1,27 +1,34 @@
-import type { ConnectOptions, TlsOptions } from '@meerkat/client';
+import { type ConnectOptions, type TlsOptions, tlsDialerOf } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { adminOrigin, isLoopbackUrl } from '../admin/admin-origin.ts';
+import { type Dial, dialPlain } from '../base/dial.ts';
 import {
   type AddressSource,
   firstSourceWith,
+  itemsOf,
   lastSource,
   sourceInFile,
   sourceInOptions,
   sourceInVariables,
 } from './address-sources.ts';
 import { readAuthFile } from './auth-file.ts';
-import { authFileKey, type Environment, findClientFile, readClientFile } from './client-file.ts';
+import {
+  authFileKey,
+  type Environment,
+  findClientFile,
+  readClientFile,
+  superuserFile,
+} from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
-import type { ConnectionOptions } from './connection-options.ts';
 import { withKafkaKeys } from './kafka-properties.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
-import { addressesOfService } from './this-member.ts';
+import type { TargetOptions } from './target-options.ts';
 import { checkUnknownProperties } from './unknown-properties.ts';
 import { warnOnce } from './warn-once.ts';
 
 /** The circumstances of a command. */
-export interface ConnectionContext {
+export interface TargetContext {
   /** Default: that of the process. */
   readonly environment?: Environment;
   /** The zoo.cfg that the command works on. */
@@ -32,83 +39,71 @@ export interface ConnectionContext {
   readonly javaFlags?: readonly string[];
 }
 
-/** Returns the ensemble and the identity of a command. @throws CliError with exit code 2 */
-export function findEnsemble(
-  options: ConnectionOptions,
-  context?: ConnectionContext,
-): Promise<Connection> {
-  return new Connection(options, context).withThisMember();
-}
-
 /**
- * The ensemble and the identity of a command. Addresses come from the first of these that has some:
+ * The ensemble and the identity that options, variables and a `client.properties` name. Commands
+ * get it from `findTarget`, which adds what it finds on this machine, and compares the sources.
  *
- * 1. the options `--server` and `--url`;
- * 2. the file of `--client-configuration`;
- * 3. `MEERKAT_SERVER` and `MEERKAT_ADMIN_URL`;
- * 4. the file of `findClientFile`;
- * 5. after `withThisMember`, the zoo.cfg of the service on this machine.
- *
- * A source that only seems to have some, such as a misspelt variable, ends the search with an
- * error.
- *
- * The identity is that of the file, together with `MEERKAT_AUTH`. That is no option, because other
- * users can see the command line. Failures are a `CliError` with exit code 2.
+ * A source that only seems to have addresses, such as a misspelt variable, ends the search with an
+ * error. The identity is that of the file, together with `MEERKAT_AUTH`. That is no option, because
+ * other users can see the command line. Failures are a `CliError` with exit code 2.
  */
-export class Connection {
+export class Target {
   /** The path of the `client.properties` in use. */
   readonly file: string | undefined;
+  /** In their order. Those without addresses may have a mistake. */
+  readonly sources: AddressSource[];
+  /** The ensemble folder of this ensemble. `findTarget` sets it. */
+  folder: string | undefined;
+  /** The zoo.cfg of the member on this machine, if it is one of this ensemble. The same applies. */
+  memberFile: string | undefined;
   readonly #environment: Environment;
   readonly #properties: ReadonlyMap<string, string>;
   readonly #inFile: AddressSource;
   readonly #isFileEmpty: boolean;
-  readonly #isFileNamed: boolean;
-  readonly #sources: AddressSource[];
-  #ofMember: AddressSource | undefined;
 
-  constructor(options: ConnectionOptions, context: ConnectionContext = {}) {
+  constructor(options: TargetOptions, context: TargetContext = {}) {
     const { environment = process.env, memberFile, javaFlags } = context;
+    const { clientConfiguration, folder } = options;
     const flags = new Map(javaFlags && systemProperties(environment, javaFlags));
     // A default file must not replace the identity that the flags name.
     const hasFlags = flags.has('zookeeper.client.secure');
-    const named = options.clientConfiguration;
+    const ofFolder = folder === undefined ? undefined : superuserFile(folder);
+    const named = clientConfiguration ?? ofFolder;
     this.file = named ?? (hasFlags ? undefined : findClientFile(environment, memberFile));
-    const configured = this.file === undefined ? null : readClientFile(this.file);
+    const { file = '' } = this;
+    const configured = this.file === undefined ? new Map() : readClientFile(file);
     // As in Java, the file has precedence over the flags.
-    this.#properties = withPlainBooleans(withKafkaKeys([...flags, ...(configured ?? [])]));
+    this.#properties = withPlainBooleans(withKafkaKeys([...flags, ...configured]));
     checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
-    this.#inFile = sourceInFile(configured ?? new Map(), this.file ?? '');
-    this.#sources = [
+    this.#isFileEmpty = file !== '' && configured.size === 0;
+    const isExported = named === undefined && Boolean(environment.MEERKAT_CLIENT_CONFIGURATION);
+    const rank = named !== undefined ? 'option' : isExported ? 'variable' : 'found';
+    const name = isExported ? `MEERKAT_CLIENT_CONFIGURATION=${file}` : file;
+    const inFolder = { rank: 'option', name: `the folder ${folder}` } as const;
+    const origin = named !== undefined && named === ofFolder ? inFolder : ({ rank, name } as const);
+    this.#inFile = sourceInFile(configured, file, origin);
+    this.sources = [
       sourceInOptions(options, flags.keys()),
       ...(named === undefined ? [] : [this.#inFile]),
+      ...(ofFolder && ofFolder !== named
+        ? [sourceInFile(readClientFile(ofFolder), ofFolder, inFolder)]
+        : []),
+      ...(folder === undefined ? [] : [{ ...inFolder, mistakes: { server: noAddresses(folder) } }]),
       sourceInVariables(environment),
-      this.#inFile,
-      lastSource(configured ?? new Map(), this.file ?? ''),
+      ...(named === undefined ? [this.#inFile] : []),
+      lastSource(configured, file),
     ];
-    this.#isFileNamed = named !== undefined;
-    this.#isFileEmpty = configured?.size === 0;
   }
 
-  /** Adds the last source, for a member that has no `client.properties`. */
-  async withThisMember(): Promise<this> {
-    if (this.namedBy !== 'nothing') return this;
-    const addresses = await addressesOfService(this.tls !== undefined);
-    this.#ofMember = { ...addresses, mistakes: {} };
-    this.#sources.push(this.#ofMember);
-    return this;
-  }
-
-  /** Whether the addresses are those of the file, of an option or variable, or the defaults. */
-  get namedBy(): 'file' | 'other' | 'nothing' {
-    const source = this.#sources.find(({ server, url }) => server || url);
-    if (source === undefined || source === this.#ofMember) return 'nothing';
-    return source === this.#inFile ? 'file' : 'other';
+  /** The source that names the ensemble: the first one with addresses. */
+  get source(): AddressSource | undefined {
+    return this.sources.find(({ server, url }) => server || url);
   }
 
   /** The client addresses, with commas; undefined if nothing names some. */
   get server(): string | undefined {
-    const server = firstSourceWith(['server'], this.#sources)?.server;
+    const server = firstSourceWith(['server'], this.sources)?.server;
     // No refusal: deployments without TLS pass an empty file, as they do to zkCli.
     if (server === undefined && this.#isFileEmpty)
       warnOnce(`${this.file} has no keys, so the default server is on this machine`);
@@ -117,7 +112,7 @@ export class Connection {
 
   /** Whether the admin servers are named, and not derived from the client addresses. */
   get hasAdminUrls(): boolean {
-    return Boolean(firstSourceWith(['url', 'server'], this.#sources)?.url);
+    return Boolean(firstSourceWith(['url', 'server'], this.sources)?.url);
   }
 
   /** The stores and rules for TLS; undefined without TLS. */
@@ -126,13 +121,19 @@ export class Connection {
     return typeof tls === 'object' ? tls : undefined;
   }
 
+  /** Returns the way to open a socket to a member. @throws Error if the stores are unusable */
+  async dial(): Promise<Dial> {
+    const { tls } = this;
+    return tls === undefined ? dialPlain : await tlsDialerOf(tls);
+  }
+
   /** The credential in `MEERKAT_AUTH`, or else that of the file, for the file's own ensemble. */
   get auth(): string | undefined {
     const { MEERKAT_AUTH: given } = this.#environment;
     const path = this.#properties.get(authFileKey);
     if (given || !path) return given || undefined;
-    const source = firstSourceWith(['server', 'url'], this.#sources);
-    if (source !== this.#inFile && !this.#isFileNamed) return undefined;
+    const source = firstSourceWith(['server', 'url'], this.sources);
+    if (source !== this.#inFile && this.#inFile.rank !== 'option') return undefined;
     try {
       return readAuthFile(path, this.file ?? '');
     } catch (error) {
@@ -159,10 +160,10 @@ export class Connection {
    * one that an option or `MEERKAT_ADMIN_URL` names, or else the one on this machine.
    */
   adminUrls(isForOneMember = false): string[] {
-    const source = firstSourceWith(['url', 'server'], this.#sources);
+    const source = firstSourceWith(['url', 'server'], this.sources);
     const urls = source?.url ? this.origins(source.url) : this.adminUrlsAt(source?.server ?? '');
     // `MEERKAT_SERVER` is exported for all commands, and may be a load balancer.
-    const isOwnChoice = source === this.#sources[0] || (source !== this.#inFile && !!source?.url);
+    const isOwnChoice = source === this.sources[0] || (source?.file === undefined && !!source?.url);
     const isNamed = urls.length === 1 && isOwnChoice;
     const chosen = isForOneMember && !isNamed ? urls.filter(isLoopbackUrl).slice(0, 1) : urls;
     // The admin port of an earlier `meerkat init` has no TLS.
@@ -191,9 +192,13 @@ export class Connection {
   }
 }
 
-/** Returns the options of `connect` for `restore` and `undo`. */
-export function connectOptionsOf(options: ConnectionOptions): ConnectOptions {
-  return new Connection(options, { javaFlags: [] }).clientOptions();
+/** Returns the way to connect that a `client.properties` asks for; without one, plain. */
+export async function dialOf(clientConfiguration: string | undefined): Promise<Dial> {
+  return clientConfiguration === undefined ? dialPlain : new Target({ clientConfiguration }).dial();
+}
+
+function noAddresses(folder: string): string {
+  return `the superuser's client.properties in the folder ${folder} is missing or has no addresses; add --server`;
 }
 
 const booleanKeys =
@@ -209,10 +214,6 @@ function withPlainBooleans(entries: ReadonlyMap<string, string>): Map<string, st
       warnOnce(`${key} is neither true nor false; write one of them, without quotes or a comment`);
   }
   return properties;
-}
-
-function itemsOf(list = ''): string[] {
-  return list.split(',').flatMap((item) => item.trim() || []);
 }
 
 /** `zkCli.sh` reads the same variables. */

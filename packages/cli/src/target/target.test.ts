@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Environment, findClientFile, readClientFile } from './client-file.ts';
-import { Connection } from './connection.ts';
+import { Target } from './target.ts';
 
 const secure = `meerkat.server=a:2281,b:2281
 meerkat.adminUrl=https://a:1,https://b:2
@@ -27,7 +27,7 @@ test('options and their file come before variables, and those before a default f
   const HOME = homeWith(t, { [usualFile]: secure, named: 'meerkat.server=named:1' });
   const clientConfiguration = join(HOME, 'named');
   const serverOf = (options: object, variables: Environment) =>
-    new Connection(options, { environment: { HOME, ...variables } }).server;
+    new Target(options, { environment: { HOME, ...variables } }).server;
   const variables = { MEERKAT_SERVER: 'variable:1' };
   assert.equal(serverOf({ server: 'option:1', clientConfiguration }, variables), 'option:1');
   assert.equal(serverOf({ clientConfiguration }, variables), 'named:1');
@@ -51,7 +51,7 @@ test("a member's default is the file beside its zoo.cfg, if that names servers",
 test("Java's flags for TLS are not replaced by a default file", (t) => {
   const environment = { HOME: homeWith(t, { [usualFile]: secure }) };
   const javaFlags = ['-Dzookeeper.client.secure=false'];
-  assert.equal(new Connection({}, { environment, javaFlags }).tls, undefined);
+  assert.equal(new Target({}, { environment, javaFlags }).tls, undefined);
 });
 
 test('a relative path keeps its meaning where it worked, and is otherwise beside the file', (t) => {
@@ -75,7 +75,7 @@ test('a client prefers ssl.client.keyStore, and leaves ssl.server.trustStore to 
     const common = ['keyStore.location=both', 'keyStore.password=a', 'trustStore.location=ca'];
     const javaFlags = [...common, ...lines].map((line) => `-Dzookeeper.ssl.${line}`);
     const environment = { JVMFLAGS: '-Dzookeeper.client.secure=true' };
-    return new Connection({}, { environment, javaFlags }).tls;
+    return new Target({}, { environment, javaFlags }).tls;
   };
   const own = 'client.keyStore.location=own';
   assert.deepEqual(tlsOf(own)?.keyStore, { store: 'own' });
@@ -89,7 +89,7 @@ test('a client prefers ssl.client.keyStore, and leaves ssl.server.trustStore to 
 
 test('admin servers follow the named members, with HTTPS if the identity has TLS', (t) => {
   const environment = { HOME: homeWith(t, { [usualFile]: secure }) };
-  const urlsOf = (options: object) => new Connection(options, { environment }).adminUrls();
+  const urlsOf = (options: object) => new Target(options, { environment }).adminUrls();
   assert.deepEqual(urlsOf({}), ['https://a:1', 'https://b:2']);
   assert.deepEqual(urlsOf({ server: 'b:2281,c:2281/app' }), ['https://b:2', 'https://c:8080']);
   assert.deepEqual(urlsOf({ url: 'c,http://d:3' }), ['https://c:8080', 'http://d:3']);
@@ -97,7 +97,7 @@ test('admin servers follow the named members, with HTTPS if the identity has TLS
 });
 
 test('the question whether this member can stop never goes to another one of a list', (t) => {
-  const urlsOf = (environment: Environment) => new Connection({}, { environment }).adminUrls(true);
+  const urlsOf = (environment: Environment) => new Target({}, { environment }).adminUrls(true);
   const own = homeWith(t, { [usualFile]: secure.replace('//b', '//127.0.0.1') });
   assert.deepEqual(urlsOf({ HOME: own }), ['https://127.0.0.1:2', 'http://127.0.0.1:2']);
   assert.deepEqual(urlsOf({ MEERKAT_SERVER: 'a:2181' }), ['http://127.0.0.1:8080']);
@@ -108,7 +108,7 @@ test('the question whether this member can stop never goes to another one of a l
 test('TLS is not lost to capitals, a byte order mark or other line ends', (t) => {
   for (const end of ['\r', '\r\n']) {
     const text = `\ufeff${secure.replace('true', 'True').replaceAll('\n', end)}`;
-    const { server, tls } = new Connection(
+    const { server, tls } = new Target(
       {},
       { environment: { HOME: homeWith(t, { [usualFile]: text }) } },
     );
@@ -120,7 +120,7 @@ test('a misspelt key for addresses is refused with the nearest key', (t) => {
   const clientConfiguration = join(homeWith(t, {}), 'named');
   const open = (text: string) => {
     writeFileSync(clientConfiguration, text);
-    return new Connection({ clientConfiguration }, { environment: {} });
+    return new Target({ clientConfiguration }, { environment: {} });
   };
   for (const name of [
     'meerkat.servers',
@@ -150,7 +150,7 @@ test('a misspelt key for addresses is refused with the nearest key', (t) => {
 
 test('a default file with a misspelt key is refused instead of passed over', (t) => {
   const environment = { HOME: homeWith(t, { [usualFile]: 'meerkat.servers=a:1' }) };
-  assert.throws(() => new Connection({}, { environment }), /meerkat\.servers in /);
+  assert.throws(() => new Target({}, { environment }), /meerkat\.servers in /);
 });
 
 test('an address that is empty, or has quotes or a comment, leads to no other server', (t) => {
@@ -160,24 +160,21 @@ test('an address that is empty, or has quotes or a comment, leads to no other se
       exitCode: 2,
       message: /meerkat.server (is empty|has quotes or a comment) in /,
     };
-    assert.throws(() => new Connection({}, { environment }).server, refusal);
-    assert.throws(() => new Connection({}, { environment }).adminUrls(), refusal);
-    assert.equal(new Connection({ server: 'b:1' }, { environment }).server, 'b:1');
+    assert.throws(() => new Target({}, { environment }).server, refusal);
+    assert.throws(() => new Target({}, { environment }).adminUrls(), refusal);
+    assert.equal(new Target({ server: 'b:1' }, { environment }).server, 'b:1');
   }
 });
 
 test('a default file in a broken encoding is not passed over', (t) => {
   const HOME = homeWith(t, { [usualFile]: '# staging\nm\0e\0e\0r\0' });
-  assert.throws(
-    () => new Connection({}, { environment: { HOME } }),
-    /client.properties: only a part/,
-  );
+  assert.throws(() => new Target({}, { environment: { HOME } }), /client.properties: only a part/);
 });
 
 test('a misspelt variable, an empty option and a flag of Java lead to no other server', (t) => {
   const HOME = homeWith(t, { [usualFile]: secure });
   const serverOf = (variables: Environment, options = {}, javaFlags: string[] = []) =>
-    new Connection(options, { environment: { HOME, ...variables }, javaFlags }).server;
+    new Target(options, { environment: { HOME, ...variables }, javaFlags }).server;
   for (const name of [
     'MEERKAT_SERVERS',
     'meerkat_server',
@@ -198,7 +195,7 @@ test('a misspelt variable, an empty option and a flag of Java lead to no other s
 
 test('true and false may have capitals, and any other value gets a warning', (t) => {
   const write = t.mock.method(process.stderr, 'write', () => true);
-  const tlsOf = (...javaFlags: string[]) => new Connection({}, { environment: {}, javaFlags }).tls;
+  const tlsOf = (...javaFlags: string[]) => new Target({}, { environment: {}, javaFlags }).tls;
   const flags = ['-Dzookeeper.ssl.hostnameVerification=False', '-Dzookeeper.ssl.crl=FALSE'];
   assert.equal(tlsOf('-Dzookeeper.client.secure=TRUE', ...flags)?.hostnameVerification, false);
   assert.equal(write.mock.callCount(), 0);
@@ -213,7 +210,7 @@ test("another program's key for addresses does not lead to this machine", (t) =>
   const clientConfiguration = join(homeWith(t, {}), 'named');
   const open = (text: string, options = {}, environment: Environment = {}) => {
     writeFileSync(clientConfiguration, text);
-    return new Connection({ clientConfiguration, ...options }, { environment });
+    return new Target({ clientConfiguration, ...options }, { environment });
   };
   for (const key of ['zookeeper.connect', 'hbase.zookeeper.quorum', 'zkHost', 'connectString']) {
     const refusal = { exitCode: 2, message: /has no effect; add meerkat.server, or use --server/ };
@@ -231,7 +228,7 @@ test('a file without keys gets a warning unless something else names a server', 
   const write = t.mock.method(process.stderr, 'write', () => true);
   const clientConfiguration = join(homeWith(t, { empty: '# staging' }), 'empty');
   const serverOf = (environment: Environment) =>
-    new Connection({ clientConfiguration }, { environment }).server;
+    new Target({ clientConfiguration }, { environment }).server;
   assert.deepEqual([serverOf({ MEERKAT_SERVER: 'a:1' }), write.mock.callCount()], ['a:1', 0]);
   assert.equal(serverOf({}), undefined);
   assert.match(String(write.mock.calls[0]?.arguments[0]), /empty has no keys/);
@@ -248,7 +245,7 @@ zookeeper.ssl.crl.enable=false`;
   const clientConfiguration = join(home, 'named');
   const tlsOf = (line: string) => {
     writeFileSync(clientConfiguration, `${ofKafka}\n${line}`);
-    return new Connection({ clientConfiguration }, { environment: {} }).tls;
+    return new Target({ clientConfiguration }, { environment: {} }).tls;
   };
   assert.deepEqual(tlsOf(''), {
     hostnameVerification: true,
@@ -264,7 +261,7 @@ test('a pasted character in the JAAS file of a command gets one warning', (t) =>
   const write = t.mock.method(process.stderr, 'write', () => true);
   const jaas = 'Client { a.DigestLoginModule required username="bob" password=\u201cs\u201d; };';
   const javaFlags = [`-Djava.security.auth.login.config=${join(homeWith(t, { jaas }), 'jaas')}`];
-  const connection = new Connection({}, { environment: {}, javaFlags });
+  const connection = new Target({}, { environment: {}, javaFlags });
   connection.clientOptions();
   connection.clientOptions();
   const texts = write.mock.calls.map((call) => String(call.arguments[0]));
@@ -274,7 +271,7 @@ test('a pasted character in the JAAS file of a command gets one warning', (t) =>
 test('jute.maxbuffer raises the limits of the client, from a file or a flag', (t) => {
   const clientConfiguration = join(homeWith(t, { named: 'jute.maxbuffer=0x400000' }), 'named');
   const optionsOf = (value: string, options = {}) =>
-    new Connection(options, {
+    new Target(options, {
       environment: { MEERKAT_CLIENT_CONFIGURATION: '' },
       javaFlags: [`-Djute.maxbuffer=${value}`],
     }).clientOptions();

@@ -1,0 +1,186 @@
+/**
+ * Runs commands with two sources that name different ensembles. The first source names A. A command
+ * has to act on A, or to refuse and name both, and B must never notice it.
+ */
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { fourLetterWord } from '../harness/four-letter-words.ts';
+import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
+import { temporaryDirectory } from '../harness/paths.ts';
+import { startAdminEnsemble } from './admin/admin-servers.ts';
+import { asSuperuser, superuserKey } from './admin/superuser.ts';
+
+/** A command line, and whether it reads, changes the ensemble, or also needs its folder. */
+export type Line = readonly [line: string, use: 'read' | 'change' | 'folder'];
+
+interface Side {
+  readonly server: string;
+  readonly url: string;
+  readonly ports: string[];
+  readonly folder: string;
+  readonly file: string;
+  readonly configPath: string;
+  /** Its zxid, which each session raises, and the files of its folder that commands change. */
+  state(): Promise<string>;
+}
+
+interface Run {
+  readonly args: string[];
+  readonly env: Record<string, string>;
+  readonly cwd: string;
+}
+
+/** In the order of the manual's table. */
+const sources: Record<string, (run: Run, side: Side) => void> = {
+  '--server': ({ args }, { server, url }) => args.push('--server', server, '--url', url),
+  '--client-configuration': ({ args }, { file }) => args.push('--client-configuration', file),
+  '--folder': ({ args }, { folder }) => args.push('--folder', folder),
+  MEERKAT_SERVER: ({ env }, { server, url }) =>
+    Object.assign(env, { MEERKAT_SERVER: server, MEERKAT_ADMIN_URL: url }),
+  MEERKAT_CLIENT_CONFIGURATION: ({ env }, { file }) =>
+    Object.assign(env, { MEERKAT_CLIENT_CONFIGURATION: file }),
+  'default file': ({ cwd }, { server, url }) => {
+    mkdirSync(join(cwd, '.config/meerkat'), { recursive: true });
+    const text = `meerkat.server=${server}\nmeerkat.adminUrl=${url}\n`;
+    writeFileSync(join(cwd, '.config/meerkat/client.properties'), text);
+  },
+  member: ({ env }, { configPath }) =>
+    Object.assign(env, { ZOO_CONF_DIR: dirname(configPath), ZOO_DATA_DIR: '/none' }),
+  './cluster': ({ cwd }, { folder }) => symlinkSync(folder, join(cwd, 'cluster')),
+};
+
+/** The rules of the manual. */
+function expectationOf(first: string, second: string, use: Line[1]): 'A' | 'refusal' | 'no folder' {
+  const both = `${first} ${second}`;
+  const hasFolder = ['--client-configuration', '--folder', 'MEERKAT_CLIENT_CONFIGURATION'];
+  if (use === 'read') return 'A';
+  if (both === '--client-configuration --folder') return 'refusal';
+  if (both === 'MEERKAT_SERVER MEERKAT_CLIENT_CONFIGURATION') return 'refusal';
+  if (use === 'change') return second === './cluster' && !first.startsWith('--') ? 'refusal' : 'A';
+  if (first === '--server' && second.startsWith('--')) return 'refusal';
+  if (second === './cluster')
+    return ['--client-configuration', '--folder'].includes(first) ? 'A' : 'refusal';
+  return hasFolder.includes(first) ? 'A' : 'no folder';
+}
+
+/** Runs each command with each pair of sources. */
+export async function testPairs(t: TestContext, lines: readonly Line[]): Promise<void> {
+  const [a, b] = await Promise.all([startSide(t), startSide(t)]);
+  const names = Object.keys(sources);
+  const pairs = names.flatMap((first, at) =>
+    names.slice(at + 1).map((second) => [first, second] as const),
+  );
+  for (const [line, use] of lines) {
+    await t.test(line, async () => {
+      const before = await b.state();
+      for (const [first, second] of pairs) {
+        const { code, stdout, stderr } = await run(line, (each) => {
+          sources[first]?.(each, a);
+          sources[second]?.(each, b);
+        });
+        const text = `${first} and ${second}: ${code} ${stderr}`;
+        const expected = expectationOf(first, second, use);
+        const here = second === './cluster' ? ['folder cluster', 'use cluster'] : [];
+        const names = (side: Side): boolean =>
+          [...side.ports, side.folder, ...(side === b ? here : [])].some((word) =>
+            stderr.includes(word),
+          );
+        if (expected === 'no folder')
+          assert.match(stderr, /no ensemble folder|Cannot find the ensemble folder/, text);
+        else if (expected === 'refusal')
+          assert.ok(
+            code !== 0 && /is meant|none of its members/.test(stderr) && names(a) && names(b),
+            text,
+          );
+        else assert.doesNotMatch(stderr, /is meant|Cannot reach|ConnectionLoss|error:/, text);
+        const isQuiet = use === 'read' || (line.startsWith('shell') && first === '--server');
+        if (expected === 'A' && !isQuiet)
+          assert.match(stderr, new RegExp(`^Ensemble: \\S*:${a.ports[0]}\\b.*, from `), text);
+        if (expected === 'A' && use === 'read') assert.ok(code === 0 || code === 1, text);
+        if (line === 'status') assert.ok(stdout.includes(`:${a.ports[0]}`), stdout);
+        assert.equal(await b.state(), before, text);
+      }
+      if (!line.startsWith('bench')) await mixKinds(line, use, a, b);
+      assert.equal(await b.state(), before);
+    });
+  }
+}
+
+/** Takes the client addresses from A, and only the admin server from B. */
+async function mixKinds(line: string, use: Line[1], a: Side, b: Side): Promise<void> {
+  const needsFolder = use === 'folder';
+  if (use === 'read') return;
+  const ways: ((run: Run) => void)[] = [
+    ({ args }) => args.push(...(needsFolder ? ['--folder', a.folder] : ['--server', a.server])),
+  ];
+  if (needsFolder) ways.push((each) => sources['./cluster']?.(each, a));
+  if (line.startsWith('shell'))
+    ways.push(({ env }) => Object.assign(env, { MEERKAT_SERVER: a.server }));
+  for (const way of ways) {
+    const { code, stderr } = await run(line, (each) => {
+      way(each);
+      each.args.push('--url', b.url);
+    });
+    assert.ok(code !== 0 && [a, b].every(({ ports }) => stderr.includes(ports[0] ?? '')), stderr);
+  }
+}
+
+/** The former options of `init` have only ever used `--folder` or `./cluster`. */
+export async function testFormerInit(t: TestContext): Promise<void> {
+  const [a, b] = await Promise.all([startSide(t), startSide(t)]);
+  const before = [await a.state(), await b.state()];
+  for (const line of ['init --remove-member 2', 'init --update', 'init --backup /mnt/zk']) {
+    const { code, stderr } = await run(line, (each) => {
+      sources.MEERKAT_CLIENT_CONFIGURATION?.(each, a);
+      sources['./cluster']?.(each, b);
+    });
+    assert.ok(code !== 0 && /is meant.*own.*folder cluster/.test(stderr), stderr);
+  }
+  const alone = await run('init --update', (each) =>
+    sources.MEERKAT_CLIENT_CONFIGURATION?.(each, a),
+  );
+  assert.match(alone.stderr, /cluster is no folder/);
+  assert.deepEqual([await a.state(), await b.state()], before);
+}
+
+function run(line: string, prepare: (run: Run) => void) {
+  const cwd = temporaryDirectory('pair');
+  const env = { HOME: cwd, XDG_CONFIG_HOME: '', MEERKAT_AUTH: asSuperuser.authorization };
+  const args: string[] = [];
+  prepare({ args, env, cwd });
+  // `bench` has no admin server, and the shell takes its options first.
+  if (line.startsWith('bench') && args.includes('--url')) args.splice(args.indexOf('--url'), 2);
+  const [command = '', ...words] = line.split(' ');
+  const all = command === 'shell' ? [command, ...args, ...words] : [command, ...words, ...args];
+  return runMeerkat(all, { cwd, env });
+}
+
+async function startSide(t: TestContext): Promise<Side> {
+  const config = { ...superuserKey, reconfigEnabled: 'true', tickTime: 2000 };
+  const { ensemble, urlOf } = await startAdminEnsemble(t, {
+    voters: ['meerkat', 'meerkat'],
+    config,
+  });
+  const member = ensemble.member(1);
+  const folder = join(temporaryDirectory('side'), 'own');
+  const env = { MEERKAT_AUTH: asSuperuser.authorization };
+  await runMeerkatOk(['adopt', member.configPath, '--folder', folder], { env });
+  const file = join(folder, 'clients/admin/client.properties');
+  const ports = ensemble.members.map(({ port }) => `${port}`);
+  const zxid = async () => /^Zxid: .*/m.exec(await fourLetterWord(member.port, 'srvr'))?.[0];
+  return {
+    server: member.connectString,
+    url: urlOf(1),
+    ports,
+    folder,
+    file,
+    configPath: member.configPath,
+    state: async () =>
+      [
+        await zxid(),
+        ...['ensemble.json', 'zk1/zoo.cfg'].map((name) => readFileSync(join(folder, name), 'utf8')),
+      ].join(),
+  };
+}
