@@ -3,6 +3,7 @@ import type { Clock } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import { type ClientStream, tlsFirstByte } from '../base/client-stream.ts';
 import { serverLimits } from '../base/limits.ts';
+import { plainAddress } from '../base/socket-addresses.ts';
 import type {
   ListeningAddress,
   PortKind,
@@ -283,8 +284,3 @@ export class ClientListener {
 }
 
 function ignoreError(): void {}
-
-/** The address as Java prints it: without the IPv6 prefix of an IPv4 address. */
-function plainAddress(address: string): string {
-  return address.startsWith('::ffff:') ? address.slice(7) : address;
-}

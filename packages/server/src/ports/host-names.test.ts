@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import type { LookupAddress } from 'node:dns';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import test from 'node:test';
 import { HostNames, type Resolver } from './host-names.ts';
 
@@ -59,4 +61,15 @@ test('a lookup that is overdue already delays no further use of its name', async
   t.mock.timers.tick(1);
   assert.equal(await answer, '10.0.0.1');
   assert.equal(pending.length, 1);
+});
+
+test('0.0.0.0 listens on all addresses that a port without a host has', async (t) => {
+  const [server, unbound] = [createServer(), createServer().listen(0)];
+  t.after(() => {
+    for (const each of [server, unbound]) each.close();
+  });
+  new HostNames(() => {}).listen(server, { host: '0.0.0.0', port: 0 }, () => true);
+  await Promise.all([server, unbound].map((each) => once(each, 'listening')));
+  const [own, all] = [server, unbound].map((each) => (each.address() as AddressInfo).address);
+  assert.equal(own, all);
 });

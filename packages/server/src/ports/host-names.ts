@@ -1,6 +1,7 @@
 import dns, { type LookupAddress } from 'node:dns';
 import { isIP, type ListenOptions, type LookupFunction, type Server } from 'node:net';
 import { serverLimits } from '../base/limits.ts';
+import { withBothFamilies } from '../base/socket-addresses.ts';
 
 /** Looks up all addresses of a host. */
 export type Resolver = (
@@ -68,7 +69,7 @@ export class HostNames {
    */
   listen(server: Server, options: ListenOptions, isWanted: () => boolean): void {
     const { host = '' } = options;
-    if (!isName(host)) return void server.listen(options);
+    if (!isName(host)) return void server.listen(withBothFamilies(options));
     this.lookup(host, { all: true }, (error, found) => {
       if (!isWanted()) return;
       if (error !== null) return void server.emit('error', error);

@@ -14,6 +14,7 @@ import {
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import { hasProxyHeader } from '../base/proxy-header.ts';
+import { plainAddress } from '../base/socket-addresses.ts';
 import { SendQueue } from '../runtime/send-queue.ts';
 import { shareReadBuffer, startReading } from '../runtime/static-buffer-socket.ts';
 import { writeAtOnce } from '../runtime/write-at-once.ts';
@@ -63,7 +64,7 @@ export class NodePeerNetwork implements PeerNetwork {
   ): PeerListenerId {
     const id = ++this.#lastId;
     const server = createServer({ noDelay: true, keepAlive: this.#keepAlive }, (socket) => {
-      const from = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
+      const from = { host: plainAddress(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 };
       const accept = (peer: AuthenticatedPeer | null): void => {
         const stream = this.#add(peer?.socket ?? socket);
         if (!this.#listeners.has(id)) this.destroy(stream.id);

@@ -3,6 +3,7 @@ import * as http from 'node:http';
 import * as net from 'node:net';
 import type { Id } from '@meerkat/protocol';
 import { hasProxyHeader } from '../../base/proxy-header.ts';
+import { plainAddress, withBothFamilies } from '../../base/socket-addresses.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -22,7 +23,7 @@ import {
   setCommonHeaders,
 } from './responses.ts';
 import type { TlsGate } from './tls-gate.ts';
-import { plainAddress, recordVisitor } from './visitors.ts';
+import { recordVisitor } from './visitors.ts';
 
 /** A port of the admin thread. Applies limits and rules, answers probes, and routes the rest. */
 export class HttpListener {
@@ -75,8 +76,7 @@ export class HttpListener {
     const options = { noDelay: true, allowHalfOpen: true };
     const server = net.createServer(options, (socket) => this.#onConnection(socket));
     try {
-      // As in Java, 0.0.0.0 includes the addresses of IPv6.
-      await once(server.listen(host === '0.0.0.0' ? { port } : { host, port }), 'listening');
+      await once(server.listen(withBothFamilies({ host, port })), 'listening');
     } catch (error) {
       return { errorCode: (error as NodeJS.ErrnoException).code ?? String(error) };
     }

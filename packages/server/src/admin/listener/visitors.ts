@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { assert } from '@meerkat/protocol';
+import { plainAddress } from '../../base/socket-addresses.ts';
 import type { Visitor } from '../base/visitor.ts';
 
 const visitors = new WeakMap<IncomingMessage, Visitor>();
@@ -33,11 +34,6 @@ export function visitorOf(request: IncomingMessage): Visitor {
   const visitor = visitors.get(request);
   assert(visitor !== undefined, 'every request has passed the listener');
   return visitor;
-}
-
-/** Removes the IPv6 prefix of an IPv4 address. */
-export function plainAddress(address: string): string {
-  return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
 /**

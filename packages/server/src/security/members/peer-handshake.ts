@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { serverLimits } from '../../base/limits.ts';
+import { plainAddress } from '../../base/socket-addresses.ts';
 
 /**
  * Owns a socket to another server until the engine gets it, and lets TLS and SASL be written as
@@ -20,7 +21,7 @@ export class PeerHandshake {
   #wake: () => void = () => {};
 
   constructor(socket: Socket) {
-    this.address = (socket.remoteAddress ?? '').replace(/^::ffff:(?=.*\.)/, '');
+    this.address = plainAddress(socket.remoteAddress ?? '');
     this.#socket = socket;
     this.#attach(socket);
   }
