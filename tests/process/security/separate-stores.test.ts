@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createServer, type TLSSocket } from 'node:tls';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { until } from '../../harness/until.ts';
 import { electionHello, LoneLeader, nextBytes } from '../../support/security/lone-leader.ts';
@@ -102,5 +105,38 @@ peerTest(
     const [, seconds] =
       /^zk_meerkat_certificate_expires_seconds\t(.*)$/m.exec(await leader.mntr()) ?? [];
     assert.ok(Number(seconds) <= 3600, seconds);
+  },
+);
+
+peerTest(
+  'tls.crt takes its key from tls.key, in a server and a command',
+  ['openssl'],
+  async (t) => {
+    const folder = temporaryDirectory('secret');
+    const store = join(folder, 'tls.crt');
+    const issue = () => {
+      const { cert, key } = pki().authority.issue('server').tls;
+      putFile(cert, store);
+      putFile(key, join(folder, 'tls.key'));
+    };
+    issue();
+    const server = await TlsServer.start(t, { 'ssl.keyStore.location': store });
+    await server.admits();
+    issue();
+    await server.untilLogged(/reloaded the certificates/);
+    const keys = [
+      'client.secure=true',
+      `ssl.keyStore.location=${store}`,
+      `ssl.trustStore.location=${pki().authority.certPath}`,
+    ];
+    const flags = keys.map((key) => `-Dzookeeper.${key}`);
+    const { stdout } = await runMeerkatOk([
+      'shell',
+      '-server',
+      `127.0.0.1:${server.tlsPort}`,
+      ...flags,
+      'whoami',
+    ]);
+    assert.match(stdout, /x509: CN=server/);
   },
 );

@@ -1,6 +1,6 @@
 import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
-import { fileLimits, passwordIn, readBytesSync } from '@meerkat/protocol/node';
+import { fileLimits, keyBeside, passwordIn, readBytesSync } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { warnOnce } from './warn-once.ts';
 
@@ -56,10 +56,16 @@ function tlsOf(properties: ReadonlyMap<string, string>): TlsOptions {
   return {
     hostnameVerification,
     minVersion: oldestProtocol(properties),
-    ...(keyStore === null ? {} : { keyStore }),
+    ...(keyStore === null ? {} : identityIn(keyStore)),
     ...(trustStore === null ? {} : { trustStore }),
     ...(ciphers === undefined ? {} : { ciphers: cipherList(ciphers) }),
   };
+}
+
+function identityIn(keyStore: TlsStore): TlsOptions {
+  const { store, ...password } = keyStore;
+  const key = typeof store === 'string' ? keyBeside(store) : null;
+  return key === null ? { keyStore } : { cert: store, key, ...password };
 }
 
 function storeOf(properties: ReadonlyMap<string, string>, name: string): TlsStore | null {

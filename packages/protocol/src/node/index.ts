@@ -4,6 +4,7 @@
  */
 export { decodeLine, decodeText, plainBytes, plainStore } from './encodings.ts';
 export { FileContentError } from './file-content-error.ts';
+export { keyBeside } from './key-beside.ts';
 export { fileLimits } from './limits.ts';
 export { nearestKey } from './nearest-key.ts';
 export { passwordIn, withPassword } from './passwords.ts';

@@ -8,6 +8,7 @@ import {
   TLSSocket,
 } from 'node:tls';
 import { assert } from '@meerkat/protocol';
+import { keyBeside } from '@meerkat/protocol/node';
 import type { TlsSettings } from './base/tls-settings.ts';
 import { protocolOptions } from './protocol-options.ts';
 import type { Revocation } from './revocation/revocation.ts';
@@ -49,7 +50,8 @@ export class TlsContext {
       client: settings.prefix === 'ssl.quorum.' ? await readRole(settings, 'client') : null,
     });
     const files = new Map(context.roles.map(({ keyStore }) => [keyStore.key, keyStore.location]));
-    for (const [key, file] of files) {
+    for (const [key, store] of files) {
+      const file = keyBeside(store ?? '') ?? store;
       if (!(await isReadableByAll(file ?? ''))) continue;
       warn(
         `${key}.location is ${file}, which all users of this machine can read; protect it with chmod o-r`,

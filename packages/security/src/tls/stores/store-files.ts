@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import {
   FileContentError,
   fileLimits,
+  keyBeside,
   passwordIn,
   plainStore,
   readBytes,
@@ -52,7 +53,12 @@ export async function loadStore<Content>(
 ): Promise<Content> {
   const remedy = `set it to a PEM, PKCS#12 or JKS file with ${contents[kind]}`;
   if (location === null) throw new TlsSettingError(`${key}.location is missing; ${remedy}`);
-  const bytes = await readSettingFile(`${key}.location`, location);
+  let bytes = await readSettingFile(`${key}.location`, location);
+  const keyFile = kind === 'keyStore' && !bytes.includes('PRIVATE KEY') && keyBeside(location);
+  if (keyFile) {
+    const privateKey = await readSettingFile(`the key of ${key}.location`, keyFile);
+    bytes = Buffer.concat([bytes, Buffer.from('\n'), privateKey]);
+  }
   const passwordKey = `${key}.${passwordPath === null ? 'password' : 'passwordPath'}`;
   const text =
     passwordPath === null

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { errorText } from '@meerkat/protocol';
+import { keyBeside } from '@meerkat/protocol/node';
 import type { Revocation, TlsContext, TlsSettings } from '@meerkat/security/tls';
 import { ConfigurationError } from '../../configuration/settings/configuration-error.ts';
 import { recordReload } from '../../logging/security-events.ts';
@@ -185,7 +186,9 @@ function pathsOf(
   const stores = [keyStore, trustStore, clientKeyStore, serverTrustStore];
   const paths =
     group === 'certificates'
-      ? stores.flatMap((store) => (store?.location ? [store.location, store.passwordPath] : []))
+      ? stores.flatMap((store) =>
+          store?.location ? [store.location, keyBeside(store.location), store.passwordPath] : [],
+        )
       : [crlFile];
   return paths.filter((path) => path !== null);
 }
