@@ -1,30 +1,24 @@
 import { type BackupFiles, readBackupFiles } from '@meerkat/archive/member-files';
-import { type Clock, parseFields, type Replica, type TimerListener } from '@meerkat/engine';
+import { parseFields, type Replica, type TimerListener } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
 import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
 import { backupFigures, backupNotes } from './backup/backup-figures.ts';
-import { FirstData } from './backup/first-data.ts';
+import { FirstData, type FirstDataParts } from './backup/first-data.ts';
 import { serverLimits } from './base/limits.ts';
 import { mntr } from './four-letter-words/monitor-word.ts';
 import { srvr } from './four-letter-words/status-words.ts';
 import { answerText, type WordContext } from './four-letter-words/word-context.ts';
-import type { Log } from './logging/log.ts';
 import type { Inquirer } from './members/inquirer.ts';
 import { backupQuestion, noAnswer } from './members/inquiry.ts';
 
 /** The parts of a server that its backup uses. */
-export interface BackupParts {
+export interface BackupParts extends FirstDataParts {
   readonly words: WordContext;
-  readonly replica: Pick<Replica, 'member' | 'state'>;
+  readonly replica: Pick<Replica, 'config' | 'member' | 'state'>;
   readonly inquirer: Pick<Inquirer, 'ask'>;
   /** The leader that this member serves with. */
   leaderId(): number | null;
-  /** Asks the owner of the server to close it and to start a new one. */
-  restart(): void;
-  /** Its timers end with the server. */
-  readonly clock: Clock;
-  readonly log: Log;
 }
 
 /** Runs the archiver of `backup.store`, and watches the files of this or any other archiver. */
@@ -45,7 +39,7 @@ export class MemberBackup implements TimerListener {
    * @param launcher see `ArchiverProcess`; null in a program that embeds the server
    */
   async start(launcher: readonly string[] | null): Promise<void> {
-    const { words, replica, clock, log } = this.#parts;
+    const { words, clock, log } = this.#parts;
     const { store } = words.config.backup;
     await this.#read();
     if (store === null) return;
@@ -54,7 +48,7 @@ export class MemberBackup implements TimerListener {
         'backup.store starts no archiver in an embedded server: use the command `meerkat server`, or run `meerkat backup run` beside this one',
       );
     }
-    const firstData = FirstData.of(replica.member, store, clock, () => this.#parts.restart());
+    const firstData = FirstData.of(this.#parts, words.config.backup);
     const answering = this.#answering(store, firstData !== null);
     this.#process = new ArchiverProcess(launcher, answering, clock, log);
     this.#process.onStoreChecked = (hasBackup) => firstData?.onAnswer(hasBackup);

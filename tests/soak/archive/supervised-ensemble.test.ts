@@ -142,11 +142,19 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
     assert.deepEqual(objectsOf(store), before);
   });
 
-  await t.test('an ensemble that has started empty neither writes nor prunes', async () => {
-    const before = objectsOf(store);
+  await t.test('empty members begin no tree beside the backup', async () => {
     // Two members lose everything, and one keeps its permission.
     ensemble.member(1).wipe();
     for (const id of [2, 3]) emptyDisk(ensemble.member(id));
+    for (const member of members) member.start();
+    for (const member of members) await untilLine(member, /does not bootstrap an ensemble/);
+    for (const member of members) assert.equal(await member.mode(), 'none');
+    await ensemble.stop();
+  });
+
+  await t.test('an ensemble that has started empty neither writes nor prunes', async () => {
+    const before = objectsOf(store);
+    for (const { dataDirectory } of members) writeFileSync(join(dataDirectory, 'initialize'), '');
     const eager = { 'backup.drillInterval': '1s', 'backup.keep': '1s' };
     const originals = members.map(({ configPath }) => readFileSync(configPath, 'utf8'));
     for (const { configPath } of members) appendKeys(configPath, eager);

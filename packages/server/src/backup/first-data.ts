@@ -1,79 +1,96 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, type Member, StorageError, versionDirectory } from '@meerkat/engine';
+import { type Clock, type Replica, StorageError, versionDirectory } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
+import type { BackupConfig } from '../configuration/settings/backup-config.ts';
+import type { Log } from '../logging/log.ts';
+
+/** The parts of a server that `FirstData` uses. */
+export interface FirstDataParts {
+  readonly replica: Pick<Replica, 'config' | 'member'>;
+  /** Asks the owner of the server to close it and to start a new one. */
+  restart(): void;
+  /** Its timers end with the server. */
+  readonly clock: Clock;
+  readonly log: Log;
+}
 
 /**
- * Keeps the first data of `meerkat init` from founding an ensemble while its store has a backup, or
- * cannot be read. The member then has no vote, as with an empty disk, and can still join a leader.
- * Only the archiver reads the store, because that can hang.
+ * Keeps a server that is empty, or has only the first data of `meerkat init`, from beginning a
+ * history while its store has a backup. A member then has no vote, and can still join a leader. A
+ * standalone server does not start. Only the archiver reads the store, because that can hang.
  *
- * An empty member with `db.autocreate=false` has no vote anyway, and gets the same advice.
+ * A store that cannot be read counts as one with a backup, for first data and with
+ * `backup.awaitStore`.
  */
 export class FirstData {
-  /** Resolves when the member may load its files. */
+  /** Resolves when the server may load its files. Rejects with a `StorageError` if it must not. */
   readonly checked: Promise<void>;
-  readonly #member: Member;
+  readonly #parts: FirstDataParts;
   readonly #store: string;
-  readonly #restart: () => void;
-  readonly #isEmpty: boolean;
-  #onChecked: (() => void) | null = null;
+  readonly #awaitsStore: boolean;
+  #onChecked: ((refusal: StorageError | null) => void) | null = null;
 
-  /** Returns null for any other files. @param restart lets a new server take its place */
-  static of(
-    member: Member | null,
-    store: string,
-    clock: Clock,
-    restart: () => void,
-  ): FirstData | null {
-    if (member === null) return null;
-    const { dataDir, dataLogDir, snapshot } = member.context.config;
+  /** Returns null for any other files. */
+  static of(parts: FirstDataParts, { store, awaitsStore }: BackupConfig): FirstData | null {
+    const { dataDir, dataLogDir, ensemble } = parts.replica.config;
+    const has = (name: string): boolean => existsSync(join(dataDir, name));
     const files = [dataDir, dataLogDir].flatMap(databaseFiles);
-    const isMeant = files.length > 0 ? files.includes('log.1') : !snapshot.dbAutocreate;
-    const isUsed =
-      files.some((name) => name !== 'log.1' && name !== 'snapshot.0') ||
-      ['backup.id', 'initialize'].some((name) => existsSync(join(dataDir, name)));
-    if (!isMeant || isUsed) return null;
-    const firstData = new FirstData(member, store, restart, files.length === 0);
+    const isFirstData =
+      ensemble !== null &&
+      files.includes('log.1') &&
+      files.every((name) => name === 'log.1' || name === 'snapshot.0') &&
+      !has('backup.id');
+    if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
+    const firstData = new FirstData(parts, store, awaitsStore === true || isFirstData);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer('It has not answered yet.');
-    clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
+    parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;
   }
 
-  private constructor(member: Member, store: string, restart: () => void, isEmpty: boolean) {
-    this.#member = member;
+  private constructor(parts: FirstDataParts, store: string, awaitsStore: boolean) {
+    this.#parts = parts;
     this.#store = store;
-    this.#restart = restart;
-    this.#isEmpty = isEmpty;
-    this.checked = new Promise((resolve) => {
-      this.#onChecked = resolve;
+    this.#awaitsStore = awaitsStore;
+    this.checked = new Promise((resolve, reject) => {
+      this.#onChecked = (refusal) => {
+        this.#onChecked = null;
+        if (refusal === null) resolve();
+        else reject(refusal);
+      };
     });
   }
 
   /** @param hasBackup or the reason why the archiver cannot tell */
   onAnswer(hasBackup: boolean | string): void {
-    const { storage } = this.#member.context;
     const veto = this.#vetoOf(hasBackup);
-    if (this.#onChecked !== null) {
+    const storage = this.#parts.replica.member?.context.storage;
+    if (storage === undefined) {
+      if (veto === null || hasBackup === true) this.#onChecked?.(veto);
+      else this.#parts.log.warnRateLimited('await-store', veto.message);
+    } else if (this.#onChecked !== null) {
       storage.veto = veto;
-      this.#onChecked();
-      this.#onChecked = null;
+      this.#onChecked(null);
     } else if (storage.veto !== null) {
-      if (veto === null) return this.#restart();
+      if (veto === null) return this.#parts.restart();
       storage.veto = veto;
     }
   }
 
   #vetoOf(hasBackup: boolean | string): StorageError | null {
-    if (hasBackup === false || (hasBackup !== true && this.#isEmpty)) return null;
+    if (hasBackup === false || (hasBackup !== true && !this.#awaitsStore)) return null;
+    const isMember = this.#parts.replica.member !== null;
+    const restore = isMember
+      ? 'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine, or use meerkat restore without an ensemble folder. A new ensemble needs another backup.store'
+      : 'Restore it with meerkat restore --at latest. A new server needs another backup.store';
     const [what, remedy] =
       hasBackup === true
-        ? [
-            'its store has the backup of one',
-            'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine. A new ensemble needs another backup.store',
-          ]
+        ? ['its store has the backup of one', restore]
         : ['it cannot tell whether its store has the backup of one', hasBackup.replace(/\.$/, '')];
-    const fault = `this member does not bootstrap an ensemble, because ${what}`;
+    const refusal = isMember
+      ? 'this member does not bootstrap an ensemble'
+      : 'this server does not begin a tree';
+    const fault = `${refusal}, because ${what}`;
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
 }

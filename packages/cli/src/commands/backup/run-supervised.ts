@@ -182,9 +182,7 @@ function problemOf(error: unknown): string {
   throw error;
 }
 
-/**
- * Tells a server that has only its first data whether the store has a backup, until that is known.
- */
+/** Tells a server without a history whether the store has a backup, until that is known. */
 async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void> {
   for (;;) {
     const answer = await hasBackup(job).catch(errorText);

@@ -10,6 +10,8 @@ export interface BackupConfig {
   readonly drillIntervalMs: number | null;
   /** The period that a prune keeps restorable, ms; null for no pruning. `backup.keep`. */
   readonly keepMs: number | null;
+  /** Whether an empty server waits while its store cannot be read. `backup.awaitStore`. */
+  readonly awaitsStore?: boolean;
 }
 
 /** There is no backup by default. */
@@ -19,4 +21,5 @@ export const defaultBackupConfig: BackupConfig = {
   intervalMs: 10_000,
   drillIntervalMs: 86_400_000,
   keepMs: 35 * 86_400_000,
+  awaitsStore: false,
 };

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Ensemble } from '../../harness/ensemble.ts';
+import { runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { connectedServer } from '../../support/archive/stored-backup.ts';
+import { backupKeys, untilLine, writeAndStore } from '../../support/archive/supervised-backup.ts';
+
+/** Returns a store that cannot be read until `repair` is called. */
+function brokenStore() {
+  const file = join(temporaryDirectory('store'), 'file');
+  writeFileSync(file, '');
+  return { store: join(file, 'zk'), repair: () => renameSync(file, `${file}.former`) };
+}
+
+test('an empty standalone server does not start beside its backup, until it is restored', async (t) => {
+  const config = backupKeys(temporaryDirectory('store'));
+  const { server, zk } = await connectedServer(t, { config });
+  await zk.close();
+  const zxid = await writeAndStore(server);
+  await server.stop();
+  server.wipe();
+  server.start();
+  await server.ended();
+  assert.match(server.log, /does not begin a tree.*meerkat restore --at latest/);
+  await runMeerkatOk(['restore', server.configPath, '--at', 'latest', '--apply']);
+  await server.restart();
+  assert.ok((await server.zxid()) > zxid);
+});
+
+test('an empty server waits for a store that cannot be read only with backup.awaitStore', async (t) => {
+  const { store, repair } = brokenStore();
+  const { server, zk } = await connectedServer(t, { config: backupKeys(store) });
+  await zk.close();
+  await server.stop();
+  server.wipe();
+  const started = server.restart({ config: { ...backupKeys(store), 'backup.awaitStore': 'true' } });
+  await untilLine(server, /cannot tell whether its store has the backup/);
+  assert.equal(await server.mode().catch(() => 'none'), 'none');
+  repair();
+  await started;
+});
+
+test('with backup.awaitStore, empty members elect a leader once they can read the store', async (t) => {
+  const { store, repair } = brokenStore();
+  const ensemble = await Ensemble.of(t, {
+    voters: ['meerkat', 'meerkat', 'meerkat'],
+    config: { ...backupKeys(store), 'backup.awaitStore': 'true' },
+  });
+  for (const member of ensemble.members) member.start();
+  for (const member of ensemble.members) await untilLine(member, /cannot tell whether its store/);
+  for (const member of ensemble.members) assert.equal(await member.mode(), 'none');
+  repair();
+  await ensemble.untilServing();
+});
