@@ -36,10 +36,8 @@ ENV ZOO_CONF_DIR=/conf \
 
 VOLUME /data /datalog /logs
 EXPOSE 2181 2888 3888 8080
-# Numeric, so that Kubernetes can verify runAsNonRoot.
-USER 1000:1000
 # Loading a large database from disk can take minutes.
 HEALTHCHECK --interval=10s --timeout=15s --start-period=10m --retries=6 CMD ["zkServer.sh", "live"]
-# tini forwards signals and reaps orphans, with -s also below another init.
-ENTRYPOINT ["tini", "-s", "--", "/docker-entrypoint.sh"]
+# It starts as root, gives new volumes to user 1000, and runs the server as that user.
+ENTRYPOINT ["/docker-entrypoint.sh"]
 CMD ["zkServer.sh", "start-foreground"]

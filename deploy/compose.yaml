@@ -4,6 +4,7 @@ name: meerkat
 x-member: &member
   image: meerkat
   restart: unless-stopped
+  user: "1000:1000"
   read_only: true
   cap_drop: [ALL]
 

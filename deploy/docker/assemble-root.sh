@@ -63,5 +63,9 @@ printf '%s\n' root:x:0:0::/tmp:/bin/bash zookeeper:x:1000:1000::/tmp:/bin/bash >
 printf '%s\n' root:x:0: zookeeper:x:1000: >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
 
-install "$scripts/docker-entrypoint.sh" "$root/"
+# With this copy, root becomes user 1000 without any capability. It gives no other right.
+install -D -o 1000 -g 0 -m 4550 /usr/bin/setpriv "$root/usr/libexec/setpriv"
+
+install "$scripts"/{docker-entrypoint,other-images}.sh "$root/"
+install "$scripts/meerkat.sh" "$root/usr/bin/meerkat"
 install -D -t "$root/meerkat/bin" "$scripts"/bin/*

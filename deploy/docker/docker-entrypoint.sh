@@ -3,12 +3,20 @@
 # The Dockerfile has the defaults.
 set -o errexit -o noglob -o pipefail
 
+data=$ZOO_DATA_DIR
+logs=$ZOO_DATA_LOG_DIR
+id=$ZOO_MY_ID
+members=${ZOO_SERVERS:-'server.1=localhost:2888:3888;2181'}
+translated=()
+# shellcheck source=/dev/null
+source "${0%/*}/other-images.sh"
+
 print_configuration() {
-  # ZOO_SERVERS and ZOO_CFG_EXTRA are unquoted: each of their words becomes a line.
+  # The members and ZOO_CFG_EXTRA are unquoted: each of their words becomes a line.
   # shellcheck disable=SC2086
   printf '%s\n' \
-    "dataDir=$ZOO_DATA_DIR" \
-    "dataLogDir=$ZOO_DATA_LOG_DIR" \
+    "dataDir=$data" \
+    "dataLogDir=$logs" \
     "tickTime=$ZOO_TICK_TIME" \
     "initLimit=$ZOO_INIT_LIMIT" \
     "syncLimit=$ZOO_SYNC_LIMIT" \
@@ -17,14 +25,15 @@ print_configuration() {
     "maxClientCnxns=$ZOO_MAX_CLIENT_CNXNS" \
     "standaloneEnabled=$ZOO_STANDALONE_ENABLED" \
     "admin.enableServer=$ZOO_ADMINSERVER_ENABLED" \
-    ${ZOO_SERVERS:-'server.1=localhost:2888:3888;2181'} \
+    $members \
     ${ZOO_4LW_COMMANDS_WHITELIST:+"4lw.commands.whitelist=$ZOO_4LW_COMMANDS_WHITELIST"} \
+    "${translated[@]}" \
     $ZOO_CFG_EXTRA
 }
 
-require_writable_data() {
-  [[ -w $ZOO_DATA_DIR ]] && return
-  echo "Cannot write to $ZOO_DATA_DIR as user $EUID. Mount a writable volume there and give it to" \
+require_writable() {
+  mkdir -p "$1" 2>/dev/null && [[ -w $1 ]] && return
+  echo "Cannot write to $1 as user $EUID. Mount a writable volume there and give it to" \
     "this user (chown -R $EUID), or start the container as root, which changes the owner." >&2
   exit 3
 }
@@ -33,20 +42,29 @@ require_writable_data() {
 # variables, so each start replaces the file. Only the members of a reconfiguration are kept: a
 # server that returned to ZOO_SERVERS could form a second quorum.
 write_configuration_to_volume() (
-  require_writable_data
+  require_writable "$ZOO_DATA_DIR"
   umask 077
   file=$ZOO_DATA_DIR/generated/zoo.cfg
   mkdir -p "${file%/*}"
-  if members=$(grep -s '^dynamicConfigFile=' "$file"); then ZOO_SERVERS=$members; fi
+  if stored=$(grep -s '^dynamicConfigFile=' "$file"); then members=$stored; fi
   print_configuration | dd of="$file.new" conv=fsync status=none
   mv "$file.new" "$file"
 )
 
-# A server does not run as root. New volumes belong to root, so their owner is changed first.
+[[ -f $ZOO_CONF_DIR/zoo.cfg ]] || find_other_volumes
+
+# A server does not run as root. New volumes belong to root, so their owner is changed first. That
+# may fail without capabilities, and a later step says so if it matters.
 if ((EUID == 0)) && [[ ${1##*/} == zkServer.sh || "$1 $2" == 'meerkat server' ]]; then
-  chown -R zookeeper "$ZOO_DATA_DIR" "$ZOO_DATA_LOG_DIR"
-  if [[ -w $ZOO_LOG_DIR ]]; then chown -R zookeeper "$ZOO_LOG_DIR"; fi
-  exec setpriv --reuid zookeeper --regid zookeeper --init-groups "$0" "$@"
+  folders=("$ZOO_DATA_DIR" "$ZOO_LOG_DIR" "$data" "$logs")
+  { mkdir -p "${folders[@]}" || true; chown -RH zookeeper "${folders[@]}" || true; } 2>/dev/null
+  exec as-zookeeper "$0" "$@"
+fi
+
+translate_other_variables
+if [[ $data != "$ZOO_DATA_DIR" ]]; then
+  require_writable "$data"
+  require_writable "$logs"
 fi
 
 if [[ ! -f $ZOO_CONF_DIR/zoo.cfg ]]; then
@@ -61,9 +79,9 @@ if [[ ! -f $ZOO_CONF_DIR/zoo.cfg ]]; then
   fi
 fi
 
-if [[ ! -f $ZOO_DATA_DIR/myid ]]; then
-  require_writable_data
-  echo "${ZOO_MY_ID:-1}" >"$ZOO_DATA_DIR/myid"
+if [[ ! -f $data/myid ]]; then
+  require_writable "$data"
+  echo "${id:-1}" >"$data/myid"
 fi
 
 # The threads for TLS and the library for Kerberos need temporary files.
@@ -71,4 +89,6 @@ if [[ ! -w ${TMPDIR:-/tmp} && -w $ZOO_DATA_DIR ]]; then
   export TMPDIR=$ZOO_DATA_DIR/tmp
   mkdir -p "$TMPDIR"
 fi
+# tini forwards signals and reaps orphans.
+if (($$ == 1)); then exec tini -- "$@"; fi
 exec "$@"

@@ -21,9 +21,10 @@ set -o noglob
 # In a clone of the repository, the command is not on the path.
 type meerkat &>/dev/null || PATH=$PATH:$(dirname "$0")/../../../node_modules/.bin
 
-# The system properties that Java's server reads, without the flags of the JVM.
+# The system properties that Java's server reads, without the flags of the JVM. Confluent's image
+# has them in KAFKA_OPTS.
 properties=()
-for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $SERVER_JVMFLAGS $JVMFLAGS; do
+for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $KAFKA_OPTS $SERVER_JVMFLAGS $JVMFLAGS; do
   case $flag in
     -Dzookeeper.*=* | -Djute.*=* | -Dznode.*=* | -Dfsync.*=* | -Dreadonlymode.enabled=* | \
       -Dcom.sun.net.ssl.checkRevocation=* | \

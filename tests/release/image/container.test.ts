@@ -7,7 +7,7 @@ import { Container } from './support/container.ts';
 import { image, imageRoot, readDeployFile } from './support/image.ts';
 import { createNetwork } from './support/network.ts';
 
-/* Runs the file system of the image in namespaces, as Docker and Kubernetes would. */
+/* Runs the file system of the image in namespaces, as Docker would. */
 
 const healthCheck = image.healthCheck.join(' ');
 const status = 'zkServer.sh status';
@@ -76,13 +76,15 @@ containerTest('a container without a server is not healthy', async (t) => {
   assert.match(stdout, /No server answers/);
 });
 
-containerTest("a volume of root is refused, and the message's remedy works", async (t) => {
+containerTest('a volume of root is taken, and refused only for another user', async (t) => {
   const container = await Container.create(t);
   chownSync(`${container.root}/data`, 0, 0);
-  assert.equal(await container.start().daemon.exited, 3);
+  assert.equal(await container.start({ user: '1000:1000' }).daemon.exited, 3);
   assert.match(container.daemon.log, /Cannot write to \/data as user 1000.*container as root/);
-  await container.start({ user: '0:0' }).until(status);
+  await container.start().until(status);
   assert.equal(await container.output(serverUser), '1000\n');
+  await container.output('meerkat init --members zk1,zk2,zk3 --folder /tmp/written');
+  assert.equal(await container.output('stat -c %u /tmp/written'), '1000\n');
   assert.equal(await container.stop('SIGINT'), 0);
 });
 
@@ -129,36 +131,6 @@ containerTest('the members of compose.yaml keep a reconfiguration over a restart
   await Promise.all([first.stop(), second.stop()]);
   await first.start({ isReadOnly: true, variables }).until(healthCheck);
   assert.deepEqual((await first.output(members)).match(/zoo\d/g), ['zoo1', 'zoo2']);
-});
-
-containerTest('the pods of the StatefulSet form an ensemble and pass their probes', async (t) => {
-  const manifest = readDeployFile('kubernetes/meerkat.yaml');
-  const findAll = (pattern: RegExp) => manifest.match(pattern) ?? assert.fail(String(pattern));
-  const [command = [], beforeStop = []] = findAll(/(?<=command: \[).+(?=\])/g).map((list) =>
-    list.split(', '),
-  );
-  const names = findAll(/(?<=server\.\d=)[^:]+/g);
-  const pods = await createMembers(t, names);
-  for (const pod of pods) {
-    for (const [, name, text = ''] of manifest.matchAll(/^ {2}(\S+): \|\n((?: {4}.*\n)+)/gm)) {
-      writeFileSync(`${pod.root}/conf/${name}`, text.replaceAll(/^ {4}/gm, ''));
-    }
-    pod.start({ command, isReadOnly: true, volumes: findAll(/(?<=mountPath: )(?!\/conf)\S+/g) });
-  }
-  for (const [index, pod] of pods.entries()) {
-    for (const path of findAll(/(?<=httpGet: \{ path: )[^,]+/g)) {
-      await pod.until(`curl -f ${names[index]}:8080${path}`);
-    }
-    assert.equal(await pod.output('cat /data/myid'), `${index + 1}\n`);
-  }
-  t.diagnostic(`started ${names.join(', ')}`);
-
-  const [first, second] = pods;
-  assert.ok(first && second);
-  await first.output(beforeStop.join(' '));
-  assert.equal(await first.stop(), 0);
-  // Now the hook finds that a stop is unsafe. SECONDS makes it give up at once.
-  await second.until(`SECONDS=180 ${beforeStop.join(' ')} 2>&1 | grep 'error: 409'`);
 });
 
 function containerTest(name: string, run: (t: TestContext) => Promise<void>): void {

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
 import { isServing } from '../../harness/four-letter-words.ts';
@@ -113,6 +121,102 @@ peerTest('variables become lines of zoo.cfg, but replace no existing file', peer
   for (const file of files) writeFileSync(container.root + file, 'mounted');
   await container.run('true');
   for (const file of files) assert.equal(container.read(file), 'mounted');
+});
+
+/** Returns the lines of zoo.cfg with these variables and folders, by their keys. */
+async function settingsWith(variables: Record<string, string>, ...folders: string[]) {
+  const container = new Container(variables);
+  for (const folder of folders) mkdirSync(container.root + folder, { recursive: true });
+  const { stderr } = await container.run('true');
+  const lines = container.read('/conf/zoo.cfg').trim().split('\n');
+  const settings = Object.fromEntries(lines.map((line) => line.split(/=(.*)/).slice(0, 2)));
+  return { ...settings, myid: container.read(`${settings.dataDir}/myid`).trim(), stderr };
+}
+
+function assertHas(settings: Record<string, string>, expected: Record<string, string | undefined>) {
+  const keys = Object.keys(expected);
+  assert.deepEqual(Object.fromEntries(keys.map((key) => [key, settings[key]])), expected);
+}
+
+peerTest("Confluent's variables and volumes become settings", peers, async () => {
+  const variables = {
+    ZOOKEEPER_SERVER_ID: '2',
+    ZOOKEEPER_CLIENT_PORT: '22181',
+    ZOOKEEPER_TICK_TIME: '500',
+    ZOOKEEPER_SERVERS: 'a:1:2;b:1:2;c:1:2:observer',
+    ZOOKEEPER_LOG4J_ROOT_LOGLEVEL: 'WARN',
+  };
+  const [data, log] = ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'];
+  assertHas(await settingsWith(variables, `${data}/version-2`, log), {
+    myid: '2',
+    dataDir: data,
+    dataLogDir: log,
+    clientPort: '22181',
+    tickTime: '500',
+    'server.1': 'a:1:2',
+    'server.3': 'c:1:2:observer',
+    stderr: 'The variable ZOOKEEPER_LOG4J_ROOT_LOGLEVEL has no effect in this image.\n',
+  });
+  assertHas(await settingsWith({ ZOOKEEPER_CLIENT_PORT: '2181' }, data), {
+    dataLogDir: `${data}/log`,
+    'server.1': undefined,
+  });
+});
+
+peerTest("Bitnami's variables and volumes become settings", peers, async () => {
+  const variables = {
+    ZOO_SERVER_ID: '7',
+    ZOO_SERVERS: 'a:1:2::3, 0.0.0.0:1:2::7',
+    ZOO_RECONFIG_ENABLED: 'yes',
+    ZOO_ENABLE_AUTH: 'no',
+    ZOO_CFG_jute_maxbuffer: '4194304',
+  };
+  assertHas(await settingsWith(variables, '/bitnami'), {
+    myid: '7',
+    dataDir: '/bitnami/zookeeper/data',
+    dataLogDir: '/bitnami/zookeeper/data',
+    clientPort: '2181',
+    syncLimit: '5',
+    reconfigEnabled: 'true',
+    'jute.maxbuffer': '4194304',
+    'server.3': 'a:1:2',
+    'server.7': '0.0.0.0:1:2',
+    stderr: '',
+  });
+});
+
+peerTest('the links of Kubernetes and an empty volume change no setting', peers, async () => {
+  const links = { ZOOKEEPER_CLIENT_PORT: 'tcp://10.0.0.1:2181', ZOO_SERVICE_PORT_TLS: '2281' };
+  assertHas(await settingsWith(links, '/data/version-2', '/bitnami'), {
+    dataDir: '/data',
+    clientPort: undefined,
+    stderr: '',
+  });
+});
+
+peerTest('the image does not start with a setting that it cannot obey', peers, async () => {
+  const cases: [Record<string, string>, string[], RegExp][] = [
+    [{ ZOO_ENABLE_AUTH: 'yes' }, [], /ZOO_ENABLE_AUTH.*JAAS/],
+    [{ ZOO_TLS_QUORUM_ENABLE: 'true' }, [], /ZOO_TLS_QUORUM_ENABLE.*sslQuorum/],
+    [{ ZOOKEEPER_SECURE_CLIENT_PORT: '2182' }, [], /SECURE_CLIENT_PORT.*secureClientPort/],
+    [{ ZOO_SERVERS_FILE: '/run/secrets/members' }, [], /ZOO_SERVERS_FILE.*ZOO_CFG_EXTRA/],
+    [{ ZOOKEEPER_SERVERS: 'a:1:2;b:1:2' }, [], /Set ZOOKEEPER_SERVER_ID/],
+    [{ ZOO_SERVER_ID: '2' }, ['/data/myid'], /myid has another one/],
+    [{}, ['/opt/bitnami/zookeeper/conf/zoo.cfg'], /Mount it at \S*\/conf\/zoo.cfg/],
+    [{}, ['/var/lib/zookeeper/data/version-2/snapshot.0'], /transaction logs are missing/],
+    [{}, ['/data/version-2/log.1', '/bitnami/zookeeper/data/version-2/log.1'], /both .* have data/],
+  ];
+  for (const [variables, files, message] of cases) {
+    const container = new Container(variables);
+    for (const file of files) {
+      mkdirSync(dirname(container.root + file), { recursive: true });
+      writeFileSync(container.root + file, '1');
+    }
+    await assert.rejects(container.run('true'), message);
+    assert.ok(!existsSync(`${container.root}/conf/zoo.cfg`));
+    writeFileSync(`${container.root}/conf/zoo.cfg`, 'mounted');
+    await container.run('true');
+  }
 });
 
 // Debian's package of ZooKeeper creates the user `zookeeper`.

@@ -1,0 +1,164 @@
+# shellcheck shell=bash disable=SC2034
+# Translates the volumes and variables of Confluent's and Bitnami's images, or refuses them.
+# docker-entrypoint.sh reads this file, and uses the results: data, logs, id, members and translated.
+
+root=${0%/*}
+
+declare -A keys=(
+  # Confluent
+  [ZOOKEEPER_ADMIN_COMMAND_URL]=admin.commandURL
+  [ZOOKEEPER_ADMIN_ENABLE_SERVER]=admin.enableServer
+  [ZOOKEEPER_ADMIN_IDLE_TIMEOUT]=admin.idleTimeout
+  [ZOOKEEPER_ADMIN_SERVER_ADDRESS]=admin.serverAddress
+  [ZOOKEEPER_ADMIN_SERVER_PORT]=admin.serverPort
+  [ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL]=autopurge.purgeInterval
+  [ZOOKEEPER_AUTOPURGE_SNAP_RETAIN_COUNT]=autopurge.snapRetainCount
+  [ZOOKEEPER_CLIENT_PORT]=clientPort
+  [ZOOKEEPER_CLIENT_PORT_ADDRESS]=clientPortAddress
+  [ZOOKEEPER_CNX_TIMEOUT]=cnxTimeout
+  [ZOOKEEPER_FORCE_SYNC]=forceSync
+  [ZOOKEEPER_FSYNC_WARNING_THRESHOLDMS]=fsync.warningthresholdms
+  [ZOOKEEPER_GLOBAL_OUTSTANDING_LIMIT]=globalOutstandingLimit
+  [ZOOKEEPER_INIT_LIMIT]=initLimit
+  [ZOOKEEPER_JUTE_MAX_BUFFER]=jute.maxbuffer
+  [ZOOKEEPER_LEADER_SERVES]=leaderServes
+  [ZOOKEEPER_MAX_CLIENT_CNXNS]=maxClientCnxns
+  [ZOOKEEPER_MAX_SESSION_TIMEOUT]=maxSessionTimeout
+  [ZOOKEEPER_MIN_SESSION_TIMEOUT]=minSessionTimeout
+  [ZOOKEEPER_PRE_ALLOC_SIZE]=preAllocSize
+  [ZOOKEEPER_QUORUM_LISTEN_ON_ALL_IPS]=quorumListenOnAllIPs
+  [ZOOKEEPER_SKIP_ACL]=skipACL
+  [ZOOKEEPER_SNAP_COUNT]=snapCount
+  [ZOOKEEPER_SYNC_ENABLED]=syncEnabled
+  [ZOOKEEPER_SYNC_LIMIT]=syncLimit
+  [ZOOKEEPER_TICK_TIME]=tickTime
+  # Bitnami
+  [ZOO_ADMIN_SERVER_ADDRESS]=admin.serverAddress
+  [ZOO_ADMIN_SERVER_PORT_NUMBER]=admin.serverPort
+  [ZOO_AUTOPURGE_INTERVAL]=autopurge.purgeInterval
+  [ZOO_AUTOPURGE_RETAIN_COUNT]=autopurge.snapRetainCount
+  [ZOO_ENABLE_ADMIN_SERVER]=admin.enableServer
+  [ZOO_LISTEN_ALLIPS_ENABLED]=quorumListenOnAllIPs
+  [ZOO_MAX_CNXNS]=maxCnxns
+  [ZOO_MAX_SESSION_TIMEOUT]=maxSessionTimeout
+  [ZOO_PEER_TYPE]=peerType
+  [ZOO_PORT_NUMBER]=clientPort
+  [ZOO_PRE_ALLOC_SIZE]=preAllocSize
+  [ZOO_PROMETHEUS_METRICS_PORT_NUMBER]=metricsProvider.httpPort
+  [ZOO_RECONFIG_ENABLED]=reconfigEnabled
+  [ZOO_SNAPCOUNT]=snapCount
+)
+
+# The variables of this image, and those that have a rule of their own below.
+own_variables='^ZOO_(MY_ID|SERVERS|CFG_EXTRA|(CONF|DATA|DATA_LOG|LOG)_DIR|TICK_TIME|(INIT|SYNC)_LIMIT|MAX_CLIENT_CNXNS|'
+own_variables+='(STANDALONE|ADMINSERVER)_ENABLED|AUTOPURGE_(PURGEINTERVAL|SNAPRETAINCOUNT)|4LW_COMMANDS_WHITELIST)$'
+own_variables+='|^ZOO(KEEPER)?_SERVER_ID$|^ZOOKEEPER_(SERVERS|GROUPS|WEIGHTS)$'
+
+# refuse <reason> <remedy>. A mounted zoo.cfg has all settings, so the server starts with it.
+refuse() {
+  if [[ -f $ZOO_CONF_DIR/zoo.cfg ]]; then
+    echo "Only $ZOO_CONF_DIR/zoo.cfg is in effect: $1." >&2
+    return
+  fi
+  echo "Cannot start: $1. $2." >&2
+  exit 2
+}
+
+is_yes() { [[ ${1,,} =~ ^(yes|true|1)$ ]]; }
+
+# The image has none of these folders, so one that exists is a volume.
+find_other_volumes() {
+  if [[ -e $root/opt/bitnami/zookeeper/conf/zoo.cfg ]]; then
+    refuse "zoo.cfg is mounted in Bitnami's folder" "Mount it at $ZOO_CONF_DIR/zoo.cfg"
+  fi
+  [[ $data == "$root/data" ]] || return 0
+  local other_data other_logs
+  if [[ -d $root/bitnami ]]; then
+    other_data=$root/bitnami/zookeeper/data other_logs=$logs
+    if [[ $logs == "$root/datalog" ]]; then other_logs=$other_data; fi
+  elif [[ -d $root/var/lib/zookeeper ]]; then
+    other_data=$root/var/lib/zookeeper/data other_logs=$root/var/lib/zookeeper/log
+    if [[ ! -d $other_logs ]]; then other_logs=$other_data/log; fi
+    if [[ -d $other_data/version-2 && ! -d $other_logs ]]; then
+      refuse "$other_data has data, but its transaction logs are missing" 'Mount the volume of /var/lib/zookeeper/log too'
+    fi
+  else
+    return 0
+  fi
+  if [[ ! -d $data/version-2 ]]; then
+    data=$other_data logs=$other_logs
+  elif [[ -d $other_data/version-2 && ! $data -ef $other_data ]]; then
+    refuse "both $data and $other_data have data" 'Mount only the one that is right'
+  fi
+}
+
+translate_other_variables() {
+  local name
+  for name in "${!ZOO_@}" "${!ZOOKEEPER_@}"; do translate_variable "$name" "${!name}"; done
+  translate_members
+  local other_id=${ZOOKEEPER_SERVER_ID:-$ZOO_SERVER_ID}
+  id=${id:-$other_id}
+  if [[ $other_id && -f $data/myid && $(tr -d '[:space:]' <"$data/myid") != "$id" ]]; then
+    refuse "the id is $id, but $data/myid has another one" 'Mount the volume of this member, or correct the id'
+  fi
+}
+
+translate_variable() {
+  local name=$1 value=$2 key=${keys[$1]}
+  # Kubernetes sets such variables for a service with the name zoo or zookeeper.
+  [[ $value == tcp://* || $name =~ _SERVICE_(HOST|PORT)|_PORT_[0-9]+_TCP ]] && return
+  [[ -z $value || $name =~ $own_variables ]] && return
+  if [[ $key && $name =~ ^ZOO_.*ENABLE ]]; then
+    if is_yes "$value"; then translated+=("$key=true"); else translated+=("$key=false"); fi
+  elif [[ $key ]]; then
+    translated+=("$key=$value")
+  elif [[ $name == ZOO_CFG_* ]]; then
+    key=${name#ZOO_CFG_}
+    translated+=("${key//_/.}=$value")
+  elif [[ ${value,,} =~ ^(no|false)$ ]]; then
+    return
+  elif [[ $name == ZOO_ENABLE_PROMETHEUS_METRICS ]]; then
+    translated+=(metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider)
+    [[ $ZOO_PROMETHEUS_METRICS_PORT_NUMBER ]] || translated+=(metricsProvider.httpPort=7000)
+  elif [[ $name =~ TLS|SSL|SECURE|X509|UNIFICATION ]]; then
+    refuse "this image does not translate $name" \
+      'Remove it, and put the keys for TLS into ZOO_CFG_EXTRA: secureClientPort, sslQuorum and ssl.*'
+  elif [[ $name =~ AUTH|SASL|JAAS|KERBEROS|USER|PASSWORD ]]; then
+    refuse "this image does not translate $name" \
+      'Remove it, name a JAAS file with JVMFLAGS=-Djava.security.auth.login.config=<file>, and put keys such as sessionRequireClientSASLAuth and quorum.auth.* into ZOO_CFG_EXTRA'
+  elif [[ $name =~ ACL|DATA|DYNAMIC|RECONFIG|PEER_TYPE|_FILE$ ]]; then
+    refuse "this image does not translate $name" 'Remove it, and put its key of zoo.cfg into ZOO_CFG_EXTRA'
+  else
+    echo "The variable $name has no effect in this image." >&2
+  fi
+}
+
+# Their lists have no `server.N=`, and no client ports.
+translate_members() {
+  local port_line=clientPort=2181
+  if [[ ${translated[*]} =~ (^| )clientPort= ]]; then port_line=; fi
+  if [[ $ZOOKEEPER_SERVERS ]]; then
+    if [[ $ZOO_SERVERS ]]; then refuse 'both ZOO_SERVERS and ZOOKEEPER_SERVERS name members' 'Remove one of them'; fi
+    if [[ ! $ZOOKEEPER_SERVER_ID$id ]]; then refuse 'ZOOKEEPER_SERVERS has no id' 'Set ZOOKEEPER_SERVER_ID'; fi
+    members=$(number_items server "$ZOOKEEPER_SERVERS"; number_items group "$ZOOKEEPER_GROUPS"; number_items weight "$ZOOKEEPER_WEIGHTS")
+  elif [[ $ZOO_SERVERS && $ZOO_SERVERS != *=* ]]; then
+    members=$(number_items server "${ZOO_SERVERS//,/;}")
+    # Bitnami's defaults are longer than those of this image.
+    if ((ZOO_INIT_LIMIT == 5)); then ZOO_INIT_LIMIT=10; fi
+    if ((ZOO_SYNC_LIMIT == 2)); then ZOO_SYNC_LIMIT=5; fi
+  elif [[ $ZOO_SERVERS || $port_line ]]; then
+    return
+  else
+    members=
+  fi
+  if [[ $port_line ]]; then translated+=("$port_line"); fi
+}
+
+# number_items <key> <list> prints a line for each item. Bitnami's suffix `::N` names the number.
+number_items() {
+  local item number=0
+  for item in ${2//;/ }; do
+    number=$((number + 1))
+    if [[ $item =~ ^(.*)::([0-9]+)$ ]]; then echo "$1.${BASH_REMATCH[2]}=${BASH_REMATCH[1]}"; else echo "$1.$number=$item"; fi
+  done
+}
