@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat
+  name: meerkat-e90e7341aa
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -60,11 +60,15 @@ data:
     export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
+  # A member that has not served for ten seconds is in no quorum, and stops without the permit.
   before-stop.sh: |
+    served=$SECONDS
     until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
       answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
       [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
     }; do
+      curl -fsS --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null && served=$SECONDS
+      ((SECONDS - served < 10)) || exit 0
       ((SECONDS < 180)) || exit 1
       sleep 1
     done
@@ -118,9 +122,10 @@ spec:
     matchLabels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
+      labels:
+        app.kubernetes.io/instance: meerkat
+        app.kubernetes.io/name: meerkat
       annotations:
-        checksum/config: 09cbbf747a43e5795411ffb727cb5f1882b6501260cb7cd6d8fe556ae4fec002
         meerkat/members: "3"
     spec:
       terminationGracePeriodSeconds: 210
@@ -187,7 +192,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat } }
+        - { name: conf, configMap: { name: meerkat-e90e7341aa } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

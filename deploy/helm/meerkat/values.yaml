@@ -11,6 +11,12 @@ observers:
 # Set this for the one upgrade that repairs the member.
 upgradeWhileDown: false
 
+# The pods mount their volumes, but run no server. Set this only for the steps of a restore.
+stopped: false
+
+# The name of the StatefulSet and its services. Default: the release's, with "meerkat" in it.
+fullnameOverride: ""
+
 image:
   repository: meerkat
   # Default: the version of the chart.
@@ -31,21 +37,25 @@ config:
   4lw.commands.whitelist: srvr,stat,mntr,ruok,conf,isro
 
 # Name of a Secret with key stores, password files or a JAAS file. It is mounted at /secrets.
+# For one of cert-manager, the key store is /secrets/tls.crt, and the trust store /secrets/ca.crt.
 existingSecret: ""
 
-# With a store, each pod runs an archiver. The first pod creates the store, and all join it.
+# With a store, the members back up, and pods without data begin no empty tree beside a backup.
 backup:
   # s3://bucket/folder, or a folder on a volume that all pods mount. Each release needs its own.
   store: ""
   # The key of an encrypted store, such as /secrets/backup.key.
   keyFile: ""
-  # The TLS properties with which the archiver asks its member, such as /secrets/client.properties.
-  clientConfiguration: ""
-  # Options of "meerkat backup run", such as [--interval, 5s].
-  options: []
-  # A memory limit that ends the archiver also makes its pod unready for a moment.
-  resources:
-    requests: { cpu: 50m, memory: 256Mi }
+  # The period that stays restorable, such as 35d.
+  keep: forever
+
+# Needs the Prometheus Operator.
+podMonitor:
+  enabled: false
+  # Those by which your Prometheus selects it.
+  labels: {}
+  # Further fields of its endpoint, such as interval or tlsConfig.
+  endpoint: {}
 
 serviceAccount:
   create: false
@@ -55,12 +65,13 @@ serviceAccount:
   # Mounts a token for the API of Kubernetes. Meerkat needs none, also not for a role of AWS.
   automount: false
 
-# For the containers of the server and the archiver, as env, envFrom and volumeMounts.
+# For the container of the server, as env, envFrom and volumeMounts.
 extraEnv: []
 extraEnvFrom: []
 extraVolumeMounts: []
 # For the pod.
 extraContainers: []
+extraInitContainers: []
 extraVolumes: []
 
 # The disk of each member. It is kept when the member is removed or the release is uninstalled.
@@ -80,6 +91,9 @@ networkPolicy:
   # namespace. An empty list admits all sources.
   clients:
     - podSelector: {}
+  # Further sources that may use only the admin server, which has the metrics. For example:
+  # [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }]
+  monitoring: []
 
 # On OpenShift, set the three ids to false.
 podSecurityContext:
@@ -97,3 +111,4 @@ tolerations: []
 topologySpreadConstraints: []
 priorityClassName: ""
 podAnnotations: {}
+podLabels: {}

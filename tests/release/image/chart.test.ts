@@ -1,16 +1,13 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { runProgramOk } from '../../harness/child-processes.ts';
-import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { scriptsOf } from '../../support/guides.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { guideValues } from '../../support/containers/engine.ts';
 import { condaTest, withCondaTools } from '../support/conda-tools.ts';
 import { startApiServer } from './support/api-server.ts';
 import { readDeployFile } from './support/image.ts';
 
-/*
- * Checks the Helm chart. container.test.ts and secure-pods.test.ts run the pods of its rendered
- * text.
- */
+/* Checks the text of the Helm chart. The soak `containers` runs its pods. */
 
 const chart = 'deploy/helm/meerkat';
 const allValues = '--values tests/release/image/testdata/all-values.yaml';
@@ -30,20 +27,57 @@ condaTest('values become lines of zoo.cfg and ports, and restart the pods', [], 
   assert.deepEqual(text.match(/(?<=scheme: )\w+/g), ['HTTPS', 'HTTPS', 'HTTPS']);
   assert.doesNotMatch(text, /\b2181\b|clientPort/);
   const changed = await output(`helm template zk ${chart} ${allValues} --set config.tickTime=500`);
-  assert.notEqual(/checksum.*/.exec(changed)?.[0], /checksum.*/.exec(text)?.[0]);
+  assert.notEqual(/configMap: .*/.exec(changed)?.[0], /configMap: .*/.exec(text)?.[0]);
 });
 
-condaTest('the server and the archiver get the account, variables and volumes', [], async () => {
+condaTest('the pods get the account, variables, volumes and containers', [], async () => {
   const text = await output(`helm template zk ${chart} ${allValues}`);
   assert.match(text, /^kind: ServiceAccount\nmetadata:\n {2}name: "zk-meerkat"$/m);
   assert.match(text, /serviceAccountName: "zk-meerkat"/);
   for (const shared of ['name: AWS_REGION', 'name: keys', 'mountPath: /audit']) {
-    assert.equal(text.split(shared).length, 3, shared);
+    assert.equal(text.split(shared).length, 2, shared);
   }
-  assert.match(text, /name: audit-reader/);
+  assert.match(text, /initContainers:.*name: first\n.*name: audit-reader/s);
   const existing = await output(`helm template ${chart} --set serviceAccount.name=other`);
   assert.match(existing, /serviceAccountName: "other"/);
-  assert.doesNotMatch(existing, /kind: ServiceAccount|archiver/);
+  assert.doesNotMatch(existing, /kind: ServiceAccount|backup\.store/);
+});
+
+condaTest(
+  'the former values of the backup become keys of zoo.cfg, and prune nothing',
+  [],
+  async () => {
+    const keysWith = async (options: string) =>
+      (await output(`helm template ${chart} ${options}`)).match(/(?<=^ +backup\.)\w+=.*/gm);
+    const secure = '--values tests/release/image/testdata/secure-values.yaml';
+    assert.deepEqual(await keysWith(secure), [
+      'awaitStore=true',
+      'interval=1s',
+      'keep=forever',
+      'keyFile=/secrets/backup.key',
+      'store=/backup/zk',
+    ]);
+    const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.awaitStore=false'";
+    assert.deepEqual(await keysWith(own), ['awaitStore=false', 'keep=7d', 'store=/b']);
+  },
+);
+
+condaTest('names and labels can be set, but not those of the selector', [], async () => {
+  const labels = "podLabels.team=data,'podLabels.app\\.kubernetes\\.io/name=other'";
+  const text = await output(`helm template a ${chart} --set fullnameOverride=zk,${labels}`);
+  assert.match(text, /server\.1=zk-0\.zk-peers:/);
+  assert.match(text, /io\/name: meerkat\n +team: data\n/);
+  assert.doesNotMatch(text, /a-meerkat|name: other/);
+});
+
+condaTest("the guide's values admit Prometheus to the admin port of all pods", [], async () => {
+  const file = `${temporaryDirectory('values')}/my-values.yaml`;
+  writeFileSync(file, guideValues('podMonitor'));
+  const text = await output(`helm template meerkat ${chart} --values ${file}`);
+  assert.match(text, /- ports:\n +- port: 8080\n +from:\n +- namespaceSelector:\n.*\n.*monitoring/);
+  assert.match(text, /kind: PodMonitor.*"release":"prometheus".*port: admin.*scheme: http\b/s);
+  const secure = await output(`helm template meerkat ${chart} --values ${file} ${allValues}`);
+  assert.match(secure, /scheme: https\n +tlsConfig/);
 });
 
 condaTest(
@@ -79,7 +113,7 @@ condaTest('members admit new pods by name, unless the values have other rules', 
   assert.equal(await namesWith('hostnameVerification=false'), null);
 });
 
-condaTest('observers have pods of their own, without an archiver', [], async () => {
+condaTest('observers have pods of their own', [], async () => {
   const values = `${allValues} --set observers.count=2,observers.resources.limits.memory=7Gi`;
   const text = await output(`helm template zk ${chart} ${values}`);
   assert.match(
@@ -90,8 +124,8 @@ condaTest('observers have pods of their own, without an archiver', [], async () 
     .split('---')
     .filter((part) => /kind: StatefulSet/.test(part));
   assert.match(observers, /replicas: 2\n.*start\.sh, "101"\].*memory: 7Gi/s);
-  assert.doesNotMatch(observers, /name: archiver|io\/name: meerkat,/);
-  assert.match(voters, /replicas: 5\n.*preStop.*name: archiver/s);
+  assert.doesNotMatch(observers, /io\/name: meerkat[,\n]/);
+  assert.match(voters, /replicas: 5\n.*preStop/s);
   assert.doesNotMatch(voters, /7Gi|observer/);
 });
 
@@ -118,8 +152,7 @@ condaTest('the chart refuses values that cannot work', [], async () => {
     'config.clientPort=true': /clientPort/,
     'config.admin\\\\.needClientAuth=true': /Cannot set config.admin.needClientAuth/,
     'backup.store=backups': /backup\/store/,
-    'backup.store=/b,config.clientPort=false,config.secureClientPort=2281':
-      /Cannot run the archiver/,
+    'fullnameOverride=Zk': /fullnameOverride/,
   })) {
     await assert.rejects(output(`helm template ${chart} --set ${value}`), message);
   }
@@ -187,30 +220,6 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     assert.match((await run(`${upgrade}=6`)).stderr, /Cannot change replicaCount from 4 to 6/);
     await succeed(`${upgrade}=4`);
   });
-});
-
-condaTest('Kubernetes runs the commands of the guide', ['network-namespaces'], async (t) => {
-  const run = await startApiServer(t);
-  const scripts = scriptsOf('guides/containers.md');
-  const page = readFileSync(`${repositoryRoot}/docs/guides/containers.md`, 'utf8');
-  const [image = '', secure = ''] = page.match(/(?<=^```yaml\n).*?(?=^```)/gms) ?? [];
-  const file = `${temporaryDirectory('values')}/my-values.yaml`;
-  const apply = async (script: string, values: string) => {
-    writeFileSync(file, values);
-    const { code, stderr } = await run(script.replace('my-values.yaml', file));
-    assert.equal(code, 0, stderr);
-    return (await run('kubectl get statefulset meerkat -o yaml')).stdout;
-  };
-  const [install = '', rollout] = (scripts.get('Kubernetes 0') ?? '').split('\n');
-  assert.match(await apply(install, image), /image: registry\.example\/meerkat:v1/);
-  const upgraded = await apply(scripts.get('Upgrade 0') ?? '', image + secure);
-  assert.match(upgraded, /image: registry\.example\/meerkat:v1.*name: archiver/s);
-
-  // No controller runs, so the test reports the pods in its place.
-  const status = { observedGeneration: 2, replicas: 3, readyReplicas: 3, updatedReplicas: 3 };
-  const patch = `--subresource status --type merge -p '${JSON.stringify({ status })}'`;
-  const ready = await run(`kubectl patch statefulset meerkat ${patch} && ${rollout}`);
-  assert.match(ready.stdout, /complete/, ready.stderr);
 });
 
 async function output(line: string): Promise<string> {

@@ -1,7 +1,7 @@
 {{/* The name of the objects. Labels of pods limit the name of a StatefulSet to 52 characters. */}}
 {{- define "meerkat.name" -}}
 {{- $name := ternary .Release.Name (print .Release.Name "-meerkat") (contains "meerkat" .Release.Name) -}}
-{{- $name | trunc 52 | trimSuffix "-" -}}
+{{- .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" -}}
 {{- end -}}
 
 {{- define "meerkat.labels" -}}
@@ -63,29 +63,16 @@ client-tls: {{ . }}
 {{- ternary "https" "http" $needsTls -}}
 {{- end -}}
 
-{{/* The settings that the containers of the server and the archiver share. */}}
-{{- define "meerkat.container" -}}
-image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities: { drop: [ALL] }
-{{- with .Values.extraEnvFrom }}
-envFrom: {{- toYaml . | nindent 2 }}
+{{/* The keys of zoo.cfg for the section backup, as YAML. */}}
+{{- define "meerkat.backupKeys" -}}
+{{- if (.Values.backup).store }}
+{{- $options := .Values.backup.options | default list | join " " }}
+backup.store: {{ quote .Values.backup.store }}
+backup.awaitStore: true
+backup.keyFile: {{ quote .Values.backup.keyFile }}
+backup.keep: {{ .Values.backup.keep | default "forever" | quote }}
+backup.interval: {{ regexFind `--interval[ =]\S+` $options | replace "=" " " | trimPrefix "--interval " | quote }}
 {{- end }}
-volumeMounts:
-  - { name: data, mountPath: /data }
-  - { name: conf, mountPath: /conf }
-  - { name: tmp, mountPath: /tmp }
-  # Kerberos keeps its replay cache here.
-  - { name: tmp, mountPath: /var/tmp }
-  {{- if .Values.existingSecret }}
-  - { name: secrets, mountPath: /secrets }
-  {{- end }}
-  {{- with .Values.extraVolumeMounts }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
 {{- end -}}
 
 {{- define "meerkat.zooCfg" -}}
@@ -98,7 +85,11 @@ clientPort={{ . }}
 {{- with .Values.config.secureClientPort }}
 secureClientPort={{ . }}
 {{- end }}
-{{- range $key, $value := omit .Values.config "clientPort" "secureClientPort" }}
+{{- $keys := omit .Values.config "clientPort" "secureClientPort" }}
+{{- range $key, $value := include "meerkat.backupKeys" . | fromYaml }}
+{{- if and $value (not (hasKey $keys $key)) }}{{ $_ := set $keys $key $value }}{{ end }}
+{{- end }}
+{{- range $key, $value := $keys }}
 {{- /* Without toJson, large numbers would be printed with an exponent. */}}
 {{ $key }}={{ ternary $value (toJson $value) (kindIs "string" $value) }}
 {{- end }}

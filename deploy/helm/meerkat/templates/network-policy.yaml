@@ -25,5 +25,10 @@ spec:
       {{- with $.Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- with $.Values.networkPolicy.monitoring }}
+    - ports:
+        - port: 8080
+      from: {{- toYaml . | nindent 8 }}
+    {{- end }}
 {{- end }}
 {{- end }}

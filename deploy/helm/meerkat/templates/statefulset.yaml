@@ -18,9 +18,8 @@ spec:
     matchLabels: {{ $tier.labels }}
   template:
     metadata:
-      labels: {{ $tier.labels }}
+      labels: {{- merge (fromYaml $tier.labels) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
-        checksum/config: {{ include "meerkat.zooCfg" . | sha256sum }}
         meerkat/members: {{ quote .Values.replicaCount }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -52,13 +51,46 @@ spec:
                 labelSelector:
                   matchLabels: {{ $tier.labels }}
       {{- end }}
+      {{- with .Values.extraInitContainers }}
+      initContainers: {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: meerkat
           command: [tini, --, bash, /conf/start.sh{{ if not $tier.votes }}, {{ quote $tier.firstId }}{{ end }}]
-          {{- include "meerkat.container" . | nindent 10 }}
-          {{- with .Values.extraEnv }}
-          env: {{- toYaml . | nindent 12 }}
+          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
           {{- end }}
+          {{- $variables := dict }}
+          {{- if not (include "meerkat.plainPort" .) }}{{ $_ := set $variables "MEERKAT_CLIENT_CONFIGURATION" "/conf/client.properties" }}{{ end }}
+          {{- with (.Values.backup).keyFile }}{{ $_ := set $variables "MEERKAT_KEY_FILE" . }}{{ end }}
+          {{- range .Values.extraEnv }}{{ $_ := unset $variables .name }}{{ end }}
+          {{- if or $variables .Values.extraEnv }}
+          env:
+            {{- range $name, $value := $variables }}
+            - { name: {{ $name }}, value: {{ quote $value }} }
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- end }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: conf, mountPath: /conf }
+            - { name: tmp, mountPath: /tmp }
+            # Kerberos keeps its replay cache here.
+            - { name: tmp, mountPath: /var/tmp }
+            {{- if .Values.existingSecret }}
+            - { name: secrets, mountPath: /secrets }
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             {{- range $name, $port := include "meerkat.clientPorts" . | fromYaml }}
             - { name: {{ $name }}, containerPort: {{ $port }} }
@@ -66,6 +98,7 @@ spec:
             - { name: followers, containerPort: 2888 }
             - { name: elections, containerPort: 3888 }
             - { name: admin, containerPort: 8080 }
+          {{- if not .Values.stopped }}
           # Loading a large database from disk can take minutes.
           startupProbe:
             httpGet: { path: /health/started, port: admin, scheme: {{ $scheme }} }
@@ -86,27 +119,13 @@ spec:
             preStop:
               exec: { command: [bash, /conf/before-stop.sh] }
           {{- end }}
+          {{- end }}
           resources: {{- and (not $tier.votes) .Values.observers.resources | default .Values.resources | toYaml | nindent 12 }}
-        {{- if and $tier.votes (.Values.backup).store }}
-        - name: archiver
-          # With -g, signals also reach the commands of the script.
-          command: [tini, -g, --, bash, /conf/archiver.sh]
-          args: {{ .Values.backup.options | default list | toJson }}
-          {{- include "meerkat.container" . | nindent 10 }}
-          env:
-            - { name: MEERKAT_STORE, value: {{ quote .Values.backup.store }} }
-            - { name: MEERKAT_KEY_FILE, value: {{ .Values.backup.keyFile | default "" | quote }} }
-            - { name: MEERKAT_CLIENT_CONFIGURATION, value: {{ .Values.backup.clientConfiguration | default "" | quote }} }
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-          resources: {{- toYaml .Values.backup.resources | nindent 12 }}
-        {{- end }}
         {{- with .Values.extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
       volumes:
-        - { name: conf, configMap: { name: {{ include "meerkat.name" . }} } }
+        - { name: conf, configMap: { name: {{ include "meerkat.filesName" . }} } }
         - { name: tmp, emptyDir: {} }
         {{- with .Values.existingSecret }}
         - { name: secrets, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }

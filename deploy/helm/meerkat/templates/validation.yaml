@@ -13,12 +13,6 @@
 {{- fail "Cannot add observers to a standalone server. Set replicaCount to 3 or more, or observers.count to 0." }}
 {{- end }}
 
-{{- with .Values.backup }}
-{{- if and .store (not .clientConfiguration) (not (include "meerkat.plainPort" $)) }}
-{{- fail "Cannot run the archiver: its member has only a port with TLS. Set backup.clientConfiguration to a file with the TLS properties of a client, such as /secrets/client.properties." }}
-{{- end }}
-{{- end }}
-
 {{- /* During a rollout, some pods still have the members from before the last change. */}}
 {{- $name := include "meerkat.name" . }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
@@ -39,9 +33,9 @@
 {{- range $tier := include "meerkat.tiers" . | fromYamlArray }}
 {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $tier.name }}
 {{- $ready := dig "status" "readyReplicas" 0 . }}
-{{- if and (gt (int .spec.replicas) 1) (lt (int $ready) (int .spec.replicas)) (not $.Values.upgradeWhileDown) }}
+{{- if and (gt (int .spec.replicas) 1) (lt (int $ready) (int .spec.replicas)) (not $.Values.upgradeWhileDown) (not $.Values.stopped) }}
 {{- $kind := ternary "voters" "observers" $tier.votes }}
-{{- fail (printf "Cannot upgrade: %d of %d %s are ready, and the rollout would stop another one, which can leave the clients without a server. Repair the member or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true." (int $ready) (int .spec.replicas) $kind $.Release.Namespace) }}
+{{- fail (printf "Cannot upgrade: %d of %d %s are ready, and the rollout would stop another one, which can leave the clients without a server. Repair the member or wait for the last rollout: kubectl -n %s get pods. If this upgrade is the repair, add --set upgradeWhileDown=true. Without a quorum, then also delete the pods that the rollout does not reach: kubectl -n %[4]s delete pod %[5]s-0, and so on." (int $ready) (int .spec.replicas) $kind $.Release.Namespace $tier.name) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -22,6 +22,10 @@ extraEnv: [{ name: AWS_REGION, value: eu-west-1 }]
 extraEnvFrom: [{ secretRef: { name: keys } }]
 extraVolumes: [{ name: audit, emptyDir: {} }]
 extraVolumeMounts: [{ name: audit, mountPath: /audit }]
+extraInitContainers:
+  - name: first
+    image: example.org/first
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 extraContainers:
   - name: audit-reader
     image: example.org/reader
