@@ -112,6 +112,7 @@ function releaseAreas(seed) {
   return {
     suites: folder('suites', 1),
     machine: { ...folder('machine', 2), peers: 'machine', minutesMax: 60 },
+    containers: { ...folder('containers', 2), peers: 'containers', minutesMax: 120 },
     'oldest-node': {
       ...processes,
       node: { project: join(downloads, 'consumers'), name: `node-20-${process.arch}` },

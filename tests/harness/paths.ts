@@ -34,8 +34,10 @@ export function applicationPath(name: string): string {
 /** The program of tests/programs/porcupine, as `.ci/install-peers` builds it. */
 export const porcupinePath: string = join(repositoryRoot, '.build/porcupine');
 
-/** The files of the emulated machine, as `.ci/install-machine` builds them. */
-export const machinePath: string = join(repositoryRoot, '.build/machine');
+/** The folder of a guest of the emulated machine, as `.ci/install-machine` builds it. */
+export function guestPath(guest: 'machine' | 'containers'): string {
+  return join(repositoryRoot, '.build', guest);
+}
 
 /** The script that starts Meerkat: `meerkat.js server zoo.cfg`. */
 export const meerkatPath: string = join(repositoryRoot, 'packages/cli/bin/meerkat.js');

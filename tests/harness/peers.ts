@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import {
   applicationPath,
   consumersPath,
-  machinePath,
+  guestPath,
   porcupinePath,
   runnersPath,
   zooKeeperJarsPath,
@@ -44,6 +44,7 @@ export type PeerName =
   | 'dpkg-deb'
   | 'qemu-user'
   | 'machine'
+  | 'containers'
   | 'overlay-root'
   | 'systemd-analyze'
   | 'openssl'
@@ -137,7 +138,8 @@ const detectors: Record<PeerName, () => boolean> = {
       libraries.every((name) => existsSync(`/usr/${machine}-linux-gnu/lib/${name}`))
     );
   },
-  machine: () => existsSync(`${machinePath}/built-by`) && runs('qemu-system-x86_64', ['--version']),
+  machine: () => hasGuest('machine'),
+  containers: () => hasGuest('containers'),
   // Only root may create these namespaces.
   'overlay-root': () => runs('unshare', ['--mount', '--net', '--pid', '--fork', 'ip', 'link']),
   'systemd-analyze': () => runs('systemd-analyze', ['--version']),
@@ -276,4 +278,8 @@ export function javaServerArguments(options: readonly string[] = quickStart): st
 export function zkCliArguments(args: readonly string[]): string[] {
   const options = [...quickStart, '-Dorg.slf4j.simpleLogger.defaultLogLevel=off'];
   return [...options, '-cp', zooKeeperClassPath, 'org.apache.zookeeper.ZooKeeperMain', ...args];
+}
+
+function hasGuest(guest: 'machine' | 'containers'): boolean {
+  return existsSync(`${guestPath(guest)}/built-by`) && runs('qemu-system-x86_64', ['--version']);
 }

@@ -6,11 +6,20 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { runProgramOk, track } from '../../harness/child-processes.ts';
-import { machinePath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
+import { guestPath, programsDirectory, temporaryDirectory } from '../../harness/paths.ts';
 import { peerTest } from '../../harness/peers.ts';
 import { artifactsOf } from '../../release/support/artifacts.ts';
 
 export type CgroupVersion = 1 | 2;
+
+/** The kind of a machine. */
+export interface MachineOptions {
+  readonly guest: 'machine' | 'containers';
+  /** Arguments of tar, for the files in `/run/tests` besides those of tests/programs/machine. */
+  readonly files: readonly string[];
+  /** Default: 2. */
+  readonly cgroups?: CgroupVersion;
+}
 
 /** The end of a script. */
 export interface Outcome {
@@ -24,45 +33,55 @@ export interface Outcome {
 type Answer = { readonly line: string } | Pick<Outcome, 'code'>;
 
 /** Ends the wait for a boot or a script that hangs. Emulation is too slow for a closer limit. */
-const patienceMinutes = 10;
+const patienceMinutes = 30;
 const bootId = 0;
 
-/** Registers a test that gets a new, running machine. */
+/** Registers a test that gets a new, running machine, with the Debian package of this clone. */
 export function machineTest(
   name: string,
   body: (machine: Machine, t: TestContext) => Promise<void>,
   cgroups: CgroupVersion = 2,
 ): void {
   const run = async (t: TestContext): Promise<void> => {
-    const machine = new Machine(await createDisks(), cgroups);
-    t.after(() => machine.cutPower());
-    await machine.boot();
-    await body(machine, t);
+    const packages = await artifactsOf('deb');
+    const names = readdirSync(packages).filter((name) => name.endsWith('_amd64.deb'));
+    const files = ['-C', packages, ...names];
+    await body(await startMachine(t, { guest: 'machine', files, cgroups }), t);
   };
   peerTest(name, ['machine', 'zip', 'dpkg-deb'], run, { timeoutMs: Infinity });
 }
 
-/**
- * Debian in QEMU, as `.ci/install-machine` builds it: one emulated processor, and no network. Its
- * `/run/tests` has the files of tests/programs/machine, and the Debian package of this clone.
- */
+/** Boots a copy of a guest, which runs until the test ends. */
+export async function startMachine(t: TestContext, options: MachineOptions): Promise<Machine> {
+  const cwd = temporaryDirectory('machine');
+  const files = ['-C', join(programsDirectory, 'machine'), '.', ...options.files];
+  await runProgramOk('tar', ['-cf', 'files.tar', ...files], { cwd });
+  const disk = join(guestPath(options.guest), 'disk');
+  await runProgramOk('cp', ['--sparse=always', disk, 'disk'], { cwd, timeoutMs: 600_000 });
+  const machine = new Machine(cwd, options);
+  t.after(() => machine.cutPower());
+  await machine.boot();
+  return machine;
+}
+
+/** Debian in QEMU, as `.ci/install-machine` builds it: one emulated processor, and no network. */
 export class Machine {
   readonly #folder: string;
-  readonly #cgroups: CgroupVersion;
+  readonly #options: MachineOptions;
   /** The receivers of the answers, for the scripts that are running. */
   readonly #receivers = new Map<number, (answer: Answer) => void>();
   #lastId = bootId;
   #qemu: ChildProcessWithoutNullStreams | null = null;
 
   /** @param folder has the disks, and gets the logs */
-  constructor(folder: string, cgroups: CgroupVersion) {
+  constructor(folder: string, options: MachineOptions) {
     this.#folder = folder;
-    this.#cgroups = cgroups;
+    this.#options = options;
   }
 
   /** Turns the machine on, and waits until systemd has started the enabled services. */
   async boot(): Promise<void> {
-    const options = qemuOptions(this.#cgroups);
+    const options = qemuOptions(this.#options);
     const qemu = track(spawn('qemu-system-x86_64', options, { cwd: this.#folder }));
     this.#qemu = qemu;
     qemu.stderr.pipe(process.stderr);
@@ -106,11 +125,9 @@ export class Machine {
     return assert.fail(`${script}\n${output}\n--- ended with: ${code}\n${journal.output}`);
   }
 
-  /**
-   * Repeats a command until it succeeds, for a minute of the machine's time. Returns all output.
-   */
-  until(command: string): Promise<string> {
-    return this.run(`until ${command}; do ((SECONDS < 60)); sleep 1; done`);
+  /** Repeats a command until it succeeds, for some of the machine's time. Returns all output. */
+  until(command: string, seconds = 60): Promise<string> {
+    return this.run(`until ${command}; do ((SECONDS < ${seconds})); sleep 1; done`);
   }
 
   async #untilBooted(): Promise<void> {
@@ -145,24 +162,14 @@ export class Machine {
   }
 }
 
-/** Returns a folder with a copy of the system's disk, and the archive for `/run/tests`. */
-async function createDisks(): Promise<string> {
-  const cwd = temporaryDirectory('machine');
-  const packages = await artifactsOf('deb');
-  const names = readdirSync(packages).filter((name) => name.endsWith('_amd64.deb'));
-  const files = ['-C', join(programsDirectory, 'machine'), '.', '-C', packages, ...names];
-  await runProgramOk('tar', ['-cf', 'files.tar', ...files], { cwd });
-  await runProgramOk('cp', ['--sparse=always', join(machinePath, 'disk'), 'disk'], { cwd });
-  return cwd;
-}
-
-function qemuOptions(cgroups: CgroupVersion): string[] {
+function qemuOptions({ guest, cgroups = 2 }: MachineOptions): string[] {
   const kernelOptions = [
     'root=/dev/vda rw quiet console=ttyS0',
     // With random addresses, QEMU would translate the code of each process again.
     'norandmaps',
     // These only take time here.
     'mitigations=off init_on_alloc=0 cryptomgr.notests',
+    ...(guest === 'containers' ? ['selinux=0 apparmor=0 audit=0'] : []),
     ...['e2scrub_reap.service', 'getty.target', 'timers.target'].map(
       (unit) => `systemd.mask=${unit}`,
     ),
@@ -170,10 +177,10 @@ function qemuOptions(cgroups: CgroupVersion): string[] {
   ];
   return [
     ['-nodefaults', '-display', 'none', '-nic', 'none'],
-    ['-accel', 'tcg', '-cpu', 'Nehalem', '-smp', '1', '-m', '2G'],
+    ['-accel', 'tcg', '-cpu', 'Nehalem', '-smp', '1', '-m', guest === 'machine' ? '2G' : '5G'],
     // An instruction takes a nanosecond of the machine's time, so a slow host causes no timeouts.
     ['-icount', 'shift=0'],
-    ['-kernel', join(machinePath, 'kernel'), '-initrd', join(machinePath, 'initrd')],
+    ['-kernel', join(guestPath(guest), 'kernel'), '-initrd', join(guestPath(guest), 'initrd')],
     ['-append', kernelOptions.join(' ')],
     // The host keeps its power, so it need not sync.
     ['-drive', 'file=disk,format=raw,if=virtio,cache=unsafe'],
