@@ -79,6 +79,14 @@ if [[ ! -f $ZOO_CONF_DIR/zoo.cfg ]]; then
   fi
 fi
 
+# The volumes of other charts have their files one level deeper. A pod that only sleeps can move them.
+if [[ -d $data/data/version-2 && ! -d $data/version-2 ]] &&
+  [[ $1 != sleep ]] && grep -qsxF "dataDir=$data" "$ZOO_CONF_DIR/zoo.cfg"; then
+  echo "Cannot start: $data/data has the files of another server, and this one would begin empty beside them." \
+    "Move the files of each version-2 on this volume to $data/version-2, or use a new volume." >&2
+  exit 2
+fi
+
 if [[ ! -f $data/myid ]]; then
   require_writable "$data"
   echo "${id:-1}" >"$data/myid"

@@ -25,6 +25,7 @@ declare -A keys=(
   [ZOOKEEPER_MAX_CLIENT_CNXNS]=maxClientCnxns
   [ZOOKEEPER_MAX_SESSION_TIMEOUT]=maxSessionTimeout
   [ZOOKEEPER_MIN_SESSION_TIMEOUT]=minSessionTimeout
+  [ZOOKEEPER_PEER_TYPE]=peerType
   [ZOOKEEPER_PRE_ALLOC_SIZE]=preAllocSize
   [ZOOKEEPER_QUORUM_LISTEN_ON_ALL_IPS]=quorumListenOnAllIPs
   [ZOOKEEPER_SKIP_ACL]=skipACL
@@ -75,12 +76,14 @@ find_other_volumes() {
   local other_data other_logs
   if [[ -d $root/bitnami ]]; then
     other_data=$root/bitnami/zookeeper/data other_logs=$logs
-    if [[ $logs == "$root/datalog" ]]; then other_logs=$other_data; fi
+    # Bitnami's default is dataDir, and that of this image looks like a value.
+    if [[ ! $logs || ($logs == "$root/datalog" && ! -d $logs/version-2) ]]; then other_logs=$other_data; fi
   elif [[ -d $root/var/lib/zookeeper ]]; then
     other_data=$root/var/lib/zookeeper/data other_logs=$root/var/lib/zookeeper/log
     if [[ ! -d $other_logs ]]; then other_logs=$other_data/log; fi
-    if [[ -d $other_data/version-2 && ! -d $other_logs ]]; then
-      refuse "$other_data has data, but its transaction logs are missing" 'Mount the volume of /var/lib/zookeeper/log too'
+    if [[ -d $other_data/version-2 && ! -d $other_logs/version-2 ]]; then
+      refuse "$other_data has data, but its transaction logs are missing" \
+        "Mount the volume that the former container had at /var/lib/zookeeper/log. A new one lacks its writes"
     fi
   else
     return 0
@@ -89,16 +92,20 @@ find_other_volumes() {
     data=$other_data logs=$other_logs
   elif [[ -d $other_data/version-2 && ! $data -ef $other_data ]]; then
     refuse "both $data and $other_data have data" 'Mount only the one that is right'
+  elif [[ ! $data -ef $other_data ]]; then
+    echo "The volume of $other_data is not used, because $data has the data. Keep $data and $logs on volumes." >&2
   fi
 }
 
 translate_other_variables() {
   local name
-  for name in "${!ZOO_@}" "${!ZOOKEEPER_@}"; do translate_variable "$name" "${!name}"; done
+  for name in "${!ZOO_@}" "${!ZOOKEEPER_@}" JVMFLAGS_FILE; do translate_variable "$name" "${!name}"; done
   translate_members
   local other_id=${ZOOKEEPER_SERVER_ID:-$ZOO_SERVER_ID}
   id=${id:-$other_id}
-  if [[ $other_id && -f $data/myid && $(tr -d '[:space:]' <"$data/myid") != "$id" ]]; then
+  if [[ $other_id && $other_id != "$id" ]]; then
+    refuse "ZOO_MY_ID is $id, but another variable has the id $other_id" 'Remove one of them'
+  elif [[ $other_id && -f $data/myid && $(tr -d '[:space:]' <"$data/myid") != "$id" ]]; then
     refuse "the id is $id, but $data/myid has another one" 'Mount the volume of this member, or correct the id'
   fi
 }
@@ -108,6 +115,9 @@ translate_variable() {
   # Kubernetes sets such variables for a service with the name zoo or zookeeper.
   [[ $value == tcp://* || $name =~ _SERVICE_(HOST|PORT)|_PORT_[0-9]+_TCP ]] && return
   [[ -z $value || $name =~ $own_variables ]] && return
+  [[ $name =~ ^ZOOKEEPER_DATA_(LOG_)?DIR$ && ($value == "$data" || $value == "$logs") ]] && return
+  # Only the switches of Bitnami's TLS decide.
+  [[ $name == ZOO_TLS_* && $name != *_ENABLE* ]] && return
   if [[ $key && $name =~ ^ZOO_.*ENABLE ]]; then
     if is_yes "$value"; then translated+=("$key=true"); else translated+=("$key=false"); fi
   elif [[ $key ]]; then
@@ -115,7 +125,7 @@ translate_variable() {
   elif [[ $name == ZOO_CFG_* ]]; then
     key=${name#ZOO_CFG_}
     translated+=("${key//_/.}=$value")
-  elif [[ ${value,,} =~ ^(no|false)$ ]]; then
+  elif [[ ${value,,} =~ ^(no|false|0)$ ]]; then
     return
   elif [[ $name == ZOO_ENABLE_PROMETHEUS_METRICS ]]; then
     translated+=(metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider)
@@ -123,10 +133,10 @@ translate_variable() {
   elif [[ $name =~ TLS|SSL|SECURE|X509|UNIFICATION ]]; then
     refuse "this image does not translate $name" \
       'Remove it, and put the keys for TLS into ZOO_CFG_EXTRA: secureClientPort, sslQuorum and ssl.*'
-  elif [[ $name =~ AUTH|SASL|JAAS|KERBEROS|USER|PASSWORD ]]; then
+  elif [[ $name =~ AUTH|SASL|JAAS|KERBEROS|(CLIENT|SERVER|LEARNER|SUPER)_USER|PASSWORD ]]; then
     refuse "this image does not translate $name" \
       'Remove it, name a JAAS file with JVMFLAGS=-Djava.security.auth.login.config=<file>, and put keys such as sessionRequireClientSASLAuth and quorum.auth.* into ZOO_CFG_EXTRA'
-  elif [[ $name =~ ACL|DATA|DYNAMIC|RECONFIG|PEER_TYPE|_FILE$ ]]; then
+  elif [[ $name =~ ACL|DATA|DYNAMIC|RECONFIG|_FILE$ ]]; then
     refuse "this image does not translate $name" 'Remove it, and put its key of zoo.cfg into ZOO_CFG_EXTRA'
   else
     echo "The variable $name has no effect in this image." >&2
@@ -143,10 +153,10 @@ translate_members() {
     members=$(number_items server "$ZOOKEEPER_SERVERS"; number_items group "$ZOOKEEPER_GROUPS"; number_items weight "$ZOOKEEPER_WEIGHTS")
   elif [[ $ZOO_SERVERS && $ZOO_SERVERS != *=* ]]; then
     members=$(number_items server "${ZOO_SERVERS//,/;}")
-    # Bitnami's defaults are longer than those of this image.
+    # Bitnami's defaults are longer than those of this image, which look like values.
     if ((ZOO_INIT_LIMIT == 5)); then ZOO_INIT_LIMIT=10; fi
     if ((ZOO_SYNC_LIMIT == 2)); then ZOO_SYNC_LIMIT=5; fi
-  elif [[ $ZOO_SERVERS || $port_line ]]; then
+  elif [[ $ZOO_SERVERS || ($port_line && ! $ZOO_SERVER_ID$ZOOKEEPER_SERVER_ID) ]]; then
     return
   else
     members=

@@ -15,6 +15,7 @@ upgradeWhileDown: false
 stopped: false
 
 # The name of the StatefulSet and its services. Default: the release's, with "meerkat" in it.
+# It also names the volumes, so an upgrade cannot change it.
 fullnameOverride: ""
 
 image:

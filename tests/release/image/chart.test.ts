@@ -204,6 +204,11 @@ condaTest('Kubernetes accepts the chart', ['network-namespaces'], async (t) => {
     },
   );
 
+  await t.test('an upgrade cannot rename the pods and their volumes', async () => {
+    const { stderr } = await run(`helm upgrade meerkat ${chart} --set fullnameOverride=zk`);
+    assert.match(stderr, /Cannot rename meerkat to zk/);
+  });
+
   await t.test('an upgrade adds only one member at a time', async () => {
     const upgrade = `helm upgrade meerkat ${chart} --set replicaCount`;
     assert.match((await run(`${upgrade}=5`)).stderr, /Cannot change replicaCount from 3 to 5/);

@@ -124,12 +124,17 @@ peerTest('variables become lines of zoo.cfg, but replace no existing file', peer
 });
 
 /** Returns the lines of zoo.cfg with these variables and folders, by their keys. */
-async function settingsWith(variables: Record<string, string>, ...folders: string[]) {
+async function settingsWith(
+  variables: Record<string, string>,
+  ...folders: string[]
+): Promise<Record<string, string>> {
   const container = new Container(variables);
   for (const folder of folders) mkdirSync(container.root + folder, { recursive: true });
   const { stderr } = await container.run('true');
   const lines = container.read('/conf/zoo.cfg').trim().split('\n');
-  const settings = Object.fromEntries(lines.map((line) => line.split(/=(.*)/).slice(0, 2)));
+  const settings = Object.fromEntries(
+    lines.map((line) => line.split(/=(.*)/, 2) as [string, string]),
+  );
   return { ...settings, myid: container.read(`${settings.dataDir}/myid`).trim(), stderr };
 }
 
@@ -147,7 +152,7 @@ peerTest("Confluent's variables and volumes become settings", peers, async () =>
     ZOOKEEPER_LOG4J_ROOT_LOGLEVEL: 'WARN',
   };
   const [data, log] = ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'];
-  assertHas(await settingsWith(variables, `${data}/version-2`, log), {
+  assertHas(await settingsWith(variables, `${data}/version-2`, `${log}/version-2`), {
     myid: '2',
     dataDir: data,
     dataLogDir: log,
@@ -185,13 +190,32 @@ peerTest("Bitnami's variables and volumes become settings", peers, async () => {
   });
 });
 
-peerTest('the links of Kubernetes and an empty volume change no setting', peers, async () => {
+peerTest('the links of Kubernetes to a service change no setting', peers, async () => {
   const links = { ZOOKEEPER_CLIENT_PORT: 'tcp://10.0.0.1:2181', ZOO_SERVICE_PORT_TLS: '2281' };
-  assertHas(await settingsWith(links, '/data/version-2', '/bitnami'), {
+  assertHas(await settingsWith(links), {
     dataDir: '/data',
     clientPort: undefined,
     stderr: '',
   });
+});
+
+peerTest('data that exists decides between the volumes of two images', peers, async () => {
+  const own = await settingsWith({}, '/data/version-2', '/bitnami');
+  assert.equal(own.dataDir, '/data');
+  assert.match(own.stderr ?? '', /zookeeper\/data is not used/);
+  assertHas(await settingsWith({}, '/bitnami', '/datalog/version-2'), { dataLogDir: '/datalog' });
+  const nested = settingsWith({}, '/data/data/version-2');
+  await assert.rejects(nested, /would begin empty beside them/);
+});
+
+peerTest('switches that are off, and an id without members, are no obstacle', peers, async () => {
+  const variables = {
+    ZOO_SERVER_ID: '2',
+    ZOO_ENABLE_AUTH: '0',
+    ZOO_TLS_CLIENT_ENABLE: 'false',
+    ZOO_TLS_PORT_NUMBER: '3181',
+  };
+  assertHas(await settingsWith(variables), { clientPort: '2181', 'server.1': undefined });
 });
 
 peerTest('the image does not start with a setting that it cannot obey', peers, async () => {
@@ -204,6 +228,12 @@ peerTest('the image does not start with a setting that it cannot obey', peers, a
     [{ ZOO_SERVER_ID: '2' }, ['/data/myid'], /myid has another one/],
     [{}, ['/opt/bitnami/zookeeper/conf/zoo.cfg'], /Mount it at \S*\/conf\/zoo.cfg/],
     [{}, ['/var/lib/zookeeper/data/version-2/snapshot.0'], /transaction logs are missing/],
+    [
+      {},
+      ['/var/lib/zookeeper/data/version-2/snapshot.0', '/var/lib/zookeeper/log/new'],
+      /logs are missing/,
+    ],
+    [{ ZOO_MY_ID: '1', ZOOKEEPER_SERVER_ID: '2' }, [], /Remove one of them/],
     [{}, ['/data/version-2/log.1', '/bitnami/zookeeper/data/version-2/log.1'], /both .* have data/],
   ];
   for (const [variables, files, message] of cases) {

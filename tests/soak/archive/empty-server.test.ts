@@ -30,17 +30,17 @@ test('an empty standalone server does not start beside its backup, until it is r
   assert.ok((await server.zxid()) > zxid);
 });
 
-test('an empty server waits for a store that cannot be read only with backup.awaitStore', async (t) => {
+test('a store that cannot be read stops an empty server only with backup.awaitStore', async (t) => {
   const { store, repair } = brokenStore();
   const { server, zk } = await connectedServer(t, { config: backupKeys(store) });
   await zk.close();
   await server.stop();
   server.wipe();
-  const started = server.restart({ config: { ...backupKeys(store), 'backup.awaitStore': 'true' } });
-  await untilLine(server, /cannot tell whether its store has the backup/);
-  assert.equal(await server.mode().catch(() => 'none'), 'none');
+  const config = { ...backupKeys(store), 'backup.awaitStore': 'true' };
+  await assert.rejects(server.restart({ config }));
+  assert.match(server.log, /cannot tell whether its store has the backup/);
   repair();
-  await started;
+  await server.restart();
 });
 
 test('with backup.awaitStore, empty members elect a leader once they can read the store', async (t) => {

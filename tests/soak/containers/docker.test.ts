@@ -19,7 +19,7 @@ engineTest('Docker builds and runs the image', addStages, async (machine, t) => 
     const modes = [];
     for (const port of ports)
       modes.push(await machine.until(`echo srvr | nc -w 20 127.0.0.1 ${port} | grep ^Mode`, 120));
-    return modes.map((line) => line.split(' ').at(-1)).sort();
+    return modes.map((line) => line.split(' ').at(-1) ?? '').sort();
   };
   const ensemble = ['follower', 'follower', 'leader'];
   const write = (port: number) => evaluate(machine, `127.0.0.1:${port}`, "zk.create('/kept')");

@@ -13,8 +13,16 @@
 {{- fail "Cannot add observers to a standalone server. Set replicaCount to 3 or more, or observers.count to 0." }}
 {{- end }}
 
-{{- /* During a rollout, some pods still have the members from before the last change. */}}
 {{- $name := include "meerkat.name" . }}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if deepEqual .spec.selector.matchLabels (include "meerkat.labels" $ | fromYaml) }}
+{{- fail (printf "Cannot rename %s to %s: the pods would get new, empty volumes. Set fullnameOverride as before." .metadata.name $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* During a rollout, some pods still have the members from before the last change. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $counts := list (dig "metadata" "annotations" "meerkat/members" .spec.replicas .) }}
 {{- range until (int .spec.replicas) }}

@@ -43,7 +43,7 @@ export class FirstData {
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
     const firstData = new FirstData(parts, store, awaitsStore === true || isFirstData);
-    const onTimer = () => firstData.#onChecked && firstData.onAnswer('It has not answered yet.');
+    const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;
   }
@@ -66,8 +66,8 @@ export class FirstData {
     const veto = this.#vetoOf(hasBackup);
     const storage = this.#parts.replica.member?.context.storage;
     if (storage === undefined) {
-      if (veto === null || hasBackup === true) this.#onChecked?.(veto);
-      else this.#parts.log.warnRateLimited('await-store', veto.message);
+      if (veto === null || hasBackup !== noAnswer) this.#onChecked?.(veto);
+      else this.#parts.log.warn(veto.message);
     } else if (this.#onChecked !== null) {
       storage.veto = veto;
       this.#onChecked(null);
@@ -94,6 +94,8 @@ export class FirstData {
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
 }
+
+const noAnswer = 'It has not answered yet.';
 
 /** The names in `version-2`, without the epochs of 0 that a member writes at its first start. */
 function databaseFiles(directory: string): string[] {
