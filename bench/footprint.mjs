@@ -34,7 +34,7 @@ export function measureFootprint({ data, znodes, rounds }) {
  * @param {readonly Target[]} targets
  * @param {number} rounds
  */
-export async function measureRestarts(dataDirectory, targets, rounds) {
+async function measureRestarts(dataDirectory, targets, rounds) {
   /** @type {Record<Target, Awaited<ReturnType<typeof startOnce>>[]>} */
   const starts = { java: [], meerkat: [] };
   const copy = `${dataDirectory}-copy`;

@@ -35,25 +35,17 @@ const usage = `npm run bench [-- [scenario...] [options]]
 
 Scenarios (default: throughput):
   throughput  operations per second of a standalone server beside Java, in alternating rounds
-  memory      a large tree: bytes per znode, a full collection, restart, reads during snapshots
-  restart     the same without the reads
-  engine      time per request of the engine alone, without sockets and disk
   tail        p99.9 of reads during snapshots, purges and other long work, beside Java
   ensemble    three members beside three Java members: operations per second
   elections   clients that are disconnected, and the longest write, when a leader goes; beside Java
   audit       writes with and without an audit log, in short alternating windows
-  write-path  the same with and without authors, the changes for watches, and the archiver
-  write-tail  the 99.9th percentile of writes with and without these
   flood       latency of 20 clients while another one floods a server, or a follower
   steps       the longest steps of the engine that one client can cause
   tls-speed   reads and handshakes over TLS beside the Java server and beside plain reads
   tls-storm   many TLS clients return after a change of leader: the delay for plain clients
   tls-chains  forged certificate chains on client and member ports: the delay for clients
   tls         these three
-  restore     restore and drill of --znodes znodes and as many transactions, from a folder
   sizing      one server with --znodes; then three lose a disk and their leader, and are restored
-  startup     from the start of node to the first answer
-  executable  the same for the single executable, which is built first (Linux)
   client      pipelined calls of the client library, beside node-zookeeper-client
   pick        time of ServiceProvider.pick() with each strategy
   all         all of these
@@ -80,7 +72,7 @@ Options:
   --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
-  --znodes <n>         of memory, restart and sizing (1100000)
+  --znodes <n>         of tail, report and sizing (1100000)
   --sessions <n>       that expire in tail (10000); each takes a descriptor in two processes: see ulimit -n
   --report-parts <a,b> measures only these parts of report, and keeps the others of the same day
   --failovers <n>      rounds of elections (10)
@@ -163,12 +155,8 @@ async function runScenarios(names) {
   // Imported after the build, which they depend on.
   const { throughput } = await import('./throughput.mjs');
   const { audit } = await import('./audit.mjs');
-  const { writePath, writeTail } = await import('./write-path.mjs');
-  const { memory, restart } = await import('./memory.mjs');
-  const { engine } = await import('./engine.mjs');
   const { report } = await import('./report/report.mjs');
   const { tail } = await import('./tail.mjs');
-  const { executableStartup, startup } = await import('./startup.mjs');
   const { ensemble } = await import('./ensemble.mjs');
   const { elections } = await import('./elections.mjs');
   const { failures, failuresPage } = await import('./failures.mjs');
@@ -177,7 +165,6 @@ async function runScenarios(names) {
   const { linearizable } = await import('./linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
   const { zones } = await import('./zones/zones.mjs');
-  const { restore } = await import('./restore.mjs');
   const { sizing } = await import('./sizing.mjs');
   const { flood } = await import('./flood.mjs');
   const { longestSteps } = await import('./steps.mjs');
@@ -190,17 +177,9 @@ async function runScenarios(names) {
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
   /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
   const scenarios = {
-    startup,
-    executable: executableStartup,
     throughput,
     audit,
-    'write-path': writePath,
-    'write-tail': writeTail,
-    memory,
-    restart,
-    engine,
     tail,
-    restore,
     sizing,
     flood,
     steps: longestSteps,

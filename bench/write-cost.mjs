@@ -16,9 +16,7 @@ const windowMs = 250;
 
 /** @typedef {import('./run.mjs').BenchSettings} BenchSettings */
 
-/** @typedef {import('node:child_process').ChildProcess} ChildProcess */
-
-/** @typedef {{ server: ServerProcess, companion: ChildProcess | undefined, totals: Totals }} Run */
+/** @typedef {{ server: ServerProcess, totals: Totals }} Run */
 
 /** @typedef {{ writes: number, ms: number, engineMs: number, allMs: number }} Totals */
 
@@ -27,8 +25,6 @@ const windowMs = 250;
  * @property {string} name
  * @property {Record<string, string | number>} config lines of zoo.cfg
  * @property {boolean} [isBase] whether it is without the feature; two of them show the noise
- * @property {(server: ServerProcess) => ChildProcess} [startCompanion] starts a process that runs
- * whenever the server does
  */
 
 /** @typedef {Variant & { totals: Totals }} Result */
@@ -70,10 +66,10 @@ export async function compareWrites(comparison, settings) {
 async function measureRound(results, directory, { mix, depth }, settings) {
   const { connections, generator } = settings;
   const runs = await Promise.all(
-    results.map(async ({ config, startCompanion, totals }, index) => {
+    results.map(async ({ config, totals }, index) => {
       const dataDirectory = join(directory, `${index}`);
       const server = await startServer({ target: 'meerkat', dataDirectory, config });
-      return { server, companion: startCompanion?.(server), totals };
+      return { server, totals };
     }),
   );
   const [warmUpSeconds, seconds] = [
@@ -92,10 +88,7 @@ async function measureRound(results, directory, { mix, depth }, settings) {
     ]);
     if (measured.some(({ errors }) => errors > 0))
       throw new Error('Cannot measure: requests have failed');
-    if (runs.some(({ companion }) => typeof companion?.exitCode === 'number'))
-      throw new Error('Cannot measure: the process beside a server has ended');
   } finally {
-    for (const { companion } of runs) companion?.kill('SIGKILL');
     await Promise.all(runs.map(({ server }) => server.stop()));
   }
 }
@@ -105,30 +98,20 @@ async function measureRound(results, directory, { mix, depth }, settings) {
  * @param {number} seconds
  */
 async function runInTurn(runs, seconds) {
-  for (const run of runs) signal(run, 'SIGSTOP');
+  for (const { server } of runs) server.signal('SIGSTOP');
   try {
     for (const endMs = performance.now() + seconds * 1000; performance.now() < endMs; ) {
-      for (const run of runs) {
-        const { server, totals } = run;
-        signal(run, 'SIGCONT');
+      for (const { server, totals } of runs) {
+        server.signal('SIGCONT');
         await addSample(totals, -1, server);
         await delay(windowMs);
         await addSample(totals, 1, server);
-        signal(run, 'SIGSTOP');
+        server.signal('SIGSTOP');
       }
     }
   } finally {
-    for (const run of runs) signal(run, 'SIGCONT');
+    for (const { server } of runs) server.signal('SIGCONT');
   }
-}
-
-/**
- * @param {Run} run
- * @param {NodeJS.Signals} name
- */
-function signal({ server, companion }, name) {
-  server.signal(name);
-  companion?.kill(name);
 }
 
 /**
