@@ -1,4 +1,5 @@
 // `npm run bench`: runs the benchmarks of this project. For options: `npm run bench -- --help`.
+// Each has a folder, and `shared/` has their common code. docs/internals/benchmarks.md lists them.
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -153,25 +154,25 @@ if (values.help) {
 /** @param {string[]} names */
 async function runScenarios(names) {
   // Imported after the build, which they depend on.
-  const { throughput } = await import('./throughput.mjs');
-  const { audit } = await import('./audit.mjs');
+  const { throughput } = await import('./throughput/throughput.mjs');
+  const { audit } = await import('./audit/audit.mjs');
   const { report } = await import('./report/report.mjs');
-  const { tail } = await import('./tail.mjs');
-  const { ensemble } = await import('./ensemble.mjs');
-  const { elections } = await import('./elections.mjs');
-  const { failures, failuresPage } = await import('./failures.mjs');
+  const { tail } = await import('./tail/tail.mjs');
+  const { ensemble } = await import('./throughput/ensemble.mjs');
+  const { elections } = await import('./elections/elections.mjs');
+  const { failures, failuresPage } = await import('./failures/failures.mjs');
   const { crowdScenarios } = await import('./crowd/crowd.mjs');
-  const { busy } = await import('./busy.mjs');
-  const { linearizable } = await import('./linearizable.mjs');
+  const { busy } = await import('./busy/busy.mjs');
+  const { linearizable } = await import('./linearizable/linearizable.mjs');
   const { secure, secureTimes } = await import('./secure/secure.mjs');
   const { zones } = await import('./zones/zones.mjs');
-  const { sizing } = await import('./sizing.mjs');
-  const { flood } = await import('./flood.mjs');
-  const { longestSteps } = await import('./steps.mjs');
-  const { tlsSpeed } = await import('./tls-speed.mjs');
-  const { tlsStorm } = await import('./tls-storm.mjs');
-  const { tlsChains } = await import('./tls-chains.mjs');
-  const { clientSpeed, pickSpeed } = await import('./client.mjs');
+  const { sizing } = await import('./sizing/sizing.mjs');
+  const { flood } = await import('./flood/flood.mjs');
+  const { longestSteps } = await import('./steps/steps.mjs');
+  const { tlsSpeed } = await import('./tls/tls-speed.mjs');
+  const { tlsStorm } = await import('./tls/tls-storm.mjs');
+  const { tlsChains } = await import('./tls/tls-chains.mjs');
+  const { clientSpeed, pickSpeed } = await import('./client/client.mjs');
   const { recipeRequests } = await import('./recipes/requests.mjs');
   const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));

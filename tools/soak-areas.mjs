@@ -153,7 +153,7 @@ function releaseAreas(seed) {
         `${seed}`,
       ],
     },
-    speed: { program: ['bench/release.mjs'] },
+    speed: { program: ['bench/release/release.mjs'] },
   };
 }
 

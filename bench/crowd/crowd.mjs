@@ -2,10 +2,9 @@
 // docs/internals/benchmarks.md has the method.
 import { readFileSync } from 'node:fs';
 import { systems } from '../failures/systems.mjs';
-import { choose } from '../failures.mjs';
-import { writeBlocks } from '../report/page.mjs';
-import { describeMachine } from '../report/report.mjs';
-import { withDirectory } from '../servers.mjs';
+import { choose } from '../shared/choose.mjs';
+import { describeMachine, writeBlocks } from '../shared/pages.mjs';
+import { withDirectory } from '../shared/servers.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
 import { readSaved, runJob } from './runner.mjs';
 import { buildTools } from './stage.mjs';

@@ -1,8 +1,8 @@
 // Idle lock holders with ZooKeeper's Java client, and a contender at each member.
 import { until } from '../../tests/dist/harness/until.js';
 import { isConnected, isLost, lossOf, twoHoldersMs } from '../failures/figures.mjs';
-import { contend, openHolders } from '../failures/holders.mjs';
-import { externalLibrary } from '../failures/libraries.mjs';
+import { contend, openHolders } from '../shared/holders.mjs';
+import { externalLibrary } from '../shared/libraries.mjs';
 
 /** @import { Command } from '../../tests/dist/harness/running-program.js' */
 
@@ -13,7 +13,7 @@ const contenderTimeoutMs = 40_000;
 export class Locks {
   #library;
   #servers;
-  /** @type {import('../failures/holders.mjs').Holder[]} */
+  /** @type {import('../shared/holders.mjs').Holder[]} */
   #holders = [];
   /** @type {(() => void)[]} */
   #closeContenders = [];

@@ -1,7 +1,7 @@
 // The loads and faults of the benchmark, and the figures that all of them have.
 import { setTimeout as delay } from 'node:timers/promises';
-import { timesOf } from '../process-times.mjs';
-import { cpuMs, residentBytes } from '../servers.mjs';
+import { timesOf } from '../shared/process-times.mjs';
+import { cpuMs, residentBytes } from '../shared/servers.mjs';
 
 /** @import { ServerProcess } from '../../tests/dist/harness/server-process.js' */
 /** @import { Stage } from './stage.mjs' */

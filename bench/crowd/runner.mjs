@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
-import { withDirectory } from '../servers.mjs';
+import { withDirectory } from '../shared/servers.mjs';
 import { measureRow, readInLoop, wake } from './rows.mjs';
 import { Stage } from './stage.mjs';
 import { harmOf, resultOf, titleOf } from './tables.mjs';

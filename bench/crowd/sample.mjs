@@ -3,7 +3,7 @@
 // Its argument is the folder for the figures and the logs.
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withDirectory } from '../servers.mjs';
+import { withDirectory } from '../shared/servers.mjs';
 import { usualCores, usualTimeoutsMs } from './crowd.mjs';
 import { rows } from './rows.mjs';
 import { runJob } from './runner.mjs';

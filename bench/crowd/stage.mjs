@@ -7,9 +7,9 @@ import { javaArguments } from '../../tests/dist/harness/java-programs.js';
 import { freePort } from '../../tests/dist/harness/ports.js';
 import { inTime } from '../../tests/dist/harness/until.js';
 import { buildRelease, releases } from '../../tests/dist/support/releases.js';
-import { compile } from '../programs.mjs';
-import { startEnsemble } from '../servers.mjs';
-import { createTlsFiles } from '../tls-files.mjs';
+import { compile } from '../shared/programs.mjs';
+import { startEnsemble } from '../shared/servers.mjs';
+import { createTlsFiles } from '../shared/tls-files.mjs';
 import { Load } from './load.mjs';
 import { Locks } from './locks.mjs';
 

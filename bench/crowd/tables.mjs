@@ -1,5 +1,5 @@
 // Formats the saved figures, with the systems side by side.
-import { fixed, formatTable, megabytes, whole } from '../table.mjs';
+import { fixed, formatTable, megabytes, whole } from '../shared/table.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
 
 /** @import { Figures } from './rows.mjs' */

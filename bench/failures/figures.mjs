@@ -1,6 +1,6 @@
 // The record of a trial, and the figures that follow from it.
 
-/** @import { HolderEvent } from './holders.mjs' */
+/** @import { HolderEvent } from '../shared/holders.mjs' */
 
 /**
  * @typedef {object} HolderRecord

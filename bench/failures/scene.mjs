@@ -35,7 +35,7 @@
  * @property {number} [writeIntervalMs] Default: 100
  * @property {number} [outageMs] the longest usual time between two writes. Default: 1,000
  * @property {boolean} [hasHostNames] whether the members know each other by name
- * @property {import('../servers.mjs').Config} [config] further keys of zoo.cfg
+ * @property {import('../shared/servers.mjs').Config} [config] further keys of zoo.cfg
  * @property {string[]} [javaOptions] further options of ZooKeeper's JVM
  * @property {boolean} [needsSessions] whether it leaves etcd out
  * @property {boolean} [fillsMachine] whether it keeps the processors busy, and so runs alone

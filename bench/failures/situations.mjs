@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
-import { processorMs } from '../servers.mjs';
+import { processorMs } from '../shared/servers.mjs';
 import { nameLifeSeconds } from './network.mjs';
 import { operations } from './operations.mjs';
 import { outages } from './outages.mjs';
@@ -230,7 +230,7 @@ async function forgetIdleLinks({ leader, followers }) {
  * @returns {Command}
  */
 function withSlowDisk({ directory }) {
-  const source = fileURLToPath(new URL('../programs/slow_disk.c', import.meta.url));
+  const source = fileURLToPath(new URL('../shared/programs/slow_disk.c', import.meta.url));
   const program = join(directory, 'slow_disk');
   execFileSync('gcc', ['-O2', '-pthread', '-o', program, source]);
   return [program, join(directory, 'delay')];

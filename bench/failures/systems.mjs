@@ -7,7 +7,7 @@ import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { ServerProcess } from '../../tests/dist/harness/server-process.js';
 import { buildRelease, releases } from '../../tests/dist/support/releases.js';
-import { asInProduction } from '../servers.mjs';
+import { asInProduction } from '../shared/servers.mjs';
 import { addressOf, hostNameOf, nameLifeSeconds } from './network.mjs';
 import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
 
@@ -114,7 +114,7 @@ function findEtcd() {
 }
 
 /**
- * @param {import('../servers.mjs').Target} target
+ * @param {import('../shared/servers.mjs').Target} target
  * @param {MemberOptions} options
  * @param {Command} [command] of another Meerkat than this clone
  * @returns {Server}

@@ -1,5 +1,5 @@
 // Formats the saved trials as Markdown.
-import { fixed, formatTable, median } from '../table.mjs';
+import { fixed, formatTable, median } from '../shared/table.mjs';
 import { worseGroups } from './comparison.mjs';
 import { figuresOf } from './figures.mjs';
 import { systems } from './systems.mjs';

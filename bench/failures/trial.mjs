@@ -6,9 +6,9 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../tests/dist/harness/until.js';
+import { contend, openHolders, takeLocks } from '../shared/holders.mjs';
+import { externalLibrary, meerkatLibrary } from '../shared/libraries.mjs';
 import { isConnected, lossOf } from './figures.mjs';
-import { contend, openHolders, takeLocks } from './holders.mjs';
-import { externalLibrary, meerkatLibrary } from './libraries.mjs';
 import { Machine, NameServer, Network } from './network.mjs';
 import { situations } from './situations.mjs';
 import { raisePriority, watchStalls } from './stalls.mjs';
@@ -17,7 +17,7 @@ import { Writer } from './writers.mjs';
 
 /** @import { Command } from '../../tests/dist/harness/running-program.js' */
 /** @import { HolderRecord, Trial } from './figures.mjs' */
-/** @import { Holder } from './holders.mjs' */
+/** @import { Holder } from '../shared/holders.mjs' */
 /** @import { Member, Scene, Situation } from './scene.mjs' */
 /** @import { System } from './systems.mjs' */
 

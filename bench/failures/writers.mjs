@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OpCode, writeSetDataRequest } from '@meerkat/protocol';
-import { connectFrame, requestFrame } from '../frames.mjs';
+import { connectFrame, requestFrame } from '../shared/frames.mjs';
 
 /** @import { Socket } from 'node:net' */
 

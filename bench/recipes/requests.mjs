@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@meerkat/client';
 import { hasPeer } from '../../tests/dist/harness/peers.js';
-import { withEmptyServer } from '../servers.mjs';
-import { printTable, whole } from '../table.mjs';
+import { withEmptyServer } from '../shared/servers.mjs';
+import { printTable, whole } from '../shared/table.mjs';
 import { sessionTimeoutMs, startCurator, startMeerkat } from './libraries.mjs';
 import { loads } from './loads.mjs';
 

@@ -1,5 +1,5 @@
 // Draws pairs of bars as SVG.
-import { ratio, whole } from '../table.mjs';
+import { ratio, whole } from '../shared/table.mjs';
 
 /** @typedef {{ name: string, java: number, meerkat: number }} Pair */
 

@@ -1,11 +1,11 @@
 // Measures the processor time per request and thread.
 import { dialOf } from '@meerkat/cli';
 import { freePort } from '../../tests/dist/harness/ports.js';
-import { withDirectory } from '../servers.mjs';
-import { withSideBySide } from '../side-by-side.mjs';
-import { median } from '../table.mjs';
-import { costOfLoad } from '../thread-costs.mjs';
-import { createTlsFiles } from '../tls-files.mjs';
+import { withDirectory } from '../shared/servers.mjs';
+import { withSideBySide } from '../shared/side-by-side.mjs';
+import { median } from '../shared/table.mjs';
+import { createTlsFiles } from '../shared/tls-files.mjs';
+import { costOfLoad } from './thread-costs.mjs';
 
 /**
  * Processor time per request, µs.
@@ -63,7 +63,7 @@ function variantsOf(configOf) {
 
 /**
  * @param {string} name
- * @param {import('../thread-costs.mjs').Cost[][]} results
+ * @param {import('./thread-costs.mjs').Cost[][]} results
  */
 function rowOf(name, [java = [], oneThread = [], ioThread = []]) {
   return {
@@ -74,7 +74,7 @@ function rowOf(name, [java = [], oneThread = [], ioThread = []]) {
   };
 }
 
-/** @param {import('../thread-costs.mjs').Cost[]} rounds */
+/** @param {import('./thread-costs.mjs').Cost[]} rounds */
 function timesOf(rounds) {
   return {
     allUs: median(rounds.map((round) => round.processUs)),
@@ -82,7 +82,7 @@ function timesOf(rounds) {
   };
 }
 
-/** @param {import('../thread-costs.mjs').Cost[]} rounds */
+/** @param {import('./thread-costs.mjs').Cost[]} rounds */
 function timesOfJava(rounds) {
   const usOf = (/** @type {string} */ name) =>
     median(rounds.map(({ namedUs }) => namedUs[name] ?? 0));

@@ -2,11 +2,11 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { measure } from '../load.mjs';
-import { bodyBytes, withCannedServer } from '../programs.mjs';
-import { withDirectory, withEmptyServer } from '../servers.mjs';
-import { alternateRounds } from '../side-by-side.mjs';
-import { median } from '../table.mjs';
+import { measure } from '../shared/load.mjs';
+import { bodyBytes, withCannedServer } from '../shared/programs.mjs';
+import { withDirectory, withEmptyServer } from '../shared/servers.mjs';
+import { alternateRounds } from '../shared/side-by-side.mjs';
+import { median } from '../shared/table.mjs';
 
 const syncs = 2000;
 

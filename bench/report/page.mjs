@@ -1,10 +1,10 @@
-// Turns the results of a report into Markdown and a picture. The pages are written by hand, except
-// for the blocks between `<!--name-->` and `<!--/name-->`.
-import { readFileSync, writeFileSync } from 'node:fs';
+// Turns the results of a report into Markdown and a picture.
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../tools/set-up.mjs';
-import { fixed, formatTable, megabytes, whole } from '../table.mjs';
-import { emptyFollower } from '../tail.mjs';
+import { writeBlocks } from '../shared/pages.mjs';
+import { fixed, formatTable, megabytes, whole } from '../shared/table.mjs';
+import { emptyFollower } from '../tail/tail.mjs';
 import { drawChart } from './chart.mjs';
 
 /** @typedef {import('./report.mjs').Results} Results */
@@ -21,24 +21,6 @@ export function writePage(results) {
   writeBlocks('docs/internals/performance.md', Object.fromEntries(texts));
   const chart = drawChart('Requests per second of three members', speeds(results.ensembles));
   writeFileSync(join(root, 'docs/images/performance-throughput.svg'), chart);
-}
-
-/**
- * @param {string} path of a page in the repository
- * @param {Record<string, string>} texts the new content of its blocks, by name
- * @throws when the page lacks one of the blocks
- */
-export function writeBlocks(path, texts) {
-  let page = readFileSync(join(root, path), 'utf8');
-  for (const [name, text] of Object.entries(texts)) {
-    const block = new RegExp(`(?<=<!--${name}-->\n).*(?=<!--/${name}-->)`, 's');
-    if (!block.test(page)) {
-      throw new Error(`Cannot write the report: ${path} lacks <!--${name}--> or its end`);
-    }
-    page = page.replace(block, () => `\n${text}\n\n`);
-  }
-  writeFileSync(join(root, path), page);
-  console.log(`Wrote ${path}`);
 }
 
 /** @param {Results} results */
@@ -158,7 +140,7 @@ function footprint(results) {
   return formatTable(['', 'Java', 'Meerkat'], rows);
 }
 
-/** @param {{ measured: import('../workloads.mjs').SpeedRow[] }} part */
+/** @param {{ measured: import('../throughput/workloads.mjs').SpeedRow[] }} part */
 function speeds({ measured }) {
   return measured.map(({ name, java, meerkat }) => ({
     name,

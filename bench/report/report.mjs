@@ -1,17 +1,16 @@
 // Measures Meerkat beside the Java server, and writes the figures into
 // docs/internals/performance.md. Linux only.
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { hasPeer, zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
+import { hasPeer } from '../../tests/dist/harness/peers.js';
 import { root } from '../../tools/set-up.mjs';
-import { measureEnsembles } from '../ensemble.mjs';
-import { measureFootprint } from '../footprint.mjs';
-import { measureTail } from '../tail.mjs';
-import { measureThroughput } from '../throughput.mjs';
+import { describeMachine } from '../shared/pages.mjs';
+import { measureTail } from '../tail/tail.mjs';
+import { measureEnsembles } from '../throughput/ensemble.mjs';
+import { measureThroughput } from '../throughput/throughput.mjs';
 import { measureCosts } from './costs.mjs';
 import { measureFloor } from './floor.mjs';
+import { measureFootprint } from './footprint.mjs';
 import { writePage } from './page.mjs';
 
 const parts = {
@@ -74,14 +73,4 @@ function readResults() {
   if (!existsSync(resultsFile)) return now;
   const kept = /** @type {Results} */ (JSON.parse(readFileSync(resultsFile, 'utf8')));
   return kept.date === now.date && kept.machine === now.machine ? kept : now;
-}
-
-export function describeMachine() {
-  const versionOf = (/** @type {string[]} */ ...args) =>
-    /\d+(\.\d+)+/.exec(spawnSync('java', args, { encoding: 'utf8' }).output.join())?.[0];
-  const zooKeeper = versionOf('-cp', zooKeeperClassPath, 'org.apache.zookeeper.Version');
-  return (
-    `${availableParallelism()} cores (${cpus()[0]?.model}), ${Math.round(totalmem() / 2 ** 30)} GB, ` +
-    `Node.js ${process.versions.node}, ZooKeeper ${zooKeeper} on Java ${versionOf('-version')}`
-  );
 }

@@ -1,13 +1,12 @@
 // Compares the ensemble of `meerkat init` with ZooKeeper and etcd, and writes the figures into
 // docs/internals/performance.md and the READMEs. Linux only.
-import { buildEtcd } from '../etcd.mjs';
-import { timesOf } from '../process-times.mjs';
-import { compile } from '../programs.mjs';
-import { writeBlocks } from '../report/page.mjs';
-import { describeMachine } from '../report/report.mjs';
-import { withDirectory } from '../servers.mjs';
-import { alternateRounds } from '../side-by-side.mjs';
-import { fixed, formatTable, median, whole } from '../table.mjs';
+import { buildEtcd } from '../shared/etcd.mjs';
+import { describeMachine, writeBlocks } from '../shared/pages.mjs';
+import { timesOf } from '../shared/process-times.mjs';
+import { compile } from '../shared/programs.mjs';
+import { withDirectory } from '../shared/servers.mjs';
+import { alternateRounds } from '../shared/side-by-side.mjs';
+import { fixed, formatTable, median, whole } from '../shared/table.mjs';
 import { createFolder, systems } from './systems.mjs';
 
 /** @typedef {import('../run.mjs').BenchSettings} BenchSettings */

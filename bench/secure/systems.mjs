@@ -9,9 +9,9 @@ import { javaServerArguments } from '../../tests/dist/harness/peers.js';
 import { freePort } from '../../tests/dist/harness/ports.js';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { until } from '../../tests/dist/harness/until.js';
-import { measureEtcd, withEtcd } from '../etcd.mjs';
-import { runSteadyLoad, withCannedServer } from '../programs.mjs';
-import { startEnsemble } from '../servers.mjs';
+import { measureEtcd, withEtcd } from '../shared/etcd.mjs';
+import { runSteadyLoad, withCannedServer } from '../shared/programs.mjs';
+import { startEnsemble } from '../shared/servers.mjs';
 
 /**
  * @typedef {object} Load

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { dialOf, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { compile } from '../programs.mjs';
 import {
   configOf,
   createFolder,
@@ -17,7 +16,8 @@ import {
   untilServing,
   user,
 } from '../secure/systems.mjs';
-import { startEnsemble } from '../servers.mjs';
+import { compile } from '../shared/programs.mjs';
+import { startEnsemble } from '../shared/servers.mjs';
 
 /** @typedef {'java' | 'meerkat' | 'early'} SystemName */
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 import { connect } from '@meerkat/client';
 import { Mutex } from '@meerkat/client/recipes';
-import { timesOf } from '../process-times.mjs';
-import { runSteadyLoad } from '../programs.mjs';
+import { timesOf } from '../shared/process-times.mjs';
+import { runSteadyLoad } from '../shared/programs.mjs';
 
 /** @import { ZooKeeper } from '@meerkat/client' */
 /** @import { AddressInfo, Socket } from 'node:net' */

@@ -1,10 +1,9 @@
 // Compares Meerkat, with and without `earlyCommits`, with ZooKeeper where users run them: in three
 // zones, on network disks. Writes the figures into docs/internals/performance.md and the READMEs.
-import { writeBlocks } from '../report/page.mjs';
-import { describeMachine } from '../report/report.mjs';
-import { withDirectory } from '../servers.mjs';
-import { alternateRounds } from '../side-by-side.mjs';
-import { fixed, formatTable, median, whole } from '../table.mjs';
+import { describeMachine, writeBlocks } from '../shared/pages.mjs';
+import { withDirectory } from '../shared/servers.mjs';
+import { alternateRounds } from '../shared/side-by-side.mjs';
+import { fixed, formatTable, median, whole } from '../shared/table.mjs';
 import { startPlain, startSecure, startZones, syncMs } from './ensembles.mjs';
 import { measureHandovers, measureMisses, measureWrites } from './loads.mjs';
 

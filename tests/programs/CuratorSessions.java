@@ -9,7 +9,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Many clients with Curator's defaults. bench/failures/libraries.mjs describes the commands and events.
+ * Many clients with Curator's defaults. bench/shared/libraries.mjs describes the commands and events.
  * Usage: CuratorSessions host:port,...
  */
 public final class CuratorSessions {

@@ -9,7 +9,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Sessions of ZooKeeper's own client, with the lines of externalLibrary in bench/failures/libraries.mjs.
+ * Sessions of ZooKeeper's own client, with the lines of externalLibrary in bench/shared/libraries.mjs.
  * Usage: JavaSessions connectString
  */
 public final class JavaSessions {

@@ -1,4 +1,4 @@
-"""Many clients with kazoo's defaults. bench/failures/libraries.mjs describes the commands and events.
+"""Many clients with kazoo's defaults. bench/shared/libraries.mjs describes the commands and events.
 
 Usage: kazoo_sessions.py host:port,...
 """
