@@ -52,10 +52,10 @@ Scenarios (default: throughput):
   all         all of these
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
-  failures-page writes the saved results of failures into docs/internals/performance.md
+  failures-page writes a summary of the saved failures into docs/internals/performance.md
   crowd       thousands of sessions under load and after faults, beside Java (Linux)
   crowd-idle  memory and processor time for 50,000 idle sessions, and a stopped follower (Linux)
-  crowd-page  writes the saved results of these two into docs/internals/performance.md
+  crowd-page  writes a summary of these two into docs/internals/performance.md and the READMEs
   busy        speed and closed connections of three saturated members, beside the newest release
   recipes     requests of each recipe, beside Curator
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)

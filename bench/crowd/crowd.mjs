@@ -3,8 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { systems } from '../failures/systems.mjs';
 import { choose } from '../shared/choose.mjs';
-import { describeMachine, writeBlocks } from '../shared/pages.mjs';
+import { describeMachine } from '../shared/pages.mjs';
 import { withDirectory } from '../shared/servers.mjs';
+import { writePages } from './page.mjs';
 import { idleRow, idleStopRow, rows } from './rows.mjs';
 import { readSaved, runJob } from './runner.mjs';
 import { buildTools } from './stage.mjs';
@@ -51,21 +52,14 @@ async function crowdIdle(settings) {
 }
 
 /** @param {BenchSettings} settings */
-async function crowdPage({ results, systems: names = ['meerkat', 'java'] }) {
-  const columns = choose('--systems', candidates, names);
-  const saved = readSaved(results).filter(({ system }) => names.includes(system));
+async function crowdPage({ results }) {
+  const saved = readSaved(results).filter(({ system }) => system !== 'release');
   const dates = saved.flatMap((one) => Object.values(one.rows).map(({ date }) => date)).sort();
   const lastDate = dates.at(-1)?.slice(0, 10);
   if (lastDate === undefined) {
     throw new Error(`Cannot write the page: ${results} has no figures. Run npm run bench -- crowd`);
   }
-  /** @type {Record<string, string>} */
-  const blocks = {};
-  for (const name of /** @type {const} */ (['crowd', 'crowd-idle'])) {
-    const table = formatResults(saved, columns, name);
-    if (table !== '') blocks[name] = `Measured on ${lastDate}, on ${describeMachine()}.\n${table}`;
-  }
-  writeBlocks('docs/internals/performance.md', blocks);
+  writePages(saved, `Measured on ${lastDate}, on ${describeMachine()}.`);
 }
 
 /**

@@ -42,7 +42,7 @@ export function formatResults(saved, systems, scenario) {
 }
 
 /** @param {Saved[]} saved */
-function configurationsOf(saved) {
+export function configurationsOf(saved) {
   const sorted = saved
     .map(({ configuration }) => configuration)
     .sort(

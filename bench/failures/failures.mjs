@@ -7,7 +7,7 @@ import { Results } from './results.mjs';
 import { runTrials } from './runner.mjs';
 import { situations } from './situations.mjs';
 import { systems } from './systems.mjs';
-import { formatResults, formatWorst } from './tables.mjs';
+import { formatResults, formatSummary, formatWorst } from './tables.mjs';
 
 /** @import { BenchSettings } from '../run.mjs' */
 
@@ -41,7 +41,7 @@ export async function failures(settings) {
 /** @param {BenchSettings} settings */
 export async function failuresPage(settings) {
   const results = new Results(settings.results);
-  for (const system of usualSystems) {
+  for (const system of ['meerkat', 'java']) {
     const missing = situations
       .map(({ name }) => name)
       .filter((row) => results.of(system, row).length === 0);
@@ -51,5 +51,5 @@ export async function failuresPage(settings) {
       `Cannot write the page: ${settings.results} lacks trials. Run npm run bench -- failures --systems ${system}${rows}`,
     );
   }
-  writeBlocks('docs/internals/performance.md', { failures: formatResults(results, situations) });
+  writeBlocks('docs/internals/performance.md', { failures: formatSummary(results, situations) });
 }

@@ -1,5 +1,5 @@
 // Formats the saved trials as Markdown.
-import { fixed, formatTable, median } from '../shared/table.mjs';
+import { fixed, formatTable, median, rounded } from '../shared/table.mjs';
 import { worseGroups } from './comparison.mjs';
 import { figuresOf } from './figures.mjs';
 import { systems } from './systems.mjs';
@@ -20,6 +20,23 @@ const parts = [
   { key: 'elections', title: 'elections', digits: 0, resolution: 0 },
 ];
 
+/** The rows whose figures the page has. */
+const mainRows = [
+  'leader-paused-forever',
+  'leader-isolated-forever',
+  'leader-dead-forever',
+  'follower-isolated-forever',
+  'links-down-6',
+  'packet-loss-forever',
+  'kill',
+  'proxies',
+  'closed-port',
+  'mtu',
+  'dns',
+  'leader-link',
+  'slow-disks',
+];
+
 /** @param {Figures} figures */
 export function formatFigures(figures) {
   return parts.map(({ key, digits }) => formatNumber(figures[key], digits)).join(' / ');
@@ -32,15 +49,6 @@ export function formatFigures(figures) {
  */
 export function formatResults(results, rows) {
   const columns = columnsOf(results, rows);
-  const series = columns.flatMap(({ name }) => rows.map((row) => results.of(name, row.name)));
-  const days = distinct(series.flat().map(({ beganAt }) => beganAt.slice(0, 10))).sort();
-  const machines = distinct(series.flat().map(({ machine }) => machine)).map((machine) => {
-    const users = columns.filter(({ trials }) => trials.some((trial) => trial.machine === machine));
-    const titles = users.map(({ title }) => title).join(', ');
-    return users.length < columns.length ? `${machine} (for ${titles})` : machine;
-  });
-  const counts = distinct(series.map(({ length }) => length).filter(Boolean)).sort((a, b) => a - b);
-  const source = counts.at(-1) === 1 ? 'one trial' : `the median of ${counts.join(' or ')} trials`;
   const others = columns.filter(({ name, hasSessions }) => hasSessions && name !== 'meerkat');
   const behind = rows.flatMap(({ name: row }) => {
     const own = results.of('meerkat', row);
@@ -50,11 +58,81 @@ export function formatResults(results, rows) {
   const head = ['Row', ...others.map(({ title }) => `${title} is better in`)];
   const list = [head, head.map(() => '---'), ...behind].map((row) => `| ${row.join(' | ')} |`);
   return [
-    `Measured on ${days.join(', ')}, on ${machines.join('; ')}.\n` +
-      `Each cell is ${source}: ${parts.map(({ title }) => title).join(' / ')}.`,
+    `${sourceOf(results, rows, columns)}: ${parts.map(({ title }) => title).join(' / ')}.`,
     formatMatrix(results, rows, median),
     ...(behind.length > 0 ? [list.join('\n')] : []),
   ].join('\n\n');
+}
+
+/**
+ * Returns the text of the page: the main rows, and each figure in which ZooKeeper is better.
+ * @param {Results} results
+ * @param {Situation[]} rows all of which have trials of Meerkat and ZooKeeper
+ */
+export function formatSummary(results, rows) {
+  const columns = columnsOf(results, rows).filter(({ name }) => name !== 'release');
+  const lines = rows
+    .filter(({ name }) => mainRows.includes(name))
+    .map((row) => [
+      row.title,
+      ...columns.map(({ name }) => formatHarm(results.of(name, row.name))),
+    ]);
+  const behind = parts.flatMap(({ key, title, digits, resolution }) => {
+    const excesses = rows.flatMap(({ name }) => {
+      const [ours = 0, theirs = 0] = ['meerkat', 'java'].map(
+        (system) => summaryOf(results.of(system, name), median)[key],
+      );
+      // A difference that equals the resolution must not exceed it by an error of rounding.
+      if (!(ours - theirs > resolution + 1e-9)) return [];
+      return [`\`${name}\` +${roundedTo(ours - theirs, digits)}`];
+    });
+    return excesses.length > 0 ? [`| ${title} | ${excesses.join(', ')} |`] : [];
+  });
+  return `${sourceOf(results, rows, columns)}: s without writes / sessions lost / s with two holders.
+
+${formatTable(['Fault', ...columns.map(({ title }) => title)], lines)}
+
+| ZooKeeper is better in | Rows, and Meerkat's excess |
+|---|---|
+${behind.join('\n')}`;
+}
+
+/** @param {Trial[]} trials */
+function formatHarm(trials) {
+  if (trials.length === 0) return '';
+  const { withoutWritesSeconds, lost, twoHoldersSeconds } = summaryOf(trials, median);
+  const sessions = trials[0]?.holders.length;
+  const withoutWrites = roundedTo(withoutWritesSeconds, 1);
+  if (sessions === 0) return withoutWrites;
+  const sessionsLost = lost === sessions ? 'all' : rounded(lost);
+  return [withoutWrites, sessionsLost, roundedTo(twoHoldersSeconds, 1)].join(' / ');
+}
+
+/**
+ * @param {number} value
+ * @param {number} digits the most decimal places
+ */
+function roundedTo(value, digits) {
+  return rounded(Number(value.toFixed(digits)));
+}
+
+/**
+ * Says when and where the trials ran, and how many a cell has.
+ * @param {Results} results
+ * @param {Situation[]} rows
+ * @param {ReturnType<typeof columnsOf>} columns
+ */
+function sourceOf(results, rows, columns) {
+  const series = columns.flatMap(({ name }) => rows.map((row) => results.of(name, row.name)));
+  const days = distinct(series.flat().map(({ beganAt }) => beganAt.slice(0, 10))).sort();
+  const machines = distinct(series.flat().map(({ machine }) => machine)).map((machine) => {
+    const users = columns.filter(({ trials }) => trials.some((trial) => trial.machine === machine));
+    const titles = users.map(({ title }) => title).join(', ');
+    return users.length < columns.length ? `${machine} (for ${titles})` : machine;
+  });
+  const counts = distinct(series.map(({ length }) => length).filter(Boolean)).sort((a, b) => a - b);
+  const source = counts.at(-1) === 1 ? 'one trial' : `the median of ${counts.join(' or ')} trials`;
+  return `Measured on ${days.join(' and ')}, on ${machines.join('; ')}.\nEach cell is ${source}`;
 }
 
 /**

@@ -1,32 +1,35 @@
-// Turns the results of a report into Markdown and a picture.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { root } from '../../tools/set-up.mjs';
-import { writeBlocks } from '../shared/pages.mjs';
-import { fixed, formatTable, megabytes, whole } from '../shared/table.mjs';
+// Turns the results of a report into Markdown.
+import { clearFactor, writeBlocks } from '../shared/pages.mjs';
+import { formatTable, rounded, whole } from '../shared/table.mjs';
 import { emptyFollower } from '../tail/tail.mjs';
-import { drawChart } from './chart.mjs';
 
 /** @typedef {import('./report.mjs').Results} Results */
 
-/** A smaller advantage is within the noise of a shared machine. */
-const clearFactor = 1.2;
+/** The page has these workloads, and those in which ZooKeeper is better. */
+const mainWorkloads = [
+  'getData, one at a time',
+  'getData, 50 pipelined',
+  'setData, one at a time',
+  "Kafka's mix, 10 pipelined",
+];
 
 const blocks = { method, behind, ensembles, throughput, floor, costs, tail, footprint };
 
-/** @param {Results} results */
+/**
+ * Writes the blocks of the page, and prints them.
+ * @param {Results} results
+ */
 export function writePage(results) {
   /** @type {[string, string][]} */
   const texts = Object.entries(blocks).map(([name, render]) => [name, render(results)]);
+  for (const [name, text] of texts) console.log(`\n${name}:\n\n${text}`);
   writeBlocks('docs/internals/performance.md', Object.fromEntries(texts));
-  const chart = drawChart('Requests per second of three members', speeds(results.ensembles));
-  writeFileSync(join(root, 'docs/images/performance-throughput.svg'), chart);
 }
 
 /** @param {Results} results */
 function method(results) {
   const { date, machine, ...parts } = results;
-  return `The next six sections were measured on ${date}, with
+  return `This section and its parts were measured on ${date}, with
 ${machine}:
 
 \`\`\`sh
@@ -85,24 +88,30 @@ function throughput(results) {
 
 /** @param {Results['ensembles' | 'throughput']} part */
 function speedTable({ measured, settings }) {
-  const rows = measured.map(({ name, java, meerkat }) => [
-    name,
-    ...[java.perSecond, meerkat.perSecond].map(whole),
-    fixed(meerkat.perSecond / java.perSecond, 1),
-    ...[java.p999Us, meerkat.p999Us].map(asMs),
-  ]);
+  const rows = measured
+    .filter(
+      ({ name, java, meerkat }) =>
+        mainWorkloads.includes(name) ||
+        java.perSecond > meerkat.perSecond ||
+        java.p999Us < meerkat.p999Us,
+    )
+    .map(({ name, java, meerkat }) => [
+      name,
+      ...[java.perSecond, meerkat.perSecond].map(rounded),
+      ...[java.p999Us, meerkat.p999Us].map(asMs),
+    ]);
   return `Requests per second with ${settings.connections} connections, and their p99.9 in ms:
 
-${formatTable(['Workload', 'Java', 'Meerkat', 'Ratio', 'Java p99.9', 'Meerkat p99.9'], rows)}`;
+${formatTable(['Workload', 'ZooKeeper', 'Meerkat', 'ZooKeeper p99.9', 'Meerkat p99.9'], rows)}`;
 }
 
 /** @param {Results} results */
 function floor({ floor: { measured } }) {
   const { single, pipelined } = measured.perSecond;
   const { sync, read, write } = measured.us;
-  return `- A server in C that only sends fixed replies answers ${whole(single)} reads per second one at a time, and ${whole(pipelined)} pipelined.
-- A durable write needs at least a round trip and an \`fdatasync\`. One client's read from a standalone Meerkat takes ${whole(read)} µs, and
-  an \`fdatasync\` ${whole(sync)} µs. The client's write takes ${whole(write)} µs, or ${fixed(write / (sync + read), 2)} times these two together.`;
+  return `- A server in C that only sends fixed replies answers ${rounded(single)} reads per second one at a time, and ${rounded(pipelined)} pipelined.
+- A durable write needs at least a round trip and an \`fdatasync\`. One client's read from a standalone Meerkat takes ${rounded(read)} µs, and
+  an \`fdatasync\` ${rounded(sync)} µs. The client's write takes ${rounded(write)} µs.`;
 }
 
 /** @param {Results} results */
@@ -110,12 +119,12 @@ function costs({ costs: { measured, settings } }) {
   const rows = measured.map(({ name, java, oneThread, ioThread }) => [
     name,
     ...[java, oneThread, ioThread].map(
-      ({ allUs, serialUs }) => `${fixed(allUs, 1)} (${fixed(serialUs, 1)})`,
+      ({ allUs, serialUs }) => `${rounded(allUs)} (${rounded(serialUs)})`,
     ),
   ]);
   return `Microseconds of all threads, while ${settings.connections} connections send one request at a time:
 
-${formatTable(['Request', 'Java', 'Meerkat, `ioThreads=0`', 'Meerkat, one I/O thread'], rows)}`;
+${formatTable(['Request', 'ZooKeeper', 'Meerkat, `ioThreads=0`', 'Meerkat, one I/O thread'], rows)}`;
 }
 
 /** @param {Results} results */
@@ -124,7 +133,7 @@ function tail({ tail: { measured, settings } }) {
     name,
     ...[java, meerkat].flatMap(({ p99Us, p999Us }) => [p99Us, p999Us].map(asMs)),
   ]);
-  const head = ['Reads during', 'Java p99', 'p99.9', 'Meerkat p99', 'p99.9'];
+  const head = ['Reads during', 'ZooKeeper p99', 'p99.9', 'Meerkat p99', 'p99.9'];
   return `Latency in ms. The tree has ${whole(settings.znodes)} znodes, except for the expiry.
 
 ${formatTable(head, rows)}`;
@@ -137,7 +146,7 @@ function footprint(results) {
     format(java),
     format(meerkat),
   ]);
-  return formatTable(['', 'Java', 'Meerkat'], rows);
+  return formatTable(['', 'ZooKeeper', 'Meerkat'], rows);
 }
 
 /** @param {{ measured: import('../throughput/workloads.mjs').SpeedRow[] }} part */
@@ -157,7 +166,8 @@ function footprintRows({ footprint: { measured, settings }, tail: tails }) {
     meerkat: measured.meerkat[key],
   });
   const follower = tails.measured.find(({ name }) => name === emptyFollower);
-  const format = (/** @type {number} */ ms) => `${whole(ms)} ms`;
+  const format = (/** @type {number} */ ms) => `${rounded(ms / 1000)} s`;
+  const megabytes = (/** @type {number} */ bytes) => `${rounded(bytes / 1e6)} MB`;
   return [
     { name: `restart with ${tree}`, ...both('restartMs'), format },
     {
@@ -173,5 +183,5 @@ function footprintRows({ footprint: { measured, settings }, tail: tails }) {
 
 /** @param {number} us */
 function asMs(us) {
-  return fixed(us / 1000, us < 10_000 ? 2 : 1);
+  return rounded(us / 1000);
 }

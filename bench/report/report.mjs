@@ -8,6 +8,7 @@ import { describeMachine } from '../shared/pages.mjs';
 import { measureTail } from '../tail/tail.mjs';
 import { measureEnsembles } from '../throughput/ensemble.mjs';
 import { measureThroughput } from '../throughput/throughput.mjs';
+import { printSpeeds } from '../throughput/workloads.mjs';
 import { measureCosts } from './costs.mjs';
 import { measureFloor } from './floor.mjs';
 import { measureFootprint } from './footprint.mjs';
@@ -64,7 +65,15 @@ export async function report(settings) {
   }
   const missing = names.filter((name) => !(name in results));
   if (missing.length > 0) console.log(`The page still needs --report-parts ${missing.join()}`);
-  else writePage(/** @type {Results} */ (results));
+  else print(/** @type {Results} */ (results));
+}
+
+/** @param {Results} results */
+function print(results) {
+  const { ensembles, throughput } = results;
+  printSpeeds('Three members', ensembles.settings, ensembles.measured);
+  printSpeeds('A standalone server', throughput.settings, throughput.measured);
+  writePage(results);
 }
 
 /** @returns {Partial<Results>} */

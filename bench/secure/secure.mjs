@@ -6,7 +6,7 @@ import { timesOf } from '../shared/process-times.mjs';
 import { compile } from '../shared/programs.mjs';
 import { withDirectory } from '../shared/servers.mjs';
 import { alternateRounds } from '../shared/side-by-side.mjs';
-import { fixed, formatTable, median, whole } from '../shared/table.mjs';
+import { fixed, formatTable, median, rounded, whole } from '../shared/table.mjs';
 import { createFolder, systems } from './systems.mjs';
 
 /** @typedef {import('../run.mjs').BenchSettings} BenchSettings */
@@ -19,6 +19,7 @@ import { createFolder, systems } from './systems.mjs';
 const compared = ['java', 'etcd', 'meerkat'];
 /** @type {Name[]} */
 const allNames = [...compared, 'plain', 'floor'];
+const titles = ['Reads per second', 'Writes per second', 'µs per read', 'µs per write'];
 
 /** The defaults. A round then spans one upload of the backup. */
 export const secureTimes = { seconds: 10, warmUpSeconds: 20 };
@@ -39,19 +40,15 @@ export async function secure(settings) {
     }));
   });
   const machine = describeMachine() + etcd;
-  const text = `Measured on ${new Date().toISOString().slice(0, 10)} with ${settings.connections} connections, on
+  const method = `Measured on ${new Date().toISOString().slice(0, 10)} with ${settings.connections} connections, on
 ${machine}:
 
 \`\`\`sh
 npm run bench -- ${process.argv.slice(2).join(' ')}
-\`\`\`
-
-${tableWithRatios(speeds)}
-
-${tableOfCosts(speeds)}`;
-  console.log(`\n${text}\n`);
+\`\`\``;
+  console.log(`\n${method}\n\n${tableWithRatios(speeds)}\n\n${tableOfCosts(speeds)}\n`);
   if (names.length < allNames.length || settings.warmUpSeconds === 0) return;
-  writeBlocks('docs/internals/performance.md', { secure: text });
+  writeBlocks('docs/internals/performance.md', { secure: `${method}\n\n${summaryOf(speeds)}` });
   writeHeadlines(speeds, machine, settings);
 }
 
@@ -108,10 +105,29 @@ function usedMsOf(pid) {
 }
 
 /** @param {Speeds} speeds */
+function summaryOf(speeds) {
+  const [read, write, floor] = [speeds.get.plain, speeds.set.plain, speeds.get.floor].map((speed) =>
+    rounded(speed?.us ?? Number.NaN),
+  );
+  return `${roundedTable(speeds, titles)}
+
+Without TLS, audit and backup, Meerkat needs ${read} µs for a read and ${write} µs for a write. A server in C with OpenSSL needs ${floor} µs for a fixed reply.`;
+}
+
+/**
+ * @param {Speeds} speeds
+ * @param {string[]} labels of the first rows of `figuresOf`; the others are left out
+ */
+function roundedTable(speeds, labels) {
+  const figures = figuresOf(speeds);
+  const rows = labels.map((label, index) => [label, ...(figures[index] ?? []).map(rounded)]);
+  return formatTable(['', 'ZooKeeper', 'etcd', 'Meerkat'], rows);
+}
+
+/** @param {Speeds} speeds */
 function tableWithRatios(speeds) {
-  const labels = ['Reads per second', 'Writes per second', 'µs per read', 'µs per write'];
   const rows = figuresOf(speeds).map(([java = 0, etcd = 0, meerkat = 0], index) => [
-    labels[index] ?? '',
+    titles[index] ?? '',
     ...[java, etcd, meerkat].map(whole),
     ...[java, etcd].map((other) => fixed(meerkat / other, 2)),
   ]);
@@ -145,21 +161,15 @@ function writeHeadlines(speeds, machine, { connections }) {
       `Measured on three members with TLS, and ${connections} connections that send one request at a time:\n${machine}.`,
       'Reads per second',
       'Durable writes per second',
-      'Processor time of the servers per read, µs',
-      'Processor time of the servers per write, µs',
     ],
     'README.zh-CN.md': [
       `以下为启用 TLS 的三个成员的实测结果，${connections} 个连接，每个连接一次发送一个请求。测试环境：\n${machine}。`,
       '每秒读请求',
       '每秒持久化写请求',
-      '每次读请求的服务器处理器时间（µs）',
-      '每次写请求的服务器处理器时间（µs）',
     ],
   };
   for (const [path, [method, ...labels]] of Object.entries(pages)) {
-    const rows = figuresOf(speeds).map((row, index) => [labels[index] ?? '', ...row.map(whole)]);
-    const table = formatTable(['', 'ZooKeeper', 'etcd', 'Meerkat'], rows);
-    writeBlocks(path, { secure: `${method}\n\n${table}` });
+    writeBlocks(path, { secure: `${method}\n\n${roundedTable(speeds, labels)}` });
   }
 }
 

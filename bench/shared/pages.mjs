@@ -7,6 +7,9 @@ import { join } from 'node:path';
 import { zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
 import { root } from '../../tools/set-up.mjs';
 
+/** A smaller advantage is within the noise of a shared machine. */
+export const clearFactor = 1.2;
+
 /**
  * @param {string} path of a page in the repository
  * @param {Record<string, string>} texts the new content of its blocks, by name

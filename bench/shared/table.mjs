@@ -14,18 +14,19 @@ export function printTable(title, head, rows) {
  * Returns a table in Markdown.
  * @param {string[]} head
  * @param {(string | number)[][]} rows
+ * @param {number} textColumns the first columns, which are left-aligned
  */
-export function formatTable(head, rows) {
+export function formatTable(head, rows, textColumns = 1) {
   const all = [head, ...rows.map((row) => row.map(String))];
   const widths = head.map((_, i) => Math.max(...all.map((row) => row[i]?.length ?? 0)));
   const line = (/** @type {string[]} */ row) =>
     `| ${widths
       .map((width, i) => {
         const cell = row[i] ?? '';
-        return i === 0 ? cell.padEnd(width) : cell.padStart(width);
+        return i < textColumns ? cell.padEnd(width) : cell.padStart(width);
       })
       .join(' | ')} |`;
-  const rule = widths.map((width, i) => `${'-'.repeat(width + 1)}${i === 0 ? '-' : ':'}`);
+  const rule = widths.map((width, i) => `${'-'.repeat(width + 1)}${i < textColumns ? '-' : ':'}`);
   return [line(head), `|${rule.join('|')}|`, ...all.slice(1).map(line)].join('\n');
 }
 
@@ -40,6 +41,15 @@ export function median(values) {
 /** @param {number} value */
 export function whole(value) {
   return Number.isFinite(value) ? Math.round(value).toLocaleString('en-US') : '-';
+}
+
+/**
+ * Formats a figure for a page, with two significant digits: runs share no more.
+ * @param {number} value
+ */
+export function rounded(value) {
+  if (value === Number.POSITIVE_INFINITY) return '∞';
+  return Number.isNaN(value) ? '-' : value.toLocaleString('en-US', { maximumSignificantDigits: 2 });
 }
 
 /** @param {number} us */

@@ -1,9 +1,9 @@
 // Compares Meerkat, with and without `earlyCommits`, with ZooKeeper where users run them: in three
 // zones, on network disks. Writes the figures into docs/internals/performance.md and the READMEs.
-import { describeMachine, writeBlocks } from '../shared/pages.mjs';
+import { clearFactor, describeMachine, writeBlocks } from '../shared/pages.mjs';
 import { withDirectory } from '../shared/servers.mjs';
 import { alternateRounds } from '../shared/side-by-side.mjs';
-import { fixed, formatTable, median, whole } from '../shared/table.mjs';
+import { fixed, formatTable, median, rounded, whole } from '../shared/table.mjs';
 import { startPlain, startSecure, startZones, syncMs } from './ensembles.mjs';
 import { measureHandovers, measureMisses, measureWrites } from './loads.mjs';
 
@@ -61,10 +61,9 @@ export async function zones(settings) {
 \`\`\`sh
 npm run bench -- ${process.argv.slice(2).join(' ')}
 \`\`\``;
-  const text = `${method}\n\n${tables.format()}`;
-  console.log(`\n${text}\n`);
+  console.log(`\n${method}\n\n${tables.format()}\n`);
   if (settings.systems !== undefined || settings.rows !== undefined) return;
-  writeBlocks('docs/internals/performance.md', { zones: text });
+  writeBlocks('docs/internals/performance.md', { zones: `${method}\n\n${tables.summary()}` });
   writeHeadlines(tables.headline);
 }
 
@@ -126,6 +125,8 @@ async function measureKind(kind, wanted, ensembles, zones, tables) {
 class Tables {
   /** @type {Record<'rates' | 'times' | 'handovers' | 'misses', string[][]>} */
   #rows = { rates: [], times: [], handovers: [], misses: [] };
+  /** The rows of the page, by figure. @type {Map<string, string[][]>} */
+  #summary = new Map();
   /** The writes per second of one client on the secure ensemble, at the shortest round trip. */
   headline = /** @type {number[]} */ ([]);
 
@@ -150,11 +151,17 @@ class Tables {
       mediansOf('p99Ms'),
       mediansOf('processorUs'),
     ];
-    const times = mediansOf('medianMs').map(
+    const medians = mediansOf('medianMs');
+    const times = medians.map(
       (ms, at) => `${fixed(ms, 1)} / ${fixed(p99s[at] ?? 0, 1)} / ${whole(costs[at] ?? 0)}`,
     );
     this.#rows.rates.push([...labels, ...this.#withRatios(rates)]);
     this.#rows.times.push([...labels, ...times]);
+    const clients = labels[2] === '1' ? 'one client' : `${labels[2]} clients`;
+    this.#summarizeRates(`writes per second, ${clients}`, labels, rates);
+    this.#summarizeCosts(`median of a write in ms, ${clients}`, labels, medians);
+    this.#summarizeCosts(`p99 of a write in ms, ${clients}`, labels, p99s);
+    this.#summarizeCosts(`processor time of a write in µs, ${clients}`, labels, costs);
     if (labels[0] === 'secure' && this.headline.length === 0) this.headline = rates;
   }
 
@@ -163,7 +170,9 @@ class Tables {
    * @param {number[][]} results
    */
   addHandovers(labels, results) {
-    this.#rows.handovers.push([...labels, ...this.#withRatios(results.map(median))]);
+    const rates = results.map(median);
+    this.#rows.handovers.push([...labels, ...this.#withRatios(rates)]);
+    this.#summarizeRates('handovers of a lock per second', labels, rates);
   }
 
   /**
@@ -171,13 +180,20 @@ class Tables {
    * @param {{ reads: number, misses: number }[][]} results
    */
   addMisses(labels, results) {
-    const cells = results.map((rounds) => {
-      const [misses, reads] = /** @type {const} */ (['misses', 'reads']).map((key) =>
+    const totals = results.map((rounds) => {
+      const [misses = 0, reads = 0] = /** @type {const} */ (['misses', 'reads']).map((key) =>
         rounds.reduce((sum, round) => sum + round[key], 0),
       );
-      return `${fixed((100 * (misses ?? 0)) / (reads ?? 0), 1)} % of ${whole(reads ?? 0)}`;
+      return { percent: fixed((100 * misses) / reads, 1), reads };
     });
+    const cells = totals.map(({ percent, reads }) => `${percent} % of ${whole(reads)}`);
     this.#rows.misses.push([...labels, ...cells]);
+    const figure = `reads that miss a write in %, ${labels[2]} other writers`;
+    const percents = totals.map(({ percent }) => Number(percent));
+    // The plain ensemble shows the usual share.
+    if (labels[0] === 'plain' && labels[1] === `${roundTripsMs[0]} ms`) {
+      this.#summarize(figure, labels, percents);
+    } else this.#summarizeCosts(figure, labels, percents);
   }
 
   format() {
@@ -201,6 +217,48 @@ class Tables {
       .join('\n\n');
   }
 
+  /** Returns the table of the page, with the rates first. It needs all systems. */
+  summary() {
+    const rankOf = (/** @type {string} */ figure) => (figure.includes('per second') ? 0 : 1);
+    const figures = [...this.#summary].sort(([a], [b]) => rankOf(a) - rankOf(b));
+    const rows = figures.flatMap(([figure, own]) =>
+      own.map((row, index) => [index === 0 ? figure : '', ...row]),
+    );
+    return formatTable(['Figure', 'Ensemble', 'Round trip', ...Object.values(titles)], rows, 2);
+  }
+
+  /**
+   * Keeps the rates of the secure ensemble, and those in which ZooKeeper is clearly better.
+   * @param {string} figure
+   * @param {string[]} labels
+   * @param {number[]} rates
+   */
+  #summarizeRates(figure, labels, rates) {
+    const isBehind = rates.some((rate) => rate * clearFactor < (rates[0] ?? 0));
+    if (isBehind || labels[0] === 'secure') this.#summarize(figure, labels, rates);
+  }
+
+  /**
+   * Keeps the figures in which ZooKeeper is clearly lower.
+   * @param {string} figure
+   * @param {string[]} labels
+   * @param {number[]} costs
+   */
+  #summarizeCosts(figure, labels, costs) {
+    const isBehind = costs.some((cost) => cost > (costs[0] ?? 0) * clearFactor);
+    if (isBehind) this.#summarize(figure, labels, costs);
+  }
+
+  /**
+   * @param {string} figure
+   * @param {string[]} labels
+   * @param {number[]} values
+   */
+  #summarize(figure, labels, values) {
+    const row = [...labels.slice(0, 2), ...values.map(rounded)];
+    this.#summary.set(figure, [...(this.#summary.get(figure) ?? []), row]);
+  }
+
   /** @param {number[]} rates */
   #withRatios(rates) {
     const base = this.names[0] === 'java' ? rates[0] : undefined;
@@ -212,7 +270,7 @@ class Tables {
 
 /** @param {number[]} rates */
 function writeHeadlines(rates) {
-  const [java, meerkat, early] = rates.map(whole);
+  const [java, meerkat, early] = rates.map(rounded);
   const link = '[`earlyCommits`](docs/reference/guarantees.md#early-commits)';
   const [roundTripMs] = roundTripsMs;
   writeBlocks('README.md', {
