@@ -5,7 +5,7 @@ import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-o
 
 const help = `
 These commands need the folder of meerkat init. In an adopted ensemble, you keep issuing the
-certificates yourself. meerkat status shows when they expire. See docs/guides/security.md.
+certificates yourself. meerkat status warns before they expire. See docs/guides/security.md.
 
 Examples:
   meerkat certificates renew --dry-run
