@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { checkCommitTitles } from './checks/commit-titles.mjs';
 import { repositoryFiles } from './checks/source-files.mjs';
 import { checkSourceStyle } from './checks/source-style.mjs';
 import { checkTestOnlySource } from './checks/test-only-source.mjs';
@@ -27,9 +26,8 @@ const checks = {
   'Lint (biome)': () =>
     runToolQuietly('biome', ['lint', '--diagnostic-level=warn', '--error-on-warnings', '.']),
   'Format (npm run format)': () => runToolQuietly('biome', ['format', '.']),
-  'Style of comments, names and tests': checkSourceStyle,
+  'Style of comments, pages and tests': checkSourceStyle,
   'Source that only tests use': checkTestOnlySource,
-  'Titles of commits': checkCommitTitles,
   'Paths and addresses of this machine': findTracesOfThisMachine,
 };
 

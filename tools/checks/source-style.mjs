@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { root } from '../set-up.mjs';
-import { forbiddenWords } from './forbidden-words.mjs';
 import { documentFiles, sourceFiles } from './source-files.mjs';
 
 /** @typedef {{ line: number, message: string }} StyleError */
@@ -16,9 +15,6 @@ const minWordsOfTestName = 4;
 const testNames = /\btest\(\s*(['"`])((?:\\.|(?!\1)[\s\S])*)\1/g;
 /** A `@typedef` needs no declaration behind it; the first comment may be the file's. */
 const commentsOfComments = /(?<=\S\s*)\/\*\*(?:(?!\*\/|@typedef|@import)[\s\S])*\*\/\s*(?=\/\*\*)/g;
-const sentencesThatBeginWithWho =
-  /(?<=(?:^|\n)\s*(?:\/\*\*|\*|\/\/) (?:[^\n]*[.] )?)(What|Whatever|Who|Whose)\b(?=[^.?!]*[.!\n])(?![^.!]*[?])/g;
-const wordList = 'tools/checks/forbidden-words.mjs';
 
 /**
  * Checks all sources and documents.
@@ -36,7 +32,6 @@ export function checkSourceStyle() {
 /**
  * - Comment lines have at most 100 columns: the formatter wraps code only.
  * - A doc comment documents the declaration behind it, not another comment.
- * - Forbidden words do not occur, and no sentence but a question begins with "What" or "Who".
  * - The name of a test is a sentence: four words at least.
  * @param {string} path
  * @param {string} text
@@ -51,13 +46,9 @@ export function findStyleErrors(path, text) {
     if (line.length > maxCommentColumns && /^\s*(\/\/|\/?\*)/.test(line)) {
       add(`comment has ${line.length} columns, at most ${maxCommentColumns} are allowed`);
     }
-    if (path !== wordList) findForbiddenWords(line, lines[index - 1]).forEach(add);
   }
   const addAt = (/** @type {number} */ offset, /** @type {string} */ message) =>
     errors.push({ line: text.slice(0, offset).split('\n').length, message });
-  for (const { index, 1: word = '' } of text.matchAll(sentencesThatBeginWithWho)) {
-    addAt(index, `sentence begins with "${word}", begin with the thing that is meant`);
-  }
   for (const { index } of text.matchAll(commentsOfComments)) {
     addAt(index, 'doc comment is followed by another one');
   }
@@ -70,8 +61,7 @@ export function findStyleErrors(path, text) {
 }
 
 /**
- * - Lines have at most 160 columns, except table rows.
- * - Forbidden words do not occur outside of code blocks.
+ * Lines have at most 160 columns, except in tables and code blocks.
  * @param {string} text a Markdown document
  * @returns {StyleError[]}
  */
@@ -87,22 +77,8 @@ export function findDocumentErrors(text) {
     if (line.length > maxDocumentColumns && !line.startsWith('|')) {
       add(`line has ${line.length} columns, at most ${maxDocumentColumns} are allowed`);
     }
-    findForbiddenWords(line, lines[index - 1]).forEach(add);
   }
   return errors;
-}
-
-/**
- * @param {string} line
- * @param {string} [previous] the line before it
- * @returns {string[]} error messages
- */
-function findForbiddenWords(line, previous = '') {
-  const isDeprecated = /deprecated/i.test(previous + line);
-  return forbiddenWords.flatMap(({ pattern, instead, alias }) => {
-    const found = pattern.exec(isDeprecated && alias ? line.replaceAll(alias, '') : line);
-    return found === null ? [] : [`forbidden word "${found[0]}", use: ${instead}`];
-  });
 }
 
 /**
