@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildAll, installWhenNeeded, root } from '../tools/set-up.mjs';
+import { buildAll, installWhenNeeded, root } from '../tools/shared/set-up.mjs';
 
 /**
  * @typedef {object} BenchSettings

@@ -77,7 +77,7 @@ test('docs/reference/commands.md is up to date with the help texts', async () =>
 });
 
 test('the compiled WebAssembly module is up to date with its text', async () => {
-  const { compiledWatPath, compileWat } = await tool<WatCompiler>('compile-wat.mjs');
+  const { compiledWatPath, compileWat } = await tool<WatCompiler>('generate/compile-wat.mjs');
   assert.equal(readFileSync(compiledWatPath, 'utf8'), await compileWat(), 'run `npm run generate`');
 });
 

@@ -46,7 +46,7 @@ test('no locked dependency excludes a version of Node that the packages name', (
 
 test('npm start names the versions of Node when the present one cannot run the server', () => {
   const older = 'delete process.getBuiltinModule';
-  const args = ['--import', `data:text/javascript,${older}`, 'tools/start.mjs', '--help'];
+  const args = ['--import', `data:text/javascript,${older}`, 'tools/start/start.mjs', '--help'];
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: repositoryRoot });
   assert.equal(status, 1);
   const named = String(stderr).match(/[\d.]+(?=\+)/g) ?? [];
@@ -58,15 +58,16 @@ test('npm start names the versions of Node when the present one cannot run the s
 
 test('npm start goes on with a warning on a version of Node that is only untested', () => {
   const cwd = temporaryDirectory('clone');
-  copyFileSync(join(repositoryRoot, 'tools/start.mjs'), join(cwd, 'start.mjs'));
+  for (const folder of ['start', 'shared']) mkdirSync(join(cwd, folder));
+  copyFileSync(join(repositoryRoot, 'tools/start/start.mjs'), join(cwd, 'start/start.mjs'));
   writeFileSync(
-    join(cwd, 'set-up.mjs'),
+    join(cwd, 'shared/set-up.mjs'),
     `export const installWhenNeeded = () => process.exit(0);
      export let buildCommandWhenNeeded, isPlaygroundBuilt, root;`,
   );
   for (const version of ['20.19.0', '22.11.0', '22.13.0', '23.1.0', '24.0.0']) {
     const other = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
-    const args = ['--import', `data:text/javascript,${other}`, 'start.mjs'];
+    const args = ['--import', `data:text/javascript,${other}`, 'start/start.mjs'];
     const { status, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
     const isUntested = !semver.satisfies(version, supported);
     assert.deepEqual([status, stderr.startsWith('Warning: ')], [0, isUntested], version);
@@ -85,9 +86,9 @@ test('in sh, the server of npm start gets the signals and the arguments', {
   skip: process.platform === 'win32',
 }, () => {
   const cwd = temporaryDirectory('clone');
-  mkdirSync(join(cwd, 'tools'));
+  mkdirSync(join(cwd, 'tools/start'), { recursive: true });
   const program = 'console.log(process.pid, ...process.argv.slice(2))';
-  writeFileSync(join(cwd, 'tools/start.mjs'), program);
+  writeFileSync(join(cwd, 'tools/start/start.mjs'), program);
   const script = `${read('package.json').scripts?.start} --quiet`;
   for (const shell of ['sh', 'dash', 'bash']) {
     const { pid, stdout, error } = spawnSync(shell, ['-c', script], { cwd, encoding: 'utf8' });
@@ -99,15 +100,15 @@ test('a tool that is started through a shell may be in a folder with a space', {
   skip: process.platform === 'win32',
 }, () => {
   const cwd = join(temporaryDirectory('clone'), 'Ann (at work)');
-  for (const folder of ['tools', 'node_modules/.bin'])
+  for (const folder of ['tools/shared', 'node_modules/.bin'])
     mkdirSync(join(cwd, folder), { recursive: true });
-  for (const file of ['tools/set-up.mjs', 'tools/built-files.mjs'])
+  for (const file of ['tools/shared/set-up.mjs', 'tools/shared/built-files.mjs'])
     copyFileSync(join(repositoryRoot, file), join(cwd, file));
   writeFileSync(join(cwd, 'node_modules/.bin/tool'), '#!/bin/sh\necho "$2"\n', { mode: 0o755 });
   // Only the module sees Windows, so that Node starts the shell of this machine.
   const program = `const { platform } = process;
     Object.defineProperty(process, 'platform', { value: 'win32' });
-    const { runTool } = await import('./tools/set-up.mjs');
+    const { runTool } = await import('./tools/shared/set-up.mjs');
     Object.defineProperty(process, 'platform', { value: platform });
     runTool('tool', ['-b', 'a b']);`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { cwd });

@@ -30,11 +30,11 @@ const { planPhases, longFiles } = await tool<{
   longFiles: string[];
 }>('tests/phases.mjs');
 const { soakAreas } = await tool<{ soakAreas: (seed: number, isRelease: boolean) => Areas }>(
-  'soak-areas.mjs',
+  'soak/soak-areas.mjs',
 );
 const { SoakRun } = await tool<{
   SoakRun: { begin(folder: string, plan: object): Run; resume(folder: string, name?: string): Run };
-}>('soak-run.mjs');
+}>('soak/soak-run.mjs');
 
 const sourcesOf = (tests: TestFile[]) => tests.map(({ source }) => source);
 const partsOf = (areas: Areas) => Object.values(areas).flatMap(({ parts = [] }) => parts);

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hasPeer } from '../../tests/dist/harness/peers.js';
-import { root } from '../../tools/set-up.mjs';
+import { root } from '../../tools/shared/set-up.mjs';
 import { describeMachine } from '../shared/pages.mjs';
 import { measureTail } from '../tail/tail.mjs';
 import { measureEnsembles } from '../throughput/ensemble.mjs';

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { zooKeeperClassPath } from '../../tests/dist/harness/peers.js';
-import { root } from '../../tools/set-up.mjs';
+import { root } from '../../tools/shared/set-up.mjs';
 
 /** A smaller advantage is within the noise of a shared machine. */
 export const clearFactor = 1.2;

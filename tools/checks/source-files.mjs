@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 /**
  * Lists the programs in TypeScript and JavaScript that are written by hand.

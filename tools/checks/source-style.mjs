@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { documentFiles, sourceFiles } from './source-files.mjs';
 
 /** @typedef {{ line: number, message: string }} StyleError */

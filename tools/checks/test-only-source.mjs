@@ -3,7 +3,7 @@
 // that the product has elsewhere hides a finding.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 /** The packages that run in a server or a command. The others are libraries. */

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { contentHash } from '../built-files.mjs';
 import { repositoryFiles } from '../checks/source-files.mjs';
-import { buildCommandWhenNeeded, root } from '../set-up.mjs';
+import { contentHash } from '../shared/built-files.mjs';
+import { buildCommandWhenNeeded, root } from '../shared/set-up.mjs';
 
 /**
  * The kinds of artifacts. Each function fills an empty folder with the files to publish. The

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { installWhenNeeded, root } from '../set-up.mjs';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
 import { buildArtifacts, builders } from './artifacts.mjs';
 import { checkRelease, prepareRelease } from './versions/prepare-release.mjs';
 
@@ -58,7 +58,7 @@ function installTools() {
 }
 
 function testInstallations() {
-  const args = [join(root, 'tools', 'test.mjs'), 'tests/release/'];
+  const args = [join(root, 'tools/tests/test.mjs'), 'tests/release/'];
   execFileSync(process.execPath, args, { stdio: 'inherit' });
 }
 

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { copiesOf, replaceFiles } from '../built-files.mjs';
-import { buildPlaygroundWhenNeeded, commandModules, root } from '../set-up.mjs';
+import { copiesOf, replaceFiles } from '../shared/built-files.mjs';
+import { buildPlaygroundWhenNeeded, commandModules, root } from '../shared/set-up.mjs';
 
 /**
  * @typedef {object} Manifest

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { experiments } from '#packages/playground/dist/seeds/lab.js';
 import { workerNameOf } from '#packages/playground/dist/seeds/seed-run.js';
-import { root } from '../set-up.mjs';
-import { pageOptions } from '../static-files.mjs';
+import { pageOptions } from '../build/static-files.mjs';
+import { root } from '../shared/set-up.mjs';
 import { faultsPlugin } from './faults-plugin.mjs';
 
 /** @typedef {{ fault?: string | undefined, recipe?: string | undefined }} Variant */

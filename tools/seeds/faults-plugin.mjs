@@ -5,7 +5,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { compiledPathOf, mutate } from '#packages/simulator/dist/mutants/mutant.js';
 import { mutants } from '#packages/simulator/dist/mutants/mutants.js';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 /**
  * @param {readonly string[]} names of the faults. A worker with another name fails to start

@@ -12,7 +12,7 @@ import { isSeedOptions } from '#packages/playground/dist/seeds/checks.js';
 import { seedLimits } from '#packages/playground/dist/seeds/limits.js';
 import { encodeSeedLink } from '#packages/playground/dist/seeds/seed-link.js';
 import { simulateOptions } from '#packages/simulator/dist/simulate-options.js';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 process.exitCode = await openSeed(process.argv.slice(2).filter((arg) => arg !== '--open'));
 
@@ -73,6 +73,6 @@ function buildPlayground(options) {
   const args = Object.entries(options).flatMap(([key, value]) =>
     value ? `--${key}=${value}` : [],
   );
-  const script = join(root, 'tools', 'build-playground.mjs');
+  const script = join(root, 'tools/build/build-playground.mjs');
   return spawnSync(process.execPath, [script, ...args], { stdio: 'inherit' }).status === 0;
 }

@@ -1,5 +1,5 @@
 // `npm run simulate`. The simulator has all options except `--open`, which needs the playground.
-import { runTool } from '../set-up.mjs';
+import { runTool } from '../shared/set-up.mjs';
 
 const opens = process.argv.includes('--open');
 process.exitCode = runTool('tsc', ['-b', opens ? 'packages/playground' : 'packages/simulator']);

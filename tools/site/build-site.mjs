@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPlaygroundWhenNeeded, installWhenNeeded, root } from '../set-up.mjs';
+import { buildPlaygroundWhenNeeded, installWhenNeeded, root } from '../shared/set-up.mjs';
 import { writePages } from './pages.mjs';
 import { serveSite } from './serve-site.mjs';
 import { pagesFolder, siteFolder, toolsFolder, version } from './settings.mjs';

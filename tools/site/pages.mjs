@@ -1,7 +1,7 @@
 // Turns the repository's Markdown, which is written to be read on a forge, into pages of the site.
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { pagesFolder, repositoryUrl, toolsFolder } from './settings.mjs';
 
 /** The list of all documents. */

@@ -1,7 +1,7 @@
 // The folders of the site, and the facts that it takes from package.json.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 const manifest = /** @type {{ version: string, repository: { url: string } }} */ (
   JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { contentsFile, pageOf, titleOf } from './pages.mjs';
 
 /** Titles that would be unclear in the sidebar. */

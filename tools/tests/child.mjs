@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import threads from 'node:worker_threads';
-import { commandModules } from '../set-up.mjs';
+import { commandModules } from '../shared/set-up.mjs';
 import { endOfFile, startOfFile } from './reporter.mjs';
 
 // Processes that a test forks must not inherit the reporter.

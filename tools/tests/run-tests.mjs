@@ -1,6 +1,6 @@
 // Runs compiled test files in child processes.
 import { fork } from 'node:child_process';
-import { root } from '../set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 import { planPhases } from './phases.mjs';
 import { endOfFile, startOfFile } from './reporter.mjs';
 

@@ -1,8 +1,8 @@
 // Finds test files, and builds what they need.
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
-import { filesBelow } from '../built-files.mjs';
-import { buildAll, buildCommandWhenNeeded, compile, root } from '../set-up.mjs';
+import { filesBelow } from '../shared/built-files.mjs';
+import { buildAll, buildCommandWhenNeeded, compile, root } from '../shared/set-up.mjs';
 
 /** @typedef {{ source: string, compiled: string }} TestFile `source` is relative, with slashes */
 

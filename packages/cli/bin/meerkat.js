@@ -1,6 +1,7 @@
 #!/usr/bin/env node
-// Runs the files that are shipped: those of a clone (tools/bundle.mjs), or of an installation from
-// git (tools/prepare.mjs). Checked in as JavaScript so that npm can link it before the first build.
+// Runs the files that are shipped: those of a clone (tools/build/bundle.mjs), or of an installation
+// from git (tools/build/prepare.mjs). Checked in as JavaScript so that npm can link it before the
+// first build.
 import { existsSync } from 'node:fs';
 
 const command = ['command', 'package']

@@ -8,7 +8,7 @@ import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 
 async function build(budgetBytes?: number) {
   const folder = temporaryDirectory('console');
-  const tool = pathToFileURL(join(repositoryRoot, 'tools/build-console.mjs')).href;
+  const tool = pathToFileURL(join(repositoryRoot, 'tools/build/build-console.mjs')).href;
   const script = `import('${tool}').then((tool) => tool.buildConsole(${JSON.stringify(folder)}, ${budgetBytes}))`;
   const { stderr } = await runProgram(process.execPath, ['-e', script]);
   return { stderr, files: readdirSync(folder) };

@@ -67,7 +67,7 @@ test('every example is listed and has a start command', () => {
     const { scripts } = JSON.parse(readFileSync(join(folder, name, 'package.json'), 'utf8')) as {
       scripts: { start: string };
     };
-    assert.equal(scripts.start, `node ../../tools/example.mjs ${name}`);
+    assert.equal(scripts.start, `node ../../tools/start/example.mjs ${name}`);
   }
 });
 

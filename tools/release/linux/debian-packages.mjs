@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { manifestOf, run, stagingFolder } from '../staging.mjs';
 import { architectures, archiveName } from './targets.mjs';
 

@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { installWhenNeeded, root } from '../../set-up.mjs';
+import { installWhenNeeded, root } from '../../shared/set-up.mjs';
 import { copyCommand, manifestOf, run, stagingFolder } from '../staging.mjs';
 import { architectures, archiveName } from './targets.mjs';
 import { thirdPartyLicenses } from './third-party-licenses.mjs';

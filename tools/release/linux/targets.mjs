@@ -1,5 +1,5 @@
 // The facts that the executables and the Debian packages share.
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { manifestOf } from '../staging.mjs';
 
 /** The processors, with their names in Node.js and in Debian. */

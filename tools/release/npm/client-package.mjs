@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { transformSync } from 'esbuild';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { manifestOf } from '../staging.mjs';
 import { writeDeclarations } from './declarations.mjs';
 import { link } from './rollup.mjs';

@@ -4,7 +4,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { architectures } from '../linux/targets.mjs';
 import { thirdPartyLicenses } from '../linux/third-party-licenses.mjs';
 import { copyCommand, manifestOf, movePaths, stagingFolder } from '../staging.mjs';
@@ -43,7 +43,7 @@ export async function stageCommand(dist) {
   };
 }
 
-/** The files and entry points of an installation from git (tools/prepare.mjs), moved to `dist`. */
+/** The files and entry points of an installation from git (`prepare.mjs`), moved to `dist`. */
 function entryFields() {
   const { exports, typesVersions, files = [] } = manifestOf(root);
   const fields = {

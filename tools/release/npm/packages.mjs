@@ -1,7 +1,7 @@
 // Builds the three npm packages from the workspaces (docs/internals/reasons.md#packaging).
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { manifestOf, run, stagingFolder } from '../staging.mjs';
 import { stageClient } from './client-package.mjs';
 import { stageCommand } from './command-package.mjs';

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { installWhenNeeded, root } from '../../set-up.mjs';
+import { installWhenNeeded, root } from '../../shared/set-up.mjs';
 
 /**
  * @typedef {object} Chunk

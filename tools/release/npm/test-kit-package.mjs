@@ -1,7 +1,7 @@
 // `@meerkat/testing`, with the parts of engine, world and server that it uses.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { manifestOf } from '../staging.mjs';
 import { writeDeclarations } from './declarations.mjs';
 import { link } from './rollup.mjs';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 import { addRelease, allowedVersions, parseChangelog } from './changelog.mjs';
 import { readSource, versionChanges } from './versioned-files.mjs';
 

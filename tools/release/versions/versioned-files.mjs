@@ -1,7 +1,7 @@
 // The files that contain the version of Meerkat.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../set-up.mjs';
+import { root } from '../../shared/set-up.mjs';
 
 /**
  * @typedef {object} Manifest a package.json, a lock file, or an entry of a lock file

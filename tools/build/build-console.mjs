@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { replaceFiles } from './built-files.mjs';
-import { root } from './set-up.mjs';
+import { replaceFiles } from '../shared/built-files.mjs';
+import { root } from '../shared/set-up.mjs';
 import { kilobytes, licenses, pageOptions } from './static-files.mjs';
 
 const folder = join(root, 'packages', 'console');

@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { replaceFiles } from './built-files.mjs';
-import { buildSeedWorkers } from './seeds/build-seed-workers.mjs';
-import { root } from './set-up.mjs';
+import { buildSeedWorkers } from '../seeds/build-seed-workers.mjs';
+import { replaceFiles } from '../shared/built-files.mjs';
+import { root } from '../shared/set-up.mjs';
 import { licenses, pageOptions } from './static-files.mjs';
 
 // The options are for `npm run simulate -- --open`.

@@ -1,5 +1,5 @@
 // `npm run build`.
-import { buildAll } from './set-up.mjs';
+import { buildAll } from '../shared/set-up.mjs';
 
 try {
   buildAll();

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { installWhenNeeded, linkLibraries, root, runTool } from './set-up.mjs';
+import { installWhenNeeded, linkLibraries, root, runTool } from '../shared/set-up.mjs';
 
 const examples = join(root, 'examples');
 const [name = ''] = process.argv.slice(2);

@@ -10,10 +10,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './set-up.mjs';
-import { testsOf } from './tests/results.mjs';
+import { root } from '../shared/set-up.mjs';
+import { testsOf } from '../tests/results.mjs';
 
-/** @import { FileResult } from './tests/run-tests.mjs' */
+/** @import { FileResult } from '../tests/run-tests.mjs' */
 
 /** @typedef {{ seed: number, isRelease: boolean, names: string[] }} Plan */
 

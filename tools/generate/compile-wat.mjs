@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import loadWabt from 'wabt';
-import { root } from './set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 /** The path of the generated module. */
 export const compiledWatPath = join(root, 'packages/engine/src/simd/generated.ts');

@@ -5,14 +5,14 @@ import { randomInt } from 'node:crypto';
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { installWhenNeeded, root } from './set-up.mjs';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
+import { describeFile, summarize, testsOf } from '../tests/results.mjs';
+import { runTests } from '../tests/run-tests.mjs';
+import { buildFor, findTests } from '../tests/test-files.mjs';
 import { soakAreas } from './soak-areas.mjs';
 import { SoakRun } from './soak-run.mjs';
-import { describeFile, summarize, testsOf } from './tests/results.mjs';
-import { runTests } from './tests/run-tests.mjs';
-import { buildFor, findTests } from './tests/test-files.mjs';
 
-/** @import { FileResult } from './tests/run-tests.mjs' */
+/** @import { FileResult } from '../tests/run-tests.mjs' */
 /** @import { Area } from './soak-areas.mjs' */
 /** @import { Plan } from './soak-run.mjs' */
 

@@ -4,10 +4,10 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { repositoryFiles } from './checks/source-files.mjs';
-import { checkSourceStyle } from './checks/source-style.mjs';
-import { checkTestOnlySource } from './checks/test-only-source.mjs';
-import { installWhenNeeded, root, runTool, runToolQuietly } from './set-up.mjs';
+import { installWhenNeeded, root, runTool, runToolQuietly } from '../shared/set-up.mjs';
+import { repositoryFiles } from './source-files.mjs';
+import { checkSourceStyle } from './source-style.mjs';
+import { checkTestOnlySource } from './test-only-source.mjs';
 
 /**
  * The checks by their titles. Each returns 0 if it passes. They run at the same time.

@@ -7,7 +7,12 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { buildCommandWhenNeeded, installWhenNeeded, isPlaygroundBuilt, root } from './set-up.mjs';
+import {
+  buildCommandWhenNeeded,
+  installWhenNeeded,
+  isPlaygroundBuilt,
+  root,
+} from '../shared/set-up.mjs';
 
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 const remedy = 'install 20.19+, 22.13+ or 24+';
@@ -45,7 +50,7 @@ await import(pathToFileURL(launcher).href);
  * requested. While they are missing, its response says how to build them.
  */
 function buildPlaygroundInBackground() {
-  const args = ['--import', './tools/low-priority.mjs', 'tools/set-up-playground.mjs'];
+  const args = ['--import', './tools/start/low-priority.mjs', 'tools/start/set-up-playground.mjs'];
   const build = spawn(process.execPath, args, { stdio: 'ignore' });
   build.on('error', ({ message }) => console.error(`Cannot build the playground: ${message}`));
   process.once('exit', () => build.kill());

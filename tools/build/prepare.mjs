@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { installWhenNeeded, root } from './set-up.mjs';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
 
 /** npm passes its options on. These describe the user's installation, not those of the build. */
 const foreignOptions =
@@ -45,8 +45,8 @@ function removeGlobalLink() {
 
 /** @param {string} dist gets the files that the package of a release has in `dist` */
 async function buildPackage(dist) {
-  const { stageCommand } = await import('./release/npm/command-package.mjs');
-  const { movePaths } = await import('./release/staging.mjs');
+  const { stageCommand } = await import('../release/npm/command-package.mjs');
+  const { movePaths } = await import('../release/staging.mjs');
   rmSync(dist, { recursive: true, force: true });
   const imports = movePaths((await stageCommand(dist)).imports, './dist/', './');
   // The package.json of the repository has other values.

@@ -1,7 +1,7 @@
 // The steps that the builds of the console and the playground share.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './set-up.mjs';
+import { root } from '../shared/set-up.mjs';
 
 /**
  * The options of esbuild for a page.

@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { contentHash, copiesOf, filesBelow, replaceFiles } from './built-files.mjs';
 
 /** The repository's top folder. */
-export const root = dirname(dirname(fileURLToPath(import.meta.url)));
+export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
 /** The files of the command. A clone runs them, and a release copies them. */
 export const commandModules = join(root, '.build', 'command', 'node_modules');
@@ -165,8 +165,8 @@ export function compile(...projects) {
 
 /** @param {string} name a file in `tools` */
 function runBuildScript(name) {
-  const status = runToEnd(process.execPath, [join(root, 'tools', name)]);
-  if (status !== 0) throw new Error(`Cannot build: tools/${name} ended with ${status}`);
+  const status = runToEnd(process.execPath, [join(root, 'tools/build', name)]);
+  if (status !== 0) throw new Error(`Cannot build: tools/build/${name} ended with ${status}`);
 }
 
 /**

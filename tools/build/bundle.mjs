@@ -4,12 +4,12 @@
 // code. Run after tsc and the build of the console.
 import { basename, dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { copiesOf, replaceFiles } from './built-files.mjs';
+import { manifestOf } from '../release/staging.mjs';
+import { copiesOf, replaceFiles } from '../shared/built-files.mjs';
+import { commandModules, root } from '../shared/set-up.mjs';
 import { keepConstants } from './keep-constants.mjs';
-import { manifestOf } from './release/staging.mjs';
-import { commandModules, root } from './set-up.mjs';
 
-/** @typedef {import('./built-files.mjs').BuiltFile} BuiltFile */
+/** @typedef {import('../shared/built-files.mjs').BuiltFile} BuiltFile */
 /** @typedef {import('esbuild').BuildOptions} BuildOptions */
 
 /** The libraries that are loaded by their name at run time, which bundlers do not follow. */

@@ -7,11 +7,11 @@
 // the given files.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { check } from './check.mjs';
-import { installWhenNeeded, root } from './set-up.mjs';
-import { environmentOf, isInGate, levelsOf } from './tests/levels.mjs';
-import { reportTests } from './tests/report-tests.mjs';
-import { buildFor, findTests } from './tests/test-files.mjs';
+import { check } from '../checks/check.mjs';
+import { installWhenNeeded, root } from '../shared/set-up.mjs';
+import { environmentOf, isInGate, levelsOf } from './levels.mjs';
+import { reportTests } from './report-tests.mjs';
+import { buildFor, findTests } from './test-files.mjs';
 
 const announcements = {
   quick: 'The checks and the quick tests take about 5 minutes on two cores.',

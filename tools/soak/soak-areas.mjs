@@ -1,7 +1,7 @@
 // The areas of `npm run soak`.
 import { join } from 'node:path';
-import { root } from './set-up.mjs';
-import { filesIn, processFolders, seriesFiles } from './tests/levels.mjs';
+import { root } from '../shared/set-up.mjs';
+import { filesIn, processFolders, seriesFiles } from '../tests/levels.mjs';
 
 /**
  * @typedef {object} Area

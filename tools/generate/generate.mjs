@@ -4,13 +4,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { root, runTool } from '../shared/set-up.mjs';
 import { compiledWatPath, compileWat } from './compile-wat.mjs';
-import { root, runTool } from './set-up.mjs';
 
 // The other packages may compile only with the new records, so their pages come second.
 compile('packages/protocol');
-const { generateRecords } = await import('../packages/protocol/dist/records/generator.js');
-const { generateErrorsPage } = await import('../packages/protocol/dist/errors-page.js');
+const { generateRecords } = await import('../../packages/protocol/dist/records/generator.js');
+const { generateErrorsPage } = await import('../../packages/protocol/dist/errors-page.js');
 writeFileSync(join(root, 'packages/protocol/src/records/generated.ts'), generateRecords());
 writeFileSync(join(root, 'docs/reference/errors.md'), generateErrorsPage());
 
