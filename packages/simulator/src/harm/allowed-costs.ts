@@ -163,7 +163,7 @@ function behindCrowdMs({ crowdMs }: Circumstances): number {
 
 /**
  * It begins no round, so no member has a lease. An idle one is silent. One that sends proposals is
- * left only after `syncLimit` (`guarantees.md`).
+ * left only after `syncLimit` (`known-faults.md`).
  */
 export function leaderWithoutTimers(circumstances: Circumstances): AllowedCost {
   const [idle, sending] = [silentLeader(circumstances), noQuorum(circumstances)];
