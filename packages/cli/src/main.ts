@@ -1,6 +1,7 @@
 // Entry point of the `meerkat` command. `meerkat server` without options skips the command-line
 // parser, so that the server starts faster.
 import { commandName, launcherArguments } from './base/invocation.ts';
+import { yieldMemory } from './base/yield-memory.ts';
 
 // npx puts a shell between itself and this process. A signal to npx ends that shell and goes no
 // further, so the end of the shell is taken for the signal.
@@ -19,5 +20,10 @@ if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
   const { runServer } = await import('@meerkat/server/run-server');
   process.exit(await runServer(args, { commandName, launcher: launcherArguments }));
 }
+// Operators run these beside a full server, where even their own code may not fit.
+if (
+  /^(doctor|history|locks|log|rules|sessions|shell|snapshot|status|top|undo)$/.test(command ?? '')
+)
+  await yieldMemory(process.pid, 1000);
 const { runProgram } = await import('./program.ts');
 await runProgram(process.argv);

@@ -81,10 +81,13 @@ async function fill(machine: Machine, leak: Leak, cgroups: CgroupVersion): Promi
   return `${quotaPercent} % of the quota; ${refusal} % of the limit until the first refusal, ${peak} % at most`;
 }
 
+/** Beside a full quota, this limit has no room for the doctor itself. A little more has. */
 async function assertDoctorSkips(machine: Machine): Promise<void> {
-  const { output } = await machine.try(
-    'systemd-run --quiet --wait --pipe --slice=apps.slice meerkat doctor /etc/meerkat/zoo.cfg',
-  );
+  const doctor = 'systemd-run --quiet --wait --pipe --slice=apps.slice meerkat doctor';
+  await machine.try(doctor);
+  assert.doesNotMatch(await machine.run('dmesg --read-clear'), /task_memcg=\S*meerkat\.service/);
+  await machine.run('systemctl set-property apps.slice MemoryMax=320M');
+  const { output } = await machine.try(doctor);
   assert.match(output, /skipped\s+data files\s+the memory has no room for a second tree/);
   await assertNothingKilled(machine);
 }

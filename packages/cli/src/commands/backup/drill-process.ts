@@ -1,10 +1,10 @@
-import { writeFile } from 'node:fs/promises';
 import { memoryLimits } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { type ArchiverJob, spawnOwnExecutable } from '@meerkat/server/members';
 import { SecondTree } from '@meerkat/server/offline';
 import { launcherArguments } from '../../base/invocation.ts';
 import { archiverLimits } from '../../base/limits.ts';
+import { yieldMemory } from '../../base/yield-memory.ts';
 
 /**
  * Runs `meerkat backup drill` in a process of its own, so that the archiver continues meanwhile,
@@ -39,14 +39,6 @@ export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<
       );
     });
   }).catch((error: unknown) => `Cannot run the restore test: ${errorText(error)}.`);
-}
-
-/**
- * Has Linux choose a process before the server when memory runs out. Needs no privilege. In a
- * cgroup with `memory.oom.group`, as in Kubernetes, the server is killed with it.
- */
-export async function yieldMemory(pid: number, score: number): Promise<void> {
-  await writeFile(`/proc/${pid}/oom_score_adj`, String(score)).catch(() => {});
 }
 
 /** Returns the reason why a drill of that much data does not fit beside the server, or null. */
