@@ -40,7 +40,7 @@ clusterTest(
         assert.equal(await evaluate(machine, hosts, "zk.set('/java', b'3').version"), '2');
         await machine.until('sleep 9; kubectl exec meerkat-0 -- meerkat status', 180);
         await machine.run(
-          'kubectl delete statefulset meerkat --cascade=orphan; kubectl delete pod meerkat-{0,1,2} --now',
+          'helm uninstall meerkat; kubectl delete pod meerkat-{0,1,2} --ignore-not-found',
         );
       },
 
