@@ -42,6 +42,7 @@ export class FirstData {
       files.every((name) => name === 'log.1' || name === 'snapshot.0') &&
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
+    if (justChecked.delete(dataDir)) return null;
     const firstData = new FirstData(parts, store, awaitsStore === true || isFirstData);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
@@ -72,8 +73,11 @@ export class FirstData {
       storage.veto = veto;
       this.#onChecked(null);
     } else if (storage.veto !== null) {
-      if (veto === null) return this.#parts.restart();
-      storage.veto = veto;
+      if (veto !== null) storage.veto = veto;
+      else {
+        justChecked.add(this.#parts.replica.config.dataDir);
+        this.#parts.restart();
+      }
     }
   }
 
@@ -94,6 +98,12 @@ export class FirstData {
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
 }
+
+/**
+ * The data directories of members that restart because their store has no backup. If the next
+ * server asked again, a store that is always late would restart it without end.
+ */
+const justChecked = new Set<string>();
 
 const noAnswer = 'It has not answered yet.';
 
