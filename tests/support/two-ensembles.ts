@@ -87,11 +87,16 @@ export async function testPairs(t: TestContext, lines: readonly Line[]): Promise
           [...side.ports, side.folder, ...(side === b ? here : [])].some((word) =>
             stderr.includes(word),
           );
+        // A server of another test may have a default port, and the refusal then names no member.
+        const isHidden = first === 'member' && /nothing names it|the default port/.test(stderr);
         if (expected === 'no folder')
           assert.match(stderr, /no ensemble folder|Cannot find the ensemble folder/, text);
         else if (expected === 'refusal')
           assert.ok(
-            code !== 0 && /is meant|none of its members/.test(stderr) && names(a) && names(b),
+            code !== 0 &&
+              /is meant|none of its members/.test(stderr) &&
+              (isHidden || names(a)) &&
+              names(b),
             text,
           );
         else assert.doesNotMatch(stderr, /is meant|Cannot reach|ConnectionLoss|error:/, text);

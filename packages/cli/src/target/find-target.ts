@@ -37,7 +37,7 @@ export async function findTarget(
   if (options.folder !== undefined && use !== 'folder')
     firstSourceWith(['url', 'server'], named.sources);
   const here = options.folder ?? findFolderHere(use);
-  await addThisMachine(named, here !== undefined);
+  await addThisMachine(named, use, here !== undefined);
   const own = folderOf(options.clientConfiguration ?? named.source?.file);
   const isUnnamed = named.source === undefined && named.file === undefined;
   if (use === 'change' && isUnnamed && here !== undefined)
@@ -71,12 +71,15 @@ function findFolderHere(use: Use): string | undefined {
   );
 }
 
-async function addThisMachine(target: Target, isFolderHere: boolean): Promise<void> {
+async function addThisMachine(target: Target, use: Use, isFolderHere: boolean): Promise<void> {
   const { source } = target;
   target.memberFile = memberBeside(source?.file);
   if (source !== undefined) return;
   const file = findMemberFile();
-  const member = file === undefined ? null : await sourceOfMember(file, target.tls !== undefined);
+  const member =
+    file === undefined
+      ? null
+      : await sourceOfMember(file, target.tls !== undefined, use !== 'folder');
   if (member !== null) {
     target.memberFile = file;
     target.sources.push(member);

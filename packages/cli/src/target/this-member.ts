@@ -57,15 +57,21 @@ export function filesOr(given: string[]): string[] {
  * Returns the member as a source of addresses. There is none if another server has the default
  * client port, and it has no addresses if one has the default admin port: commands without
  * addresses have always gone there.
+ *
+ * @param usesAdminPort false for a command on a folder, which only compares the addresses
  */
-export async function sourceOfMember(file: string, hasTls: boolean): Promise<AddressSource | null> {
+export async function sourceOfMember(
+  file: string,
+  hasTls: boolean,
+  usesAdminPort: boolean,
+): Promise<AddressSource | null> {
   const config = await readUsable(file);
   if (config === undefined) return null;
   const { listener, admin } = config;
   const own = [listener.port, listener.secure?.port, admin.port ?? 8080];
   if (!own.includes(2181) && (await isListening(2181))) return null;
   const source = { rank: 'found', name: `the member on this machine, ${file}` } as const;
-  if (!own.includes(8080) && (await isListening(8080))) return source;
+  if (usesAdminPort && !own.includes(8080) && (await isListening(8080))) return source;
   const { bracketed } = await import('@meerkat/engine');
   const { adminAddressOf, hostOr } = await import('../machine/own-address.ts');
   const { host, port } = (hasTls ? listener.secure : null) ?? listener;
