@@ -105,66 +105,66 @@ export function payloadOf(bytes: number): Uint8Array {
 
 /** getData of a numbered znode. */
 export function getTemplate(prefix: string, watch = false): RequestTemplate {
-  return build(OpCode.getData, prefix, (writer) => {
-    writeGetDataRequest(writer, { path: prefix + zeros, watch });
+  return build(OpCode.getData, (writer, numbered) => {
+    writeGetDataRequest(writer, { path: numbered(prefix), watch });
   });
 }
 
 /** exists of a numbered znode. */
 export function existsTemplate(prefix: string): RequestTemplate {
-  return build(OpCode.exists, prefix, (writer) => {
-    writeExistsRequest(writer, { path: prefix + zeros, watch: false });
+  return build(OpCode.exists, (writer, numbered) => {
+    writeExistsRequest(writer, { path: numbered(prefix), watch: false });
   });
 }
 
 /** setData of a numbered znode, any version. */
 export function setTemplate(prefix: string, data: Uint8Array): RequestTemplate {
-  return build(OpCode.setData, prefix, (writer) => {
-    writeSetDataRequest(writer, { path: prefix + zeros, data, version: -1 });
+  return build(OpCode.setData, (writer, numbered) => {
+    writeSetDataRequest(writer, { path: numbered(prefix), data, version: -1 });
   });
 }
 
 /** create of a numbered persistent znode with the open ACL. */
 export function createTemplate(prefix: string, data: Uint8Array): RequestTemplate {
-  return build(OpCode.create, prefix, (writer) => {
-    writeCreateRequest(writer, createRequest(prefix + zeros, data));
+  return build(OpCode.create, (writer, numbered) => {
+    writeCreateRequest(writer, createRequest(numbered(prefix), data));
   });
 }
 
 /** delete of a numbered znode, any version. */
 export function deleteTemplate(prefix: string): RequestTemplate {
-  return build(OpCode.delete, prefix, (writer) => {
-    writeDeleteRequest(writer, { path: prefix + zeros, version: -1 });
+  return build(OpCode.delete, (writer, numbered) => {
+    writeDeleteRequest(writer, { path: numbered(prefix), version: -1 });
   });
 }
 
 /** getChildren2 of one path. */
 export function childrenTemplate(path: string): RequestTemplate {
-  return build(OpCode.getChildren2, null, (writer) => {
+  return build(OpCode.getChildren2, (writer) => {
     writeGetChildren2Request(writer, { path, watch: false });
   });
 }
 
 /** create of one path. */
 export function createPathTemplate(path: string): RequestTemplate {
-  return build(OpCode.create, null, (writer) => {
+  return build(OpCode.create, (writer) => {
     writeCreateRequest(writer, createRequest(path, null));
   });
 }
 
 /** delete of one path. */
 export function deletePathTemplate(path: string): RequestTemplate {
-  return build(OpCode.delete, null, (writer) => writeDeleteRequest(writer, { path, version: -1 }));
+  return build(OpCode.delete, (writer) => writeDeleteRequest(writer, { path, version: -1 }));
 }
 
 /** closeSession. */
 export function closeSessionTemplate(): RequestTemplate {
-  return build(OpCode.closeSession, null, () => {});
+  return build(OpCode.closeSession, () => {});
 }
 
 /** ping, with its xid. */
 export function pingTemplate(): RequestTemplate {
-  const template = build(OpCode.ping, null, () => {});
+  const template = build(OpCode.ping, () => {});
   template.copyTo(template.bytes, 0, SpecialXid.ping);
   return template;
 }
@@ -175,18 +175,12 @@ export function multiTemplate(
   data: Uint8Array,
   operations: number,
 ): RequestTemplate {
-  const writer = new JuteWriter();
-  const digitsAt: number[] = [];
-  const start = writer.beginFrame();
-  writeRequestHeader(writer, { xid: 0, type: OpCode.multi });
-  for (let i = 0; i < operations; i++) {
-    writeMultiHeader(writer, { type: OpCode.setData, done: false, err: -1 });
-    digitsAt.push(writer.length + 4 + Buffer.byteLength(prefix));
-    writeSetDataRequest(writer, { path: prefix + zeros, data, version: -1 });
-  }
-  writeMultiHeader(writer, { type: -1, done: true, err: -1 });
-  writer.endFrame(start);
-  return new RequestTemplate(writer.toBytes(), digitsAt);
+  return build(OpCode.multi, (writer, numbered) => {
+    for (let i = 0; i < operations; i++) {
+      writeMultiHeader(writer, { type: OpCode.setData, done: false, err: -1 });
+      writeSetDataRequest(writer, { path: numbered(prefix), data, version: -1 });
+    }
+  });
 }
 
 /** An operation, or a multi of several, on paths that begin with `prefix`. */
@@ -195,28 +189,19 @@ export function operationTemplate(
   prefix: string,
   keys: number,
 ): RequestTemplate {
-  const writer = new JuteWriter();
-  const digitsAt: number[] = [];
-  const moduli: number[] = [];
   const isMulti = !('type' in request);
-  const start = writer.beginFrame();
-  writeRequestHeader(writer, { xid: 0, type: isMulti ? OpCode.multi : request.type });
-  for (const operation of isMulti ? request : [request]) {
-    if (isMulti) writeMultiHeader(writer, { type: operation.type, done: false, err: -1 });
-    let path = prefix;
-    for (const character of operation.path) {
-      const isNumber = character === '#' || character === '%';
-      if (isNumber) {
-        digitsAt.push(writer.length + 4 + Buffer.byteLength(path));
-        moduli.push(character === '#' ? keys : 0);
+  return build(isMulti ? OpCode.multi : request.type, (writer, numbered) => {
+    for (const operation of isMulti ? request : [request]) {
+      if (isMulti) writeMultiHeader(writer, { type: operation.type, done: false, err: -1 });
+      let path = prefix;
+      for (const character of operation.path) {
+        if (character === '#') path = numbered(path, keys);
+        else if (character === '%') path = numbered(path);
+        else path += character;
       }
-      path += isNumber ? zeros : character;
+      writeOperation(writer, { ...operation, path });
     }
-    writeOperation(writer, { ...operation, path });
-  }
-  if (isMulti) writeMultiHeader(writer, { type: -1, done: true, err: -1 });
-  writer.endFrame(start);
-  return new RequestTemplate(writer.toBytes(), digitsAt, moduli);
+  });
 }
 
 function writeOperation(writer: JuteWriter, { type, path, bytes, flags, watch }: Operation): void {
@@ -240,19 +225,27 @@ function writeOperation(writer: JuteWriter, { type, path, bytes, flags, watch }:
   }
 }
 
-/** Encodes a frame. In all these records the path is the first field. */
+/**
+ * Encodes a frame. `numbered` appends a number to the start of a path, and notes its offset. That
+ * holds for the record that is written next: in all these records the path is the first field.
+ */
 function build(
   type: number,
-  prefix: string | null,
-  writeRecord: (writer: JuteWriter) => void,
+  writeRecords: (writer: JuteWriter, numbered: (path: string, modulus?: number) => string) => void,
 ): RequestTemplate {
   const writer = new JuteWriter();
+  const digitsAt: number[] = [];
+  const moduli: number[] = [];
   const start = writer.beginFrame();
   writeRequestHeader(writer, { xid: 0, type });
-  const digitsAt = prefix === null ? [] : [writer.length + 4 + Buffer.byteLength(prefix)];
-  writeRecord(writer);
+  writeRecords(writer, (path, modulus = 0) => {
+    digitsAt.push(writer.length + 4 + Buffer.byteLength(path));
+    moduli.push(modulus);
+    return path + zeros;
+  });
+  if (type === OpCode.multi) writeMultiHeader(writer, { type: -1, done: true, err: -1 });
   writer.endFrame(start);
-  return new RequestTemplate(writer.toBytes(), digitsAt);
+  return new RequestTemplate(writer.toBytes(), digitsAt, moduli);
 }
 
 function createRequest(path: string, data: Uint8Array | null) {
