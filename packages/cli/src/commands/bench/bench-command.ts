@@ -2,9 +2,8 @@ import { errorText } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, hostsArgument, wholeNumber } from '../../base/argument-parsers.ts';
 import { parseHosts } from '../../base/dial.ts';
-import { targetHelp } from '../../target/target-options.ts';
+import { type TargetOptions, targetHelp } from '../../target/target-options.ts';
 import { type BenchOptions, parseMix, workloadNameOf } from './bench-options.ts';
-import { formatProgress, formatResult } from './report.ts';
 
 const examples = `
 --mix is one operation (get, exists, set, create, children, multi), mixN (N % get, the rest
@@ -28,20 +27,14 @@ Examples:
 `;
 
 /** The options as parsed by commander. */
-interface ParsedOptions {
-  readonly server?: string;
-  readonly folder?: string;
-  readonly mix: BenchOptions['mix'];
-  readonly connections: number;
-  readonly depth: number;
+interface ParsedOptions
+  extends TargetOptions,
+    Pick<BenchOptions, 'mix' | 'connections' | 'depth' | 'keys' | 'root'> {
   readonly size: number;
-  readonly keys: number;
   readonly duration: number;
   readonly warmUp: number;
-  readonly root: string;
   readonly multiSize: number;
   readonly sessionTimeout: number;
-  readonly clientConfiguration?: string;
   readonly keep?: boolean;
   readonly json?: boolean;
 }
@@ -90,6 +83,7 @@ export function benchCommand(): Command {
 
 async function runBench(parsed: ParsedOptions, command: Command): Promise<void> {
   const { runLoad } = await import('./load.ts');
+  const { formatProgress, formatResult } = await import('./report.ts');
   const { findTarget } = await import('../../target/find-target.ts');
   const { checkClientAddresses } = await import('../../target/find-admin.ts');
   const stop = new AbortController();
@@ -138,15 +132,11 @@ function refuseUnusedOptions({ mix }: ParsedOptions, command: Command): void {
 
 function benchOptions(parsed: ParsedOptions, hosts: BenchOptions['hosts']): BenchOptions {
   return {
+    ...parsed,
     hosts,
-    mix: parsed.mix,
-    connections: parsed.connections,
-    depth: parsed.depth,
     payloadBytes: parsed.size,
-    keys: parsed.keys,
     durationMs: parsed.duration * 1000,
     warmUpMs: parsed.warmUp * 1000,
-    root: parsed.root,
     multiOperations: parsed.multiSize,
     sessionTimeoutMs: parsed.sessionTimeout,
     keep: parsed.keep === true,

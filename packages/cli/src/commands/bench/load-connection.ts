@@ -164,7 +164,7 @@ export class LoadConnection {
     this.#failure = undefined;
     socket.write(this.#connectRequest());
     socket.on('error', (error) => {
-      this.#failure ??= new Error(`Connection to ${this.#name()} failed: ${reasonOf(error)}`);
+      this.#failure ??= this.#errorOf(reasonOf(error));
     });
     socket.once('close', () => this.#onClosed());
   }
@@ -322,14 +322,13 @@ export class LoadConnection {
   }
 
   #fail(reason: string): void {
-    this.#failure ??= new Error(`Connection to ${this.#name()} failed: ${reason}`);
+    this.#failure ??= this.#errorOf(reason);
     this.#socket?.destroy();
   }
 
   #onClosed(): void {
     this.#socket = undefined;
-    const failure =
-      this.#failure ?? new Error(`Connection to ${this.#name()} failed: the server closed it`);
+    const failure = this.#failure ?? this.#errorOf('the server closed it');
     if (this.#onHandshake !== undefined) {
       this.#onHandshake(failure);
       return;
@@ -352,8 +351,8 @@ export class LoadConnection {
     }, reconnectDelayMs);
   }
 
-  #name(): string {
-    return `${this.#host.host}:${this.#host.port}`;
+  #errorOf(reason: string): Error {
+    return new Error(`Connection to ${this.#host.host}:${this.#host.port} failed: ${reason}`);
   }
 }
 

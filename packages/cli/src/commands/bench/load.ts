@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Dial, HostAndPort } from '../../base/dial.ts';
 import { ApplicationWorkload } from './application-workload.ts';
 import { applications } from './applications.ts';
@@ -91,12 +92,12 @@ export async function runLoad(
       await run.removeZnodes().catch(() => {});
       throw error;
     });
-    await run.measure();
+    const result = await run.measure();
     await run.removeZnodes();
+    return result;
   } finally {
     await run.close();
   }
-  return run.result();
 }
 
 class LoadRun {
@@ -111,7 +112,6 @@ class LoadRun {
   #phase: LoadProgress['phase'] = 'preparing';
   #operationsReported = 0;
   #reportedAtMs: number = performance.now();
-  #result: LoadResult | undefined;
 
   constructor(options: BenchOptions, control: LoadControl) {
     this.#options = options;
@@ -129,15 +129,10 @@ class LoadRun {
 
   /** Opens the first connection and creates the root and the keys. */
   async prepare(): Promise<void> {
-    const { hosts, sessionTimeoutMs, root } = this.#options;
-    const connection = new LoadConnection(
-      hosts[0] as HostAndPort,
-      sessionTimeoutMs,
-      this.#control.dial,
-    );
+    const connection = this.#newConnection(0);
     await connection.connect();
     this.#connections.push(connection);
-    for (const path of ancestorsAndSelf(root)) {
+    for (const path of ancestorsAndSelf(this.#options.root)) {
       await this.#runToEnd(connection, new SequenceSource(createPathTemplate(path), 1));
     }
     for (const source of this.#workload.creations()) await this.#runToEnd(connection, source);
@@ -145,23 +140,19 @@ class LoadRun {
 
   /** Opens the remaining connections. */
   async connect(): Promise<void> {
-    const { hosts, sessionTimeoutMs } = this.#options;
     const { connections } = this.#workload;
     this.#phase = 'connecting';
     while (this.#connections.length < connections) {
       const first = this.#connections.length;
       const count = Math.min(concurrentConnects, connections - first);
-      const dialled = Array.from({ length: count }, (_, i) => {
-        const host = hosts[(first + i) % hosts.length] as HostAndPort;
-        return new LoadConnection(host, sessionTimeoutMs, this.#control.dial);
-      });
+      const dialled = Array.from({ length: count }, (_, i) => this.#newConnection(first + i));
       this.#connections.push(...dialled);
       await Promise.all(dialled.map((connection) => connection.connect()));
     }
   }
 
   /** Generates load on all connections, for the warm-up and then for the measurement. */
-  async measure(): Promise<void> {
+  async measure(): Promise<LoadResult> {
     const { depth, warmUpMs, durationMs } = this.#options;
     const load = { depth, recorder: this.#recorder, reconnects: true };
     this.#phase = 'warming up';
@@ -178,7 +169,7 @@ class LoadRun {
     this.#phase = 'measuring';
     const measuringSinceMs = performance.now();
     await this.#wait(durationMs);
-    this.#result = this.#summary(performance.now() - measuringSinceMs);
+    const result = this.#summary(performance.now() - measuringSinceMs);
     this.#workload.stop();
     for (const connection of this.#connections) connection.resume();
     clearInterval(reports);
@@ -187,6 +178,7 @@ class LoadRun {
     }, drainTimeoutMs);
     await Promise.all(ends);
     clearTimeout(drained);
+    return result;
   }
 
   /** Deletes the znodes of the run, unless `keep` is set. */
@@ -208,11 +200,10 @@ class LoadRun {
     await Promise.all(this.#connections.map((connection) => connection.close()));
   }
 
-  /** The result of `measure`. */
-  result(): LoadResult {
-    if (this.#result === undefined)
-      throw new Error('The load has no result: the measurement has not finished');
-    return this.#result;
+  #newConnection(index: number): LoadConnection {
+    const { hosts, sessionTimeoutMs } = this.#options;
+    const host = hosts[index % hosts.length] as HostAndPort;
+    return new LoadConnection(host, sessionTimeoutMs, this.#control.dial);
   }
 
   async #runToEnd(connection: LoadConnection, source: RequestSource): Promise<void> {
@@ -228,18 +219,9 @@ class LoadRun {
     }
   }
 
+  /** Ends early when the run is stopped. */
   #wait(durationMs: number): Promise<void> {
-    const { signal } = this.#control;
-    return new Promise((resolve) => {
-      if (signal?.aborted === true) return resolve();
-      const finish = (): void => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', finish);
-        resolve();
-      };
-      const timer = setTimeout(finish, durationMs);
-      signal?.addEventListener('abort', finish);
-    });
+    return delay(durationMs, undefined, { signal: this.#control.signal }).catch(() => {});
   }
 
   #report(): void {

@@ -1,3 +1,4 @@
+import { counted, countText } from '@meerkat/api/text';
 import type { LoadProgress, LoadResult } from './load.ts';
 
 /** Formats a result as text. */
@@ -5,13 +6,13 @@ export function formatResult(result: LoadResult): string {
   const { latencyUs, watchEvents } = result;
   const upTo = watchEvents === undefined || result.mix === 'watchers' ? '' : 'up to ';
   const lines = [
-    `${result.mix}: ${count(result.connections, 'connection')} to ${result.servers.join(', ')}, ` +
+    `${result.mix}: ${counted(result.connections, 'connection')} to ${result.servers.join(', ')}, ` +
       `${result.depth} in flight on each, ${upTo}${result.payloadBytes} bytes per value, ` +
-      `${count(result.keys, 'key')}`,
+      `${counted(result.keys, 'key')}`,
     '',
-    `  ${whole(result.operationsPerSecond)} operations/s ` +
-      `(${whole(result.operations)} in ${(result.measuredMs / 1000).toFixed(1)} s)`,
-    ...(watchEvents === undefined ? [] : [`  ${count(watchEvents, 'watch event')}`]),
+    `  ${countText(result.operationsPerSecond)} operations/s ` +
+      `(${countText(result.operations)} in ${(result.measuredMs / 1000).toFixed(1)} s)`,
+    ...(watchEvents === undefined ? [] : [`  ${counted(watchEvents, 'watch event')}`]),
     '',
     '  latency',
     ...Object.entries(latencyUs.percentiles).map(([percent, us]) => latency(`p${percent}`, us)),
@@ -22,8 +23,8 @@ export function formatResult(result: LoadResult): string {
   ];
   if (result.connectionsLost > 0) {
     lines.push(
-      `  ${count(result.connectionsLost, 'connection')} lost, with ` +
-        `${count(result.requestsLost, 'request')} in flight. Last: ${result.lastLoss}`,
+      `  ${counted(result.connectionsLost, 'connection')} lost, with ` +
+        `${counted(result.requestsLost, 'request')} in flight. Last: ${result.lastLoss}`,
     );
   }
   return `${lines.join('\n')}\n`;
@@ -35,25 +36,17 @@ export function formatProgress(progress: LoadProgress): string {
   const lost = progress.connectionsLost > 0 ? `, ${progress.connectionsLost} connections lost` : '';
   return (
     `${seconds.padStart(4)} s  ${progress.phase}: ` +
-    `${whole(progress.operationsPerSecond)} operations/s, ${progress.errorCount} errors${lost}`
+    `${countText(progress.operationsPerSecond)} operations/s, ${progress.errorCount} errors${lost}`
   );
 }
 
 function errors({ errorCount, errors }: LoadResult): string {
   if (errorCount === 0) return 'no errors';
-  const kinds = Object.entries(errors).map(([name, times]) => `${name} ${whole(times)}`);
-  return `${count(errorCount, 'error')}: ${kinds.join(', ')}`;
+  const kinds = Object.entries(errors).map(([name, times]) => `${name} ${countText(times)}`);
+  return `${counted(errorCount, 'error')}: ${kinds.join(', ')}`;
 }
 
 function latency(label: string, us: number): string {
-  const text = us < 10_000 ? `${whole(us)} µs` : `${(us / 1000).toFixed(1)} ms`;
+  const text = us < 10_000 ? `${countText(us)} µs` : `${(us / 1000).toFixed(1)} ms`;
   return `    ${label.padEnd(7)}${text.padStart(10)}`;
-}
-
-function count(value: number, noun: string): string {
-  return `${whole(value)} ${noun}${value === 1 ? '' : 's'}`;
-}
-
-function whole(value: number): string {
-  return Math.round(value).toLocaleString('en-US');
 }
