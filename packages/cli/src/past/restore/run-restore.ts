@@ -37,9 +37,9 @@ export async function runRestore(file: string, given: RestoreOptions): Promise<v
   const member = localMember(file, config);
   const running = options.ignoreRunning ? null : await findRunningMember(config);
   const run = async (): Promise<void> => {
-    const repository = await repositoryOf(options.source);
-    const outcome = await new MemberRestore(member, repository, options).run();
-    const backupAdvice = await settleBackup(file, member, repository, outcome, options);
+    const restore = { member, repository: await repositoryOf(options.source), options };
+    const outcome = await restoreMember(restore);
+    const backupAdvice = await settleBackup(file, restore, outcome);
     printRestore({ ...outcome, file, member, options, running, backupAdvice });
   };
   if (!options.apply) return run();
@@ -53,14 +53,13 @@ export async function runRestore(file: string, given: RestoreOptions): Promise<v
 /** Lets the backup continue from a written restore. Returns advice if that needs the operator. */
 async function settleBackup(
   file: string,
-  { config }: StoppedMember,
-  repository: Repository | null,
+  { member, repository, options }: Restore,
   { kind, stored }: Outcome,
-  { apply, clone, clientConfiguration }: RestoreOptions,
 ): Promise<string | null> {
+  const { apply, clone, clientConfiguration } = options;
   if (!apply || clone) return null;
   if (repository === null || stored === undefined)
-    return kind === 'first' ? adviceWithoutStore(file, config.dataDir) : null;
+    return kind === 'first' ? adviceWithoutStore(file, member.config.dataDir) : null;
   const keyFile = process.env.MEERKAT_KEY_FILE ?? '';
   return continueBackup(file, repository, {
     keyFile,
@@ -92,106 +91,95 @@ function checkOptions({ at, before, as, back, path, clone }: RestoreOptions): vo
   }
 }
 
-/** The three ways in which a member gets a restored snapshot. */
-class MemberRestore {
-  readonly #member: StoppedMember;
-  readonly #repository: Repository | null;
-  readonly #options: RestoreOptions;
+interface Restore {
+  readonly member: StoppedMember;
+  /** Null unless the source is a store. */
+  readonly repository: Repository | null;
+  readonly options: RestoreOptions;
+}
 
-  constructor(member: StoppedMember, repository: Repository | null, options: RestoreOptions) {
-    this.#member = member;
-    this.#repository = repository;
-    this.#options = options;
-  }
+/** Chooses among the three ways in which a member gets a restored snapshot. */
+function restoreMember(restore: Restore): Promise<Outcome> {
+  const { member, repository, options } = restore;
+  if (repository !== null && !options.clone) refuseClone(member);
+  const interrupted = member.interruptedEpoch();
+  if (interrupted !== null) return finishInterrupted(restore, interrupted);
+  return options.as === undefined ? restoreFirst(restore) : restoreFurther(restore, options.as);
+}
 
-  run(): Promise<Outcome> {
-    if (this.#repository !== null && !this.#options.clone) refuseClone(this.#member);
-    const interrupted = this.#member.interruptedEpoch();
-    if (interrupted !== null) return this.#finish(interrupted);
-    return this.#options.as === undefined ? this.#begin() : this.#join(this.#options.as);
-  }
+async function restoreFirst(restore: Restore): Promise<Outcome> {
+  const { member, repository, options } = restore;
+  const { clone, exact, back, newMembers, apply } = options;
+  const histories = await openHistories(member, repository, options);
+  // A damaged id has to stop the restore before its first write.
+  await replacedId(repository, options, 0);
+  const plan = await planRestore(member, {
+    ...options,
+    ...histories,
+    source: refusingUnverified(histories.source, options),
+    exact: exact || clone,
+    newMembers: newMembers || clone || back,
+  });
+  const beginsLine = repository !== null && !clone;
+  const outcome = { kind: 'first', epoch: plan.epoch, plan, beginsLine } as const;
+  if (!apply) return outcome;
+  await member.stage(plan.snapshot(), plan.sizeBytes);
+  const line = beginsLine ? await RestoredLine.begin(repository, plan, Date.now()) : null;
+  await install(restore, plan.epoch);
+  return announce(restore, outcome, line);
+}
 
-  async #begin(): Promise<Outcome> {
-    const { clone, exact, back, newMembers, apply } = this.#options;
-    const histories = await openHistories(this.#member, this.#repository, this.#options);
-    // A damaged id has to stop the restore before its first write.
-    await replacedId(this.#repository, this.#options, 0);
-    const plan = await planRestore(this.#member, {
-      ...this.#options,
-      ...histories,
-      source: refusingUnverified(histories.source, this.#options),
-      exact: exact || clone,
-      newMembers: newMembers || clone || back,
-    });
-    const repository = clone ? null : this.#repository;
-    const outcome = {
-      kind: 'first',
-      epoch: plan.epoch,
-      plan,
-      beginsLine: repository !== null,
-    } as const;
-    if (!apply) return outcome;
-    await this.#member.stage(plan.snapshot(), plan.sizeBytes);
-    const line = repository && (await RestoredLine.begin(repository, plan, Date.now()));
-    await this.#install(plan.epoch);
-    return { ...outcome, ...(await this.#announce(line)) };
-  }
-
-  async #join(name: string): Promise<Outcome> {
-    const line = /^r\d+$/.test(name) ? await this.#lineNamed(name) : null;
-    if (line === null && !existsSync(name)) {
-      throw new ArchiveError(
-        `Cannot restore: --as is ${name}, expected a name like r100 or the path of a snapshot. The first member has printed it.`,
-      );
-    }
-    const file = (await line?.snapshot(temporaryFile)) ?? snapshotFile(name);
-    const restored = await joinRestore(
-      this.#member,
-      file,
-      line?.facts ?? null,
-      this.#options.ignoreClock,
-    );
-    const outcome = {
-      kind: 'further',
-      epoch: restored.epoch,
-      znodeCount: restored.znodeCount,
-    } as const;
-    if (!this.#options.apply) return outcome;
-    await this.#member.stage(restored.snapshot(), restored.sizeBytes);
-    await this.#install(restored.epoch);
-    return { ...outcome, ...(await this.#announce(line)) };
-  }
-
-  async #finish(epoch: number): Promise<Outcome> {
-    const outcome = { kind: 'interrupted', epoch } as const;
-    if (!this.#options.apply) return outcome;
-    await this.#member.finish(epoch, await replacedId(this.#repository, this.#options, epoch));
-    const line = this.#repository && (await RestoredLine.newest(this.#repository));
-    return { ...outcome, ...(await this.#announce(line?.facts.epoch === epoch ? line : null)) };
-  }
-
-  async #install(epoch: number): Promise<void> {
-    const sourceId = await replacedId(this.#repository, this.#options, epoch);
-    if (this.#options.clone) markClone(this.#member);
-    await this.#member.install(epoch, sourceId);
-  }
-
-  async #announce(line: RestoredLine | null): Promise<Pick<Outcome, 'stored'>> {
-    if (line === null || this.#options.clone) return {};
-    return {
-      stored: { name: line.name, ready: await line.addReady(this.#member.config.serverId) },
-    };
-  }
-
-  async #lineNamed(name: string): Promise<RestoredLine> {
-    const line = this.#repository && (await RestoredLine.newest(this.#repository));
-    if (line?.name === name) return line;
+async function restoreFurther(restore: Restore, name: string): Promise<Outcome> {
+  const { member, repository, options } = restore;
+  const line = /^r\d+$/.test(name) ? await lineNamed(repository, name) : null;
+  if (line === null && !existsSync(name)) {
     throw new ArchiveError(
-      line === null
-        ? `Cannot find the restore ${name}. Pass the store of the first member with --source.`
-        : `Cannot join ${name}: the newest restore is ${line.name}. Use that one on all members.`,
+      `Cannot restore: --as is ${name}, expected a name like r100 or the path of a snapshot. The first member has printed it.`,
     );
   }
+  const file = (await line?.snapshot(temporaryFile)) ?? snapshotFile(name);
+  const restored = await joinRestore(member, file, line?.facts ?? null, options.ignoreClock);
+  const { epoch, znodeCount } = restored;
+  const outcome = { kind: 'further', epoch, znodeCount } as const;
+  if (!options.apply) return outcome;
+  await member.stage(restored.snapshot(), restored.sizeBytes);
+  await install(restore, epoch);
+  return announce(restore, outcome, line);
+}
+
+async function finishInterrupted(restore: Restore, epoch: number): Promise<Outcome> {
+  const { member, repository, options } = restore;
+  const outcome = { kind: 'interrupted', epoch } as const;
+  if (!options.apply) return outcome;
+  await member.finish(epoch, await replacedId(repository, options, epoch));
+  const line = repository && (await RestoredLine.newest(repository));
+  return announce(restore, outcome, line?.facts.epoch === epoch ? line : null);
+}
+
+async function install({ member, repository, options }: Restore, epoch: number): Promise<void> {
+  const sourceId = await replacedId(repository, options, epoch);
+  if (options.clone) markClone(member);
+  await member.install(epoch, sourceId);
+}
+
+async function announce(
+  restore: Restore,
+  outcome: Outcome,
+  line: RestoredLine | null,
+): Promise<Outcome> {
+  if (line === null || restore.options.clone) return outcome;
+  const ready = await line.addReady(restore.member.config.serverId);
+  return { ...outcome, stored: { name: line.name, ready } };
+}
+
+async function lineNamed(repository: Repository | null, name: string): Promise<RestoredLine> {
+  const line = repository && (await RestoredLine.newest(repository));
+  if (line?.name === name) return line;
+  throw new ArchiveError(
+    line === null
+      ? `Cannot find the restore ${name}. Pass the store of the first member with --source.`
+      : `Cannot join ${name}: the newest restore is ${line.name}. Use that one on all members.`,
+  );
 }
 
 /** Keeps the archiver and the later restores of a member from writing to the original's store. */
