@@ -23,7 +23,7 @@ import { type BackupIdentity, readBackupFiles, writeIdentity } from '@meerkat/ar
 import { temporaryFile } from '@meerkat/archive/node';
 import type { JoinedStore, LineEnsemble } from '@meerkat/server/members';
 import { archiverLimits } from '../../base/limits.ts';
-import { makeFolder } from '../../past/backup/init-backup.ts';
+import { hasValues, makeFolder } from '../../past/backup/init-backup.ts';
 import { hasRepository } from '../../past/open-repository.ts';
 
 /** A member, and the store that its zoo.cfg names. */
@@ -55,12 +55,9 @@ export async function joinByKey(joining: Joining): Promise<BackupIdentity> {
   const isEmpty = (await repository.lines()).length === 0;
   if (!isEmpty && own?.storeId !== storeId) await requireAdmission(joining, progress, repository);
   const wanted = { storeId, store: store.address, keyFile, isContinuous: true };
-  const isCurrent = Object.entries(wanted).every(
-    ([name, to]) => Reflect.get(own ?? {}, name) === to,
-  );
   // Before the first line, so that a store with a line always has a member that admits the others.
   const joined =
-    own !== null && isCurrent
+    own !== null && hasValues(own, wanted)
       ? own
       : writeIdentity(dataDir, { server: null, clientConfiguration: null, ...own, ...wanted });
   if (isEmpty) {

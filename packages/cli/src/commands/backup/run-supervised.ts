@@ -17,7 +17,7 @@ import { archiverLimits } from '../../base/limits.ts';
 import { yieldMemory } from '../../base/yield-memory.ts';
 import { archivedMember, lowerPriority } from '../../past/backup/local-member.ts';
 import { openIndexer } from '../../past/open-indexes.ts';
-import { hasRepository, openCodec } from '../../past/open-repository.ts';
+import { hasRepository, openCodec, openRepository } from '../../past/open-repository.ts';
 import { DrillSchedule } from './drill-schedule.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { joinByKey } from './join-by-key.ts';
@@ -50,7 +50,6 @@ class SupervisedBackup {
   readonly #job: ArchiverJob;
   readonly #server: ServerChannel;
   readonly #member: ArchivedMember;
-  readonly #folders: { snapshots: string; logs: string };
   #archiver: LocalArchiver | null = null;
   #last: ArchiverStatus | null = null;
   #hasLock = false;
@@ -59,21 +58,18 @@ class SupervisedBackup {
   constructor(job: ArchiverJob, server: ServerChannel) {
     this.#job = job;
     this.#server = server;
-    this.#folders = {
+    const folders = {
       snapshots: join(job.dataDir, versionDirectory),
       logs: join(job.dataLogDir, versionDirectory),
     };
-    this.#member = archivedMember(
-      this.#folders,
-      'the server',
-      async () => (word) => server.ask(word),
-    );
+    this.#member = archivedMember(folders, 'the server', async () => (word) => server.ask(word));
   }
 
   async keepArchiving(): Promise<never> {
     const { dataDir, intervalMs } = this.#job;
-    const indexer = openIndexer(this.#folders);
-    await this.#untilServing();
+    const indexer = openIndexer(this.#member.folders);
+    // The server reports by itself that it has no leader.
+    while (!(await this.#isServing())) await delay(500);
     for (let pauseMs = 0; ; ) {
       const dueMs = performance.now() + intervalMs;
       try {
@@ -103,10 +99,7 @@ class SupervisedBackup {
         log: (...line) => this.#log(...line),
       },
       openRepository: async () =>
-        requireJoined(
-          requireIdentity(dataDir),
-          await Repository.open(await openStore(store), openCodec(keyFile)),
-        ),
+        requireJoined(requireIdentity(dataDir), await openRepository(store, keyFile)),
     });
     for (;;) {
       await delay(Math.min(intervalMs, archiverLimits.drillRoundMsMax));
@@ -117,9 +110,8 @@ class SupervisedBackup {
     }
   }
 
-  /** The server reports by itself that it has no leader. */
-  async #untilServing(): Promise<void> {
-    while ((await this.#member.ask().catch(() => null)) === null) await delay(500);
+  async #isServing(): Promise<boolean> {
+    return (await this.#member.ask().catch(() => null)) !== null;
   }
 
   async #runRound(): Promise<ArchiverStatus> {
@@ -137,7 +129,7 @@ class SupervisedBackup {
     const known = this.#archiver;
     const store = known?.settings.store ?? (await openStore(this.#job.store));
     const parts = { dataDir, member: this.#member, store, codec: openCodec(keyFile) };
-    if (known !== null && (await this.#member.ask().catch(() => null)) === null) return known;
+    if (known !== null && !(await this.#isServing())) return known;
     const joinedStores = () => this.#server.ask('joinedStores');
     const identity = await joinByKey({ ...parts, ensemble, keyFile, joinedStores }).catch(
       async (error: unknown) => {

@@ -145,7 +145,8 @@ export async function joinBackup(
     await requireJoinable(member.stopped(), member.history(), stored);
   }
   const wanted = { ...settings, storeId: id, isContinuous: true };
-  if (!(await hasIdentity(member.dataDir, wanted)))
+  const { identity, isOwn } = await readBackupFiles(member.dataDir);
+  if (!(isOwn && hasValues(identity, wanted)))
     await change.step(`add this member to ${store}`, () => writeIdentity(member.dataDir, wanted));
   else if (change.isDryRun) change.print(`This member has joined ${store} already.`);
   const timeline = options.newTimeline ? ` with timeline ${line?.number}` : '';
@@ -153,12 +154,9 @@ export async function joinBackup(
   return { store, id, line: line?.number ?? null };
 }
 
-/** Whether `backup.id` was written for this member, and has these values. */
-async function hasIdentity(dataDir: string, wanted: object): Promise<boolean> {
-  const { identity, isOwn } = await readBackupFiles(dataDir);
-  return (
-    isOwn && Object.entries(wanted).every(([key, to]) => Reflect.get(identity ?? {}, key) === to)
-  );
+/** Whether the content of a `backup.id` has these values. */
+export function hasValues(identity: BackupIdentity | null, wanted: object): boolean {
+  return Object.entries(wanted).every(([key, to]) => Reflect.get(identity ?? {}, key) === to);
 }
 
 /** Returns null in a dry run. */

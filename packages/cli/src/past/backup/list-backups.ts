@@ -25,10 +25,9 @@ export async function printLines(
 ): Promise<void> {
   const listed: ListedLine[] = [];
   for (const line of lines) {
-    const source = `${line.objects.store.address}/${line.prefix.slice(0, -1)}`;
     const ranges = await line.ranges().catch(returnDamage);
-    if (ranges instanceof Error) listed.push({ line, source, ranges: [], damage: ranges.message });
-    else listed.push({ line, source, ranges, damage: null });
+    if (ranges instanceof Error) listed.push({ line, ranges: [], damage: ranges.message });
+    else listed.push({ line, ranges, damage: null });
   }
   if (json) printJson({ lines: listed.map(lineJson) });
   else for (const line of listed) for (const text of lineTexts(line)) printLine(text);
@@ -36,16 +35,14 @@ export async function printLines(
 
 interface ListedLine {
   readonly line: Line;
-  /** The value of `--source` for this line. */
-  readonly source: string;
   readonly ranges: readonly Range[];
   /** The reason why the ranges are unknown. */
   readonly damage: string | null;
 }
 
-function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<string> {
+function* lineTexts({ line, ranges, damage }: ListedLine): Generator<string> {
   const { reason, name, createdMs } = line.origin;
-  yield `timeline ${source}: ${name === null ? reason : `${reason} ${name}`}, ${timeText(createdMs)}`;
+  yield `timeline ${line.address}: ${name === null ? reason : `${reason} ${name}`}, ${timeText(createdMs)}`;
   if (damage !== null) yield `  DAMAGED: ${damage}`;
   else if (ranges.length === 0) yield '  nothing can be restored yet';
   for (const [index, { fromZxid, throughZxid, throughTimeMs, fullBackups }] of ranges.entries()) {
@@ -57,11 +54,11 @@ function* lineTexts({ line, source, ranges, damage }: ListedLine): Generator<str
   }
 }
 
-function lineJson({ line: { number, origin }, source, ranges, damage }: ListedLine): object {
+function lineJson({ line: { number, address, origin }, ranges, damage }: ListedLine): object {
   const { createdMs, ...facts } = origin;
   return {
     number,
-    source,
+    source: address,
     ...facts,
     created: new Date(createdMs),
     damage,

@@ -14,10 +14,10 @@ import { asZxid } from '@meerkat/protocol';
 import { fileLimits, readText } from '@meerkat/protocol/node';
 import { NodeDisk, type ServerConfig } from '@meerkat/server';
 import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
-import { dialPlain, type HostAndPort, parseHosts } from '../../base/dial.ts';
+import { type HostAndPort, parseHosts } from '../../base/dial.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
 import { findClientFile } from '../../target/client-file.ts';
-import { Target } from '../../target/target.ts';
+import { dialOf } from '../../target/target.ts';
 import { dataFolders } from '../open-source.ts';
 
 /** A server on this machine, known by its zoo.cfg or its data directory. */
@@ -91,8 +91,7 @@ export class LocalMember {
     }
     return archivedMember(this.#folders, `${address.host}:${address.port}`, async () => {
       // The certificates are read each time, since they may have been renewed.
-      const dial =
-        clientConfiguration === null ? dialPlain : await new Target({ clientConfiguration }).dial();
+      const dial = await dialOf(clientConfiguration ?? undefined);
       return (word) => askWord(dial(address), word);
     });
   }
@@ -145,19 +144,18 @@ export function archivedMember(
   connect: Connect,
 ): ArchivedMember {
   const myid = join(dirname(folders.snapshots), 'myid');
-  const disk = new NodeDisk();
   return {
     id: /\d+/.exec(existsSync(myid) ? readText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
-    disk,
+    disk: new NodeDisk(),
     folders: { ...folders, history: join(dirname(folders.logs), historyDirectory) },
-    ask: () => askProgress(name, connect, () => readHistoryId(disk, folders.snapshots)),
+    ask: () => askProgress(name, connect, folders),
   };
 }
 
 async function askProgress(
   name: string,
   connect: Connect,
-  readHistory: () => MemberHistory,
+  { snapshots }: DataFolders,
 ): Promise<MemberProgress> {
   try {
     const ask = await connect();
@@ -172,7 +170,9 @@ async function askProgress(
     const epoch = figures.get('current_epoch');
     const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), epoch, unbrokenFrom };
     // Java does not maintain an id that is left in its files.
-    return isMeerkat ? { ...progress, history: readHistory() } : progress;
+    return isMeerkat
+      ? { ...progress, history: readHistoryId(new NodeDisk(), snapshots) }
+      : progress;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ArchiveError(
