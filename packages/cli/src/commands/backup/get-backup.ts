@@ -27,9 +27,10 @@ import { formatZxid, JuteWriter, type Zxid } from '@meerkat/protocol';
 import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
-import { stampJson, stampText } from '../../base/time-text.ts';
+import { stampJson } from '../../base/time-text.ts';
 import type { ListOptions } from '../../past/backup/list-backups.ts';
 import { openLine, storeSource } from '../../past/open-repository.ts';
+import { pointText } from '../../past/points.ts';
 import { storeCommand } from '../../past/store-commands.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../../past/unverified.ts';
 
@@ -62,7 +63,7 @@ export async function getBackup(folder: string, options: GetOptions): Promise<vo
   );
   if (options.json)
     return printJson({ folder, zxid: formatZxid(zxid), ...(lastIn && stampJson(lastIn)) });
-  printLine(`wrote ${target} at ${lastIn === null ? formatZxid(zxid) : stampText(lastIn)}`);
+  printLine(`wrote ${target} at ${pointText({ zxid, lastIn })}`);
   printLine(
     `It has the old sessions and zxids. To serve the old clients, restore the ensemble: docs/guides/recovery.md#restore-the-ensemble.`,
   );

@@ -40,7 +40,7 @@ export function diffCommand(): Command {
 
 /** Returns `history blame` without its exit codes. */
 export function blameCommand(): Command {
-  return stateCommand('blame', ['blame /app/config'])
+  return withPointOptions(pastCommand('blame', ['blame /app/config']))
     .description('Print the last change of each JSON key or line of a znode')
     .action(pastAction(async () => (await import('./print-state.ts')).printBlame));
 }
@@ -51,7 +51,7 @@ export function showCommand(): Command {
     'show -r /billing --before 0x5000a1f14',
     'show /app/config --raw > config.json',
   ];
-  return stateCommand('show', examples)
+  return withPointOptions(pastCommand('show', examples))
     .description('Print a znode or a subtree as it was at a zxid or time')
     .option('-r, --recursive', 'include all descendants')
     .addOption(
@@ -79,10 +79,6 @@ function changesCommand(name: string, examples: readonly string[]): Command {
     .option('--session <id>', 'only the changes of this session', sessionId)
     .option('-n, --limit <count>', 'stop after this many changes', wholeNumber(1, 1e9))
     .option('--full', 'print differences completely, also of values over 256 KB');
-}
-
-function stateCommand(name: string, examples: readonly string[]): Command {
-  return withPointOptions(pastCommand(name, examples));
 }
 
 function pastCommand(name: string, examples: readonly string[]): Command {

@@ -1,6 +1,5 @@
 import {
   ArchiveError,
-  type ChangeFilter,
   countDeletions,
   earlierLineHint,
   foldDeletions,
@@ -17,9 +16,13 @@ import {
 import { formatZxid } from '@meerkat/protocol';
 import { printNote } from '../../base/run-operation.ts';
 import { printable } from '../../base/terminal/printable.ts';
-import { stampText } from '../../base/time-text.ts';
 import { ToolTerminal } from '../../past/files/tool-terminal.ts';
-import { askDiff, askHistory, type Changes } from '../../past/history/ask-history.ts';
+import {
+  type AskedFilter,
+  askDiff,
+  askHistory,
+  type Changes,
+} from '../../past/history/ask-history.ts';
 import { authorshipOf } from '../../past/history/authorship.ts';
 import {
   changeJson,
@@ -29,6 +32,7 @@ import {
   historyLine,
 } from '../../past/history/change-lines.ts';
 import { dataDiff } from '../../past/history/data-diff.ts';
+import { pointText } from '../../past/points.ts';
 import { DeletionNote } from './deletion-note.ts';
 import { fromPast, type Past, type PastOptions } from './open-past.ts';
 
@@ -76,11 +80,7 @@ export async function printDiff(path: string, options: ChangesOptions): Promise<
 }
 
 /** The options of `meerkat history` and `meerkat history diff`. */
-export interface ChangesOptions extends PastOptions, ChangeFilter {
-  readonly limit?: number;
-  readonly full?: boolean;
-  readonly fold?: boolean;
-}
+export interface ChangesOptions extends PastOptions, AskedFilter {}
 
 interface Listing {
   readonly changes: Changes | Iterable<DescribedChange | ExplainedGap>;
@@ -141,9 +141,8 @@ async function endText(source: Source): Promise<string> {
     throw error;
   });
   if (end === null) return '.';
-  const stamp = end.lastIn === null ? formatZxid(end.zxid) : stampText(end.lastIn);
   const isCopy = source.dataLogDir === undefined;
-  return ` up to its end at ${stamp}.${isCopy ? ' For later changes, ask the members: name no source or store.' : ''}`;
+  return ` up to its end at ${pointText(end)}.${isCopy ? ' For later changes, ask the members: name no source or store.' : ''}`;
 }
 
 function gapJson({ afterZxid, beforeZxid }: Gap): object {

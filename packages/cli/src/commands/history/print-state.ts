@@ -6,8 +6,6 @@ import {
   isGap,
   linesOf,
   type PastZnode,
-  type Point,
-  pointBefore,
   resolvePoint,
   type Source,
   subtreeAt,
@@ -24,6 +22,7 @@ import { askHistory, type Changes } from '../../past/history/ask-history.ts';
 import { type Authorship, authorshipOf, authorText } from '../../past/history/authorship.ts';
 import { aclTexts } from '../../past/history/change-lines.ts';
 import { unpacked } from '../../past/history/data-diff.ts';
+import { type PointOptions, pointOf, pointText } from '../../past/points.ts';
 import { historyCommand } from '../../past/store-commands.ts';
 import { askState, type PastState } from './ask-state.ts';
 import { fromPast, type PastOptions } from './open-past.ts';
@@ -42,7 +41,7 @@ export async function printZnodes(path: string, options: StateOptions): Promise<
   }
   const at = formatZxid(state.zxid);
   await ToolTerminal.run(async (terminal) => {
-    if (!options.json) await terminal.line(`the state at ${whenText(state)}`);
+    if (!options.json) await terminal.line(`the state at ${pointText(state)}`);
     for (const znode of state.znodes) {
       const lines = options.json
         ? [JSON.stringify({ at, ...znodeJson(znode), acl: aclTexts(znode.acl) })]
@@ -84,9 +83,7 @@ export async function printBlame(path: string, options: StateOptions): Promise<v
 }
 
 /** The options of `meerkat history show` and `blame`. */
-export interface StateOptions extends PastOptions {
-  readonly at?: Point;
-  readonly before?: Point;
+export interface StateOptions extends PastOptions, PointOptions {
   readonly recursive?: boolean;
   readonly raw?: boolean;
 }
@@ -96,10 +93,6 @@ async function* notingAuthors(all: Changes, authors: Map<number | undefined, Aut
     if (!isGap(each)) authors.set(each.transaction.zxid, each.authorship);
     yield each;
   }
-}
-
-function pointOf({ at, before }: StateOptions): Point {
-  return before ? pointBefore(before) : (at ?? { kind: 'latest' });
 }
 
 async function readState(source: Source, path: string, options: StateOptions): Promise<PastState> {
@@ -113,13 +106,9 @@ function rootOf(state: PastState, path: string, options: StateOptions): PastZnod
   const [root] = state.znodes;
   if (root !== undefined) return root;
   throw new ArchiveError(
-    `${path} does not exist at ${whenText(state)}. Find its deletion with \`${historyCommand(path, options)}\`, ` +
+    `${path} does not exist at ${pointText(state)}. Find its deletion with \`${historyCommand(path, options)}\`, ` +
       'and pass that zxid as --before.',
   );
-}
-
-function whenText({ zxid, lastIn }: PastState): string {
-  return lastIn === null ? formatZxid(zxid) : stampText(lastIn);
 }
 
 function znodeLines(znode: PastZnode): string[] {

@@ -1,13 +1,13 @@
-import type { Point, RestoreRequest } from '@meerkat/archive';
+import type { RestoreRequest } from '@meerkat/archive';
+import type { PointOptions } from '../points.ts';
 import type { UnverifiedOptions } from '../unverified.ts';
 
 /** The options of `meerkat restore <zoo.cfg>`. */
 export interface RestoreOptions
   extends Omit<RestoreRequest, 'source' | 'point' | 'otherSources' | 'recordedMembers'>,
+    PointOptions,
     UnverifiedOptions {
   readonly source?: string;
-  readonly at?: Point;
-  readonly before?: Point;
   /** For the archiver. */
   readonly clientConfiguration?: string;
   readonly as?: string;

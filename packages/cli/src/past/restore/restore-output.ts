@@ -10,6 +10,7 @@ import { asSameUser, commandLine, type OptionValues } from '../../base/command-l
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { stampJson, stampText } from '../../base/time-text.ts';
 import { filesOfMembers } from '../backup/other-members.ts';
+import { pointJson, pointText } from '../points.ts';
 import { splitJson, splitOf, splitWarning } from '../split-deletion.ts';
 import { storeCommand } from '../store-commands.ts';
 import { listed } from '../subtree/plan-output.ts';
@@ -57,7 +58,7 @@ function description(report: Report): string[] {
       `${verb} the same snapshot as on the first member: ${counted(report.znodeCount, 'znode')}, epoch ${epoch}`,
     ];
   }
-  const { zxid, lastIn, firstOut, tornLogPath } = report.plan.target;
+  const { firstOut, tornLogPath } = report.plan.target;
   const notes = [
     firstOut !== null && `the first transaction left out is ${stampText(firstOut)}`,
     tornLogPath !== null &&
@@ -68,7 +69,7 @@ function description(report: Report): string[] {
       'the backup continues from this restore; for a test, pass --clone',
   ];
   return [
-    `${verb} to ${lastIn ? stampText(lastIn) : formatZxid(zxid)}${firstOut ? '' : ', where the source ends'}`,
+    `${verb} to ${pointText(report.plan.target)}${firstOut ? '' : ', where the source ends'}`,
     ...notes.filter((note) => note !== false).map((note) => `  ${note}`),
   ];
 }
@@ -216,32 +217,20 @@ function reportJson(report: Report): object {
 }
 
 function planJson(plan: RestorePlan): object {
-  const {
-    target,
-    gap,
-    unstored,
-    znodeCount,
-    sessionCount,
-    ephemerals,
-    expiringCount,
-    raised,
-    products,
-  } = plan;
+  const { target, gap, unstored } = plan;
   return {
-    zxid: formatZxid(target.zxid),
-    lastIn: target.lastIn && stampJson(target.lastIn),
-    firstOut: target.firstOut && stampJson(target.firstOut),
+    ...pointJson(target),
     tornLog: target.tornLogPath,
     unstored: unstored && stampJson(unstored),
     gap: gap && { after: formatZxid(gap.afterZxid), before: formatZxid(gap.beforeZxid) },
     splitDeletion: splitJson(plan.splitDeletion && splitOf(plan.splitDeletion)),
     digest: target.digest,
-    znodeCount,
-    sessionCount,
-    ephemerals,
-    expiringCount,
-    raised,
-    products,
+    znodeCount: plan.znodeCount,
+    sessionCount: plan.sessionCount,
+    ephemerals: plan.ephemerals,
+    expiringCount: plan.expiringCount,
+    raised: plan.raised,
+    products: plan.products,
     access: plan.access,
   };
 }

@@ -5,7 +5,6 @@ import {
   gapsBetween,
   type Line,
   lostEndOf,
-  pointBefore,
   type Repository,
   type RestoreRequest,
   returnDamage,
@@ -19,6 +18,7 @@ import { asZxid } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server';
 import { isStore, openRepository, splitPlace, storeSource } from '../open-repository.ts';
 import { dataFolders, openSource } from '../open-source.ts';
+import { pointOf } from '../points.ts';
 import { chooseLine, type StoredLine } from './choose-line.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
@@ -28,7 +28,7 @@ export async function openHistories(
   repository: Repository | null,
   options: RestoreOptions,
 ): Promise<RestoreRequest> {
-  const point = options.before ? pointBefore(options.before) : (options.at ?? { kind: 'latest' });
+  const point = pointOf(options);
   const lines = (await repository?.lines()) ?? [];
   const currentNumber = (await repository?.currentLine())?.number ?? 0;
   const stored = await Promise.all(

@@ -12,7 +12,8 @@ import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { applyAdvice, changeFields, closingLine } from '../../base/change.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
-import { stampJson, stampText } from '../../base/time-text.ts';
+import { stampText } from '../../base/time-text.ts';
+import { pointJson, pointText } from '../points.ts';
 import { type SplitDeletion, splitJson, splitWarning } from '../split-deletion.ts';
 import { historyCommand, type PastPlace, pastCommand } from '../store-commands.ts';
 import type { UndoSubject, WritingOptions } from './subtree-options.ts';
@@ -37,9 +38,7 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
     return printJson({ plan: planJson(plan, past), ...fields });
   }
   if (target !== undefined) {
-    printLine(
-      `state: ${target.lastIn === null ? formatZxid(target.zxid) : stampText(target.lastIn)}`,
-    );
+    printLine(`state: ${pointText(target)}`);
     if (target.firstOut !== null)
       printLine(`       the first transaction after it: ${stampText(target.firstOut)}`);
   }
@@ -148,11 +147,7 @@ function sizeLine({ parts, bytes }: PlanReport, server: string): string {
 function planJson(plan: PlanReport, { target, splitDeletion }: PlannedPast): object {
   const { edits, notes, skipped, raisedCounters, lowVersions, parts, bytes } = plan;
   return {
-    target: target && {
-      zxid: formatZxid(target.zxid),
-      lastIn: target.lastIn && stampJson(target.lastIn),
-      firstOut: target.firstOut && stampJson(target.firstOut),
-    },
+    target: target && pointJson(target),
     splitDeletion: splitJson(splitDeletion),
     edits,
     notes,

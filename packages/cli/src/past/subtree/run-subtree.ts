@@ -6,7 +6,6 @@ import {
   latestChange,
   planSubtree,
   planUndo,
-  pointBefore,
   repeatedUndo,
   resolvePoint,
   splitByUndo,
@@ -18,6 +17,7 @@ import { checkClientAddresses } from '../../target/find-admin.ts';
 import { findTarget } from '../../target/find-target.ts';
 import { openSource } from '../open-source.ts';
 import { findOwnSource } from '../own-files.ts';
+import { pointOf } from '../points.ts';
 import { splitOf } from '../split-deletion.ts';
 import { historyCommand } from '../store-commands.ts';
 import { refusingUnverified } from '../unverified.ts';
@@ -30,34 +30,19 @@ import type {
 } from './subtree-options.ts';
 
 /** `meerkat undo subtree`: returns the exit status. */
-export async function undoSubtree(options: RestoreSubtreeOptions): Promise<number> {
-  const source = options.source || (await findOwnSource(options));
-  return restoreSubtree({ ...(await withServer(options)), ...(source && { source }) });
-}
-
-/**
- * Adds the client addresses. The credential of a default file goes only where that file is named.
- */
-async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
-  const target = await findTarget(options, 'change');
-  await checkClientAddresses(target, 'change');
-  const { server = 'localhost:2181', source, auth, file } = target;
-  const needsFile = source?.file !== undefined && auth !== undefined;
-  return { ...options, server, ...(needsFile && { clientConfiguration: file }) };
-}
-
-function restoreSubtree(options: RestoreSubtreeOptions): Promise<number> {
+export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number> {
+  const place = given.source || (await findOwnSource(given));
+  const options = { ...(await withServer(given)), ...(place && { source: place }) };
   const { path, at, before } = options;
   if (path === undefined)
     throw new ArchiveError('--server needs --path. For the whole tree, pass --path /.');
   return runPlan(options, path, async (tree, shownZxid) => {
-    const point = before === undefined ? at : pointBefore(before);
-    if (point === undefined || before?.kind === 'latest')
+    if (!(at || before) || before?.kind === 'latest')
       throw new ArchiveError('No target is given. Pass --at or --before with a zxid or time.');
     const source = refusingUnverified(await openSource(options.source), options);
     const target = await resolvePoint(
       source,
-      shownZxid === undefined ? point : { kind: 'zxid', zxid: shownZxid },
+      shownZxid === undefined ? pointOf(options) : { kind: 'zxid', zxid: shownZxid },
     );
     const { zxid } = target;
     const plan = await planSubtree(source, tree, { ...options, path, zxid }).catch(
@@ -93,6 +78,17 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
     const undone = { subject, firstZxid, lastZxid, path, session, place: given };
     return { plan, splitDeletion: split && splitOf(split), undone };
   });
+}
+
+/**
+ * Adds the client addresses. The credential of a default file goes only where that file is named.
+ */
+async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
+  const target = await findTarget(options, 'change');
+  await checkClientAddresses(target, 'change');
+  const { server = 'localhost:2181', source, auth, file } = target;
+  const needsFile = source?.file !== undefined && auth !== undefined;
+  return { ...options, server, ...(needsFile && { clientConfiguration: file }) };
 }
 
 /** Names the subject of an undo, for messages and for the folder of its plan. */

@@ -1,6 +1,7 @@
-import type { Point, SubtreeRequest, UndoRequest } from '@meerkat/archive';
+import type { SubtreeRequest, UndoRequest } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 import type { TargetOptions } from '../../target/target-options.ts';
+import type { PointOptions } from '../points.ts';
 import type { UnverifiedOptions } from '../unverified.ts';
 
 /** The options of the commands that write the past into a running ensemble. */
@@ -20,10 +21,8 @@ export interface WritingOptions extends TargetOptions, UnverifiedOptions {
 /** The options of `meerkat undo subtree`. */
 export interface RestoreSubtreeOptions
   extends WritingOptions,
-    Partial<Omit<SubtreeRequest, 'zxid'>> {
-  readonly at?: Point;
-  readonly before?: Point;
-}
+    PointOptions,
+    Partial<Omit<SubtreeRequest, 'zxid'>> {}
 
 /** The options of `meerkat undo`. */
 export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}
