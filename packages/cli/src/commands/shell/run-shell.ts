@@ -49,10 +49,8 @@ async function withTarget(options: StartOptions): Promise<StartOptions> {
         adminUrl,
       );
     const identity = target.file === options.connection.file ? {} : target.clientOptions();
-    const [connectString, client] = [
-      target.server ?? options.connectString,
-      { ...options.client, ...identity },
-    ];
+    const connectString = target.server ?? options.connectString;
+    const client = { ...options.client, ...identity };
     return { ...options, connection: target, connectString, client };
   } catch (error) {
     throw new CliError(errorText(error), invalidInvocation);

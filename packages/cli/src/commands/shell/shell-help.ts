@@ -1,5 +1,4 @@
 import { signInHelp } from '../../target/target-options.ts';
-import { additionalCommands } from './friendly/command-table.ts';
 import { commandList } from './friendly/commands/help.ts';
 
 /** An option of `meerkat shell`. */
@@ -79,6 +78,6 @@ Examples:
   meerkat shell --bare get /app/config             only the value
   echo 'create /a 1' | meerkat shell               script
 
-${commandList(additionalCommands)}
+${commandList()}
 `;
 }

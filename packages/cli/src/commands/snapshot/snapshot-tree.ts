@@ -8,7 +8,7 @@ import {
   type SourceFile,
 } from '@meerkat/archive';
 import { hashOfString, inBucketOrder } from '@meerkat/engine';
-import { parentOf } from '@meerkat/protocol';
+import { parentOf, znodeName } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server/offline';
 import { cliLimits } from '../../base/limits.ts';
 import { singleFile } from '../../past/files/single-file.ts';
@@ -115,7 +115,7 @@ export class SnapshotTree implements SnapshotVisitor {
 
 /** Returns the last part of a node's path; `/` for the root. */
 export function shownName({ path }: TreeNode): string {
-  return path.slice(path.lastIndexOf('/') + 1) || '/';
+  return znodeName(path) || '/';
 }
 
 function requireMemory(): void {

@@ -19,7 +19,7 @@ import {
 } from './base/friendly-command.ts';
 import { plainError } from './base/plain-error.ts';
 import { unknownCommandText } from './base/unknown-command.ts';
-import { additionalCommands, friendlyCommands, operandsOf } from './command-table.ts';
+import { friendlyCommands, operandsOf } from './command-table.ts';
 import { helpCommand } from './commands/help.ts';
 
 /** The dialect for people: more commands, plain words, colours, and no raw control characters. */
@@ -31,7 +31,7 @@ export function friendlyDialect(
   const { style } = display;
   const workingPath: WorkingPath = { current: '/' };
   const commands = new Map(table.map((one) => [one.name, bind(one, surroundings, workingPath)]));
-  commands.set('help', helpCommand(commands, additionalCommands));
+  commands.set('help', helpCommand(commands));
   return {
     commands,
     quitsOnInterrupt: false,
