@@ -9,8 +9,10 @@ import type { TestContext } from 'node:test';
 import { fourLetterWord } from '../harness/four-letter-words.ts';
 import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
 import { temporaryDirectory } from '../harness/paths.ts';
+import { freePort } from '../harness/ports.ts';
 import { startAdminEnsemble } from './admin/admin-servers.ts';
 import { asSuperuser, superuserKey } from './admin/superuser.ts';
+import { RecordingProxy } from './recording-proxy.ts';
 
 /** A command line, and whether it reads, changes the ensemble, or also needs its folder. */
 export type Line = readonly [line: string, use: 'read' | 'change' | 'folder'];
@@ -148,6 +150,48 @@ export async function testFormerInit(t: TestContext): Promise<void> {
   );
   assert.match(alone.stderr, /cluster is no folder/);
   assert.deepEqual([await a.state(), await b.state()], before);
+}
+
+/** A file has the client addresses of A, but B has taken the admin port that it states. */
+export async function testTakenAdminPort(t: TestContext): Promise<void> {
+  const [a, b] = await Promise.all([startSide(t), startSide(t)]);
+  const runWith = async (line: string, server: string, url: string) => {
+    const { code, stdout, stderr } = await run(line, ({ args, cwd }) => {
+      writeFileSync(join(cwd, 'a.properties'), `meerkat.server=${server}\nmeerkat.adminUrl=${url}`);
+      args.push('--client-configuration', 'a.properties');
+    });
+    return { code, stdout, stderr, text: `${line}: ${code}\n${stdout}${stderr}` };
+  };
+  const stopped = `127.0.0.1:${await freePort()}`;
+
+  await t.test('no command shows or changes B, whether A runs or not', async () => {
+    const before = await b.state();
+    for (const server of [a.server, stopped]) {
+      for (const line of ['status', 'sessions', 'member step-down', 'rules block 10.0.0.9']) {
+        const { code, stdout, stderr, text } = await runWith(line, server, b.url);
+        assert.ok(code !== 0 && stdout === '' && /another ensemble/.test(stderr), text);
+      }
+      const { stdout, text } = await runWith('member list', server, b.url);
+      assert.ok(!stdout.includes(`:${b.ports[0]}`), text);
+    }
+    assert.match((await runWith('doctor', stopped, b.url)).stdout, /^skipped +health.*another/m);
+    assert.equal(await b.state(), before);
+  });
+
+  await t.test('a further admin server of A answers instead', async () => {
+    const { stdout, text } = await runWith('status', a.server, `${b.url},${a.url}`);
+    assert.ok(stdout.includes(`:${a.ports[0]}`) && !stdout.includes(`:${b.ports[0]}`), text);
+  });
+
+  await t.test('a forwarded or distant client port of A is no other ensemble', async () => {
+    const proxy = await RecordingProxy.start(Number(a.ports[0]));
+    t.after(() => proxy.close());
+    // No interface has the second address, so it stands for another machine.
+    for (const server of [`127.0.0.1:${proxy.port}`, stopped.replace('.1:', '.2:')]) {
+      const { stdout, stderr, text } = await runWith('status', server, a.url);
+      assert.ok(stdout.includes(`:${a.ports[0]}`) && stderr === '', text);
+    }
+  });
 }
 
 function run(line: string, prepare: (run: Run) => void) {

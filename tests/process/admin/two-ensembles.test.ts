@@ -1,5 +1,5 @@
 import { test } from 'node:test';
-import { testPairs } from '../../support/two-ensembles.ts';
+import { testPairs, testTakenAdminPort } from '../../support/two-ensembles.ts';
 
 // `tests/soak/admin/two-ensembles.test.ts` has the other commands.
 test('with two sources, a change acts on the first ensemble or names both', (t) =>
@@ -7,3 +7,5 @@ test('with two sources, a change acts on the first ensemble or names both', (t) 
     ['rules block 10.0.0.9', 'change'],
     ['folder update', 'folder'],
   ]));
+
+test('the admin server in a file is checked against its client addresses', testTakenAdminPort);

@@ -229,11 +229,12 @@ export function isAbsence(error: unknown): error is AdminError {
 const absences = ['CONNECTIONLOSS', 'NOTSERVING', 'MARSHALLINGERROR'];
 
 /**
- * Whether a member has done nothing, and lacks the access, files or memory that another may have.
+ * Whether a server has done nothing, and lacks the access, files or memory that a member may have.
  */
 function isOwnLack(error: unknown, { method }: Call): error is AdminError {
   const codes = [
     'FORBIDDEN',
+    'OTHERENSEMBLE',
     'UNKNOWNSESSION',
     ...(method === 'GET' ? ['TOOOLD', 'TOOLARGE'] : []),
   ];
@@ -242,14 +243,14 @@ function isOwnLack(error: unknown, { method }: Call): error is AdminError {
 
 /** Members that fail for the same reason share a sentence. */
 function joinedMessages(failures: readonly AdminError[]): string {
-  const sentences = new Map<string, string[]>();
+  const sentences = new Map<string, Set<string>>();
   for (const { message } of failures) {
     const origin = /(?<= at )http\S+(?=: )/.exec(message)?.[0] ?? '';
     const sentence = origin === '' ? message : message.replace(origin, '\0');
-    sentences.set(sentence, [...(sentences.get(sentence) ?? []), origin]);
+    sentences.set(sentence, (sentences.get(sentence) ?? new Set<string>()).add(origin));
   }
   return [...sentences]
-    .map(([text, origins]) => text.replace('\0', origins.join(' or ')))
+    .map(([text, origins]) => text.replace('\0', [...origins].join(' or ')))
     .join(' ');
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../admin/admin-client.ts';
 import { Members } from '../admin/members.ts';
 import { findTarget, type Use } from './find-target.ts';
-import { adminOf, requireMemberOf } from './same-ensemble.ts';
+import { adminOf, memberCheck, type Pairing } from './same-ensemble.ts';
 import type { Target } from './target.ts';
 import type { TargetOptions } from './target-options.ts';
 
@@ -32,17 +32,14 @@ export async function findAdmin(
 ): Promise<AdminTarget> {
   try {
     const target = await findTarget(options, use, { isQuiet: options.json });
-    const { tls, auth, source, hasAdminUrls } = target;
-    const isGuessed = source !== undefined && !hasAdminUrls;
-    const admin = {
+    const pairing = pairingOf(target, use);
+    return {
       urls: target.adminUrls(isForOneMember),
-      tls,
-      auth,
+      tls: target.tls,
+      auth: target.auth,
       timeoutMs: (options.timeout ?? 10) * 1000,
+      ...(pairing && { check: memberCheck(target, pairing, use === 'read') }),
     };
-    if (!isGuessed && !(use === 'change' && isPair(target))) return admin;
-    const how = { isGuessed, isRead: use === 'read' };
-    return { ...admin, check: (origin, cluster) => requireMemberOf(target, origin, cluster, how) };
   } catch (error) {
     return unusableSettings(error);
   }
@@ -78,14 +75,21 @@ export async function checkClientAddresses(target: Target, use: Use, url?: strin
   if (url === undefined && !isMixed) return;
   const urls = url === undefined ? target.adminUrls() : target.origins(url);
   const isUnnamed = !target.server || (source?.rank === 'found' && source.file === undefined);
-  await adminOf(target, urls, (origin, cluster) =>
-    requireMemberOf(target, origin, cluster, { isGuessed: false, isRead }),
-  )
+  await adminOf(target, urls, memberCheck(target, 'typed', isRead))
     .get('/cluster', Cluster)
     .catch((error: unknown) => {
       const isOther = error instanceof AdminError && error.code === 'OTHERENSEMBLE';
       if (isOther || (isUnnamed && !isRead)) throw explained(error);
     });
+}
+
+/** Returns undefined if there are no client addresses with which to compare the admin servers. */
+function pairingOf(target: Target, use: Use): Pairing | undefined {
+  const { source } = target;
+  if (source === undefined) return undefined;
+  if (!target.hasAdminUrls) return 'guessed';
+  if (source.file !== undefined && source.server) return 'stated';
+  return use === 'change' && isPair(target) ? 'typed' : undefined;
 }
 
 /** Whether two options, or two variables, name both kinds of addresses. */

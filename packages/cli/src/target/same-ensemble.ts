@@ -9,6 +9,7 @@ import { AnySession, Cluster } from '@meerkat/api';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { hex } from '@meerkat/shell';
 import { AdminClient, AdminError, type AdminTarget } from '../admin/admin-client.ts';
+import { serves } from '../admin/members.ts';
 import { parseHosts } from '../base/dial.ts';
 import { dialPort } from '../base/dial-port.ts';
 import { cliLimits } from '../base/limits.ts';
@@ -28,7 +29,7 @@ export async function isSameEnsemble(target: Target, other: AddressSource): Prom
   // The command does not use the admin servers of a later source.
   if (!other.server) return true;
   if (await overlap(server, other.server, 2181)) return true;
-  const config = await asClient(target, async (zk) =>
+  const config = await asClient(target, server, async (zk) =>
     Buffer.from((await zk.getConfig()).data ?? []).toString(),
   );
   const lines = (config ?? '').matchAll(/^server\.\d+=(\[.*?]|[^:]+)[^;\n]*(?:;(?:.*:)?(\d+))?/gm);
@@ -38,38 +39,50 @@ export async function isSameEnsemble(target: Target, other: AddressSource): Prom
 }
 
 /**
- * Checks that an admin server belongs to the client addresses of a target. It does if it lists one
- * of them, or if it knows a session that was opened there. Without a session, the ports decide.
- *
- * @param isGuessed whether its host was taken from those addresses
- * @throws AdminError
+ * How an admin server came to stand beside client addresses: the user has typed both, its port is a
+ * guess, or a file or a member has stated it.
  */
-export async function requireMemberOf(
+export type Pairing = 'typed' | 'guessed' | 'stated';
+
+/**
+ * Returns the check that an admin server belongs to client addresses. It does if it lists one of
+ * them, or if it knows a session that was opened there. Without a session, the ports decide.
+ */
+export function memberCheck(
   target: Target,
-  origin: string,
-  cluster: Cluster,
-  { isGuessed, isRead }: { readonly isGuessed: boolean; readonly isRead: boolean },
-): Promise<void> {
-  const { server = 'localhost:2181' } = target;
-  const addresses = addressesOf(cluster);
-  // Every standalone server may call itself localhost:2181.
-  if (addresses.length > 1 && (await overlap(addresses.join(), server, 2181))) return;
-  const hosts = isGuessed ? itemsOf(server).map(hostOf) : [new URL(origin).hostname];
-  const ports = addresses.flatMap((each) => hosts.map((host) => `${host}:${portOf(each, 2181)}`));
-  const isLikely =
-    (addresses.length === 0 && isGuessed) ||
-    (await overlap([...addresses, ...ports].join(), server, 2181));
-  if (isRead && isLikely) return;
-  const isKnown = await knowsSession(target, origin);
-  if (isKnown ?? isLikely) return;
-  const message = `${origin} may belong to another ensemble than ${server}: its members are ${addresses.join() || 'unknown'}.`;
-  // A member behind a forwarded port gives no session while it has no quorum.
-  if (isRead && isKnown === undefined && (await isAnyListening(server))) return warnOnce(message);
-  const hint = isGuessed
-    ? 'Name the admin server with --url.'
-    : 'Name the members of one ensemble with --server and --url.';
-  throw new AdminError({ code: 'OTHERENSEMBLE', message, hint });
+  pairing: Pairing,
+  isRead: boolean,
+  server: string = target.server ?? 'localhost:2181',
+): NonNullable<AdminTarget['check']> {
+  return async (origin, cluster) => {
+    const addresses = addressesOf(cluster);
+    // Every standalone server may call itself localhost:2181.
+    if (addresses.length > 1 && (await overlap(addresses.join(), server, 2181))) return;
+    const [adminHost, clientHosts] = [new URL(origin).hostname, itemsOf(server).map(hostOf)];
+    // A stated port becomes wrong when another ensemble of the same machine takes it.
+    if (pairing === 'stated' && !(await overlap(clientHosts.join(), adminHost, 2181))) return;
+    const hosts = pairing === 'guessed' ? clientHosts : [adminHost];
+    const ports = addresses.flatMap((one) => hosts.map((host) => `${host}:${portOf(one, 2181)}`));
+    const isLikely =
+      (addresses.length === 0 && pairing !== 'typed') ||
+      (await overlap([...addresses, ...ports].join(), server, 2181));
+    if (isRead && isLikely) return;
+    const isKnown = await knowsSession(target, server, origin);
+    if (isKnown ?? isLikely) return;
+    // The ports may be forwarded, or be those for TLS. A member without a quorum gives no session.
+    const isUnproven = isKnown === undefined;
+    if (isUnproven && pairing === 'stated' && (await isAnyListening(server))) return;
+    const message = `${origin} may belong to another ensemble than ${server}: its members are ${addresses.join() || 'unknown'}.`;
+    if (isUnproven && isRead && !serves(cluster)) return warnOnce(message);
+    throw new AdminError({ code: 'OTHERENSEMBLE', message, hint: hints[pairing] });
+  };
 }
+
+const hints = {
+  typed: 'Name the members of one ensemble with --server and --url.',
+  guessed: 'Name the admin server with --url.',
+  stated: 'Start the members with an admin port of their own, or name the admin server with --url.',
+};
 
 /** Returns a client of admin servers that waits only briefly. */
 export function adminOf(target: Target, urls: string[], check?: AdminTarget['check']): AdminClient {
@@ -83,8 +96,12 @@ function addressesOf(cluster: Cluster | undefined): string[] {
 }
 
 /** Returns undefined if there is no session, or if the admin server does not tell. */
-function knowsSession(target: Target, origin: string): Promise<boolean | undefined> {
-  return asClient(target, (zk) =>
+function knowsSession(
+  target: Target,
+  server: string,
+  origin: string,
+): Promise<boolean | undefined> {
+  return asClient(target, server, (zk) =>
     adminOf(target, [origin])
       .get(`/sessions/${hex(zk.sessionId)}`, AnySession)
       .then(
@@ -104,16 +121,16 @@ async function isAnyListening(server: string): Promise<boolean> {
 /** Returns undefined after any failure: then nothing shows that the ensembles are the same. */
 async function asClient<T>(
   target: Target,
+  server: string,
   ask: (zk: ZooKeeper) => Promise<T>,
 ): Promise<T | undefined> {
-  const server = (target.server ?? 'localhost:2181').replace(/\/.*/, '');
   const timeoutMs = cliLimits.otherMembersTimeoutMs;
   const options = {
     ...target.clientOptions(false),
     connectTimeoutMs: timeoutMs,
     requestTimeoutMs: timeoutMs,
   };
-  const zk = await connect(server, options).catch(() => undefined);
+  const zk = await connect(server.replace(/\/.*/, ''), options).catch(() => undefined);
   const answer = await (zk && ask(zk).catch(() => undefined));
   await zk?.close();
   return answer;

@@ -29,7 +29,7 @@ import { checkSetUp } from './checks/set-up.ts';
 import { checkSizes } from './checks/sizes.ts';
 import { probeBackup } from './probes/backup.ts';
 import { probeRoom, probeSyncs } from './probes/disks.ts';
-import { type NamedServers, probeExpiries } from './probes/expiries.ts';
+import { type Admins, adminsOf, probeExpiries } from './probes/expiries.ts';
 import { probeHealth } from './probes/health.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
 
@@ -55,8 +55,6 @@ export async function runDoctor(
   return status;
 }
 
-type Identity = Pick<Target, 'tls' | 'file'> & { readonly named: NamedServers | null };
-
 const exitStatuses = { ok: 0, skipped: 0, warning: 1, critical: 2 };
 
 async function prepareChecks(
@@ -66,17 +64,17 @@ async function prepareChecks(
   const given = options.server === undefined ? undefined : parseHosts(options.server);
   let local: LoadedConfiguration | null;
   let survey: Survey;
-  let identity: Identity;
+  let connection: Target;
+  let admins: Admins;
   try {
     // With an argument, a variable or a default file may name another ensemble.
     const found = argument === undefined ? await findTarget(options) : undefined;
     const target = argument ?? (found?.memberFile && (await findOwnSource(options)));
     const isFile = target !== undefined && (existsSync(target) || /[/\\]|\.cfg$/.test(target));
     local = isFile ? readConfigurationInForce(target) : null;
-    const connection = found ?? new Target(options, { memberFile: isFile ? target : undefined });
+    connection = found ?? new Target(options, { memberFile: isFile ? target : undefined });
     const isNamed = (found !== undefined || options.url !== undefined) && connection.hasAdminUrls;
-    const named = isNamed ? { urls: connection.adminUrls(), auth: connection.auth } : null;
-    identity = { tls: connection.tls, file: connection.file, named };
+    admins = adminsOf(connection, isNamed, Boolean(local?.config.replica.ensemble));
     survey = await surveyEnsemble(
       local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
       await connection.dial(),
@@ -85,15 +83,16 @@ async function prepareChecks(
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
-  const health = await probeHealth(survey, local?.config ?? null, identity.tls, identity.named);
-  return followingHealth(health, allChecks(local, survey, health, identity));
+  const health = await probeHealth(survey, local?.config ?? null, admins);
+  return followingHealth(health, allChecks(local, survey, health, admins, connection.file));
 }
 
 function allChecks(
   local: LoadedConfiguration | null,
   survey: Survey,
   health: Cluster | string,
-  { tls, file, named }: Identity,
+  admins: Admins,
+  clientFile: string | undefined,
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
@@ -102,7 +101,6 @@ function allChecks(
   const files =
     replica &&
     probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED', own.dataBytes);
-  const hasMembers = Boolean(replica?.ensemble);
   const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
   const loggedZxid = isLogging ? own.zxid : null;
   const tree = files?.tree ?? null;
@@ -126,9 +124,9 @@ function allChecks(
     numbers: () => checkNumbers(survey, tree, Date.now()),
     sizes: () => (replica ? checkSizes(tree, replica.limits.frameBytesMax) : remote),
     sessions: async () =>
-      checkSessions(await probeExpiries(members, hasMembers, tls, named), Date.now(), {
+      checkSessions(await probeExpiries(members, admins), Date.now(), {
         url: own.adminUrl,
-        'client-configuration': file,
+        'client-configuration': clientFile,
       }),
     backup: async () =>
       config

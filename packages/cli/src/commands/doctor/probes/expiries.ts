@@ -1,7 +1,8 @@
 import { type EndedSession, EndedSessionList } from '@meerkat/api';
-import type { TlsOptions } from '@meerkat/client';
 import { AdminClient, AdminError, type AdminTarget } from '../../../admin/admin-client.ts';
 import { isLoopbackUrl } from '../../../admin/admin-origin.ts';
+import { memberCheck } from '../../../target/same-ensemble.ts';
+import type { Target } from '../../../target/target.ts';
 import { probeLimits } from './limits.ts';
 import type { MemberAnswers } from './member.ts';
 
@@ -11,28 +12,48 @@ export type Expiry = Pick<
   'id' | 'endedAtMs' | 'timeoutMs' | 'stalledMs' | 'wasConnected' | 'disconnection'
 >;
 
-/** The admin servers that a command names, with its credential. */
-export type NamedServers = Pick<AdminTarget, 'urls' | 'auth'>;
+/** The ways to the admin servers. */
+export interface Admins {
+  /** Those that the command names, with its credential. */
+  readonly named: AdminTarget | null;
+  /** @param member the client address of the member that is expected there */
+  readonly at: (urls: string[], member: string | null) => AdminTarget;
+}
 
 /**
- * Returns the expiries that members remember, or the reason why none has listed them.
- *
+ * @param isNamed whether the target has admin servers of this ensemble
  * @param areHostsConfigured whether the names of the members come from a zoo.cfg, not from a reply
  */
+export function adminsOf(target: Target, isNamed: boolean, areHostsConfigured: boolean): Admins {
+  const { tls } = target;
+  const checked = (member: string | null | undefined) =>
+    member ? { check: memberCheck(target, 'stated', true, member) } : {};
+  return {
+    named: isNamed
+      ? { urls: target.adminUrls(), tls, auth: target.auth, ...checked(target.source?.server) }
+      : null,
+    at: (urls, member) => {
+      const maySend = urls.every((url) => maySignIn(url, areHostsConfigured));
+      return {
+        urls,
+        tls,
+        auth: maySend ? process.env.MEERKAT_AUTH : undefined,
+        ...checked(member),
+      };
+    },
+  };
+}
+
+/** Returns the expiries that members remember, or the reason why none has listed them. */
 export async function probeExpiries(
   members: readonly MemberAnswers[],
-  areHostsConfigured: boolean,
-  tls: TlsOptions | undefined,
-  named: NamedServers | null,
+  { named, at }: Admins,
 ): Promise<Expiry[] | string> {
-  const urls = members.flatMap(({ adminUrl }) => adminUrl ?? []);
-  const authFor = (url: string) =>
-    maySignIn(url, areHostsConfigured) ? process.env.MEERKAT_AUTH : undefined;
   const answers = await Promise.all(
-    urls.map((url) => ask({ urls: [url], auth: authFor(url), tls })),
+    members.flatMap(({ adminUrl, address }) => (adminUrl ? ask(at([adminUrl], address)) : [])),
   );
   const isUnanswered = answers.every((answer) => typeof answer === 'string');
-  if (isUnanswered && named !== null) return ask({ ...named, tls });
+  if (isUnanswered && named !== null) return ask(named);
   const lists = answers.filter((answer) => typeof answer !== 'string');
   return lists.length > 0 ? lists.flat() : (answers[0] ?? 'no admin server of Meerkat is known');
 }

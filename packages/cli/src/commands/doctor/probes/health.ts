@@ -1,10 +1,9 @@
 import { Cluster } from '@meerkat/api';
-import type { TlsOptions } from '@meerkat/client';
 import type { ServerConfig } from '@meerkat/server';
 import type { AdminTarget } from '../../../admin/admin-client.ts';
 import { serves } from '../../../admin/members.ts';
 import { adminAddressOf } from '../../../machine/own-address.ts';
-import { askAdmin, maySignIn, type NamedServers } from './expiries.ts';
+import { type Admins, askAdmin } from './expiries.ts';
 import type { Survey } from './survey.ts';
 
 /**
@@ -14,24 +13,22 @@ import type { Survey } from './survey.ts';
 export async function probeHealth(
   { own, ownId, members }: Survey,
   config: ServerConfig | null,
-  tls: TlsOptions | undefined,
-  named: NamedServers | null,
+  { named, at }: Admins,
 ): Promise<Cluster | string> {
-  const askMember = async (urls: string[], id: number | null): Promise<Cluster | string> => {
-    const maySend = urls.every((url) => maySignIn(url, Boolean(config?.replica.ensemble)));
-    const answer = await ask({ urls, auth: maySend ? process.env.MEERKAT_AUTH : undefined, tls });
+  const askMember = async (urls: string[], address: string | null, id: number | null) => {
+    const answer = await ask(at(urls, address));
     const isOther = typeof answer !== 'string' && id !== null && answer.selfId !== String(id);
     return isOther ? `another server answers at ${urls[0]}` : answer;
   };
   // With an expired certificate, a server runs but cannot tell its admin port.
   const isMute = own.version === null && own.failure !== 'ECONNREFUSED';
   const ownUrls = own.adminUrl === null ? (isMute ? configuredUrls(config) : []) : [own.adminUrl];
-  const answers = ownUrls.length > 0 ? [await askMember(ownUrls, ownId)] : [];
+  const answers = ownUrls.length > 0 ? [await askMember(ownUrls, own.address, ownId)] : [];
   if (!answers.some(isOfServing)) {
-    const others = members.flatMap(({ adminUrl, id }) =>
-      adminUrl === null || adminUrl === own.adminUrl ? [] : askMember([adminUrl], id),
+    const others = members.flatMap(({ adminUrl, address, id }) =>
+      adminUrl === null || adminUrl === own.adminUrl ? [] : askMember([adminUrl], address, id),
     );
-    answers.push(...(await Promise.all(named ? [...others, ask({ ...named, tls })] : others)));
+    answers.push(...(await Promise.all(named ? [...others, ask(named)] : others)));
   }
   const best = answers.find(isOfServing) ?? answers.find((answer) => typeof answer !== 'string');
   return best ?? answers[0] ?? 'no admin server of Meerkat is known';
