@@ -61,6 +61,13 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
     assert.match(await run(member, 'backup list --folder plain', 1), /no zoo.cfg in plain has one/);
   });
 
+  await t.test('--folder prevails over MEERKAT_STORE, but not over --store', async () => {
+    const exported = { ...operator, MEERKAT_STORE: store };
+    assert.match(await run(exported, 'backup list --folder plain', 1), /no zoo.cfg in plain/);
+    const both = `backup list --folder plain --store ${store}`;
+    assert.match(await run(operator, both, 1), /cannot be used with/);
+  });
+
   await t.test('the machine of the operator has the store and the key of its folder', async () => {
     assert.match(await run(operator, 'backup list', 1), /no member and no ensemble folder/);
     await run(operator, `init --backup ${store}`);

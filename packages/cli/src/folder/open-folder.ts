@@ -79,7 +79,8 @@ async function withRecord(
     if (error instanceof InitError || isFileError(error)) throw error;
     const reason = unrecordedText(error);
     if (needsEnsemble) {
-      const remedy = reason.includes('. ') ? '' : '. Start its members, or name them with --server';
+      const other = folder.use.server ? 'correct --server' : 'name them with --server';
+      const remedy = reason.includes('. ') ? '' : `. Start its members, or ${other}`;
       const message = `Cannot use the ensemble of ${folder.path}: ${reason}${remedy}`;
       throw new InitError(message, { cause: error });
     }

@@ -72,7 +72,9 @@ function readProperties(file: string): Map<string, string> {
   try {
     return parseProperties(readText(file));
   } catch (error) {
-    const name = error instanceof FileContentError ? file : 'the file of -client-configuration';
+    const isExported = file === process.env.MEERKAT_CLIENT_CONFIGURATION;
+    const source = isExported ? 'MEERKAT_CLIENT_CONFIGURATION' : '-client-configuration';
+    const name = error instanceof FileContentError ? file : `the file of ${source}`;
     const message = `Cannot read ${name}: ${errorText(error)}`;
     throw new CliError(message, invalidInvocation);
   }

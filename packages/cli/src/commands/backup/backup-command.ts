@@ -241,8 +241,15 @@ function withTimelineOption(command: Command, conflicts: string[]): Command {
 }
 
 function withFoundStore(command: Command): Command {
-  const folder = new Option('-f, --folder <folder>', 'use the store of this ensemble folder');
-  return withStoreOptions(command).addOption(folder.conflicts('store'));
+  return withStoreOptions(command)
+    .option('-f, --folder <folder>', 'use the store of this ensemble folder')
+    .hook('preAction', () => {
+      if (command.getOptionValue('folder') === undefined) return;
+      if (command.getOptionValueSource('store') === 'cli')
+        command.error("error: option '--folder' cannot be used with option '--store'");
+      // As everywhere, an option prevails over a variable.
+      command.setOptionValue('store', undefined);
+    });
 }
 
 function withStoreOptions(command: Command): Command {

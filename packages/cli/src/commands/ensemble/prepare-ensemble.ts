@@ -28,6 +28,8 @@ export interface PreparedEnsemble {
   /** The `client.properties` with the addresses of all members and their admin servers. */
   readonly clientFile: string;
   readonly consoleAdvice?: string;
+  /** The commands that cannot use `clientFile`. */
+  readonly fileAdvice?: string;
 }
 
 /**
@@ -68,6 +70,8 @@ export async function prepareEnsemble(
     client: { tls: folder.superuserTls },
     shellCommand: `${prepared.shellCommand} -client-configuration ${shellWord(file)}`,
     consoleAdvice: `the browser needs a certificate: see ${folder.user(user, 'connect.txt')}`,
+    fileAdvice:
+      'with that variable, commands that change the folder and its real members refuse to run',
   };
 }
 

@@ -1,3 +1,4 @@
+import { counted } from '@meerkat/api/text';
 import { connect, ZooKeeperError } from '@meerkat/client';
 import { shellWord } from '@meerkat/protocol';
 import { InitError } from '../../folder/init-error.ts';
@@ -62,8 +63,10 @@ class RunningEnsemble {
     });
     this.#stopOnSignal();
     const { members, observers, folder } = this.#ensemble.options;
-    const others = observers === 0 ? '' : ` and ${observers} observers`;
-    print(`starting ${members} members${others}, data in ${folder}; Ctrl-C stops the ensemble`);
+    const others = observers === 0 ? '' : ` and ${counted(observers, 'observer')}`;
+    print(
+      `starting ${counted(members, 'member')}${others}, data in ${folder}; Ctrl-C stops the ensemble`,
+    );
     for (const member of this.#members) member.start();
     const code = await ended;
     await Promise.all(this.#members.map((member) => member.stop(stopTimeoutMs)));
@@ -88,7 +91,7 @@ class RunningEnsemble {
   /** Prints the connect string once a client can use the ensemble. */
   async #announce(): Promise<void> {
     this.#isAnnounced = true;
-    const { plan, client, shellCommand, clientFile, consoleAdvice } = this.#ensemble;
+    const { plan, client, shellCommand, clientFile, consoleAdvice, fileAdvice } = this.#ensemble;
     const { connectString } = plan;
     try {
       const zk = await connect(connectString, {
@@ -108,6 +111,7 @@ class RunningEnsemble {
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
     if (consoleAdvice !== undefined) print(consoleAdvice);
     print(`for all commands: export MEERKAT_CLIENT_CONFIGURATION=${shellWord(clientFile)}`);
+    if (fileAdvice !== undefined) print(fileAdvice);
     print(`to connect, run: ${shellCommand}`);
   }
 
