@@ -62,6 +62,7 @@ export async function runServer(
 ): Promise<ExitCode> {
   const format = options.logFormat ?? (process.stdout.isTTY ? 'pretty' : 'json');
   let log = silentLog;
+  let deadline: NodeJS.Timeout | undefined;
   // Java's clients and members connect to the IPv4 address of a host that has both.
   setDefaultResultOrder('ipv4first');
   // The server continues when the reader of its output has exited.
@@ -74,6 +75,11 @@ export async function runServer(
     for (const { level, message } of notices) log[level](message);
     onUnsyncableDirectory((warning) => log.warn(warning));
     const signal = stopSignal();
+    // A disk or a backup store that hangs must not prevent the exit, also during the start. The log
+    // is consistent at any time.
+    void signal.then(() => {
+      deadline = setTimeout(() => process.exit(ExitCode.unexpected), serverLimits.stopTimeoutMs);
+    });
     process.once('uncaughtException', (error) => exitOnError(error, log));
     allowCollections();
     const backups = new BackupCounters();
@@ -100,6 +106,7 @@ export async function runServer(
     process.stderr.write(`${messageOf(error)}\n`);
     return exitCodeOf(error);
   } finally {
+    clearTimeout(deadline);
     log.flush();
   }
 }
@@ -126,10 +133,7 @@ function inlineUntilCrowded(
 
 async function stop(server: RunningServer, signal: NodeJS.Signals, log: Log): Promise<ExitCode> {
   log.info('stopping', { signal });
-  // A disk that hangs must not prevent the exit. The log is consistent at any time.
-  const deadline = setTimeout(() => process.exit(ExitCode.unexpected), serverLimits.stopTimeoutMs);
   await server.close();
-  clearTimeout(deadline);
   log.info('stopped');
   return ExitCode.ok;
 }

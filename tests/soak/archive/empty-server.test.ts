@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
+import { freePort, listenOnLoopback } from '../../harness/ports.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { connectedServer } from '../../support/archive/stored-backup.ts';
 import { backupKeys, untilLine, writeAndStore } from '../../support/archive/supervised-backup.ts';
 
@@ -41,6 +44,26 @@ test('a store that cannot be read stops an empty server only with backup.awaitSt
   assert.match(server.log, /cannot tell whether its store has the backup/);
   repair();
   await server.restart();
+});
+
+test('a server that awaits a store which hangs still ends on SIGTERM', async (t) => {
+  const silent = createServer((socket) => socket.on('error', () => {}).resume());
+  t.after(() => silent.close());
+  const environment = {
+    AWS_ENDPOINT_URL: `http://127.0.0.1:${await listenOnLoopback(silent)}`,
+    AWS_REGION: 'us-east-1',
+    AWS_ACCESS_KEY_ID: 'id',
+    AWS_SECRET_ACCESS_KEY: 'secret',
+  };
+  const config = { ...backupKeys('s3://backups/zk'), 'backup.awaitStore': 'true' };
+  const server = new ServerProcess(await freePort(), { config, environment });
+  t.after(() => server.kill());
+  server.start();
+  await untilLine(server, /has not answered yet/);
+  server.signal('SIGTERM');
+  await server.ended();
+  // Not for a failure of the store, which would end it too.
+  assert.equal(server.log.match(/does not begin a tree/g)?.length, 1, server.log);
 });
 
 test('with backup.awaitStore, empty members elect a leader once they can read the store', async (t) => {
