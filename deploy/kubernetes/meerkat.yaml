@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat-e90e7341aa
+  name: meerkat-378ddece69
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -67,7 +67,9 @@ data:
       answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
       [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
     }; do
-      curl -fsS --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null && served=$SECONDS
+      curl -fsS --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null
+      # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.
+      (($? == 0 || $? == 28)) && served=$SECONDS
       ((SECONDS - served < 10)) || exit 0
       ((SECONDS < 180)) || exit 1
       sleep 1
@@ -192,7 +194,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat-e90e7341aa } }
+        - { name: conf, configMap: { name: meerkat-378ddece69 } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { guideValues } from '../../support/containers/engine.ts';
@@ -134,6 +135,21 @@ condaTest('observers wait for the permit to stop, unless there is only one', [],
     (await output(`helm template ${chart} --set observers.count=${count}`)).match(/preStop/g);
   assert.equal((await hooksWith(2))?.length, 2);
   assert.equal((await hooksWith(1))?.length, 1);
+});
+
+test('a pod waits for its permit while its member serves or is slow, and not otherwise', async () => {
+  const [, hook] =
+    /before-stop\.sh: \|\n(.*?done)/s.exec(readDeployFile('kubernetes/meerkat.yaml')) ?? [];
+  /** No permit comes, so the hook ends with 1 if it has waited for its whole limit. */
+  const endingOf = async (curlCode: number) => {
+    const script = `curl() { [[ $* == */ready ]] && return ${curlCode} || return 22; }
+      sleep() { ((SECONDS += 5)); }
+      (${hook}); echo $?`;
+    return (await runProgramOk('bash', ['-c', script])).stdout.trim();
+  };
+  const [served, timedOut, unready, refused] = [0, 28, 22, 7];
+  const endings = await Promise.all([served, timedOut, unready, refused].map(endingOf));
+  assert.deepEqual(endings, ['1', '1', '0', '0']);
 });
 
 condaTest('a single replica is a standalone server that stops at once', [], async () => {

@@ -22,7 +22,9 @@ before-stop.sh: |
     answer=$({{ $askMember }}/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
     [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
   }; do
-    {{ $askMember }}/health/ready &>/dev/null && served=$SECONDS
+    {{ $askMember }}/health/ready &>/dev/null
+    # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.
+    (($? == 0 || $? == 28)) && served=$SECONDS
     ((SECONDS - served < 10)) || exit 0
     ((SECONDS < 180)) || exit 1
     sleep 1
