@@ -66,7 +66,7 @@ Scenarios (default: throughput):
 
 Options:
   --rounds <n>         rounds of each measurement (3; failures: 1)
-  --seconds <s>        measured in each (8; crowd-idle: 10; secure: 11; zones: 2; client: 1; pick: 0.1)
+  --seconds <s>        measured in each (8; crowd-idle: 10; secure: 10; zones: 2; client: 1; pick: 0.1)
   --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles;
                        of crowd: the longest time for that (20)
   --connections <n>    of the load (50)

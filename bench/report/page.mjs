@@ -69,11 +69,11 @@ function behind(results) {
       .join('\n') || '- none of these figures';
   return `ZooKeeper is ahead in:
 
-${listOf(0, 1)}
+${listOf(0, 1 / clearFactor)}
 
-Meerkat's lead is below a factor of ${clearFactor}, and so within the noise, in:
+The two differ by less than a factor of ${clearFactor}, and so within the noise, in:
 
-${listOf(1, clearFactor)}`;
+${listOf(1 / clearFactor, clearFactor)}`;
 }
 
 /** @param {Results} results */
