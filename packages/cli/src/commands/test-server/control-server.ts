@@ -1,14 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { TestEnsemble } from '@meerkat/testing';
-import {
-  type ControlBody,
-  ControlError,
-  controlVerbs,
-  runVerb,
-  statusOf,
-  unknownPath,
-} from './control-verbs.ts';
+import { type ControlBody, ControlError, requireVerb, runVerb, statusOf } from './control-verbs.ts';
 
 /** The largest request body that is accepted. */
 const bodyBytesMax = 64 * 1024;
@@ -95,8 +88,7 @@ function rejectBrowserRequests(request: IncomingMessage): void {
 }
 
 function checkMethod(request: IncomingMessage, path: string, response: ServerResponse): void {
-  const isKnown = path === '/status' || path === '/stop' || Object.hasOwn(controlVerbs, path);
-  if (!isKnown) throw new ControlError(404, unknownPath(path));
+  if (path !== '/status' && path !== '/stop') requireVerb(path);
   const method = path === '/status' ? 'GET' : 'POST';
   if (request.method === method) return;
   response.setHeader('Allow', method);

@@ -32,7 +32,7 @@ interface Verb {
 const member = ['member'];
 
 /** The methods of `TestEnsemble` by their path. */
-export const controlVerbs: Readonly<Record<string, Verb>> = {
+const controlVerbs: Readonly<Record<string, Verb>> = {
   '/expire-session': {
     fields: ['session'],
     run: (ensemble, { session }) => ensemble.expireSession(sessionIdOf(session)),
@@ -84,8 +84,7 @@ export async function runVerb(
   path: string,
   body: ControlBody,
 ): Promise<void> {
-  const verb = Object.hasOwn(controlVerbs, path) ? controlVerbs[path] : undefined;
-  if (verb === undefined) throw new ControlError(404, unknownPath(path));
+  const verb = requireVerb(path);
   const unknown = Object.keys(body).find((name) => !verb.fields.includes(name));
   if (unknown !== undefined) {
     const known = verb.fields.length === 0 ? 'no fields' : verb.fields.join(', ');
@@ -102,10 +101,15 @@ export async function runVerb(
   }
 }
 
-/** The error message for an unknown path. */
-export function unknownPath(path: string): string {
+/** @throws ControlError when no verb has this path */
+export function requireVerb(path: string): Verb {
+  const verb = Object.hasOwn(controlVerbs, path) ? controlVerbs[path] : undefined;
+  if (verb !== undefined) return verb;
   const known = Object.keys(controlVerbs).join(', ');
-  return `Cannot find ${path}: expected GET /status or POST to ${known}, /stop`;
+  throw new ControlError(
+    404,
+    `Cannot find ${path}: expected GET /status or POST to ${known}, /stop`,
+  );
 }
 
 function memberOf(body: ControlBody): number | undefined {

@@ -1,65 +1,25 @@
 import { fstatSync } from 'node:fs';
-import type { Readable } from 'node:stream';
-
-/** Access to the parent process, replaced in tests. */
-export interface ParentView {
-  /** The current parent's process id, which changes when the parent exits. */
-  ppid(): number;
-  /** Whether a process exists. */
-  isAlive(pid: number): boolean;
-  /**
-   * Standard input when it is a pipe, which the parent may have open; null for a terminal or a
-   * file.
-   */
-  readonly input: Readable | null;
-}
-
-/** The parent of this process. */
-export const parentOfThisProcess: ParentView = {
-  ppid: () => process.ppid,
-  isAlive,
-  get input() {
-    return isPipe(0) ? process.stdin : null;
-  },
-};
 
 /** Interval between checks of the parent, ms. */
 const pollIntervalMs = 200;
 
 /**
- * Calls `onGone` once when the parent has exited: when the pipe to standard input ends, when this
- * process has a new parent, or when the process `pid` does not exist any more.
+ * Calls `onGone` when the parent has exited: when the pipe to standard input ends, when this
+ * process has a new parent, or when the process `pid` does not exist any more. The watch lasts
+ * until `process.exit`, so the call may be repeated.
  *
  * @param pid another process to watch, for a start through an intermediate program; null for none
- * @returns a function that stops watching
  */
-export function watchParent(
-  onGone: () => void,
-  pid: number | null,
-  view: ParentView = parentOfThisProcess,
-): () => void {
-  const parent = view.ppid();
-  const { input } = view;
-  let isOver = false;
-  const timer = setInterval(() => {
-    if (view.ppid() !== parent || (pid !== null && !view.isAlive(pid))) gone();
+export function watchParent(onGone: () => void, pid: number | null): void {
+  const parent = process.ppid;
+  setInterval(() => {
+    if (process.ppid !== parent || (pid !== null && !isAlive(pid))) onGone();
   }, pollIntervalMs);
-  for (const event of ['end', 'close', 'error']) input?.on(event, gone);
+  // The parent may have a pipe open. A terminal or a file says nothing about it.
+  if (!isPipe(0)) return;
+  for (const event of ['end', 'close', 'error']) process.stdin.on(event, onGone);
   // Reads and ignores the input, since only reading detects its end.
-  input?.resume();
-  return stop;
-
-  function gone(): void {
-    if (isOver) return;
-    stop();
-    onGone();
-  }
-
-  function stop(): void {
-    isOver = true;
-    clearInterval(timer);
-    input?.pause();
-  }
+  process.stdin.resume();
 }
 
 function isPipe(descriptor: number): boolean {

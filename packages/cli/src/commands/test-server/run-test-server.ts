@@ -8,18 +8,22 @@ import { watchParent } from './parent-watch.ts';
 
 /** The options of `meerkat test-server`. */
 export interface TestServerOptions {
-  readonly ensemble: TestEnsembleOptions & {
-    readonly members: number;
-    readonly tickTimeMs: number;
-  };
+  readonly members: number;
+  readonly storage: 'memory' | 'directory';
+  readonly clock: 'real' | 'manual';
+  /** In ms. */
+  readonly tickTime: number;
+  /** In ms. */
+  readonly electionHold: number;
+  readonly sessionTimeout?: { readonly minMs: number; readonly maxMs: number };
   /** The client port of the first member; 0 chooses free ones. */
   readonly port: number;
   /** Values by their keys in zoo.cfg. */
-  readonly keys: Readonly<Record<string, string>>;
+  readonly define?: Readonly<Record<string, string>>;
   /** The HTTP port; 0 chooses a free one. */
   readonly controlPort: number;
-  /** A process besides the parent that the server exits with; null for none. */
-  readonly parentPid: number | null;
+  /** A process besides the parent that the server exits with. */
+  readonly parent?: number;
 }
 
 /**
@@ -33,7 +37,7 @@ export async function runTestServer(options: TestServerOptions): Promise<number>
     end = resolve;
   });
   // First, because the parent may exit during the start.
-  const unwatch = watchParent(end, options.parentPid ?? findNpxParent());
+  watchParent(end, options.parent ?? findNpxParent());
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.once(signal, end);
   try {
     await serve(await TestEnsemble.start(ensembleOf(options)), options.controlPort, end, ended);
@@ -41,26 +45,32 @@ export async function runTestServer(options: TestServerOptions): Promise<number>
   } catch (error) {
     process.stderr.write(`${messageOf(error, options.controlPort)}\n`);
     return 1;
-  } finally {
-    unwatch();
   }
 }
 
 /** Reads the keys, and prints the warnings about them. */
-function ensembleOf({ ensemble, port, keys }: TestServerOptions): TestEnsembleOptions & HookOption {
-  const read = new TestServerKeys(keys, { port, tickTimeMs: ensemble.tickTimeMs });
+function ensembleOf(options: TestServerOptions): TestEnsembleOptions & HookOption {
+  const { members, storage, clock, sessionTimeout, port, define = {} } = options;
+  const read = new TestServerKeys(define, { port, tickTimeMs: options.tickTime });
   for (const warning of read.warnings) process.stderr.write(`${warning}\n`);
   const { config } = read;
   const firstPort = config.listener.port ?? 0;
-  const portMax = 65_536 - ensemble.members;
+  const portMax = 65_536 - members;
   if (firstPort > 0 && firstPort > portMax) {
     throw new Error(
-      `Cannot start ${ensemble.members} members: the port is ${firstPort}, expected at most ${portMax}, because each has the next one`,
+      `Cannot start ${members} members: the port is ${firstPort}, expected at most ${portMax}, because each has the next one`,
     );
   }
   return {
-    ...ensemble,
+    members,
+    storage,
+    clock,
     tickTimeMs: config.replica.tickTimeMs,
+    electionHoldMs: options.electionHold,
+    ...(sessionTimeout && {
+      minSessionTimeoutMs: sessionTimeout.minMs,
+      maxSessionTimeoutMs: sessionTimeout.maxMs,
+    }),
     hooks: {
       firstPort,
       configure: (member) => read.configure(member),

@@ -26,20 +26,6 @@ Examples:
   meerkat test-server --session-timeout 500..60000
 `;
 
-/** The options as parsed by commander. */
-interface ParsedOptions {
-  readonly members: number;
-  readonly port: number;
-  readonly define?: Readonly<Record<string, string>>;
-  readonly storage: 'memory' | 'directory';
-  readonly clock: 'real' | 'manual';
-  readonly tickTime: number;
-  readonly electionHold: number;
-  readonly sessionTimeout?: { readonly minMs: number; readonly maxMs: number };
-  readonly controlPort: number;
-  readonly parent?: number;
-}
-
 /** `meerkat test-server`: the test kit for other languages. */
 export function testServerCommand(): Command {
   return new Command('test-server')
@@ -77,34 +63,11 @@ export function testServerCommand(): Command {
     .option('--control-port <port>', 'HTTP port; 0 chooses a free one', integer(0), 0)
     .option('--parent <pid>', 'also exit when this process exits', integer(1))
     .addHelpText('after', help)
-    .action(async (parsed: ParsedOptions) => {
+    .action(async (options: TestServerOptions) => {
       const { runTestServer } = await import('./run-test-server.ts');
       // Exits explicitly: streams left open by a killed parent would keep the process alive.
-      process.exit(await runTestServer(optionsOf(parsed)));
+      process.exit(await runTestServer(options));
     });
-}
-
-function optionsOf(parsed: ParsedOptions): TestServerOptions {
-  const { members, storage, clock, tickTime, sessionTimeout, controlPort, parent } = parsed;
-  return {
-    ensemble: {
-      members,
-      storage,
-      clock,
-      tickTimeMs: tickTime,
-      electionHoldMs: parsed.electionHold,
-      ...(sessionTimeout === undefined
-        ? {}
-        : {
-            minSessionTimeoutMs: sessionTimeout.minMs,
-            maxSessionTimeoutMs: sessionTimeout.maxMs,
-          }),
-    },
-    port: parsed.port,
-    keys: parsed.define ?? {},
-    controlPort,
-    parentPid: parent ?? null,
-  };
 }
 
 function integer(least: number): (text: string) => number {
@@ -115,7 +78,7 @@ function integer(least: number): (text: string) => number {
   };
 }
 
-function range(text: string): NonNullable<ParsedOptions['sessionTimeout']> {
+function range(text: string): NonNullable<TestServerOptions['sessionTimeout']> {
   const [, min, max] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
   const [minMs, maxMs] = [Number(min), Number(max)];
   if (minMs >= 1 && minMs <= maxMs && maxMs <= 0x7fffffff) return { minMs, maxMs };
