@@ -1,12 +1,12 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { connect, type ZooKeeper } from '@meerkat/client';
 import { historyIdFile } from '@meerkat/engine';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, superuser } from './manifest.ts';
 import { admit, restrict } from './user-access.ts';
+import { withSession } from './with-session.ts';
 
 /**
  * Writes a database in which only the users can access `/`, so that the ensemble is never open.
@@ -28,7 +28,7 @@ export async function writeFirstDatabase(
     );
     const server = await startServer(readConfigurationFile(file).config, silentLog);
     try {
-      await asSuperuser(folder, `127.0.0.1:${server.securePort}`, (zk) =>
+      await withSession(`127.0.0.1:${server.securePort}`, folder.connectOptions(), (zk) =>
         restrict(zk).then(() => admit(zk, manifest)),
       );
     } finally {
@@ -42,20 +42,6 @@ export async function writeFirstDatabase(
     }
   } finally {
     await rm(scratch, { recursive: true, force: true });
-  }
-}
-
-/** Opens a session of the superuser for one action. */
-export async function asSuperuser<T>(
-  folder: InitFolder,
-  connectString: string,
-  use: (zk: ZooKeeper) => Promise<T>,
-): Promise<T> {
-  const zk = await connect(connectString, folder.connectOptions());
-  try {
-    return await use(zk);
-  } finally {
-    await zk.close();
   }
 }
 

@@ -3,10 +3,11 @@
  * addresses. With `reconfigEnabled`, all members would get the lines of the leader, and lose its
  * address. So an adopted member gets its host in that line, and `quorumListenOnAllIPs`.
  */
-import { type ConnectOptions, connect } from '@meerkat/client';
+import type { ConnectOptions } from '@meerkat/client';
 import { isWildcardHost, parseQuorumConfig, type QuorumMember } from '@meerkat/engine';
 import { memberChangeLimits } from '../base/limits.ts';
 import { formatAddress, type Member } from './manifest.ts';
+import { withSession } from './with-session.ts';
 
 export const listenOnAllKey = 'quorumListenOnAllIPs';
 
@@ -48,11 +49,8 @@ async function lineAt(
   options: ConnectOptions,
 ): Promise<QuorumMember | undefined> {
   const connectTimeoutMs = memberChangeLimits.recordTimeoutMs;
-  const zk = await connect(server, { ...options, connectTimeoutMs });
-  try {
-    const { data } = await zk.getConfig();
-    return parseQuorumConfig(Buffer.from(data ?? []).toString()).members.get(id);
-  } finally {
-    await zk.close();
-  }
+  const { data } = await withSession(server, { ...options, connectTimeoutMs }, (zk) =>
+    zk.getConfig(),
+  );
+  return parseQuorumConfig(Buffer.from(data ?? []).toString()).members.get(id);
 }

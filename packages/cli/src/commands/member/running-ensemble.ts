@@ -13,8 +13,8 @@ import { EnsembleRecord, unrecordedText } from '../../folder/ensemble-record.ts'
 import { InitError, reasonOf } from '../../folder/init-error.ts';
 import type { InitFolder } from '../../folder/init-folder.ts';
 import { type Member, superuser } from '../../folder/manifest.ts';
-import { asSuperuser } from '../../folder/root-acl.ts';
 import { publishFolder, updateFolder } from '../../folder/update-folder.ts';
+import { withSession } from '../../folder/with-session.ts';
 import { Target } from '../../target/target.ts';
 
 /** The requests that a change of the members sends to the ensemble. */
@@ -68,7 +68,7 @@ export function runningEnsemble(folder: InitFolder, change: Change): RunningEnse
       const { members } = await folder.readManifest();
       const staying = members.filter(({ id }) => id !== leaving);
       const server = folder.use.server ?? addressesOf(staying, superuser).server;
-      await asSuperuser(folder, server, async (zk) => {
+      await withSession(server, folder.connectOptions(), async (zk) => {
         try {
           await zk.reconfig(request);
         } finally {

@@ -1,10 +1,10 @@
 /** Finds out whether the ACL of /zookeeper/config lets every client reconfigure. */
 import { resolvePoint, subtreeAt } from '@meerkat/archive';
-import { connect } from '@meerkat/client';
 import { errorText, Perms } from '@meerkat/protocol';
 import { memberChangeLimits } from '../../base/limits.ts';
+import { toolsIn } from '../../folder/local-server.ts';
+import { withSession } from '../../folder/with-session.ts';
 import { openSource } from '../../past/open-source.ts';
-import { Target } from '../../target/target.ts';
 
 const path = '/zookeeper/config';
 
@@ -30,18 +30,13 @@ export async function isConfigWritable(clientFile: string, memberFile: string): 
   );
 }
 
-async function askedAcl(clientConfiguration: string): Promise<Entries> {
-  const connection = new Target({ clientConfiguration }, { environment: {} });
-  const connectTimeoutMs = memberChangeLimits.recordTimeoutMs;
-  const zk = await connect(connection.server ?? '', {
-    ...connection.clientOptions(),
-    connectTimeoutMs,
-  });
-  try {
-    return (await zk.getAcl(path)).acl;
-  } finally {
-    await zk.close();
-  }
+async function askedAcl(clientFile: string): Promise<Entries> {
+  const tools = toolsIn(clientFile);
+  const options = {
+    ...tools.clientOptions(),
+    connectTimeoutMs: memberChangeLimits.recordTimeoutMs,
+  };
+  return (await withSession(tools.server ?? '', options, (zk) => zk.getAcl(path))).acl;
 }
 
 async function storedAcl(file: string): Promise<Entries> {

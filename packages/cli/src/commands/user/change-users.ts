@@ -20,9 +20,9 @@ import {
 } from '../../folder/manifest.ts';
 import { publish, refresh, runOnFolder } from '../../folder/open-folder.ts';
 import { userResults } from '../../folder/results.ts';
-import { asSuperuser } from '../../folder/root-acl.ts';
 import { admit, checkAdmission, expel, readAccess } from '../../folder/user-access.ts';
 import { writeUserCertificate, writeUserDirectory } from '../../folder/user-files.ts';
+import { withSession } from '../../folder/with-session.ts';
 
 /** Runs `meerkat user add`. @param texts as for `parseUsers` */
 export function runAddition(texts: readonly string[], options: IssuingOptions): Promise<void> {
@@ -143,7 +143,8 @@ async function inEnsemble<T>(
   action: (zk: ZooKeeper) => Promise<T>,
 ): Promise<T> {
   try {
-    return await asSuperuser(folder, await folder.server(), action).catch(withoutAnswer);
+    const server = await folder.server();
+    return await withSession(server, folder.connectOptions(), action).catch(withoutAnswer);
   } catch (error) {
     if (error instanceof InitError) throw error;
     throw new InitError(
