@@ -5,10 +5,7 @@ import { type ChangeOptions, withChangeOptions } from '../base/change.ts';
 import { type TargetOptions, withTargetOptions } from '../target/target-options.ts';
 
 /** Those of `withFolderOptions`. */
-export interface FolderOptions extends ChangeOptions, TargetOptions {
-  readonly server?: string | undefined;
-  readonly clientConfiguration?: string | undefined;
-}
+export type FolderOptions = ChangeOptions & TargetOptions;
 
 /** Those of a command that issues certificates. */
 export interface IssuingOptions extends FolderOptions {

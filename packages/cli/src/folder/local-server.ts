@@ -160,8 +160,6 @@ export class LocalServer {
    * @throws Error
    */
   async recordSettings(settings: SettingsRecord): Promise<void> {
-    const unrecorded = (why: string, remedy: string): string =>
-      `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${why}. ${remedy}, and run this command again. Until then, other folders and the backup may keep older settings`;
     let failure: unknown;
     const write = (): Promise<boolean> =>
       // The other members may not know the superuser yet.
@@ -173,13 +171,12 @@ export class LocalServer {
         },
       );
     if (await poll(Math.min(this.#waitMs, memberChangeLimits.settleMsMax), write)) return;
-    throw new Error(
+    const problem =
       failure instanceof NoAuthError
-        ? unrecorded(
-            `the identity in ${this.#connection().file} is no superuser`,
-            'Correct it in the directory',
-          )
-        : unrecorded(reasonOf(failure).replace(/\.$/, ''), 'Check meerkat status'),
+        ? `the identity in ${this.#connection().file} is no superuser. Correct it in the directory`
+        : `${reasonOf(failure).replace(/\.$/, '')}. Check meerkat status`;
+    throw new Error(
+      `Member ${this.#id} has these settings, but the ensemble has not recorded them: ${problem}, and run this command again. Until then, other folders and the backup may keep older settings`,
     );
   }
 

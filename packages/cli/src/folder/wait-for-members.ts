@@ -9,17 +9,8 @@ import { type HostAndPort, parseHosts } from '../base/dial.ts';
 import { certificatesIn } from './certificates.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
-import { formatAddress, type Member } from './manifest.ts';
+import { formatAddress } from './manifest.ts';
 import { memberStores } from './member-files.ts';
-
-/** Where and how long to wait. */
-export interface WaitOptions {
-  /** The addresses of all members, in the order of the manifest. */
-  readonly connectString: string;
-  readonly timeoutMs: number;
-  /** Called with a line about a member whenever its state changes. */
-  readonly onProgress: (line: string) => void;
-}
 
 const pollIntervalMs = 250;
 
@@ -27,14 +18,16 @@ const pollIntervalMs = 250;
  * Waits until every member serves clients and has loaded the certificates and authorities that the
  * folder has for it. Members report their fingerprints in the four-letter word `conf`.
  *
+ * @param onProgress called with a line about a member whenever its state changes
  * @throws InitError when the time is over
  */
 export async function waitForMembers(
   folder: InitFolder,
-  members: readonly Member[],
-  { connectString, timeoutMs, onProgress }: WaitOptions,
+  timeoutMs: number,
+  onProgress: (line: string) => void,
 ): Promise<void> {
-  const addresses = parseHosts(connectString);
+  const { members } = await folder.readManifest();
+  const addresses = parseHosts(await folder.server());
   const deadlineMs = performance.now() + timeoutMs;
   let reported: readonly string[] = [];
   for (;;) {
@@ -65,7 +58,8 @@ async function findProblem(
   const place = formatAddress(address.host, address.port);
   let settings: Map<string, string>;
   try {
-    settings = parseProperties(await askForSettings(folder, address));
+    const dial = await tlsDialerOf(folder.superuserTls);
+    settings = parseProperties(await askWord(dial(address), 'conf'));
   } catch (error) {
     return `cannot be reached at ${place} (${reasonOf(error)})`;
   }
@@ -83,11 +77,6 @@ async function findProblem(
     }
   }
   return stale.length === 0 ? null : `has not loaded ${stale.join(', ')}`;
-}
-
-async function askForSettings(folder: InitFolder, address: HostAndPort): Promise<string> {
-  const dial = await tlsDialerOf(folder.superuserTls);
-  return askWord(dial(address), 'conf');
 }
 
 async function fingerprintsOf(path: string): Promise<string> {

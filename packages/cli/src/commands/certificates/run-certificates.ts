@@ -55,11 +55,7 @@ export function runRotation(options: RotationOptions): Promise<void> {
     await publish(folder, change);
     print(`Step ${step} of 3: ${stepTitles[step - 1]}.`);
     print(copyAdvice);
-    await waitForMembers(folder, (await folder.readManifest()).members, {
-      connectString: await folder.server(),
-      timeoutMs: options.wait * 1000,
-      onProgress: (line) => print(`  ${line}`),
-    });
+    await waitForMembers(folder, options.wait * 1000, (line) => print(`  ${line}`));
     await confirmRotationStep(folder, step);
     await publish(folder, change);
     const files = step === RotationStep.useNew ? 'ca.pem, client.pem and client.p12' : 'ca.pem';

@@ -29,11 +29,7 @@ export async function runPlayground(options: PlaygroundOptions): Promise<number>
     const url = new URL(server.url);
     url.hash = seed === undefined ? link.replace(/^(https?:[^#]*)?#?/, '') : `seed=${seed}`;
     process.stdout.write(`The playground is at ${url.href}\nPress Ctrl-C to stop.\n`);
-    if (open) {
-      openBrowser(url, () =>
-        process.stderr.write('Cannot start a browser: open the address yourself.\n'),
-      );
-    }
+    if (open) openBrowser(url);
     await stopped;
     await server.close();
     return 0;
@@ -52,7 +48,9 @@ function reasonOf(error: unknown, port: number): string {
  * Opens `url` with the program in the variable `BROWSER`, or in the default browser. No shell sees
  * the address, and the browser outlives this process.
  */
-function openBrowser(url: URL, onFailure: () => void): void {
+function openBrowser(url: URL): void {
+  const onFailure = () =>
+    process.stderr.write('Cannot start a browser: open the address yourself.\n');
   const [program, ...args] = opener();
   spawn(program, [...args, url.href], { stdio: 'ignore', detached: true })
     .once('error', onFailure)
