@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { CreateFlag, OpCode } from '@meerkat/protocol';
 import { operations } from '@meerkat/simulator';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
@@ -13,7 +16,6 @@ import {
   capBytes,
   fill,
   removeAll,
-  sharesOf,
   start,
   untilRefused,
 } from '../../support/small-member.ts';
@@ -88,7 +90,7 @@ for (const [sizes, keptEach] of [
   [[4000, 6000, 9000], 7],
   [[20_000, 50_000, 120_000, 500_000], 2],
 ] as const) {
-  test(`the gaps of deleted values of ${sizes[0]} bytes end with a restart`, async (t) => {
+  test(`the gaps of deleted values of ${sizes[0]} bytes fill no memory, also after a restart`, async (t) => {
     const { ensemble, small, leader } = await start(t, 1);
     const client = await WireClient.open(leader.port);
     t.after(() => client.connection.destroy());
@@ -105,9 +107,7 @@ for (const [sizes, keptEach] of [
       );
     }
     await fill(client, small, 4, (n) => create(name(n), { data: new Uint8Array(500_000) }));
-    t.diagnostic(
-      `with the gaps, the peak was ${Math.round(100 * sharesOf(small).peak)} % of the cap`,
-    );
+    assertWithinCap(t, small);
     await small.kill();
     small.start();
     await ensemble.untilServing();
@@ -132,11 +132,32 @@ test('the memory of deleted small znodes holds large values', async (t) => {
   assertWithinCap(t, small);
 });
 
+test('a large deletion is followed by a snapshot, and a small one is not', async (t) => {
+  const { small } = await start(t, 2);
+  const client = await WireClient.open(small.port);
+  t.after(() => client.connection.destroy());
+  await client.succeed(create('/leak'));
+  const data = new Uint8Array(500_000);
+  const paths = Array.from({ length: 300 }, (_, n) => name(n));
+  for (const path of paths) await client.succeed(create(path, { data }));
+  const snapshots = () =>
+    readdirSync(join(small.dataDirectory, 'version-2')).filter((file) =>
+      /^snapshot\.\w+$/.test(file),
+    );
+  const { length } = snapshots();
+  await removeAll(client, paths.splice(0, 50));
+  // The server looks every two seconds.
+  await delay(7000);
+  assert.equal(snapshots().length, length);
+  await removeAll(client, paths);
+  await until('there is a further snapshot', () => snapshots().length === length + 1);
+});
+
 test('a leak of watches stops only its client, and leaves room when it ends', async (t) => {
   const { small } = await start(t, 2);
   const [client, other] = [await WireClient.open(small.port), await WireClient.open(small.port)];
   t.after(() => other.connection.destroy());
-  const watches = await untilRefused(client, 2000, (n) => exists(`/${'w'.repeat(300)}/${n}`, true));
+  const watches = await untilRefused(client, 2000, (n) => exists(`/${'w'.repeat(240)}/${n}`, true));
   // Half of the share is an eighth of the memory, and a watch takes under 400 bytes.
   assert.ok(watches > capBytes / 8 / 400, `${watches}`);
   const data = new Uint8Array(500_000);

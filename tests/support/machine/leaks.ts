@@ -13,6 +13,7 @@ export type Leak =
   | 'small znodes'
   | 'ephemerals'
   | 'ACLs'
+  | 'growing values'
   | 'watches'
   | 'sessions'
   | 'unread replies';
@@ -46,7 +47,8 @@ export function testLeaks(cgroups: CgroupVersion, leaks: readonly Leak[]): void 
         t.diagnostic(`service: ${await fill(machine, leak, cgroups)}`);
       });
     }
-    if (cgroups === 2) await t.test('after gaps, a restart suffices', () => leaveGaps(machine, t));
+    if (cgroups === 2)
+      await t.test('the gaps of deleted values stop no server', () => leaveGaps(machine, t));
   };
   machineTest(`under cgroups v${cgroups}, no leak stops the server`, body, cgroups);
 }
@@ -92,23 +94,15 @@ async function assertDoctorSkips(machine: Machine): Promise<void> {
   await assertNothingKilled(machine);
 }
 
-/** Deleted values leave gaps that larger ones cannot use, so the kernel may kill the server. */
+/** Deleted values leave gaps that larger ones cannot use, unless the server closes them. */
 async function leaveGaps(machine: Machine, t: TestContext): Promise<void> {
   await machine.run('systemctl stop meerkat; rm -rf /var/lib/meerkat/*; dmesg --clear');
   await restartWithLimitOn(machine, 'meerkat.service');
-  const { output } = await machine.try(
-    'python3 /run/tests/beside_a_leak.py "growing values" /sys/fs/cgroup/apps.slice',
-  );
-  await untilServing(machine);
-  const restarts = await serviceProperty(machine, 'NRestarts');
-  t.diagnostic(`${restarts} restarts; ${output.split('\n').at(-1)}`);
-  assert.ok(Number(restarts) <= 1, `${restarts} restarts`);
+  t.diagnostic(await fill(machine, 'growing values', 2));
+  // The start replays the deletions.
+  await restartWithLimitOn(machine, 'meerkat.service');
   assert.ok((await figure(machine, 'meerkat_data_bytes')) > quotaOf(limitBytes) / 2);
-  // The session of the first application still has its znodes.
-  await machine.run(
-    'python3 /run/tests/beside_a_leak.py "large values" /sys/fs/cgroup/apps.slice /second',
-  );
-  assert.equal(await serviceProperty(machine, 'NRestarts'), restarts);
+  await assertNothingKilled(machine);
 }
 
 async function assertNothingKilled(machine: Machine): Promise<void> {

@@ -375,3 +375,19 @@ test('a tree without digests has the digest 0', () => {
   applyTo(tree, { type: 'setData', path: '/a', data: utf8('y'), version: 1 }, 11, 11);
   assert.equal(digestOf(tree), 0n);
 });
+
+test('closing the gaps of deleted znodes changes no other znode', () => {
+  const tree = new Tree(defaultOptions);
+  let zxid = 0;
+  for (let i = 0; i < 3000; i++)
+    create(tree, `/n${i}`, ++zxid, { data: new Uint8Array(3000 + i).fill(i) });
+  for (let i = 0; i < 3000; i++) {
+    if (i % 5 !== 0) applyTo(tree, { type: 'delete', path: `/n${i}` }, ++zxid, zxid);
+  }
+  const [snapshot, { dataBytes }, { slabBytes }] = [snapshotOf(tree), tree, tree.memory()];
+  tree.compactMemory();
+  tree.trimMemory();
+  assert.ok(tree.memory().slabBytes < slabBytes / 3);
+  assert.deepEqual([snapshotOf(tree), tree.dataBytes], [snapshot, dataBytes]);
+  assert.equal(create(tree, '/n2995', ++zxid), ErrorCode.nodeExists);
+});

@@ -110,6 +110,15 @@ export class Tree {
     this.#store.slab.trim();
   }
 
+  /**
+   * Closes the gaps between the names and data of znodes, for `trimMemory`. If there are many, its
+   * time grows with the tree.
+   */
+  compactMemory(): void {
+    const { nodes, slab } = this.#store;
+    slab.compact((move) => nodes.moveBlocks(move));
+  }
+
   /** Returns the memory used for znodes. */
   memory(): TreeMemory {
     return this.#store.memory();

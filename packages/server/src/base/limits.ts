@@ -299,6 +299,8 @@ const memory = {
   busyIntervalMs: 20,
   /** The fraction of the limit up to which sessions, watches and a second tree may grow. */
   usableShare: 0.9375,
+  /** With less than this fraction of the limit free, a server closes the gaps in its memory. */
+  shortShare: 0.125,
   /** A second tree leaves this much of the machine's memory free, bytes. */
   machineBytesMin: 134_217_728,
   /** Less garbage than this fraction of the limit is not worth a forced collection. */

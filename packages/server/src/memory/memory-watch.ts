@@ -9,6 +9,7 @@ import {
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import type { Log } from '../logging/log.ts';
+import { prepareTrim } from '../runtime/malloc.ts';
 import type { ProcessMemory } from '../runtime/process-memory.ts';
 import type { MemberQuotas } from './member-quotas.ts';
 
@@ -18,6 +19,10 @@ import type { MemberQuotas } from './member-quotas.ts';
 export class MemoryWatch implements TimerListener {
   readonly #parts: Parts;
   #dueMs = 0;
+  #trim: (() => void) | undefined;
+  /** The size of the data at the last timer, and its greatest since `#forgetDeleted` has acted. */
+  #lastDataBytes = 0;
+  #peakDataBytes = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -32,6 +37,7 @@ export class MemoryWatch implements TimerListener {
     process.measure();
     state.memory.resize(process.limits);
     this.#check();
+    this.#forgetDeleted();
     quotas.update(true);
     const warn = (key: string, share: number, warningShare: number, text: string): void => {
       if (share >= warningShare)
@@ -93,22 +99,44 @@ export class MemoryWatch implements TimerListener {
     const { sharedBytes, aloneBytes } = process.free();
     state.memory.freeBytes = aloneBytes;
     state.memory.socketBytes = process.socketBytes;
-    process.collectIfDue(sharedBytes, () => {
+    this.#peakDataBytes = Math.max(this.#peakDataBytes, state.tree.dataBytes);
+    // The quota does not count the gaps of deleted values, and a start that replays the log would
+    // get the same gaps again.
+    const isShort = sharedBytes < shortShare * process.limits.memoryBytes;
+    const hasCollected = process.collectIfDue(sharedBytes, () => {
+      if (isShort) state.tree.compactMemory();
       state.tree.trimMemory();
       if (!intake.connections.hasWatchesOfClosed) state.watches.trimMemory();
     });
+    if (!hasCollected || !isShort) return;
+    this.#trim ??= prepareTrim();
+    this.#trim();
+  }
+
+  /**
+   * Takes a snapshot when a large deletion has ended. A start from an earlier one would load the
+   * deleted znodes, and keep their rows.
+   */
+  #forgetDeleted(): void {
+    const { replica, process } = this.#parts;
+    const { dataBytes } = replica.state.tree;
+    const hasEnded = dataBytes >= this.#lastDataBytes;
+    const isLarge = this.#peakDataBytes - dataBytes > shortShare * process.limits.memoryBytes;
+    this.#lastDataBytes = dataBytes;
+    if (!hasEnded || !isLarge || replica.isWritingSnapshot) return;
+    if (replica.beginSnapshot()) this.#peakDataBytes = dataBytes;
   }
 }
 
 interface Parts {
-  readonly replica: Pick<Replica, 'state' | 'intake'>;
+  readonly replica: Pick<Replica, 'state' | 'intake' | 'isWritingSnapshot' | 'beginSnapshot'>;
   readonly process: ProcessMemory;
   readonly quotas: MemberQuotas;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-const { intervalMs, busyIntervalMs } = serverLimits.memory;
+const { intervalMs, busyIntervalMs, shortShare } = serverLimits.memory;
 const levels = serverLimits.usageLevels;
 
 /** Returns a configuration whose queues of transactions suit a small memory. */

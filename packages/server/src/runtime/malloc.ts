@@ -1,14 +1,14 @@
 /**
- * glibc keeps the memory of an ended thread, where the main thread cannot use it. After a second
- * tree, a server would stay full until it restarts.
+ * glibc keeps the memory of an ended thread, where the main thread cannot use it, and the gaps of
+ * deleted large values. After a second tree or a deletion, a server would stay full.
  */
 import { createRequire } from 'node:module';
 import type * as Koffi from 'koffi';
 import { mayChangeProcess } from './v8-flags.ts';
 
 /**
- * Call it before a thread takes much memory. Returns the function that has glibc give the freed
- * memory to the kernel, in the background.
+ * Returns the function that has glibc give freed memory to the kernel, in the background. For the
+ * memory of a thread, call this before the thread starts.
  */
 export function prepareTrim(): () => void {
   if (!mayChangeProcess()) return () => {};

@@ -60,15 +60,17 @@ export class ProcessMemory {
    * times.
    *
    * @param trim turns unused memory into garbage
+   * @returns whether it has collected
    */
-  collectIfDue(freeBytes: number, trim?: () => void): void {
+  collectIfDue(freeBytes: number, trim?: () => void): boolean {
     const bytes = allocatedBytes();
     this.#leastAllocatedBytes = Math.min(this.#leastAllocatedBytes, bytes);
     const dueBytes = Math.max(freeBytes / 4, garbageShare * this.limits.memoryBytes);
-    if (bytes - this.#leastAllocatedBytes < dueBytes) return;
+    if (bytes - this.#leastAllocatedBytes < dueBytes) return false;
     trim?.();
     collectGarbage();
     this.#leastAllocatedBytes = allocatedBytes();
+    return true;
   }
 
   #ownBytes(): number {

@@ -78,6 +78,13 @@ export class NodeTable {
     this.#rows.release(id);
   }
 
+  /** Replaces the block of each znode. */
+  moveBlocks(move: (block: number) => number): void {
+    for (let id = 1; id < this.#rows.rowEnd; id++) {
+      if (this.isLive(id)) this.set(id, Column.block, move(this.get(id, Column.block)));
+    }
+  }
+
   /** Whether a znode exists. Accepts any number. */
   isLive(id: NodeId): boolean {
     return this.#rows.isLive(id);

@@ -143,3 +143,42 @@ test('trimming gives up empty segments, and their numbers are used again', () =>
     assert.ok(block > 0 && slab.viewOf(block).getInt32(slab.offsetOf(block)) === block);
   }
 });
+
+test('compacting closes the gaps of all sizes, and keeps the content of each block', () => {
+  const rounds = fc.array(fc.tuple(fc.integer({ min: 200, max: 20_000 }), fc.nat({ max: 9 })), {
+    minLength: 1,
+    maxLength: 4,
+  });
+  fc.assert(
+    fc.property(rounds, (all) => {
+      const slab = new Slab();
+      let held: Held[] = [];
+      for (const [bytes, keptEach] of all) {
+        for (let i = 0; i < 4e6 / bytes; i++) {
+          held.push({ block: slab.allocate(bytes), bytes, mark: held.length % 251 });
+          fill(slab, held.at(-1) as Held);
+        }
+        held = held.filter((one, i) => i % keptEach === 0 || slab.release(one.block, one.bytes));
+        const { usedBytes, reservedBytes } = slab;
+        slab.compact((move) => {
+          held = held.map((one) => ({ ...one, block: move(one.block) }));
+        });
+        assert.deepEqual([slab.usedBytes, slab.reservedBytes], [usedBytes, reservedBytes]);
+        slab.trim();
+        // The ends of pages take up to a fifth.
+        assert.ok(slab.reservedBytes < 1.35 * usedBytes + 2.5 * 2 ** 20, `${slab.reservedBytes}`);
+      }
+      for (const one of held) assertFilled(slab, { ...one, bytes: Math.min(one.bytes, 200) });
+      for (const { block, bytes } of held) slab.release(block, bytes);
+      assert.equal(slab.usedBytes, 0);
+    }),
+    { numRuns: 10 },
+  );
+});
+
+test('a slab with few gaps is not compacted', () => {
+  const slab = new Slab();
+  const blocks = Array.from({ length: 20_000 }, () => slab.allocate(1024));
+  for (const block of blocks.filter((_, i) => i % 50 === 0)) slab.release(block, 1024);
+  slab.compact(() => assert.fail('it visits the blocks'));
+});

@@ -1,4 +1,4 @@
-import { assert } from '@meerkat/protocol';
+import { assert, copyBytes } from '@meerkat/protocol';
 
 /**
  * Memory for the names and data of znodes: blocks in large byte arrays, without an object for each.
@@ -114,22 +114,38 @@ export class Slab {
 
   /** Gives up the segments of full size without a block, so that their memory is collected. */
   trim(): void {
-    const free: number[] = [];
-    const counts = new Uint8Array(this.#segments.length);
-    for (let page = this.#freePage; page !== none; ) {
-      free.push(page);
-      const number = Math.floor(page / segmentPages);
-      counts[number] = (counts[number] as number) + 1;
-      if (counts[number] === segmentPages) {
-        this.#setSegment(number, 0);
-        this.#trimmed.push(number);
-      }
-      page = this.#pages[page * pageFields + nextField] as number;
+    const used = new Set(this.#usedPages().map((page) => Math.floor(page / segmentPages)));
+    for (const [number, { length }] of this.#segments.entries()) {
+      if (length < segmentBytes || used.has(number)) continue;
+      this.#setSegment(number, 0);
+      this.#trimmed.push(number);
     }
-    this.#freePage = none;
-    for (const page of free.reverse()) {
-      if (counts[Math.floor(page / segmentPages)] !== segmentPages) this.#freeWholePage(page);
-    }
+    this.#relink(this.#allPages());
+  }
+
+  /**
+   * Moves blocks into the gaps of released ones, and pages to the first segments, so that `trim`
+   * can give up the others. It needs no further memory, and does nothing for few gaps.
+   */
+  compact(moveAll: MoveAll): void {
+    const [all, used] = [this.#allPages(), this.#usedPages()];
+    const unplacedCounts = new Float64Array(classCount);
+    const count = (page: number, blocks: number): number => {
+      const sizeClass = this.#field(page, classField);
+      unplacedCounts[sizeClass] = (unplacedCounts[sizeClass] as number) + blocks;
+      return unplacedCounts[sizeClass];
+    };
+    for (const page of used) count(page, this.#field(page, liveField));
+    // The first pages of each class stay, until they have room for all its blocks.
+    const surplus = used.filter((page) => {
+      const bytes = page === 0 ? pageBytes - unitBytes : pageBytes;
+      const capacity = Math.floor(bytes / sizeOfClass(this.#field(page, classField)));
+      return count(page, -capacity) <= -capacity;
+    });
+    const neededCount = used.length - surplus.length;
+    if (all.length - neededCount < all.length / segmentPages + segmentPages) return;
+    this.#vacate(new Set(surplus), moveAll);
+    this.#vacate(new Set(all.slice(neededCount)), moveAll);
   }
 
   /** Whether blocks for both sizes are equally large, so that one can be reused for the other. */
@@ -161,6 +177,48 @@ export class Slab {
   get #hasPage(): boolean {
     const count = this.#segments.length - this.#trimmed.length;
     return this.#freePage !== none || count * segmentBytes < this.#bytesMax;
+  }
+
+  #field(page: number, field: number): number {
+    return this.#pages[page * pageFields + field] as number;
+  }
+
+  /** In the order of their addresses. */
+  #allPages(): number[] {
+    return this.#segments.flatMap(({ length }, number) =>
+      Array.from({ length: length / pageBytes }, (_, i) => number * segmentPages + i),
+    );
+  }
+
+  #usedPages(): number[] {
+    return this.#allPages().filter((page) => this.#field(page, liveField) > 0);
+  }
+
+  /** Lets `allocate` use only these pages, the first ones first. */
+  #relink(pages: readonly number[]): void {
+    this.#freePage = none;
+    this.#roomy.fill(none);
+    for (const page of pages.toReversed()) {
+      const sizeClass = this.#field(page, classField);
+      if (this.#field(page, liveField) === 0) this.#freeWholePage(page);
+      else if (this.#hasRoom(page, sizeOfClass(sizeClass))) this.#link(page, sizeClass);
+    }
+  }
+
+  #vacate(pages: ReadonlySet<number>, moveAll: MoveAll): void {
+    this.#relink(this.#allPages().filter((page) => !pages.has(page)));
+    moveAll((block) => {
+      const page = block >>> pageUnitShift;
+      if (block <= noBlock || !pages.has(page)) return block;
+      const size = sizeOfClass(this.#field(page, classField));
+      const [moved, from] = [this.allocate(size), this.offsetOf(block)];
+      copyBytes(this.viewOf(block), from, from + size, this.viewOf(moved), this.offsetOf(moved));
+      this.#usedBytes -= size;
+      this.#pages[page * pageFields + liveField] = this.#field(page, liveField) - 1;
+      return moved;
+    });
+    for (const page of pages) assert(this.#field(page, liveField) === 0, 'all blocks move', page);
+    this.#relink(this.#allPages());
   }
 
   #hasRoom(page: number, size: number): boolean {
@@ -252,6 +310,9 @@ export class Slab {
  * The address of a block: a number of 16-byte units, or the complement of a large block's number.
  */
 export type BlockRef = number;
+
+/** Calls `move` with each block in use, and keeps the result in place of that block. */
+export type MoveAll = (move: (block: BlockRef) => BlockRef) => void;
 
 /** No block. */
 export const noBlock: BlockRef = 0;
