@@ -26,6 +26,9 @@ const env = {
   PATH: `${bin}:${process.env.PATH}`,
   MEERKAT_CLIENT_CONFIGURATION: join(ensemble.user('admin'), 'client.properties'),
   XDG_STATE_HOME: temporaryDirectory('state'),
+  // As in a container, these make member 1 the member on this machine.
+  ZOO_CONF_DIR: ensemble.machine(1),
+  ZOO_DATA_DIR: join(ensemble.machine(1), 'data'),
 };
 const samples: [RegExp, string][] = [];
 const added: RunningProgram[] = [];
@@ -36,6 +39,8 @@ interface Need {
   readonly phase?: (typeof phases)[number];
   /** Whether it runs in an empty directory, and not beside the ensemble folder. */
   readonly isApart?: true;
+  /** Whether it has the `client.properties` of member 1, and so that member's files. */
+  readonly isOnMember?: true;
   /** Keeps it short, and on free ports. */
   readonly options?: string;
   /** For a command that does not end: the output after which it is stopped. */
@@ -74,7 +79,7 @@ const needs: Readonly<Record<string, Need>> = {
   'set-up': { refusal: /needs (root|systemd)/ },
   'test-server': { options: '--port 0', until: /connectString/ },
   undo: changing,
-  'undo subtree': changing,
+  'undo subtree': { ...changing, isOnMember: true },
   'user add': changing,
   'user remove': changing,
 };
@@ -105,7 +110,6 @@ before(async () => {
   }
   samples.push(
     [/(?<=server )2181/, '0'],
-    [/\/etc\/meerkat\/zoo\.cfg/g, join(ensemble.machine(1), 'zoo.cfg')],
     [/data\/version-2\/log\.\w+/, newest('log.')],
     [/data\/version-2\/snapshot\.\w+/, newest('snapshot.')],
     [/s3:\/\/backups\/zk/, store],
@@ -157,7 +161,9 @@ async function run(example: string, need: Need): Promise<void> {
   }
   const isAddition = /^meerkat member add (?!.*--(dry-run|help))/.test(line);
   if (need.until === undefined && !isAddition) {
-    const { code, stdout, stderr } = await runProgram('sh', ['-c', line], { cwd, env });
+    const own = { MEERKAT_CLIENT_CONFIGURATION: join(ensemble.machine(1), 'client.properties') };
+    const options = { cwd, env: { ...env, ...(need.isOnMember && own) } };
+    const { code, stdout, stderr } = await runProgram('sh', ['-c', line], options);
     // These two may warn of this machine's disk.
     const isWarning = code === 1 && /^meerkat (doctor|status)/.test(line) && stderr === '';
     if (need.refusal !== undefined) assert.match(stderr, need.refusal);

@@ -93,10 +93,14 @@ peerTest(
     ]);
     t.after(() => meerkat.server.kill());
     const zk = await prepare(t, java);
-    const shell = [meerkatPath, 'shell', '--admin', meerkat.url, '-server'];
+    const shell = [meerkatPath, 'shell', '-server'];
     const run = (line: string) =>
-      runProgram(process.execPath, [...shell, java.connectString, ...line.split(' ')]);
+      runProgram(process.execPath, [...shell, java.connectString, ...line.split(' ')], {
+        env: { MEERKAT_ADMIN_URL: meerkat.url },
+      });
 
+    const mixed = await run(`--admin ${meerkat.url} mv /app /moved`);
+    assert.match(mixed.stderr, /may belong to another ensemble/);
     assert.equal((await run('mv /app /moved')).stderr, 'Moved 2 znodes to /moved.\n');
     const pipe = `"$@" ${java.connectString} export /moved | "$@" ${meerkat.server.connectString} import /app /dev/stdin`;
     const piped = await runProgramOk('sh', ['-c', pipe, 'sh', process.execPath, ...shell]);

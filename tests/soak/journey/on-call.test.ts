@@ -31,6 +31,7 @@ peerTest(
     await loseMajority(journey);
     await goBack(journey);
     await closeSession(journey);
+    await damageAllLogs(journey);
     assert.deepEqual(
       journey.unusedHeadings.filter((heading) => onCallHeadings.includes(heading)),
       [],
@@ -125,6 +126,25 @@ async function closeSession(journey: Journey): Promise<void> {
     const output = await journey.follow(operator, 'A session has ended', 0, session);
     return output.includes(`Session ${session} ended`);
   });
+}
+
+async function damageAllLogs(journey: Journey): Promise<void> {
+  for (const name of ['before', 'unreadable', 'after'])
+    await journey.run(operator, `meerkat shell create /${name}`);
+  for (const id of ids) {
+    await journey.run(
+      id,
+      `until grep -qs /after /var/lib/meerkat/data/version-2/log.*; do sleep 1; done
+      systemctl stop meerkat
+      log=$(grep -l /unreadable /var/lib/meerkat/data/version-2/log.*)
+      at=$(grep -boa /unreadable "$log" | cut -d: -f1)
+      printf X | dd of="$log" bs=1 seek="$at" conv=notrunc`,
+    );
+  }
+  assert.match(await journey.follow(1, 'Start from incomplete files'), /gives up/);
+  for (const id of ids) await journey.run(id, 'systemctl start meerkat');
+  await journey.untilHealthy(ids);
+  await journey.run(operator, 'meerkat shell stat /before && ! meerkat shell stat /unreadable');
 }
 
 /** Returns the first hexadecimal number in the line that has a text. */

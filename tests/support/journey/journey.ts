@@ -39,6 +39,7 @@ export const onCallHeadings: readonly string[] = [
   'A session has ended',
   'Undo a wrong value',
   'Return a subtree to an earlier time',
+  'Start from incomplete files',
   'A majority has lost its disks',
   'Discard the data of a member',
   'Go back to an earlier time',
