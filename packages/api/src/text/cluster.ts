@@ -293,7 +293,7 @@ export function quotaText({ kind, level, used, max }: ClusterQuota, language: La
 /** Says how much of a member's memory is used, and what to do if it gets short. */
 export function memoryText(memory: MemberMemory, language: Language): string {
   const { member, kind, level, used, max } = memory;
-  const percent = Math.round((100 * used) / max);
+  const percent = Math.floor((100 * used) / max);
   const usage = {
     en: `The ${kind} of ${member} is ${percent} % full, of ${bytesText(max)}.`,
     zh: `${member} 的${kind === 'heap' ? '堆' : '内存'}已使用 ${percent}%，上限为 ${bytesText(max)}。`,
