@@ -132,7 +132,7 @@ test('the memory of deleted small znodes holds large values', async (t) => {
   assertWithinCap(t, small);
 });
 
-test('a large deletion is followed by a snapshot, and a small one is not', async (t) => {
+test('a snapshot follows the deletion of a million znodes, and not that of large values', async (t) => {
   const { small } = await start(t, 2);
   const client = await WireClient.open(small.port);
   t.after(() => client.connection.destroy());
@@ -145,11 +145,15 @@ test('a large deletion is followed by a snapshot, and a small one is not', async
       /^snapshot\.\w+$/.test(file),
     );
   const { length } = snapshots();
-  await removeAll(client, paths.splice(0, 50));
+  await removeAll(client, paths);
   // The server looks every two seconds.
   await delay(7000);
   assert.equal(snapshots().length, length);
-  await removeAll(client, paths);
+  // These are too few transactions for the usual snapshot.
+  for (const operation of [create, remove]) {
+    for (let at = 0; at < 1_200_000; at += 4000)
+      await client.succeed(multi(Array.from({ length: 4000 }, (_, n) => operation(name(at + n)))));
+  }
   await until('there is a further snapshot', () => snapshots().length === length + 1);
 });
 

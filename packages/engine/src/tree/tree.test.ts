@@ -386,7 +386,6 @@ test('closing the gaps of deleted znodes changes no other znode', () => {
   }
   const [snapshot, { dataBytes }, { slabBytes }] = [snapshotOf(tree), tree, tree.memory()];
   tree.compactMemory();
-  tree.trimMemory();
   assert.ok(tree.memory().slabBytes < slabBytes / 3);
   assert.deepEqual([snapshotOf(tree), tree.dataBytes], [snapshot, dataBytes]);
   assert.equal(create(tree, '/n2995', ++zxid), ErrorCode.nodeExists);

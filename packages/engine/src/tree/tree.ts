@@ -111,8 +111,8 @@ export class Tree {
   }
 
   /**
-   * Closes the gaps between the names and data of znodes, for `trimMemory`. If there are many, its
-   * time grows with the tree.
+   * Like `trimMemory`, but also closes the gaps between the names and data of znodes. If there are
+   * many, its time grows with the tree.
    */
   compactMemory(): void {
     const { nodes, slab } = this.#store;

@@ -301,6 +301,8 @@ const memory = {
   usableShare: 0.9375,
   /** With less than this fraction of the limit free, a server closes the gaps in its memory. */
   shortShare: 0.125,
+  /** With more data, that could cause an election, so only a start moves values, bytes. */
+  compactBytesMax: 536_870_912,
   /** A second tree leaves this much of the machine's memory free, bytes. */
   machineBytesMin: 134_217_728,
   /** Less garbage than this fraction of the limit is not worth a forced collection. */

@@ -20,9 +20,9 @@ export class MemoryWatch implements TimerListener {
   readonly #parts: Parts;
   #dueMs = 0;
   #trim: (() => void) | undefined;
-  /** The size of the data at the last timer, and its greatest since `#forgetDeleted` has acted. */
-  #lastDataBytes = 0;
-  #peakDataBytes = 0;
+  /** `rowBytesOf` at the last timer, and its greatest since `#forgetDeleted` has acted. */
+  #lastRowBytes = 0;
+  #peakRowBytes = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -99,33 +99,40 @@ export class MemoryWatch implements TimerListener {
     const { sharedBytes, aloneBytes } = process.free();
     state.memory.freeBytes = aloneBytes;
     state.memory.socketBytes = process.socketBytes;
-    this.#peakDataBytes = Math.max(this.#peakDataBytes, state.tree.dataBytes);
+    this.#peakRowBytes = Math.max(this.#peakRowBytes, rowBytesOf(state.tree));
     // The quota does not count the gaps of deleted values, and a start that replays the log would
     // get the same gaps again.
-    const isShort = sharedBytes < shortShare * process.limits.memoryBytes;
+    const isShort = aloneBytes < shortShare * process.limits.memoryBytes;
+    const mayPause = !intake.isServing || state.tree.dataBytes <= compactBytesMax;
     const hasCollected = process.collectIfDue(sharedBytes, () => {
-      if (isShort) state.tree.compactMemory();
-      state.tree.trimMemory();
+      if (isShort && mayPause) state.tree.compactMemory();
+      else state.tree.trimMemory();
       if (!intake.connections.hasWatchesOfClosed) state.watches.trimMemory();
     });
     if (!hasCollected || !isShort) return;
-    this.#trim ??= prepareTrim();
+    this.#trim ??= prepareTrim(false);
     this.#trim();
   }
 
   /**
-   * Takes a snapshot when a large deletion has ended. A start from an earlier one would load the
-   * deleted znodes, and keep their rows.
+   * Takes a snapshot when the deletion of very many znodes has ended. A start from an earlier one
+   * would load them, and keep their rows.
    */
   #forgetDeleted(): void {
-    const { replica, process } = this.#parts;
-    const { dataBytes } = replica.state.tree;
-    const hasEnded = dataBytes >= this.#lastDataBytes;
-    const isLarge = this.#peakDataBytes - dataBytes > shortShare * process.limits.memoryBytes;
-    this.#lastDataBytes = dataBytes;
-    if (!hasEnded || !isLarge || replica.isWritingSnapshot) return;
-    if (replica.beginSnapshot()) this.#peakDataBytes = dataBytes;
+    const { replica, process, log } = this.#parts;
+    const rowBytes = rowBytesOf(replica.state.tree);
+    const hasEnded = rowBytes >= this.#lastRowBytes;
+    const isLarge = this.#peakRowBytes - rowBytes > shortShare * process.limits.memoryBytes;
+    this.#lastRowBytes = rowBytes;
+    if (!hasEnded || !isLarge || replica.isWritingSnapshot || !replica.beginSnapshot()) return;
+    this.#peakRowBytes = rowBytes;
+    log.info('taking a snapshot early, so that a start does not load the deleted znodes');
   }
+}
+
+/** The size of the data without names and values. Its memory stays after a deletion. */
+function rowBytesOf(tree: Replica['state']['tree']): number {
+  return tree.dataBytes - tree.memory().slabUsedBytes;
 }
 
 interface Parts {
@@ -136,7 +143,7 @@ interface Parts {
   readonly log: Log;
 }
 
-const { intervalMs, busyIntervalMs, shortShare } = serverLimits.memory;
+const { intervalMs, busyIntervalMs, shortShare, compactBytesMax } = serverLimits.memory;
 const levels = serverLimits.usageLevels;
 
 /** Returns a configuration whose queues of transactions suit a small memory. */

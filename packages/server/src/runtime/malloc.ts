@@ -7,10 +7,12 @@ import type * as Koffi from 'koffi';
 import { mayChangeProcess } from './v8-flags.ts';
 
 /**
- * Returns the function that has glibc give freed memory to the kernel, in the background. For the
- * memory of a thread, call this before the thread starts.
+ * Returns the function that has glibc give freed memory to the kernel. For the memory of a thread,
+ * call this before the thread starts.
+ *
+ * @param isInBackground needs a running event loop: koffi refuses more than 256 pending calls
  */
-export function prepareTrim(): () => void {
+export function prepareTrim(isInBackground: boolean): () => void {
   if (!mayChangeProcess()) return () => {};
   try {
     const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
@@ -21,7 +23,7 @@ export function prepareTrim(): () => void {
     // Now glibc no longer raises this one by itself, and large requests would become slow.
     mallopt(Threshold.mmap, 2 * 2 ** 20);
     const trim = libc.func('int malloc_trim(size_t)');
-    return () => void trim.async(0, () => {});
+    return () => void (isInBackground ? trim.async(0, () => {}) : trim(0));
   } catch {
     // This system has another C library, or lacks the optional package.
     return () => {};

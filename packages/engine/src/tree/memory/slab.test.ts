@@ -162,9 +162,9 @@ test('compacting closes the gaps of all sizes, and keeps the content of each blo
         const { usedBytes, reservedBytes } = slab;
         slab.compact((move) => {
           held = held.map((one) => ({ ...one, block: move(one.block) }));
+          assert.ok(slab.reservedBytes <= reservedBytes);
         });
-        assert.deepEqual([slab.usedBytes, slab.reservedBytes], [usedBytes, reservedBytes]);
-        slab.trim();
+        assert.equal(slab.usedBytes, usedBytes);
         // The ends of pages take up to a fifth.
         assert.ok(slab.reservedBytes < 1.35 * usedBytes + 2.5 * 2 ** 20, `${slab.reservedBytes}`);
       }
@@ -176,9 +176,11 @@ test('compacting closes the gaps of all sizes, and keeps the content of each blo
   );
 });
 
-test('a slab with few gaps is not compacted', () => {
+test('no block moves for few gaps, or for empty segments', () => {
   const slab = new Slab();
   const blocks = Array.from({ length: 20_000 }, () => slab.allocate(1024));
-  for (const block of blocks.filter((_, i) => i % 50 === 0)) slab.release(block, 1024);
+  for (const [i, block] of blocks.entries()) {
+    if (i % 50 === 0 || i > 15_000) slab.release(block, 1024);
+  }
   slab.compact(() => assert.fail('it visits the blocks'));
 });

@@ -124,10 +124,11 @@ export class Slab {
   }
 
   /**
-   * Moves blocks into the gaps of released ones, and pages to the first segments, so that `trim`
-   * can give up the others. It needs no further memory, and does nothing for few gaps.
+   * Moves blocks into the gaps of released ones, and pages to the first segments. Then it trims. It
+   * needs no further memory, and moves nothing for few gaps.
    */
   compact(moveAll: MoveAll): void {
+    this.trim();
     const [all, used] = [this.#allPages(), this.#usedPages()];
     const unplacedCounts = new Float64Array(classCount);
     const count = (page: number, blocks: number): number => {
@@ -145,7 +146,10 @@ export class Slab {
     const neededCount = used.length - surplus.length;
     if (all.length - neededCount < all.length / segmentPages + segmentPages) return;
     this.#vacate(new Set(surplus), moveAll);
-    this.#vacate(new Set(all.slice(neededCount)), moveAll);
+    // One more stays, since the first page may lack the room for a block.
+    const high = all.slice(neededCount + 1).filter((page) => this.#field(page, liveField) > 0);
+    this.#vacate(new Set(high), moveAll);
+    this.trim();
   }
 
   /** Whether blocks for both sizes are equally large, so that one can be reused for the other. */
@@ -206,6 +210,7 @@ export class Slab {
   }
 
   #vacate(pages: ReadonlySet<number>, moveAll: MoveAll): void {
+    if (pages.size === 0) return;
     this.#relink(this.#allPages().filter((page) => !pages.has(page)));
     moveAll((block) => {
       const page = block >>> pageUnitShift;

@@ -16,7 +16,7 @@ export class TaskThread {
     options: WorkerOptions,
   ) {
     this.#memory = memory;
-    const trim = prepareTrim();
+    const trim = prepareTrim(true);
     this.#worker = new Worker(new URL(import.meta.resolve(program)), { ...options, execArgv: [] });
     // Without a listener, an error outside of `receive` would end the owner's thread.
     this.#worker.on('error', () => {}).on('exit', trim);
