@@ -4,12 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fourLetterWord } from '../harness/four-letter-words.ts';
 import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
 import { temporaryDirectory } from '../harness/paths.ts';
-import { freePort } from '../harness/ports.ts';
+import { freePort, listenOnLoopback } from '../harness/ports.ts';
 import { startAdminEnsemble } from './admin/admin-servers.ts';
 import { asSuperuser, superuserKey } from './admin/superuser.ts';
 import { RecordingProxy } from './recording-proxy.ts';
@@ -175,6 +176,18 @@ export async function testTakenAdminPort(t: TestContext): Promise<void> {
       assert.ok(!stdout.includes(`:${b.ports[0]}`), text);
     }
     assert.match((await runWith('doctor', stopped, b.url)).stdout, /^skipped +health.*another/m);
+    assert.equal(await b.state(), before);
+  });
+
+  await t.test('if A gives no session, a read warns, and a change is refused', async () => {
+    const mute = createServer((socket) => socket.destroy());
+    t.after(() => mute.close());
+    const server = `127.0.0.1:${await listenOnLoopback(mute)}`;
+    const before = await b.state();
+    for (const line of ['status', 'rules block 10.0.0.9']) {
+      const { code, stderr, text } = await runWith(line, server, b.url);
+      assert.ok(/another ensemble/.test(stderr) && (line === 'status' || code !== 0), text);
+    }
     assert.equal(await b.state(), before);
   });
 

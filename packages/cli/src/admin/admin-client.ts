@@ -21,8 +21,12 @@ export interface AdminTarget {
   readonly timeoutMs?: number;
   /** Aborts all requests. */
   readonly signal?: AbortSignal;
-  /** Called before the first request to an origin. It throws if that is of another ensemble. */
-  readonly check?: (origin: string, cluster: Cluster) => Promise<void>;
+  /**
+   * Called before the first request to an origin. It throws if that is of another ensemble.
+   *
+   * @param auth the only credential that it may send there
+   */
+  readonly check?: (origin: string, cluster: Cluster, auth: string | undefined) => Promise<void>;
 }
 
 /** Parameters of a request. Undefined ones are left out. */
@@ -108,7 +112,7 @@ export class AdminClient {
     const url = new URL('/api/v1/cluster', origin);
     const { body } = await this.#requestWithCertificate({ method: 'GET' }, url);
     if (!Check(Cluster, body)) throw foreignAnswer(origin, 'unexpected content');
-    await check(origin, body);
+    await check(origin, body, this.#target.auth);
     this.#checked.add(origin);
   }
 

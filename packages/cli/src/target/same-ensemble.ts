@@ -53,8 +53,8 @@ export function memberCheck(
   pairing: Pairing,
   isRead: boolean,
   server: string = target.server ?? 'localhost:2181',
-): NonNullable<AdminTarget['check']> {
-  return async (origin, cluster) => {
+): Check {
+  const check: Check = async (origin, cluster, auth) => {
     const addresses = addressesOf(cluster);
     // Every standalone server may call itself localhost:2181.
     if (addresses.length > 1 && (await overlap(addresses.join(), server, 2181))) return;
@@ -67,16 +67,27 @@ export function memberCheck(
       (addresses.length === 0 && pairing !== 'typed') ||
       (await overlap([...addresses, ...ports].join(), server, 2181));
     if (isRead && isLikely) return;
-    const isKnown = await knowsSession(target, server, origin);
+    // A member without a quorum knows no new session.
+    const isServing = serves(cluster);
+    const isKnown = isServing ? await knowsSession(target, server, origin, auth) : undefined;
     if (isKnown ?? isLikely) return;
-    // The ports may be forwarded, or be those for TLS. A member without a quorum gives no session.
-    const isUnproven = isKnown === undefined;
-    if (isUnproven && pairing === 'stated' && (await isAnyListening(server))) return;
     const message = `${origin} may belong to another ensemble than ${server}: its members are ${addresses.join() || 'unknown'}.`;
-    if (isUnproven && isRead && !serves(cluster)) return warnOnce(message);
-    throw new AdminError({ code: 'OTHERENSEMBLE', message, hint: hints[pairing] });
+    // The client ports may be forwarded, or be those for TLS.
+    const mayRead = isRead && isKnown === undefined && (pairing === 'stated' || !isServing);
+    if (!mayRead || !(await isAnyListening(server)))
+      throw new AdminError({ code: 'OTHERENSEMBLE', message, hint: hints[pairing] });
+    if (isServing || pairing !== 'stated') warnOnce(message);
+  };
+  // A command may have several clients of an origin.
+  const verdicts = new Map<string, Promise<void>>();
+  return (origin, ...rest) => {
+    const verdict = verdicts.get(origin) ?? check(origin, ...rest);
+    verdicts.set(origin, verdict);
+    return verdict;
   };
 }
+
+type Check = NonNullable<AdminTarget['check']>;
 
 const hints = {
   typed: 'Name the members of one ensemble with --server and --url.',
@@ -85,8 +96,11 @@ const hints = {
 };
 
 /** Returns a client of admin servers that waits only briefly. */
-export function adminOf(target: Target, urls: string[], check?: AdminTarget['check']): AdminClient {
-  const { tls, auth } = target;
+export function adminOf(
+  { tls, auth }: Pick<Target, 'tls' | 'auth'>,
+  urls: string[],
+  check?: Check,
+): AdminClient {
   const timeoutMs = cliLimits.otherMembersTimeoutMs;
   return new AdminClient({ urls, tls, auth, timeoutMs, ...(check && { check }) });
 }
@@ -100,9 +114,10 @@ function knowsSession(
   target: Target,
   server: string,
   origin: string,
+  auth: string | undefined,
 ): Promise<boolean | undefined> {
   return asClient(target, server, (zk) =>
-    adminOf(target, [origin])
+    adminOf({ tls: target.tls, auth }, [origin])
       .get(`/sessions/${hex(zk.sessionId)}`, AnySession)
       .then(
         () => true,
@@ -125,12 +140,10 @@ async function asClient<T>(
   ask: (zk: ZooKeeper) => Promise<T>,
 ): Promise<T | undefined> {
   const timeoutMs = cliLimits.otherMembersTimeoutMs;
-  const options = {
-    ...target.clientOptions(false),
-    connectTimeoutMs: timeoutMs,
-    requestTimeoutMs: timeoutMs,
-  };
-  const zk = await connect(server.replace(/\/.*/, ''), options).catch(() => undefined);
+  const limits = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs };
+  const open = async () =>
+    connect(server.replace(/\/.*/, ''), { ...target.clientOptions(false), ...limits });
+  const zk = await open().catch(() => undefined);
   const answer = await (zk && ask(zk).catch(() => undefined));
   await zk?.close();
   return answer;

@@ -74,12 +74,13 @@ async function prepareChecks(
     local = isFile ? readConfigurationInForce(target) : null;
     connection = found ?? new Target(options, { memberFile: isFile ? target : undefined });
     const isNamed = (found !== undefined || options.url !== undefined) && connection.hasAdminUrls;
-    admins = adminsOf(connection, isNamed, Boolean(local?.config.replica.ensemble));
     survey = await surveyEnsemble(
       local?.config ?? parseHosts(target ?? connection.server ?? 'localhost'),
       await connection.dial(),
       given,
     );
+    const hasMembers = Boolean(local?.config.replica.ensemble);
+    admins = adminsOf(connection, survey.own.address, isNamed, hasMembers);
   } catch (error) {
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }

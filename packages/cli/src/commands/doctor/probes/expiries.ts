@@ -21,13 +21,20 @@ export interface Admins {
 }
 
 /**
+ * @param own the address of the examined member. The others may be from a reply, and get no session
  * @param isNamed whether the target has admin servers of this ensemble
  * @param areHostsConfigured whether the names of the members come from a zoo.cfg, not from a reply
  */
-export function adminsOf(target: Target, isNamed: boolean, areHostsConfigured: boolean): Admins {
+export function adminsOf(
+  target: Target,
+  own: string | null,
+  isNamed: boolean,
+  areHostsConfigured: boolean,
+): Admins {
   const { tls } = target;
-  const checked = (member: string | null | undefined) =>
-    member ? { check: memberCheck(target, 'stated', true, member) } : {};
+  const checked = (server: string | null | undefined) =>
+    server ? { check: memberCheck(target, 'stated', true, server) } : {};
+  const ownCheck = checked(own);
   return {
     named: isNamed
       ? { urls: target.adminUrls(), tls, auth: target.auth, ...checked(target.source?.server) }
@@ -38,7 +45,7 @@ export function adminsOf(target: Target, isNamed: boolean, areHostsConfigured: b
         urls,
         tls,
         auth: maySend ? process.env.MEERKAT_AUTH : undefined,
-        ...checked(member),
+        ...(member === own && ownCheck),
       };
     },
   };
