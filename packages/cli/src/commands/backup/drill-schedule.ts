@@ -48,7 +48,10 @@ export class DrillSchedule {
     // Without digests, the member's files are loaded too, for the comparison.
     const trees = this.#job.hasDigests ? 1 : 2;
     const shortage = memoryProblem(trees * (await server.ask('dataBytes')));
-    const role = (await member.ask()).isLeader ? 'leader' : 'learner';
+    const state = await member.ask().catch(() => null);
+    // The server reports by itself that it has no leader.
+    if (state === null) return;
+    const role = state.isLeader ? 'leader' : 'learner';
     if (this.#dueRounds <= patienceRounds[shortage === null ? role : 'shortOfMemory']) return;
     const repository = await this.#ports.openRepository();
     const line = (await repository.currentLine())?.number;
