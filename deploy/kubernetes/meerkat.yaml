@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat-378ddece69
+  name: meerkat-9475a0a0ed
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -60,7 +60,7 @@ data:
     export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
   # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
-  # A member that has not served for ten seconds is in no quorum, and stops without the permit.
+  # A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
   before-stop.sh: |
     served=$SECONDS
     until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
@@ -194,7 +194,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat-378ddece69 } }
+        - { name: conf, configMap: { name: meerkat-9475a0a0ed } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

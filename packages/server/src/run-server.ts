@@ -75,8 +75,8 @@ export async function runServer(
     for (const { level, message } of notices) log[level](message);
     onUnsyncableDirectory((warning) => log.warn(warning));
     const signal = stopSignal();
-    // A disk or a backup store that hangs must not prevent the exit, also during the start. The log
-    // is consistent at any time.
+    // A disk that hangs, or a backup store that the start awaits, must not prevent the exit. The
+    // log is consistent at any time. While the files are loaded, no signal is handled.
     void signal.then(() => {
       deadline = setTimeout(() => process.exit(ExitCode.unexpected), serverLimits.stopTimeoutMs);
     });

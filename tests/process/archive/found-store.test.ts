@@ -64,8 +64,13 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
   await t.test('--folder prevails over MEERKAT_STORE, but not over --store', async () => {
     const exported = { ...operator, MEERKAT_STORE: store };
     assert.match(await run(exported, 'backup list --folder plain', 1), /no zoo.cfg in plain/);
-    const both = `backup list --folder plain --store ${store}`;
-    assert.match(await run(operator, both, 1), /cannot be used with/);
+    for (const words of ['list --store', 'drill --source']) {
+      const both = `backup ${words} ${store} --folder plain`;
+      assert.match(
+        await run(operator, both, words.startsWith('list') ? 1 : 2),
+        /cannot be used with/,
+      );
+    }
   });
 
   await t.test('the machine of the operator has the store and the key of its folder', async () => {

@@ -100,7 +100,8 @@ test('after a change between the plan and --apply, nothing is written and the pa
     '/app/wrong',
   ]);
   assert.deepEqual(await root.dump('/app', 'version', 'cversion'), before);
-  const { plan } = JSON.parse(await meerkat(`${restore} --json`)) as {
+  const { stdout } = await runMeerkat(`${restore} --json`.split(' '), { env });
+  const { plan } = JSON.parse(stdout) as {
     plan: { edits: { type: string }[] };
   };
   assert.deepEqual(

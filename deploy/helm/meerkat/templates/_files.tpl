@@ -15,7 +15,7 @@ start.sh: |
   export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
   exec /docker-entrypoint.sh {{ if .Values.stopped }}sleep infinity{{ else }}zkServer.sh start-foreground{{ end }}
 # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
-# A member that has not served for ten seconds is in no quorum, and stops without the permit.
+# A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
 before-stop.sh: |
   served=$SECONDS
   until {{ $askMember }}/health/safe-to-stop && {

@@ -245,7 +245,8 @@ function withFoundStore(command: Command): Command {
     .option('-f, --folder <folder>', 'use the store of this ensemble folder')
     .hook('preAction', () => {
       if (command.getOptionValue('folder') === undefined) return;
-      if (command.getOptionValueSource('store') === 'cli')
+      // `--source` is a former name of `--store`.
+      if (['store', 'source'].some((name) => command.getOptionValueSource(name) === 'cli'))
         command.error("error: option '--folder' cannot be used with option '--store'");
       // As everywhere, an option prevails over a variable.
       command.setOptionValue('store', undefined);
