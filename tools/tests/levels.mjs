@@ -53,7 +53,12 @@ export const slowFiles = [
     'requests/totals',
     'requests/keeper-long-reads',
     'series/subtree-simulation',
+    'storage/remedies',
+    'cluster/leases',
+    'cluster/election-hold',
   ]),
+  ...filesIn('packages/client/src', ['recipes/contract', 'settles']),
+  ...filesIn('packages/archive/src', ['source/load-snapshot']),
   ...filesIn('packages/playground/src', ['lessons/solutions', 'lessons/results']),
   ...filesIn('packages/cli/src', [
     'commands/set-up/installation',
