@@ -42,6 +42,11 @@ export class Container {
   private constructor(t: TestContext, host: Host) {
     this.#t = t;
     this.#host = host;
+    // The entry script changes its user, after which the end of `unshare` no longer kills it.
+    t.after(async () => {
+      const { exitCode, signalCode } = this.#daemon?.child ?? {};
+      if (exitCode === null && signalCode === null && this.#pid) await this.stop('SIGKILL');
+    });
   }
 
   /** The process of the latest start. */
