@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { type JuteWriter, OpCode } from '@meerkat/protocol';
 import { ScriptedServer } from '../../testing/scripted-server.ts';
 import { type BenchOptions, parseMix } from './bench-options.ts';
-import { type LoadResult, runLoad } from './load.ts';
+import { type LoadControl, type LoadResult, runLoad } from './load.ts';
+import { formatProgress } from './report.ts';
 
 /** Runs a load until the server has seen `requests` of it. */
 async function load(
@@ -11,6 +12,7 @@ async function load(
   mix: string,
   requests: number,
   changes: Partial<BenchOptions> = {},
+  control: LoadControl = {},
 ): Promise<LoadResult> {
   const stop = new AbortController();
   const watch = setInterval(() => {
@@ -33,7 +35,7 @@ async function load(
         keep: false,
         ...changes,
       },
-      { signal: stop.signal },
+      { signal: stop.signal, ...control },
     );
   } finally {
     clearInterval(watch);
@@ -58,6 +60,29 @@ test('a load creates its znodes, measures, and deletes them', async () => {
   const { percentiles, max } = result.latencyUs;
   assert.ok((percentiles['50'] as number) <= (percentiles['99.99'] as number));
   assert.ok((percentiles['99.99'] as number) <= max);
+});
+
+test('the progress names each phase, and has a rate only under load', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const server = await ScriptedServer.start(() => {
+    t.mock.timers.tick(1000);
+    return { err: 0 };
+  });
+  const lines = new Set<string>();
+  await load(
+    server,
+    'get',
+    100,
+    {},
+    { onProgress: (progress) => lines.add(formatProgress(progress).replace(/^ *\d+ s +/, '')) },
+  );
+  const shapes = new Set(
+    [...lines].map((line) => line.replace(/: \S+ operations/, ': N operations')),
+  );
+  assert.deepEqual(
+    [...shapes],
+    ['preparing', 'measuring: N operations/s, 0 errors', 'removing znodes'],
+  );
 });
 
 test('replies are assembled from pieces of any size', async () => {

@@ -109,9 +109,7 @@ class LoadRun {
   readonly #startMs: number = performance.now();
   /** Sessions are idle while thousands of others are opened, and while they wait for an event. */
   readonly #pings: NodeJS.Timeout;
-  #phase: LoadProgress['phase'] = 'preparing';
-  #operationsReported = 0;
-  #reportedAtMs: number = performance.now();
+  #reports: NodeJS.Timeout | undefined;
 
   constructor(options: BenchOptions, control: LoadControl) {
     this.#options = options;
@@ -129,6 +127,7 @@ class LoadRun {
 
   /** Opens the first connection and creates the root and the keys. */
   async prepare(): Promise<void> {
+    this.#begin('preparing');
     const connection = this.#newConnection(0);
     await connection.connect();
     this.#connections.push(connection);
@@ -141,7 +140,7 @@ class LoadRun {
   /** Opens the remaining connections. */
   async connect(): Promise<void> {
     const { connections } = this.#workload;
-    this.#phase = 'connecting';
+    this.#begin('connecting');
     while (this.#connections.length < connections) {
       const first = this.#connections.length;
       const count = Math.min(concurrentConnects, connections - first);
@@ -155,8 +154,7 @@ class LoadRun {
   async measure(): Promise<LoadResult> {
     const { depth, warmUpMs, durationMs } = this.#options;
     const load = { depth, recorder: this.#recorder, reconnects: true };
-    this.#phase = 'warming up';
-    const reports = setInterval(() => this.#report(), 1000);
+    this.#begin('warming up');
     const ends = this.#connections.map((connection, index) => {
       const source = this.#workload.sourceOf(index, () => connection.resume());
       return connection.run({ ...load, source });
@@ -164,15 +162,14 @@ class LoadRun {
     if (warmUpMs > 0) {
       await this.#wait(warmUpMs);
       this.#recorder.clear();
-      this.#operationsReported = 0;
     }
-    this.#phase = 'measuring';
+    this.#begin('measuring');
     const measuringSinceMs = performance.now();
     await this.#wait(durationMs);
     const result = this.#summary(performance.now() - measuringSinceMs);
     this.#workload.stop();
     for (const connection of this.#connections) connection.resume();
-    clearInterval(reports);
+    clearInterval(this.#reports);
     const drained = setTimeout(() => {
       for (const connection of this.#connections) connection.destroy();
     }, drainTimeoutMs);
@@ -187,7 +184,7 @@ class LoadRun {
     const connection =
       this.#connections.find(({ hasSession }) => hasSession) ?? this.#connections[0];
     if (keep || connection === undefined) return;
-    this.#phase = 'removing znodes';
+    this.#begin('removing znodes');
     for (const source of this.#workload.deletions()) await this.#runToEnd(connection, source);
     if (root !== '/') {
       await this.#runToEnd(connection, new SequenceSource(deletePathTemplate(root), 1));
@@ -197,6 +194,7 @@ class LoadRun {
   /** Closes all sessions. */
   async close(): Promise<void> {
     clearInterval(this.#pings);
+    clearInterval(this.#reports);
     await Promise.all(this.#connections.map((connection) => connection.close()));
   }
 
@@ -224,19 +222,22 @@ class LoadRun {
     return delay(durationMs, undefined, { signal: this.#control.signal }).catch(() => {});
   }
 
-  #report(): void {
-    const nowMs = performance.now();
-    const operations = this.#recorder.latencies.count;
-    const seconds = (nowMs - this.#reportedAtMs) / 1000;
-    this.#control.onProgress?.({
-      phase: this.#phase,
-      elapsedMs: nowMs - this.#startMs,
-      operationsPerSecond: (operations - this.#operationsReported) / seconds,
-      errorCount: this.#recorder.errorCount,
-      connectionsLost: this.#recorder.connectionsLost,
-    });
-    this.#operationsReported = operations;
-    this.#reportedAtMs = nowMs;
+  /** Reports the progress of a phase once a second, until the next one begins. */
+  #begin(phase: LoadProgress['phase']): void {
+    const recorder = this.#recorder;
+    let last = { atMs: performance.now(), operations: recorder.latencies.count };
+    clearInterval(this.#reports);
+    this.#reports = setInterval(() => {
+      const now = { atMs: performance.now(), operations: recorder.latencies.count };
+      this.#control.onProgress?.({
+        phase,
+        elapsedMs: now.atMs - this.#startMs,
+        operationsPerSecond: ((now.operations - last.operations) * 1000) / (now.atMs - last.atMs),
+        errorCount: recorder.errorCount,
+        connectionsLost: recorder.connectionsLost,
+      });
+      last = now;
+    }, 1000);
   }
 
   #summary(measuredMs: number): LoadResult {

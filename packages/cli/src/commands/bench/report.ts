@@ -32,12 +32,11 @@ export function formatResult(result: LoadResult): string {
 
 /** Formats the progress of a run as one line. */
 export function formatProgress(progress: LoadProgress): string {
-  const seconds = (progress.elapsedMs / 1000).toFixed(0);
-  const lost = progress.connectionsLost > 0 ? `, ${progress.connectionsLost} connections lost` : '';
-  return (
-    `${seconds.padStart(4)} s  ${progress.phase}: ` +
-    `${countText(progress.operationsPerSecond)} operations/s, ${progress.errorCount} errors${lost}`
-  );
+  const { phase, elapsedMs, operationsPerSecond, errorCount, connectionsLost } = progress;
+  const start = `${(elapsedMs / 1000).toFixed(0).padStart(4)} s  ${phase}`;
+  if (phase !== 'warming up' && phase !== 'measuring') return start;
+  const lost = connectionsLost > 0 ? `, ${connectionsLost} connections lost` : '';
+  return `${start}: ${countText(operationsPerSecond)} operations/s, ${errorCount} errors${lost}`;
 }
 
 function errors({ errorCount, errors }: LoadResult): string {
