@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import {
   appendFileSync,
   copyFileSync,
@@ -10,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { connect } from '@meerkat/client';
 import { asZxid } from '@meerkat/protocol';
-import { runProgram } from '../../harness/child-processes.ts';
+import { runProgram, track } from '../../harness/child-processes.ts';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { runMeerkatOk } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
@@ -21,6 +23,7 @@ import { until } from '../../harness/until.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { untilLogged } from '../../support/archive/edited-tree.ts';
 import { assertSameAsJava, type ToolRun } from '../../support/archive/java-file-tools.ts';
+import { SlowDisk } from '../../support/slow-disk.ts';
 
 async function enableAdminServer(member: ServerProcess): Promise<string> {
   const port = await freePort();
@@ -132,6 +135,40 @@ peerTest(
   },
   { timeoutMs: 300_000 },
 );
+
+for (const kind of ['meerkat', 'java'] as const) {
+  peerTest(
+    `the doctor does not take the slow disk of a ${kind} follower for a deleted log`,
+    ['java', 'zookeeper.jar', 'gcc'],
+    async (t) => {
+      const disk = new SlowDisk();
+      const ensemble = await Ensemble.of(t, {
+        voters: [kind, 'meerkat', 'meerkat'],
+        config: { syncLimit: 120, initLimit: 120 },
+        memberOptions: disk.of(1),
+      });
+      await ensemble.start(3);
+      const client = await connect(ensemble.member(3).connectString);
+      t.after(() => client.close());
+      disk.hold();
+      await client.create('/held');
+      await until('a sync waits', () => disk.isWaitedFor);
+      await client.create('/applied-but-not-logged');
+      await ensemble.untilEqual();
+
+      const args = [meerkatPath, 'doctor', ensemble.member(1).configPath];
+      const child = track(spawn(process.execPath, args));
+      let report = '';
+      child.stdout.on('data', (text) => {
+        report += text;
+        // The doctor has read the files when it prints its first finding.
+        disk.delay(0);
+      });
+      await once(child, 'close');
+      assert.match(report, /^ok +data files /m);
+    },
+  );
+}
 
 peerTest('the doctor finds a full log disk', ['overlay-root'], async () => {
   const cwd = temporaryDirectory('doctor');

@@ -28,7 +28,7 @@ import { checkSessions } from './checks/sessions.ts';
 import { checkSetUp } from './checks/set-up.ts';
 import { checkSizes } from './checks/sizes.ts';
 import { probeBackup } from './probes/backup.ts';
-import { probeRoom, probeSyncs } from './probes/disks.ts';
+import { probeLogged, probeRoom, probeSyncs } from './probes/disks.ts';
 import { type Admins, adminsOf, probeExpiries } from './probes/expiries.ts';
 import { probeHealth } from './probes/health.ts';
 import { type Survey, surveyEnsemble } from './probes/survey.ts';
@@ -103,7 +103,11 @@ function allChecks(
     replica &&
     probeDataFiles({ ...replica, configPath }, own.failure !== 'ECONNREFUSED', own.dataBytes);
   const isLogging = own.state !== 'observer' || replica?.ensemble?.observerLogs !== false;
-  const loggedZxid = isLogging ? own.zxid : null;
+  const { zxid } = own;
+  const served =
+    replica && isLogging && zxid !== null
+      ? { zxid, isLogged: () => probeLogged(replica, zxid) }
+      : null;
   const tree = files?.tree ?? null;
   const remote = [
     skipped('needs the files of a member', 'Run the doctor on its machine, as root.'),
@@ -112,7 +116,7 @@ function allChecks(
     health: () => checkHealth(health),
     'log disk': () => (replica ? checkLogDisk(probeSyncs(replica.dataLogDir)) : remote),
     room: () => (replica ? checkRoom(probeRoom(replica, Date.now()), replica) : remote),
-    'data files': () => (files ? checkDataFiles(files, loggedZxid) : remote),
+    'data files': () => (files ? checkDataFiles(files, served) : remote),
     ensemble: () => checkEnsemble(survey, typeof health !== 'string'),
     configuration: () => [
       ...checkConfiguration(survey, local?.notices ?? null),

@@ -11,10 +11,17 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { defaultReplicaConfig, listLogs, replayLogs } from '@meerkat/engine';
+import {
+  defaultEnsembleConfig,
+  defaultReplicaConfig,
+  listLogs,
+  parseQuorumConfig,
+  replayLogs,
+} from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { probeDataFiles } from '../../../past/files/data-files.ts';
 import { FrozenDisk } from '../../../past/files/frozen-disk.ts';
+import { probeLogged } from '../probes/disks.ts';
 import { checkDataFiles } from './data-files.ts';
 
 function javaFiles(t: TestContext, name: string) {
@@ -29,11 +36,9 @@ function javaFiles(t: TestContext, name: string) {
     extendedTypesEnabled: true,
   };
   const probe = () => probeDataFiles(config, false);
-  const report = () =>
-    checkDataFiles(probe())
-      .map((one) => Object.values(one).join(' '))
-      .join('\n');
-  return { folder: `${dataDir}/version-2`, probe, report };
+  const report = async () =>
+    (await checkDataFiles(probe())).map((one) => Object.values(one).join(' ')).join('\n');
+  return { folder: `${dataDir}/version-2`, config, probe, report };
 }
 
 test('sound files give the extremes of their tree', (t) => {
@@ -45,27 +50,38 @@ test('sound files give the extremes of their tree', (t) => {
   assert.deepEqual([tree.recent.transactions, tree.recent.creates], [63, 31]);
 });
 
-test('a torn end, leftovers and open permissions are reported and left as they are', (t) => {
+test('a torn end, leftovers and open permissions are reported and left as they are', async (t) => {
   const { folder, report } = javaFiles(t, 'torn-tail');
   writeFileSync(`${folder}/unfinished-snapshot.9`, '');
   chmodSync(`${folder}/log.1`, 0o666);
   const content = () => readdirSync(folder).map((name) => readFileSync(join(folder, name)));
   const before = content();
-  assert.match(report(), /log.1 has a torn end.*snapshot.9 is left over.*by every user/s);
+  assert.match(await report(), /log.1 has a torn end.*snapshot.9 is left over.*by every user/s);
   assert.deepEqual(content(), before);
 });
 
-test('a missing log is critical, with the remedy of the storage error', (t) => {
+test('a missing log is critical, with the remedy of the storage error', async (t) => {
   const { folder, report } = javaFiles(t, 'rolled');
   rmSync(`${folder}/log.29`);
-  assert.match(report(), /^critical Transactions between 0x38 and 0x3a .* Restore the missing log/);
+  assert.match(
+    await report(),
+    /^critical Transactions between 0x38 and 0x3a .* Restore the missing log/,
+  );
 });
 
-test('files that end before the zxid of their running server are critical', (t) => {
-  const { probe } = javaFiles(t, 'log-only');
-  const report = (zxid: number) => JSON.stringify(checkDataFiles(probe(), zxid));
-  assert.match(report(0x40), /critical.*lead only to 0x3f, but the server is at 0x40/);
-  for (const zxid of [0x3e, 0x3f, 2 ** 32]) assert.doesNotMatch(report(zxid), /critical/);
+test('files that end before the zxid of their running server are critical', async (t) => {
+  const { config, probe } = javaFiles(t, 'log-only');
+  const members = parseQuorumConfig('server.1=localhost:2888:3888');
+  const ensemble = { ...defaultEnsembleConfig, myId: 1, members };
+  const member = { ...config, tickTimeMs: 1, ensemble };
+  for (const server of [config, member]) {
+    const report = async (zxid: number) => {
+      const served = { zxid, isLogged: () => probeLogged(server, zxid) };
+      return JSON.stringify(await checkDataFiles(probe(), served));
+    };
+    assert.match(await report(0x40), /critical.*lead only to 0x3f, but the server is at 0x40/);
+    for (const zxid of [0x3e, 0x3f, 2 ** 32]) assert.doesNotMatch(await report(zxid), /critical/);
+  }
 });
 
 test('transactions that a server appends during the rehearsal are not seen', (t) => {

@@ -12,13 +12,22 @@ import { MemoryShortError } from '@meerkat/server/offline';
 import type { DataFiles, FileEntry } from '../../../past/files/data-files.ts';
 import { critical, type Finding, ok, orOk, skipped, warning } from './finding.ts';
 
+/** The last transaction of the running server before its files were read. */
+export interface ServedTransaction {
+  readonly zxid: number;
+  /** Waits for a slow disk, and returns whether the log has the transaction by then. */
+  readonly isLogged: () => Promise<boolean>;
+}
+
 /**
  * Checks that the server could start from its files, and that no other user can change them.
  *
- * @param servedZxid the last transaction of the running server before the files were read; null if
- *   it has not told, or need not have logged it
+ * @param served null if the running server has not told its zxid, or need not have logged it
  */
-export function checkDataFiles(files: DataFiles, servedZxid: number | null = null): Finding[] {
+export async function checkDataFiles(
+  files: DataFiles,
+  served: ServedTransaction | null = null,
+): Promise<Finding[]> {
   const { recovery, entries } = files;
   const ofEntries = entryRules.flatMap(({ matches, problem, remedy }) => {
     const [first, ...others] = entries.filter(matches);
@@ -28,8 +37,9 @@ export function checkDataFiles(files: DataFiles, servedZxid: number | null = nul
   const setAside = setAsideFindings(files.setAside.filter(isWorthReporting));
   if (recovery instanceof Error) return [failedRecovery(recovery), ...ofEntries, ...setAside];
   const replayed = counted(recovery.replay?.recordCount ?? 0, 'transaction');
+  const ofEnd = served === null ? [] : await missingEnd(recovery, served);
   const findings = orOk(
-    [...missingEnd(recovery, servedZxid), ...recoveryProblems(recovery, files), ...ofEntries],
+    [...ofEnd, ...recoveryProblems(recovery, files), ...ofEntries],
     `${basename(recovery.files[0] ?? '')} and ${replayed} lead to ${formatZxid(recovery.lastZxid)}`,
   );
   return [...findings, ...setAside];
@@ -46,12 +56,17 @@ function setAsideFindings(all: readonly SetAsideFiles[]): Finding[] {
 }
 
 /** A zxid with the counter 0 is the start of an epoch, and in no log. */
-function* missingEnd({ lastZxid }: RecoveryReport, servedZxid: number | null): Generator<Finding> {
-  if (servedZxid === null || servedZxid <= lastZxid || counterOf(asZxid(servedZxid)) === 0) return;
-  yield critical(
-    `the files lead only to ${formatZxid(Math.max(0, lastZxid))}, but the server is at ${formatZxid(servedZxid)}: a log was deleted, or is not being written`,
-    'Do not restart the server. Meerkat writes its tree again within seconds, or logs why it cannot. With ZooKeeper, export the tree first.',
-  );
+async function missingEnd(
+  { lastZxid }: RecoveryReport,
+  { zxid, isLogged }: ServedTransaction,
+): Promise<Finding[]> {
+  if (zxid <= lastZxid || counterOf(asZxid(zxid)) === 0 || (await isLogged())) return [];
+  return [
+    critical(
+      `the files lead only to ${formatZxid(Math.max(0, lastZxid))}, but the server is at ${formatZxid(zxid)}: a log was deleted, or is not being written`,
+      'Do not restart the server. Meerkat writes its tree again within seconds, or logs why it cannot. With ZooKeeper, export the tree first.',
+    ),
+  ];
 }
 
 function failedRecovery(error: Error): Finding {

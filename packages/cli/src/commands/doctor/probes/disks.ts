@@ -1,7 +1,14 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { closeSync, fdatasyncSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listLogs, listSnapshots, type ReplicaConfig, versionDirectory } from '@meerkat/engine';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  LogFileReader,
+  listLogs,
+  listSnapshots,
+  type ReplicaConfig,
+  versionDirectory,
+} from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 import { probeLimits } from './limits.ts';
 
@@ -28,6 +35,32 @@ export function probeSyncs(directory: string): number[] | null {
     throw error;
   } finally {
     if (file !== undefined) closeSync(file);
+  }
+}
+
+/**
+ * Returns whether a transaction that the server has applied arrives in its log. A member applies
+ * what a quorum has logged, so its own disk may be behind by up to `syncLimit`.
+ */
+export async function probeLogged(config: ReplicaConfig, zxid: number): Promise<boolean> {
+  const endMs = performance.now() + (config.ensemble?.syncLimitTicks ?? 0) * config.tickTimeMs;
+  while (!isInLog(join(config.dataLogDir, versionDirectory), zxid)) {
+    if (performance.now() >= endMs) return false;
+    await delay(probeLimits.logIntervalMs);
+  }
+  return true;
+}
+
+function isInLog(directory: string, zxid: number): boolean {
+  const disk = new NodeDisk();
+  const log = listLogs(disk, directory).findLast((file) => file.zxid <= zxid);
+  if (log === undefined) return false;
+  const reader = new LogFileReader(disk, log.path);
+  try {
+    while (reader.next()) if (reader.zxid === zxid) return true;
+    return false;
+  } finally {
+    reader.close();
   }
 }
 

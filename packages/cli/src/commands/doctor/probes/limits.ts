@@ -8,6 +8,8 @@ export const probeLimits = {
   syncCount: 200,
   syncBytes: 4096,
   syncsMsMax: 5000,
+  /** Time between two looks at a log that is behind its server. */
+  logIntervalMs: 500,
   /** Ended sessions that are fetched from a member. */
   endedSessionsMax: 10_000,
 } as const;
