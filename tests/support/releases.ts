@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgramOk } from '../harness/child-processes.ts';
 import { repositoryRoot } from '../harness/paths.ts';
@@ -39,19 +39,24 @@ export function isInHistory(object: string): boolean {
 
 /** Builds a release from the history, unless an earlier run has, and returns its command. */
 export async function buildRelease(release: string): Promise<Command> {
-  const folder = join(repositoryRoot, '.build/releases', release);
-  const marker = join(folder, '.built');
-  if (!existsSync(marker)) {
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
-    const archive = ['archive', '--output', join(folder, 'source.tar'), revisionOf(release)];
-    await runProgramOk('git', archive, { cwd: repositoryRoot });
-    const options = { cwd: folder, timeoutMs: 600_000 };
-    await runProgramOk('tar', ['-xf', 'source.tar'], options);
-    await runProgramOk('npm', ['ci', '--include=dev', '--no-audit', '--no-fund'], options);
-    await runProgramOk('npm', ['run', 'build'], options);
-    rmSync(join(folder, 'source.tar'));
-    writeFileSync(marker, '');
-  }
+  const builds = join(repositoryRoot, '.build/releases');
+  const folder = join(builds, release);
+  mkdirSync(builds, { recursive: true });
+  // Test files that run at the same time may need the same release, so they take turns.
+  const args = [`${folder}.lock`, 'sh', '-ec', buildScript, 'sh', folder, revisionOf(release)];
+  await runProgramOk('flock', args, { cwd: repositoryRoot, timeoutMs: 1_200_000 });
   return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];
 }
+
+/** Its arguments are the folder and the revision. */
+const buildScript = `
+  if [ -e "$1/.built" ]; then exit; fi
+  rm -rf "$1"
+  mkdir "$1"
+  git archive --output "$1/source.tar" "$2"
+  cd "$1"
+  tar -xf source.tar
+  rm source.tar
+  npm ci --include=dev --no-audit --no-fund
+  npm run build
+  touch .built`;
