@@ -55,6 +55,7 @@ const seriesBudgets = {
   FORK_SEEDS: { seconds: 30, count: 300 },
   ELECTION_SEEDS: { seconds: 5, count: 500 },
   STORAGE_SEEDS: { seconds: 3, count: 100 },
+  FILE_LOSS_SEEDS: { seconds: 5, count: 500 },
   ORDER_SEEDS: { seconds: 3, count: 150 },
   QUOTA_SEEDS: { seconds: 5, count: 200 },
   MODEL_SEEDS: { seconds: 5, count: 25 },
