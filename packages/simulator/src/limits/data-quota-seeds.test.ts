@@ -26,6 +26,9 @@ test('a leak stays within the quota of an ensemble, whichever member leads', () 
   forEachSeed('QUOTA_SEEDS', 40, run);
 });
 
+/** The block for the name and the 5,000 bytes of `/probe`, and the znode itself. */
+const probeBytes = 5120 + 64;
+
 function run(seed: number): void {
   const random = new SeededRandom(seed);
   const quotaBytes = 100_000 + random.below(300_000);
@@ -59,14 +62,13 @@ function run(seed: number): void {
     for (let i = random.below(2e5 / bytesMax); i >= 0; i--) leaker.send(...leak(count++));
     leaker.call(...exists('/'));
     const beforeBytes = sizeBytes();
-    // Values are rounded up to their blocks after the check.
-    assert.ok(beforeBytes < 1.125 * quotaBytes, `the data has ${beforeBytes} of ${quotaBytes}`);
+    assert.ok(beforeBytes < 1.0625 * quotaBytes, `the data has ${beforeBytes} of ${quotaBytes}`);
     const other = connect();
     const { err } = other.call(...create('/probe', { data: new Uint8Array(5000) }));
-    const fits = beforeBytes + 5069 <= quotaBytes;
+    const fits = beforeBytes + probeBytes <= quotaBytes;
     assert.equal(err, fits ? ErrorCode.ok : ErrorCode.apiError, `${beforeBytes} of ${quotaBytes}`);
     if (fits) other.call(...remove('/probe'));
-    if (beforeBytes + 2 * bytesMax + 5069 > quotaBytes) refusals++;
+    if (beforeBytes + 2 * bytesMax + probeBytes > quotaBytes) refusals++;
     assert.equal(other.call(...ephemeral('/locks/lock')).err, ErrorCode.ok, 'the lock');
     other.call(...auth('digest', superCredentials), -4);
     assert.equal(other.call(...create('/rule')).err, ErrorCode.ok, 'the operator');

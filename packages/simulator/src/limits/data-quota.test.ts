@@ -148,6 +148,22 @@ test('pending writes count, and a burst of ephemerals leaves half of the reserve
   assert.ok(excessBytes > -10_000 && excessBytes < 2 * partBytes, `${excessBytes}`);
 });
 
+test('pending writes count with the size of their blocks, so a burst stays within the quota', () => {
+  for (const isCreated of [true, false]) {
+    const { server, tree, leaker } = start(50);
+    const paths = Array.from({ length: 900 }, (_, n) => `/leak/${n}`);
+    if (!isCreated) for (const path of paths) leaker.send(...create(path));
+    server.advance(6000);
+    // With the name, each value is just too large for a block of 8 KiB, and gets one of 9 KiB.
+    const { data } = sized(8192);
+    for (const path of paths)
+      leaker.send(...(isCreated ? create(path, { data }) : setData(path, data)));
+    server.advance(6000);
+    const freeBytes = quotaBytes - tree.dataBytes;
+    assert.ok(freeBytes >= 0 && freeBytes < 10_000, `${freeBytes}`);
+  }
+});
+
 test('data far above a lowered quota still gets locks, but no more leak', () => {
   const { tree, quotas, leaker, other, operator } = start();
   fill(leaker, (n) => create(`/leak/${n}`, sized(8000)));

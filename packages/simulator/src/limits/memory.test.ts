@@ -25,14 +25,15 @@ test('without room, only the writes that add data are refused', () => {
   server.replica.state.quotas.data.set(0, 1);
   const requests = [
     create('/b'),
-    setData('/a', 'longer'),
+    setData('/a', 'longer than its block'),
     setData('/a', 'same'),
+    setData('/a', 'in its block'),
     getData('/a'),
     remove('/a'),
   ];
   assert.deepEqual(
     requests.map((request) => client.call(...request).err),
-    [apiError, apiError, ok, ok, ok],
+    [apiError, apiError, ok, ok, ok, ok],
   );
   assert.equal(ScriptedClient.open(server).call(OpCode.closeSession).err, ok);
   assert.equal(server.notices.at(-1)?.kind, 'write-refused');

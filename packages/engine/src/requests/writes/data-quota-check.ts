@@ -12,7 +12,7 @@ export type GrowthKind = 'persistent' | 'ephemeral' | 'container' | 'change';
 /**
  * Counts a write against the quotas of the data. It will be applied unless this refuses it.
  *
- * @param bytes growth of the name and data
+ * @param bytes growth of the block with the name and data
  * @param acl the ACL that a znode gets; null for none
  * @param count of the ephemerals of the session, for an ephemeral znode; else of its siblings
  * @returns the reason of a refusal, or null
@@ -32,7 +32,7 @@ export function admitGrowth(
   // The search for a known ACL costs more than the rest, so it is left out while there is room.
   if (ownBytes + aclBytes > quotas.data.freeBytes || aclBytes > quotas.acl.freeBytes) {
     if (aclBytes > 0 && tree.acls.contains(acl)) aclBytes = 0;
-    const isSmall = ownBytes + aclBytes <= smallWriteBytes;
+    const isSmall = bytes + aclBytes <= smallWriteBytes;
     const isOperator = isSuperuser(context.authIds);
     const part = partOfReserve(kind, isSmall, isOperator);
     const weight = isOperator && !isSmall ? 0 : kind === 'ephemeral' ? ephemeralWeight : 1;

@@ -139,7 +139,7 @@ function checkRulesAndRoom(
   const count = kind === 'ephemeral' ? tree.ephemerals.countOf(ownerHi, ownerLo) : siblingCount;
   const isFull =
     (kind === 'ephemeral' && exceedsEphemerals(context.state, count)) ||
-    exceedsCapacity(context, kind, bytes, request.acl, bytes, count);
+    exceedsCapacity(context, kind, bytes, request.acl, 0, count);
   return isFull ? noRoomCode : ErrorCode.ok;
 }
 

@@ -42,8 +42,8 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
     if (error !== ErrorCode.ok) return error;
   }
   if (growth > 0) {
-    const nameBytes = end - lastSlash(bytes, start, end) - 1;
-    if (exceedsCapacity(context, 'change', nameBytes + dataLength, null, growth)) return noRoomCode;
+    const newBytes = end - lastSlash(bytes, start, end) - 1 + dataLength;
+    if (exceedsCapacity(context, 'change', newBytes, null, newBytes - growth)) return noRoomCode;
   }
   const isRaised = versionMin !== undefined && versionMin > record.version;
   const nextVersion = isRaised ? versionMin : versionAfter(record.version);

@@ -2,6 +2,7 @@ import { type Acl, decodeUtf8 } from '@meerkat/protocol';
 import { spareLimits } from '../../base/limits.ts';
 import { isSuperuser } from '../../rules/rule-set.ts';
 import type { ReplicaState, WriteContext } from '../../transactions/replica-state.ts';
+import { blockBytesFor } from '../../tree/memory/slab.ts';
 import { QuotaPart, quotaPartOf, quotaSubject } from '../../tree/quotas/quota-roots.ts';
 import { StatsTrack } from '../../tree/quotas/stats-track.ts';
 import { admitGrowth, type GrowthKind } from './data-quota-check.ts';
@@ -60,7 +61,8 @@ export function exceedsQuota(
  * Whether the tree or the quota of the data has no room for a write; see `Tree.exceededLimit` and
  * `admitGrowth`. Call it as the last check.
  *
- * @param growthBytes the part of `bytes` that replaces no old data
+ * @param bytes of the name and the data
+ * @param oldBytes the same before the write; 0 for a new znode
  * @param count see `admitGrowth`
  */
 export function exceedsCapacity(
@@ -68,7 +70,7 @@ export function exceedsCapacity(
   kind: GrowthKind,
   bytes: number,
   acl: readonly Acl[] | null,
-  growthBytes: number,
+  oldBytes: number,
   count = 0,
 ): boolean {
   const { state } = context;
@@ -80,7 +82,7 @@ export function exceedsCapacity(
   }
   const refusal =
     limit === null
-      ? admitGrowth(context, kind, growthBytes, acl, count)
+      ? admitGrowth(context, kind, blockBytesFor(bytes) - blockBytesFor(oldBytes), acl, count)
       : `the tree has reached its limit of ${limit}. Delete znodes, or move them to another ensemble`;
   if (refusal !== null) state.onWriteRefused(refusal);
   return refusal !== null;

@@ -68,10 +68,9 @@ test('blocks never overlap for any sequence of calls', () => {
         }
       }
       for (const block of held) assertFilled(slab, block);
-      const bytesOf = (bytes: number) => (bytes > sharedBytesMax ? bytes : blockBytesFor(bytes));
       assert.equal(
         slab.usedBytes,
-        held.reduce((sum, { bytes }) => sum + bytesOf(bytes), 0),
+        held.reduce((sum, { bytes }) => sum + blockBytesFor(bytes), 0),
       );
       for (const { block, bytes } of held) slab.release(block, bytes);
       assert.equal(slab.usedBytes, 0);

@@ -325,9 +325,9 @@ export const noBlock: BlockRef = 0;
 /** Size above which a block is a separate array, bytes. */
 export const sharedBytesMax: number = 16 * 1024;
 
-/** Returns the size of the block for `bytes` bytes, up to `sharedBytesMax`. */
+/** Returns the size of the block for `bytes` bytes. */
 export function blockBytesFor(bytes: number): number {
-  return bytes === 0 ? 0 : sizeOfClass(classOf(bytes));
+  return bytes > sharedBytesMax ? bytes : sizeOfClass(classOf(bytes));
 }
 
 interface LargeBlock {
