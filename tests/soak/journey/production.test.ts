@@ -43,7 +43,7 @@ peerTest(
       'Keep your own zoo.cfg',
       'Adopt the ensemble',
       'Go back to ZooKeeper',
-      'Monitor an ensemble from ZooKeeper',
+      'Monitor a migrated ensemble',
       'Curator knows only some members',
     ];
     assert.deepEqual(journey.unusedHeadings.sort(), [...onCallHeadings, ...ofMigration].sort());

@@ -96,7 +96,7 @@ export class Migration extends Journey {
   /** Gives the adopted ensemble a backup, member 4 in place of member 1, and an undo. */
   async operate(): Promise<void> {
     await this.step('back up', () => this.backUp([], 2));
-    assert.match(await this.follow(2, 'Monitor an ensemble from ZooKeeper'), /^meerkat_state/m);
+    assert.match(await this.follow(2, 'Monitor a migrated ensemble'), /^meerkat_state/m);
     await this.step('replace a member', async () => {
       await this.provision(4);
       const script = this.script('Replace a machine').replace('zk5', 'zk4');

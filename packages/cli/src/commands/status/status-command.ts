@@ -5,7 +5,7 @@ import { withAdminOptions } from '../../target/admin-options.ts';
 const statusHelp = `
 Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, a certificate is due, the
 backup is too old, or its restore test is overdue, 2 no leader, a limit is critical, a member's
-certificate has expired, the backup lacks an hour, or its restore test has failed, 3 no answer.
+certificate has expired, the backup is an hour behind, or its restore test has failed, 3 no answer.
 It asks the admin server. Unless meerkat init or you have opened that, run it on a member.
 
 Examples:
