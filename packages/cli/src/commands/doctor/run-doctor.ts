@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Cluster } from '@meerkat/api';
 import { completeReplicaConfig } from '@meerkat/engine';
+import type { Zxid } from '@meerkat/protocol';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { parseHosts } from '../../base/dial.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
@@ -106,7 +107,7 @@ function allChecks(
   const { zxid } = own;
   const served =
     replica && isLogging && zxid !== null
-      ? { zxid, isLogged: () => probeLogged(replica, zxid) }
+      ? { zxid, isLogged: (fromZxid: Zxid) => probeLogged(replica, fromZxid, zxid) }
       : null;
   const tree = files?.tree ?? null;
   const remote = [

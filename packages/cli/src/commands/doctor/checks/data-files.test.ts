@@ -18,7 +18,7 @@ import {
   parseQuorumConfig,
   replayLogs,
 } from '@meerkat/engine';
-import { asZxid } from '@meerkat/protocol';
+import { asZxid, type Zxid } from '@meerkat/protocol';
 import { probeDataFiles } from '../../../past/files/data-files.ts';
 import { FrozenDisk } from '../../../past/files/frozen-disk.ts';
 import { probeLogged } from '../probes/disks.ts';
@@ -76,12 +76,20 @@ test('files that end before the zxid of their running server are critical', asyn
   const member = { ...config, tickTimeMs: 1, ensemble };
   for (const server of [config, member]) {
     const report = async (zxid: number) => {
-      const served = { zxid, isLogged: () => probeLogged(server, zxid) };
+      const served = { zxid, isLogged: (from: Zxid) => probeLogged(server, from, zxid) };
       return JSON.stringify(await checkDataFiles(probe(), served));
     };
     assert.match(await report(0x40), /critical.*lead only to 0x3f, but the server is at 0x40/);
     for (const zxid of [0x3e, 0x3f, 2 ** 32]) assert.doesNotMatch(await report(zxid), /critical/);
   }
+});
+
+test('logs that arrive after the rehearsal count only without a gap', async (t) => {
+  const { folder, config } = javaFiles(t, 'rolled');
+  const isLogged = () => probeLogged(config, asZxid(0x28), 0x3a);
+  assert.equal(await isLogged(), true);
+  rmSync(`${folder}/log.29`);
+  assert.equal(await isLogged(), false);
 });
 
 test('transactions that a server appends during the rehearsal are not seen', (t) => {

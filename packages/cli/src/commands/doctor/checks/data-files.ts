@@ -7,7 +7,7 @@ import {
   StorageError,
   setAsideText,
 } from '@meerkat/engine';
-import { asZxid, counterOf, formatZxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { MemoryShortError } from '@meerkat/server/offline';
 import type { DataFiles, FileEntry } from '../../../past/files/data-files.ts';
 import { critical, type Finding, ok, orOk, skipped, warning } from './finding.ts';
@@ -15,8 +15,8 @@ import { critical, type Finding, ok, orOk, skipped, warning } from './finding.ts
 /** The last transaction of the running server before its files were read. */
 export interface ServedTransaction {
   readonly zxid: number;
-  /** Waits for a slow disk, and returns whether the log has the transaction by then. */
-  readonly isLogged: () => Promise<boolean>;
+  /** Waits for a slow disk, and returns whether the logs lead to it from `fromZxid` by then. */
+  readonly isLogged: (fromZxid: Zxid) => Promise<boolean>;
 }
 
 /**
@@ -60,10 +60,11 @@ async function missingEnd(
   { lastZxid }: RecoveryReport,
   { zxid, isLogged }: ServedTransaction,
 ): Promise<Finding[]> {
-  if (zxid <= lastZxid || counterOf(asZxid(zxid)) === 0 || (await isLogged())) return [];
+  const endZxid = asZxid(Math.max(0, lastZxid));
+  if (zxid <= endZxid || counterOf(asZxid(zxid)) === 0 || (await isLogged(endZxid))) return [];
   return [
     critical(
-      `the files lead only to ${formatZxid(Math.max(0, lastZxid))}, but the server is at ${formatZxid(zxid)}: a log was deleted, or is not being written`,
+      `the files lead only to ${formatZxid(endZxid)}, but the server is at ${formatZxid(zxid)}: a log was deleted, or is not being written`,
       'Do not restart the server. Meerkat writes its tree again within seconds, or logs why it cannot. With ZooKeeper, export the tree first.',
     ),
   ];

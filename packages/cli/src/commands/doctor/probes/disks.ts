@@ -3,12 +3,15 @@ import { closeSync, fdatasyncSync, openSync, rmSync, statSync, writeFileSync } f
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  follows,
   LogFileReader,
   listLogs,
   listSnapshots,
+  logsFrom,
   type ReplicaConfig,
   versionDirectory,
 } from '@meerkat/engine';
+import type { Zxid } from '@meerkat/protocol';
 import { NodeDisk } from '@meerkat/server';
 import { probeLimits } from './limits.ts';
 
@@ -39,29 +42,35 @@ export function probeSyncs(directory: string): number[] | null {
 }
 
 /**
- * Returns whether a transaction that the server has applied arrives in its log. A member applies
- * what a quorum has logged, so its own disk may be behind by up to `syncLimit`.
+ * Returns whether the logs come to lead from `fromZxid` to a transaction that the server has applied.
+ * A member applies what a quorum has logged, so its own disk may be behind by up to `syncLimit`.
  */
-export async function probeLogged(config: ReplicaConfig, zxid: number): Promise<boolean> {
+export async function probeLogged(
+  config: ReplicaConfig,
+  fromZxid: Zxid,
+  zxid: number,
+): Promise<boolean> {
   const endMs = performance.now() + (config.ensemble?.syncLimitTicks ?? 0) * config.tickTimeMs;
-  while (!isInLog(join(config.dataLogDir, versionDirectory), zxid)) {
+  while (endOfLogs(join(config.dataLogDir, versionDirectory), fromZxid) < zxid) {
     if (performance.now() >= endMs) return false;
     await delay(probeLimits.logIntervalMs);
   }
   return true;
 }
 
-function isInLog(directory: string, zxid: number): boolean {
+/** Returns the last transaction that the logs reach from `fromZxid` without a gap. */
+function endOfLogs(directory: string, fromZxid: Zxid): Zxid {
   const disk = new NodeDisk();
-  const log = listLogs(disk, directory).findLast((file) => file.zxid <= zxid);
-  if (log === undefined) return false;
-  const reader = new LogFileReader(disk, log.path);
-  try {
-    while (reader.next()) if (reader.zxid === zxid) return true;
-    return false;
-  } finally {
-    reader.close();
+  let lastZxid = fromZxid;
+  for (const { path } of logsFrom(listLogs(disk, directory), fromZxid)) {
+    const reader = new LogFileReader(disk, path);
+    try {
+      while (reader.next()) if (follows(lastZxid, reader.zxid)) lastZxid = reader.zxid;
+    } finally {
+      reader.close();
+    }
   }
+  return lastZxid;
 }
 
 /** A file system with data files. */
