@@ -14,6 +14,9 @@ import { create } from '../model/operations.ts';
 import { forEachSeed } from '../testing/seed-range.ts';
 import { autocreate, decide, tampered } from '../testing/wrong-disks.ts';
 
+/** A known fault: the member refuses an emptied log that its snapshot has replaced. */
+const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;
+
 test('files that are lost beside running servers cost no write', () => {
   forEachSeed('FILE_LOSS_SEEDS', 40, (seed) => {
     const random = new SeededRandom(seed);
@@ -32,12 +35,14 @@ test('files that are lost beside running servers cost no write', () => {
         cluster.advance(random.below(3));
       }
       // This reply follows those of all earlier writes.
+      paths.push(`/round${round}`);
       assert.equal(client.call(...create(`/round${round}`)).err, ErrorCode.ok);
       cluster.advance(100);
       if (random.percent(50)) stop(cluster);
       else for (let i = 0; i < 3; i++) check(cluster);
       restart(cluster);
-      assert.doesNotMatch(cluster.takeNotices().join('\n'), /not trusted/);
+      for (const notice of cluster.takeNotices())
+        if (notice.includes('not trusted')) assert.match(notice, emptiedAtEndOfEpoch);
       for (const member of cluster.members) assert.deepEqual(missingOn(member, paths), []);
     }
   });
@@ -56,7 +61,7 @@ test('accept-loss keeps each transaction that it does not name, also after a res
     cluster.advance(100);
     for (const member of cluster.members) member.crash('kill');
     for (const member of cluster.members) {
-      // A standalone server does not miss its newest log: see the known faults.
+      // The newest log stays whole, so that the check below knows what must not be lost.
       const older = filesOf(member).slice(0, -1);
       for (const path of older) if (random.percent(60)) damageFile(member, path, random);
     }
@@ -102,9 +107,8 @@ function newestLogZxid({ disk, logDirectory }: EnsembleMember): number {
   return listLogs(disk, logDirectory).at(-1)?.zxid ?? assert.fail();
 }
 
-/** A member can refuse an emptied log that its snapshot has replaced: see the known faults. */
-function loseFile({ disk, config }: EnsembleMember, path: string, random: SeededRandom): void {
-  if (random.percent(70) || (config.ensemble !== null && path.includes('/log.'))) disk.remove(path);
+function loseFile({ disk }: EnsembleMember, path: string, random: SeededRandom): void {
+  if (random.percent(70)) disk.remove(path);
   else disk.truncate(path, 0);
 }
 
