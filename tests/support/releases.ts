@@ -42,9 +42,11 @@ export async function buildRelease(release: string): Promise<Command> {
   const builds = join(repositoryRoot, '.build/releases');
   const folder = join(builds, release);
   mkdirSync(builds, { recursive: true });
-  // Test files that run at the same time may need the same release, so they take turns.
-  const args = [`${folder}.lock`, 'sh', '-ec', buildScript, 'sh', folder, revisionOf(release)];
-  await runProgramOk('flock', args, { cwd: repositoryRoot, timeoutMs: 1_200_000 });
+  // Test files that run at the same time may need the same release, so they take turns. `timeout`
+  // ends all processes of a build that hangs, because each of them holds the lock.
+  const build = ['timeout', '600', 'sh', '-ec', buildScript, 'sh', folder, revisionOf(release)];
+  const options = { cwd: repositoryRoot, timeoutMs: 1_200_000 };
+  await runProgramOk('flock', [`${folder}.lock`, ...build], options);
   return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];
 }
 
