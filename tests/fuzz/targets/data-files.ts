@@ -64,21 +64,34 @@ export function log(): Target {
   };
 }
 
-/** A server that starts must serve, expire the sessions of the files, and start again. */
+/**
+ * A server that starts, if need be with `accept-loss`, must serve, expire the sessions of the files,
+ * and start again.
+ *
+ * @returns whether it has read the files without a salvage
+ */
 function startWith(files: Readonly<Record<string, Buffer>>): boolean {
   const server = new InProcessServer({ config: { extendedTypesEnabled: true } });
   server.disk.makeDirectory('/data/version-2');
   for (const [name, bytes] of Object.entries(files)) {
     server.disk.place(`/data/version-2/${name}`, new Uint8Array(bytes));
   }
-  // Nearly every change of a file changes a digest, and the server has to work with that tree too.
-  server.disk.place('/data/accept-loss', new Uint8Array(0));
-  server.start();
+  let isRead = true;
+  try {
+    server.start();
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    // Nearly every change of a file changes a digest, although the parser accepts it.
+    isRead = error.kind === 'digestMismatch';
+    server.kill();
+    server.disk.place('/data/accept-loss', new Uint8Array(0));
+    server.start();
+  }
   assert.equal(ScriptedClient.open(server).call(OpCode.closeSession).err, 0);
   server.advance(2 * server.config.maxSessionTimeoutMs);
   server.kill();
   assert.doesNotThrow(() => server.start());
-  return true;
+  return isRead;
 }
 
 function bothForms(file: Buffer, parts: readonly Buffer[]): Buffer[] {
