@@ -79,7 +79,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'snapshots-are-believed',
     fault: 'the checksum of a snapshot is not compared',
-    detectedBy: { violation: 'the result of a write follows from the previous state' },
+    detectedBy: { violation: 'trees agree' },
+    choices: { plain: true },
     file: 'engine/storage/snapshot/snapshot-reader.js',
     find: 'if (view.getInt32(at) !== 0 || view.getUint32(at + 4) !== checksum)',
     replace: 'if (view.getInt32(at) !== 0)',
