@@ -65,8 +65,8 @@ export function log(): Target {
 }
 
 /**
- * A server that starts, if need be with `accept-loss`, must serve, expire the sessions of the files,
- * and start again.
+ * A server that starts, if need be with `accept-loss`, must serve, expire the sessions of the
+ * files, and start again.
  *
  * @returns whether it has read the files without a salvage
  */

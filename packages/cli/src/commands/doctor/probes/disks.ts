@@ -42,7 +42,7 @@ export function probeSyncs(directory: string): number[] | null {
 }
 
 /**
- * Returns whether the logs come to lead from `fromZxid` to a transaction that the server has applied.
+ * Waits until the logs lead from `fromZxid` to an applied transaction; returns whether they do.
  * A member applies what a quorum has logged, so its own disk may be behind by up to `syncLimit`.
  */
 export async function probeLogged(
