@@ -331,11 +331,11 @@ export const recipeMutants: readonly Mutant[] = [
   {
     name: 'forbidden-is-missing',
     fault: 'a cache takes a forbidden znode for a deleted one',
-    detectedBy: { violation: 'readers see states of the server' },
+    detectedBy: { violation: 'a removed znode was deleted' },
     file: 'client/recipes/caches/cached-znodes.js',
     find: 'if (error instanceof NoNodeError)',
     replace: 'if (error instanceof NoNodeError || error instanceof NoAuthError)',
-    recipe: 'config',
+    recipe: 'cache',
   },
   {
     name: 'urgent-item-waits',
