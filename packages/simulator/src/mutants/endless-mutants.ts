@@ -66,7 +66,7 @@ export const endlessMutants: readonly Mutant[] = [
     fault: 'a leader drops a learner while it searches its logs for that learner',
     detectedBy: {
       script: 'synchronisation.test.ts',
-      test: 'a learner that accepted the epoch late stays connected while the logs are searched for it',
+      test: 'a learner that has waited for the quorum stays connected while the logs are searched for it',
     },
     file: 'engine/replication/learner-master/learner-master.js',
     find: 'learner.isPaused || this.sync.isSearching(learner)',

@@ -399,3 +399,34 @@ test('a learner that accepted the epoch late stays connected while the logs are 
     '3: syncing of 1: follower 1 at 0x10000076c gets a DIFF',
   ]);
 });
+
+test('a learner that has waited for the quorum stays connected while the logs are searched for it', () => {
+  const cluster = servingCluster([1, 2, 3], {
+    voters: 5,
+    // Beside ZooKeeper, a leader waits initLimit for its quorum.
+    javaIds: [1],
+    commitLogCount: 10,
+    ensembleLimits: { searchSliceBytes: 1 },
+    repairJavaFollowers: false,
+    ensemble: () => ({ initLimitTicks: 4 }),
+  });
+  const { leader } = cluster;
+  for (let i = 0; i < 2000; i++) leader.replica?.intake.deleteContainer(`/${i}`);
+  leader.replica?.onTurnEnd();
+  cluster.advance(1000);
+  // The same member is elected again, but its followers end before they reach it.
+  cluster.crash([leader]);
+  leader.start();
+  cluster.takeNotices();
+  cluster.until(() => cluster.notices.some((line) => line.startsWith('3: listening for learners')));
+  cluster.crash([cluster.member(1), cluster.member(2)]);
+  const [early, late] = [new HostilePeer(cluster, 'host4'), new HostilePeer(cluster, 'host5')];
+  early.dial('host3', hello(4, { acceptedEpoch: 1 }));
+  late.dial('host3', hello(5, { acceptedEpoch: 1 }));
+  early.send(ackEpoch(zxidOf(1, 1900), 1));
+  // The search begins shortly before the early one's initLimit is over, and takes nearly a tick.
+  cluster.advanceTicks(3.5);
+  late.send(ackEpoch(zxidOf(1, 2000), 1));
+  cluster.advanceTicks(1);
+  assert.match(cluster.takeNotices().join('\n'), /follower 4 at 0x10000076c gets a DIFF/);
+});
