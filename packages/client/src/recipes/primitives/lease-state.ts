@@ -12,8 +12,8 @@ import { LeaseLostError } from './errors.ts';
  *   the session timeout is shorter than that.
  * - `expired`: when the client has been disconnected for a third of the session timeout. The server
  *   is certain to keep the session that long, because a client notices a lost connection after two
- *   thirds of the timeout at the latest. Work that stops late can overlap with the next holder:
- *   check the fencing token.
+ *   thirds of the timeout at the latest. Work that stops late can overlap with the next holder, and
+ *   so can a holder whose session an operator ends meanwhile: check the fencing token.
  */
 export type LostWhen = 'disconnected' | 'expired';
 

@@ -123,7 +123,7 @@ export abstract class LockScenario extends RecipeScenario {
     const isCareless = random.percent(20);
     for (let left = random.below(5); left > 0; left--) {
       await this.#compute(process);
-      if (lease.isHeld) this.ledger.checkClaim(process, granted);
+      if (lease.isHeld) this.ledger.checkClaim(process, granted, this.lostWhen);
       if (lease.lost.aborted && !isCareless) break;
       // A request can arrive long after it was sent.
       const underWayMs = random.percent(10) ? random.below(3000) : random.below(20);

@@ -1,4 +1,4 @@
-import type { Lease } from '@meerkat/client/recipes';
+import type { Lease, LostWhen } from '@meerkat/client/recipes';
 import type { RecipeProcess } from './recipe-process.ts';
 import type { RecipeScenario } from './recipe-scenario.ts';
 import type { WatchedZnode } from './server-truth.ts';
@@ -12,7 +12,8 @@ export interface GrantedLease extends WatchedZnode {
   readonly kind: string;
   /** The holder has begun to release the lease. */
   isReleased: boolean;
-  isGone: boolean;
+  /** Infinity while its znode exists. */
+  deletedMs: number;
 }
 
 /** Whether leases may exist at the same time. */
@@ -58,9 +59,9 @@ export class LeaseLedger {
       holder: alias,
       sessionId: process.zk.sessionId,
       isReleased: false,
-      isGone: false,
+      deletedMs: Infinity,
       onDeleted: (isSessionOver) => {
-        granted.isGone = true;
+        granted.deletedMs = scenario.host.nowMs();
         scenario.demand(granted.isReleased || isSessionOver, 'only the holder ends a lease', () => {
           return `${path} of ${alias} was deleted although its session lives`;
         });
@@ -90,12 +91,18 @@ export class LeaseLedger {
 
   /**
    * Checks a lease whose holder has just been told that it is held. The promise assumes that the
-   * holder could hear its member; see the leases in `docs/reference/guarantees.md`.
+   * holder could hear its member; see the leases in `docs/reference/guarantees.md`. A holder that
+   * outlasts disconnections learns late of an operator's end of its session; see the limits of
+   * locks in `docs/reference/recipes.md`.
    */
-  checkClaim(process: RecipeProcess, granted: GrantedLease): void {
+  checkClaim(process: RecipeProcess, granted: GrantedLease, lostWhen: LostWhen): void {
     const { host } = this.#scenario;
-    if (granted.isReleased || host.nowMs() - host.impairedMs < process.zk.sessionTimeoutMs) return;
-    this.#scenario.demand(!host.truth.isDeleted(granted), 'a lost lease is not claimed', () => {
+    const { sessionTimeoutMs } = process.zk;
+    if (granted.isReleased || host.nowMs() - host.impairedMs < sessionTimeoutMs) return;
+    if (!host.truth.isDeleted(granted)) return;
+    const mayLearnLate = lostWhen === 'expired' && host.truth.isEndedByOperator(granted.sessionId);
+    const isInTime = mayLearnLate && host.nowMs() - granted.deletedMs < sessionTimeoutMs;
+    this.#scenario.demand(isInTime, 'a lost lease is not claimed', () => {
       return `${granted.holder} is told that it holds ${granted.path}`;
     });
   }

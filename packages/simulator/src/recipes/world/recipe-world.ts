@@ -120,7 +120,9 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
   #newMember(id: number): EnsembleMember {
     return this.createMember(id, this.#random.below(2 ** 32), {
       onApplied: (member, bytes, start, end) => {
-        this.onApplied?.(bytes.subarray(start, end));
+        const transaction = bytes.subarray(start, end);
+        this.onApplied?.(transaction);
+        this.truth.onTransaction(transaction);
         this.truth.onApplied(member);
       },
       onRole: (member, role, { epoch }) => {

@@ -1,4 +1,4 @@
-import { noNode } from '@meerkat/engine';
+import { CloseXid, noNode } from '@meerkat/engine';
 import type { EnsembleMember } from '../../members/ensemble-member.ts';
 import { TreeHistory } from './tree-history.ts';
 import { namesUnder, readZnode, subtreeOf, type TrueZnode } from './true-znode.ts';
@@ -22,6 +22,7 @@ export class ServerTruth {
   readonly #members: readonly EnsembleMember[];
   readonly #present = new Set<WatchedZnode>();
   readonly #histories: TreeHistory[] = [];
+  readonly #endedByOperator = new Set<bigint>();
   /**
    * The state that has served the last transaction. Its member may have lost its role since, while
    * a paused one still has a role, and an older tree. Until a member serves again, the state can
@@ -44,6 +45,17 @@ export class ServerTruth {
     const history = new TreeHistory(path);
     this.#histories.push(history);
     return history;
+  }
+
+  /** Notes a transaction that a member applies. It begins with its session's id and its cxid. */
+  onTransaction(bytes: Uint8Array): void {
+    const header = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (header.getInt32(8) === CloseXid.operator) this.#endedByOperator.add(header.getBigInt64(0));
+  }
+
+  /** Whether an operator's command or rule has ended a session, without waiting for its timeout. */
+  isEndedByOperator(id: bigint): boolean {
+    return this.#endedByOperator.has(BigInt.asIntN(64, id));
   }
 
   /** A member has applied a transaction or begins to serve. */
