@@ -68,8 +68,7 @@ export class ServerCounters {
 
   /** Counts a request that was answered after `latencyMs`. */
   answeredAfter(latencyMs: number, isWrite: boolean): void {
-    if (isWrite) this.updateLatency.add(latencyMs);
-    else this.readLatency.add(latencyMs);
+    (isWrite ? this.updateLatency : this.readLatency).add(latencyMs);
   }
 
   /** Latency of all requests: count, sum, smallest and largest. */

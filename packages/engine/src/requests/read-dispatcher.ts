@@ -169,7 +169,7 @@ export class ReadDispatcher {
         frame = this.#host.replies.begin(writer, xid, isReplayed ? replayedWatchesZxid : zxid);
       } else {
         frame = this.#host.replies.begin(writer, xid, zxid);
-        const { watchCount } = this.#state.watches;
+        const { addedCount } = this.#state.watches;
         const admitsLong = request.wasDeferred ? undefined : this.#admitsLong;
         error = operation(this.#state, connection, reader, writer, true, admitsLong);
         if (error === mustWait) {
@@ -177,7 +177,7 @@ export class ReadDispatcher {
           this.#order.waiting.defer(connection, request, false);
           return this.#order.waiting.stallLong(connection);
         }
-        const added = this.#state.watches.watchCount - watchCount;
+        const added = this.#state.watches.addedCount - addedCount;
         if (added !== 0 || error === ErrorCode.systemError) {
           this.#host.fairService.charge(connection, Math.max(1, added) * watchCost);
         }
@@ -200,7 +200,8 @@ export class ReadDispatcher {
       const detail = `the answer to ${description} has ${length} bytes, more than maxResponseBytes`;
       this.#host.notice('long-response', connection, detail);
     }
-    this.#chargeAnswer(connection, request, length);
+    const hasCost = answerCost(type, length) > 0 || type === OpCode.getEphemerals;
+    if (hasCost) this.#chargeAnswer(connection, request, length);
     this.#host.replies.answered(connection, request);
   }
 

@@ -27,11 +27,22 @@ export function deferInParts(
   waiting: WaitingRequests,
   connection: ClientConnection,
   request: ClientRequest,
+  config: ReplicaConfig,
+): boolean {
+  // Each read comes here, so the rest is apart: V8 inlines only so much code into a request.
+  const { type } = request;
+  if (type !== OpCode.setWatches && type !== OpCode.setWatches2) return false;
+  return deferSetWatches(waiting, connection, request, config);
+}
+
+function deferSetWatches(
+  waiting: WaitingRequests,
+  connection: ClientConnection,
+  request: ClientRequest,
   { watchReplay, limits }: ReplicaConfig,
 ): boolean {
   const { reader, xid, type, receivedMs } = request;
   if (reader.remaining <= limits.watchPartBytes) return false;
-  if (type !== OpCode.setWatches && type !== OpCode.setWatches2) return false;
   const start = reader.position;
   try {
     // Later writes wait too: their answers must not overtake the answer of the setWatches.

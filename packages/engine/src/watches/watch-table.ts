@@ -66,6 +66,11 @@ type Admits = (bytes: number, isRestored: boolean) => boolean;
 export class WatchTable {
   /** Number of watches that `hasRoomFor` has refused. */
   refusedCount = 0;
+  /**
+   * Number of watches that were added, less those that `remove` has removed. Each read compares it
+   * before and after, for which the getters behind `watchCount` are too slow.
+   */
+  addedCount = 0;
   /** Number of watchers per fired event, by kind (`node_created_watch_count` and similar). */
   readonly firedCounts: Readonly<Record<ZnodeEvent, Summary>> = {
     [EventType.nodeCreated]: new Summary(),
@@ -184,25 +189,25 @@ export class WatchTable {
 
   /** Adds the one-shot watch of getData or exists. */
   addData(watcher: WatcherId, bytes: Uint8Array, start: number, end: number): void {
-    this.#data.add(watcher, bytes, start, end, WatchMode.standard);
+    this.#add(this.#data, watcher, bytes, start, end, WatchMode.standard);
   }
 
   /** Adds the one-shot watch of getChildren. */
   addChild(watcher: WatcherId, bytes: Uint8Array, start: number, end: number): void {
-    this.#children.add(watcher, bytes, start, end, WatchMode.standard);
+    this.#add(this.#children, watcher, bytes, start, end, WatchMode.standard);
   }
 
   /** Adds a persistent watch, in both tables. */
   addPersistent(watcher: WatcherId, bytes: Uint8Array, start: number, end: number): void {
-    this.#data.add(watcher, bytes, start, end, WatchMode.persistent);
-    this.#children.add(watcher, bytes, start, end, WatchMode.persistent);
+    this.#add(this.#data, watcher, bytes, start, end, WatchMode.persistent);
+    this.#add(this.#children, watcher, bytes, start, end, WatchMode.persistent);
   }
 
   /**
    * Adds a persistent watch on a path and everything below it. It gets no `nodeChildrenChanged`.
    */
   addPersistentRecursive(watcher: WatcherId, bytes: Uint8Array, start: number, end: number): void {
-    this.#data.add(watcher, bytes, start, end, WatchMode.persistentRecursive);
+    this.#add(this.#data, watcher, bytes, start, end, WatchMode.persistentRecursive);
   }
 
   /**
@@ -251,8 +256,10 @@ export class WatchTable {
     end: number,
     type: WatcherType,
   ): boolean {
+    const { watchCount } = this;
     const fromChildren = this.#children.remove(watcher, bytes, start, end, childModes(type));
     const fromData = this.#data.remove(watcher, bytes, start, end, dataModes(type));
+    this.addedCount += this.watchCount - watchCount;
     return fromChildren || fromData;
   }
 
@@ -305,6 +312,19 @@ export class WatchTable {
   /** Returns one of the two tables, for lists of watches. */
   table(name: 'data' | 'children'): Pick<WatchIndex, 'pathsOf' | 'watchersAt'> {
     return name === 'data' ? this.#data : this.#children;
+  }
+
+  #add(
+    index: WatchIndex,
+    watcher: WatcherId,
+    bytes: Uint8Array,
+    start: number,
+    end: number,
+    mode: number,
+  ): void {
+    const { watchCount } = index;
+    index.add(watcher, bytes, start, end, mode);
+    this.addedCount += index.watchCount - watchCount;
   }
 
   #fireData(

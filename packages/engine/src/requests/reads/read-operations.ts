@@ -75,14 +75,14 @@ export function getData(
   const watch = reader.readBoolean();
   const node = findReadable(state, connection, reader.bytes, path);
   if (node < 0) return node as ErrorCode;
-  const isLong = state.tree.znodes.dataLength(node) > state.limits.shortReplyBytes;
-  if (isLong && admitsLong?.(connection) === false) return mustWait;
+  const length = state.tree.znodes.dataLength(node);
+  if (length > state.limits.shortReplyBytes && admitsLong?.(connection) === false) return mustWait;
   if (watch && mayWatch) {
     if (!state.watches.hasRoomFor(connection.slot, path.end - path.start))
       return ErrorCode.systemError;
     state.watches.addData(connection.slot, reader.bytes, path.start, path.end);
   }
-  state.tree.encoder.writeData(reply, node);
+  state.tree.encoder.writeData(reply, node, length);
   state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
 }

@@ -52,10 +52,16 @@ export class ZnodeEncoder {
     }
   }
 
-  /** Writes the data as a jute buffer. */
-  writeData(writer: JuteWriter, node: NodeId): void {
+  /**
+   * Writes the data as a jute buffer.
+   * @param length that of the data, if the caller has read it
+   */
+  writeData(
+    writer: JuteWriter,
+    node: NodeId,
+    length: number = this.#store.nodes.dataLength(node),
+  ): void {
     const { nodes, slab } = this.#store;
-    const length = nodes.dataLength(node);
     writer.writeInt(length);
     if (length <= 0) return;
     const block = nodes.get(node, Column.block);
