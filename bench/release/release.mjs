@@ -2,12 +2,14 @@
 // add up. Exits with 1 if this one has lost more than 10 %. Each round starts new servers of all
 // builds, and loads them in short turns.
 //
-//   node bench/release/release.mjs [rounds] [built checkout...]
+//   node bench/release/release.mjs [--rows <pattern>] [rounds] [built checkout...]
 //
-// Without a checkout, it takes the releases from 0.4.0 on.
+// Without a checkout, it takes the releases from 0.4.0 on. `--rows` measures only the rows whose
+// names match a regular expression, such as 'standalone, getData'.
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
 import { parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
 import { buildRelease, releases } from '../../tests/dist/support/releases.js';
@@ -21,7 +23,12 @@ import { turnsOf } from '../shared/turns.mjs';
 /** @typedef {number[]} Round a figure for each build */
 /** @typedef {{ ports: number[], dial?: Dial, kill(): Promise<unknown> }} Servers */
 
-const [rounds = '12', ...checkouts] = process.argv.slice(2);
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { rows: { type: 'string', default: '' } },
+});
+const chosenRows = new RegExp(values.rows);
+const [rounds = '12', ...checkouts] = positionals;
 if (!/^[1-9]\d*$/.test(rounds)) {
   throw new Error(`Cannot compare: the rounds are ${rounds}, expected a whole number from 1`);
 }
@@ -36,6 +43,7 @@ for (const name of names) {
 }
 const indexes = [...builds.keys()];
 const znodes = 500_000;
+const restartRow = `restart with ${whole(znodes)} znodes`;
 const speedMin = 0.9;
 const loads = [
   { name: 'getData, 50 pipelined', mix: 'get', depth: 50 },
@@ -123,7 +131,10 @@ async function measureRound(started, { name, mix, depth, connections = 50 }, rou
  * @param {(directory: string, executable: string | undefined) => Promise<Servers>} start
  */
 async function compareThroughput(subject, start) {
-  const series = loads.map((load) => ({ load, results: /** @type {Round[]} */ ([]) }));
+  const series = loads
+    .filter(({ name }) => chosenRows.test(`${subject}, ${name}`))
+    .map((load) => ({ load, results: /** @type {Round[]} */ ([]) }));
+  if (series.length === 0) return;
   for (let round = 0; round < Number(rounds); round++) {
     await withDirectory(tmpdir(), async (directory) => {
       /** @type {Servers[]} */
@@ -142,7 +153,8 @@ async function compareThroughput(subject, start) {
   for (const { load, results } of series) addRow(`${subject}, ${load.name}`, '1/s', results);
 }
 
-await withDirectory(tmpdir(), async (directory) => {
+/** @param {string} directory */
+async function compareRestart(directory) {
   const start = (/** @type {number} */ build) => {
     const dataDirectory = join(directory, `${build}`);
     return startServer({ target: 'meerkat', executable: builds[build], dataDirectory });
@@ -164,8 +176,10 @@ await withDirectory(tmpdir(), async (directory) => {
     results[round] ??= [];
     results[round][build] = server.startMs;
   }
-  addRow(`restart with ${whole(znodes)} znodes`, 'ms', results);
-});
+  addRow(restartRow, 'ms', results);
+}
+
+if (chosenRows.test(restartRow)) await withDirectory(tmpdir(), compareRestart);
 await compareThroughput('standalone', async (dataDirectory, executable) => {
   const server = await startServer({ target: 'meerkat', executable, dataDirectory });
   return { ports: [server.port], kill: () => server.kill() };
@@ -185,5 +199,6 @@ await compareThroughput('secure ensemble', async (directory, executable = meerka
     throw error;
   }
 });
+if (rows.length === 0) throw new Error(`Cannot compare: no row matches --rows ${values.rows}`);
 const head = ['work', 'this', 'fastest other', 'which is', 'speed', 'range', ''];
 printTable(`Median of ${rounds} rounds`, head, rows);
