@@ -28,7 +28,6 @@ import { buildAll, installWhenNeeded, root } from '../tools/shared/set-up.mjs';
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {number} tlsClients
- * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
 
@@ -49,6 +48,7 @@ Scenarios (default: throughput):
   sizing      one server with --znodes; then three lose a disk and their leader, and are restored
   client      pipelined calls of the client library, beside node-zookeeper-client
   pick        time of ServiceProvider.pick() with each strategy
+  watches     memory and time of a million watches
   all         all of these
   failures    lost sessions, disconnects, time without writes and with two holders of a lock after
               faults, under three client libraries; beside the newest release and Java (Linux)
@@ -70,7 +70,6 @@ Options:
   --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles;
                        of crowd: the longest time for that (20)
   --connections <n>    of the load (50)
-  --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
   --znodes <n>         of tail, report and sizing (1100000)
@@ -108,7 +107,6 @@ const { values, positionals } = parseArgs({
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
     connections: { type: 'string', default: '50' },
-    generator: { type: 'string' },
     only: { type: 'string' },
     'report-parts': { type: 'string' },
     data: { type: 'string', default: tmpdir() },
@@ -174,9 +172,10 @@ async function runScenarios(names) {
   const { tlsChains } = await import('./tls/tls-chains.mjs');
   const { clientSpeed, pickSpeed } = await import('./client/client.mjs');
   const { recipeRequests } = await import('./recipes/requests.mjs');
+  const { watches } = await import('./watches/watches.mjs');
   const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
-  /** @type {Record<string, (settings: BenchSettings) => Promise<void>>} */
+  /** @type {Record<string, (settings: BenchSettings) => Promise<void> | void>} */
   const scenarios = {
     throughput,
     audit,
@@ -189,6 +188,7 @@ async function runScenarios(names) {
     ...tls,
     client: clientSpeed,
     pick: pickSpeed,
+    watches,
   };
   /** @type {typeof scenarios} */
   const withOthers = {
@@ -242,7 +242,6 @@ function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3, results } = 
     parallel: values.parallel === undefined ? undefined : Number(values.parallel),
     floods: values.floods?.split(','),
     quota: values.quota,
-    generator: values.generator,
     only,
   };
 }

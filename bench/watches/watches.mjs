@@ -1,21 +1,18 @@
 // Measures memory and time of a million watches. Each distribution of watches is measured in a
 // separate process: resident bytes per watch, and the time to set, fire and remove them.
-//
-//   npm run build && node --expose-gc bench/watches/watches.mjs
-import { spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 
 const shapes = ['10,000 watchers x 100 shared paths', '10,000 watchers x 100 own paths'];
-const shape = process.argv[2];
+const file = fileURLToPath(import.meta.url);
 
-if (shape === undefined) {
+if (process.argv[1] === file) await measure(process.argv[2] ?? '');
+
+export function watches() {
   for (const name of shapes) {
-    const file = fileURLToPath(import.meta.url);
-    spawnSync(process.execPath, ['--expose-gc', file, name], { stdio: 'inherit' });
+    execFileSync(process.execPath, ['--expose-gc', file, name], { stdio: 'inherit' });
   }
-} else {
-  await measure(shape);
 }
 
 /** @param {string} name one of the shapes */
