@@ -22,7 +22,7 @@ A line that is not valid UTF-8 is read as ISO 8859-1, except in an import and, a
 password file may end with blanks and empty lines. [Limits](limits.md#files) has the sizes.
 
 Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters.
-For \`dataDir=/srv/données\` in UTF-8 they create \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a
+For \`dataDir=/srv/données\` in UTF-8, Java creates \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a
 warning, until you rename it. If a data directory has data under both names, the server does not start.
 
 ## Invalid values
@@ -48,10 +48,17 @@ const unsupported: readonly { readonly support: Support; readonly title: string 
   { support: 'ignored', title: 'Ignored:' },
 ];
 
+const supportedKeys = keyGroups.flatMap(({ keys }) => keys).filter(isSupported);
+
+const alikeTitle = 'These keys have the type, default and meaning of their namesakes in `ssl.*`:';
+
 /** The text of `docs/reference/configuration.md`. */
 export function renderConfigurationPage(): string {
   const sections = keyGroups.map(({ title, keys }) => {
-    const parts = [`## ${title}`, table(keys.filter(({ support }) => support === 'supported'))];
+    const supported = keys.filter(isSupported);
+    const parts = [`## ${title}`, table(supported.filter((key) => !isLikeClientTls(key)))];
+    const alike = supported.filter(isLikeClientTls).map(({ name }) => code(name));
+    if (alike.length > 0) parts.push(alikeTitle, item(alike.join(', ')));
     for (const { support, title: heading } of unsupported) {
       const list = keysByReason(keys.filter((key) => key.support === support));
       if (list !== '') parts.push(heading, list);
@@ -59,6 +66,18 @@ export function renderConfigurationPage(): string {
     return parts.filter((part) => part !== '').join('\n\n');
   });
   return `${introduction}\n${sections.join('\n\n')}\n`;
+}
+
+function isSupported({ support }: ConfigurationKey): boolean {
+  return support === 'supported';
+}
+
+/** Whether a TLS key of another port would repeat the row of the client port's key. */
+function isLikeClientTls(key: ConfigurationKey): boolean {
+  const name = key.name.replace(/^(ssl\.quorum|metricsProvider\.ssl)\./, 'ssl.');
+  const other = supportedKeys.find((each) => each.name === name);
+  if (other === undefined || other === key) return false;
+  return (['type', 'default', 'description'] as const).every((part) => other[part] === key[part]);
 }
 
 function table(keys: readonly ConfigurationKey[]): string {
@@ -79,9 +98,11 @@ function table(keys: readonly ConfigurationKey[]): string {
 function keysByReason(keys: readonly ConfigurationKey[]): string {
   const names = new Map<string, string[]>();
   for (const { name, description } of keys) {
+    const hasRows = supportedKeys.some((key) => key.name.startsWith(name.replace(/\*$/, '')));
+    const text = name.endsWith('*') && hasRows ? `the rest of ${code(name)}` : code(name);
     const known = names.get(description);
-    if (known === undefined) names.set(description, [code(name)]);
-    else known.push(code(name));
+    if (known === undefined) names.set(description, [text]);
+    else known.push(text);
   }
   return [...names]
     .map(([description, list]) => item(`${description}: ${list.join(', ')}`))

@@ -16,6 +16,9 @@ interface SharedHelp {
   readonly texts: readonly string[];
 }
 
+/** An option is common if so many commands have it. */
+const commonCountMin = 6;
+
 /**
  * The text of `docs/reference/commands.md`: the help of every command, which `npm run generate`
  * writes.
@@ -23,11 +26,13 @@ interface SharedHelp {
 export async function renderCommandsPage(): Promise<string> {
   const commands = visibleCommands(await programOf(repositoryRoot));
   const shell = await shellHelp();
-  const shared = await sharedHelp(commands.map(helpOf).join('\n'));
+  const allHelp = commands.flatMap(withSubcommands).map(helpOf).join('\n');
+  const shared = await sharedHelp(allHelp);
+  const options = commonOptions(allHelp, shared);
   const sections = (command: Command, level: string, parent: string): string[] => {
     const name = `${parent} ${command.name()}`;
     // The shell parses its own arguments, and has its own help.
-    const help = name === 'meerkat shell' ? shell : ownHelp(helpOf(command), shared);
+    const help = name === 'meerkat shell' ? shell : ownHelp(helpOf(command), shared, options);
     const inner = visibleCommands(command).flatMap((each) => sections(each, `${level}#`, name));
     return [`${level} ${name}`, help, ...inner];
   };
@@ -42,9 +47,40 @@ export async function renderCommandsPage(): Promise<string> {
     'The help of many commands has the following parts. Each command on this page links to those that apply to it.\n' +
       'Some commands have [other exit codes](shell.md#exit-codes).',
     ...shared.flatMap(({ title, texts }) => [`### ${title}`, block(texts.join('\n\n'))]),
+    '### Common options',
+    ['| Option | Meaning |', '|---|---|', ...options.map(optionRow)].join('\n'),
     ...commands.flatMap((command) => sections(command, '##', 'meerkat')),
   ];
   return `${parts.join('\n\n')}\n`;
+}
+
+function withSubcommands(command: Command): Command[] {
+  return [command, ...visibleCommands(command).flatMap(withSubcommands)];
+}
+
+/**
+ * Returns the options that many commands describe in the same words. Each flag has at most one
+ * entry, so that its name is enough to find it.
+ */
+function commonOptions(help: string, shared: readonly SharedHelp[]): string[] {
+  const sharedText = shared.flatMap(({ texts }) => texts).join('\n');
+  const lines = help.match(/^ {2}--.*(\n {6,}.*)*/gm) ?? [];
+  const counted = [...new Set(lines)]
+    .map((line) => ({ line, count: help.split(patternOf(line)).length - 1 }))
+    .filter(
+      ({ line, count }) => count >= commonCountMin && !sharedText.includes(`  ${flagOf(line)}`),
+    )
+    .sort((a, b) => a.count - b.count);
+  return [...new Map(counted.map(({ line }) => [flagOf(line), line])).values()].sort();
+}
+
+function optionRow(option: string): string {
+  const [syntax, ...meaning] = option.trim().split(/\s{2,}/);
+  return `| \`${syntax}\` | ${meaning.join(' ')} |`;
+}
+
+function flagOf(option: string): string {
+  return option.trim().split(' ')[0] ?? '';
 }
 
 /** @param help that of all commands */
@@ -57,22 +93,29 @@ async function sharedHelp(help: string): Promise<SharedHelp[]> {
   };
   return [
     { title: 'Connection', texts: [found(/^Connection:(\n .*)+/m), await exported('signInHelp')] },
+    { title: 'Source of the history', texts: [found(/^Without --source, .*\n.*/m)] },
+    { title: 'Default store', texts: [found(/^Without --store, .*/m)] },
     { title: 'Points in time', texts: [await exported('pointHelp')] },
     { title: 'Exit status', texts: [found(/^Exit status: 0 done, 1 refused or failed, .*/m)] },
   ];
 }
 
 /** Returns the help of a command with links in place of its shared parts. */
-function ownHelp(help: string, shared: readonly SharedHelp[]): string {
+function ownHelp(help: string, shared: readonly SharedHelp[], options: readonly string[]): string {
   const used = shared.filter(({ texts }) => texts.every((text) => patternOf(text).test(help)));
-  const own = used
-    .flatMap(({ texts }) => texts)
+  const common = options.filter((option) => patternOf(option).test(help));
+  const own = [...used.flatMap(({ texts }) => texts), ...common]
     .reduce((rest, text) => rest.replace(patternOf(text), ''), help)
     .replaceAll(/^ .* display help for command\n/gm, '')
     .replace(/^Options:\n(?! )/m, '')
     .replaceAll(/\n{3,}/g, '\n\n');
   const links = used.map(({ title }) => `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`);
-  return used.length === 0 ? block(own) : `${block(own)}\n\nSee also: ${links.join(', ')}.`;
+  const flags = common.map((option) => `\`${flagOf(option)}\``);
+  const notes = [
+    ...(flags.length > 0 ? [`[Common options](#common-options): ${flags.join(', ')}.`] : []),
+    ...(links.length > 0 ? [`See also: ${links.join(', ')}.`] : []),
+  ];
+  return `${block(own)}\n\n${notes.join(' ')}`.trimEnd();
 }
 
 /** Matches whole lines with any spacing, because each command aligns its options differently. */
