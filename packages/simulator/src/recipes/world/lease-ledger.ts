@@ -16,6 +16,9 @@ export interface GrantedLease extends WatchedZnode {
   deletedMs: number;
 }
 
+/** The longest latency that `drawRecipeSettings` gives a link. */
+const latencyMsMax = 10;
+
 /** Whether leases may exist at the same time. */
 export type Compatible = (leases: readonly GrantedLease[]) => boolean;
 
@@ -101,7 +104,9 @@ export class LeaseLedger {
     if (granted.isReleased || host.nowMs() - host.impairedMs < sessionTimeoutMs) return;
     if (!host.truth.isDeleted(granted)) return;
     const mayLearnLate = lostWhen === 'expired' && host.truth.isEndedByOperator(granted.sessionId);
-    const isInTime = mayLearnLate && host.nowMs() - granted.deletedMs < sessionTimeoutMs;
+    const arrivalMs = granted.deletedMs + host.conditions.distanceMs + latencyMsMax;
+    const noticedMs = Math.max(arrivalMs, process.pausedUntilMs);
+    const isInTime = mayLearnLate && host.nowMs() <= noticedMs + sessionTimeoutMs / 3;
     this.#scenario.demand(isInTime, 'a lost lease is not claimed', () => {
       return `${granted.holder} is told that it holds ${granted.path}`;
     });

@@ -31,6 +31,8 @@ export class RecipeProcess implements FaultyClient {
   lives = 0;
   /** The number of lost connections and crashes. */
   interruptions = 0;
+  /** The end of its last pause. */
+  pausedUntilMs = 0;
   readonly #host: RecipeProcessHost;
   readonly #options: { servers: string; sessionTimeoutMs: () => number; life: Life };
   #ports: AsyncClientPorts | null = null;
@@ -125,6 +127,7 @@ export class RecipeProcess implements FaultyClient {
   }
 
   pause(ms: number): void {
+    this.pausedUntilMs = Math.max(this.pausedUntilMs, this.#host.clock.monotonicMs() + ms);
     this.#ports?.process.pause(ms);
   }
 
