@@ -115,7 +115,7 @@ function ownHelp(help: string, shared: readonly SharedHelp[], options: readonly 
     ...(flags.length > 0 ? [`[Common options](#common-options): ${flags.join(', ')}.`] : []),
     ...(links.length > 0 ? [`See also: ${links.join(', ')}.`] : []),
   ];
-  return `${block(own)}\n\n${notes.join(' ')}`.trimEnd();
+  return `${block(own)}\n\n${notes.join('\n')}`.trimEnd();
 }
 
 /** Matches whole lines with any spacing, because each command aligns its options differently. */

@@ -224,7 +224,7 @@ function prune(): Command {
 
 const pruneHelp = `
 ${storeHelp}
-That is enough for a dry run. --apply needs --store or --folder.
+A dry run can use the default store. --apply needs --store or --folder.
 ${examples('prune --store s3://backups/zk --keep 35d --apply')}`;
 
 function withMemberOptions(command: Command): Command {
