@@ -28,6 +28,7 @@ import { buildAll, installWhenNeeded, root } from '../tools/shared/set-up.mjs';
  * @property {string[] | undefined} floods
  * @property {string | undefined} quota
  * @property {number} tlsClients
+ * @property {string | undefined} generator
  * @property {'java' | 'meerkat' | undefined} only
  */
 
@@ -70,6 +71,7 @@ Options:
   --warm-up <s>        before that (3; secure: 20; zones: 5); repeated in comparisons while Java compiles;
                        of crowd: the longest time for that (20)
   --connections <n>    of the load (50)
+  --generator <path>   load for throughput from this program, which takes zkload's arguments
   --only <server>      measures java or meerkat alone
   --data <directory>   where the servers keep their data (the system's folder for temporary files)
   --znodes <n>         of tail, report and sizing (1100000)
@@ -107,6 +109,7 @@ const { values, positionals } = parseArgs({
     seconds: { type: 'string' },
     'warm-up': { type: 'string' },
     connections: { type: 'string', default: '50' },
+    generator: { type: 'string' },
     only: { type: 'string' },
     'report-parts': { type: 'string' },
     data: { type: 'string', default: tmpdir() },
@@ -242,6 +245,7 @@ function readSettings({ rounds = 3, seconds = 8, warmUpSeconds = 3, results } = 
     parallel: values.parallel === undefined ? undefined : Number(values.parallel),
     floods: values.floods?.split(','),
     quota: values.quota,
+    generator: values.generator,
     only,
   };
 }

@@ -64,7 +64,7 @@ export async function compareWrites(comparison, settings) {
  * @param {BenchSettings} settings
  */
 async function measureRound(results, directory, { mix, depth }, settings) {
-  const { connections } = settings;
+  const { connections, generator } = settings;
   const runs = await Promise.all(
     results.map(async ({ config, totals }, index) => {
       const dataDirectory = join(directory, `${index}`);
@@ -78,7 +78,9 @@ async function measureRound(results, directory, { mix, depth }, settings) {
   ];
   // The load outlasts the last turn of the servers.
   const load = { mix, depth, connections, warmUpSeconds, seconds: seconds + 2 };
-  const loads = runs.map(({ server }) => measure({ ...load, address: server.connectString }));
+  const loads = runs.map(({ server }) =>
+    measure({ ...load, address: server.connectString }, generator),
+  );
   try {
     const [measured] = await Promise.all([
       Promise.all(loads),

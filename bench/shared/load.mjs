@@ -1,4 +1,4 @@
-// Generates load in a child process, with `meerkat bench`.
+// Generates load in a child process, with `meerkat bench` or another generator.
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -28,9 +28,16 @@ import { meerkatPath } from '../../tests/dist/harness/paths.js';
 
 /**
  * @param {Load} load
+ * @param {string} [generator] the path of a generator that takes zkload's arguments; default: our
+ * own
  * @returns {Promise<Measured>}
  */
-export async function measure(load) {
+export async function measure(load, generator) {
+  return generator === undefined ? measureOurselves(load) : measureWith(generator, load);
+}
+
+/** @param {Load} load */
+async function measureOurselves(load) {
   const { address, mix, connections, depth, seconds, warmUpSeconds, keys, bytes } = load;
   const options = {
     server: address,
@@ -57,5 +64,41 @@ export async function measure(load) {
     p999Us: percentiles['99.9'] ?? 0,
     maxUs: max,
     errors: result.errorCount + result.requestsLost,
+  };
+}
+
+/**
+ * @param {string} generator
+ * @param {Load} load
+ */
+async function measureWith(
+  generator,
+  { address, mix, connections, depth, seconds, warmUpSeconds, keys = 1000, bytes = 100 },
+) {
+  const { stdout: text } = await promisify(execFile)(generator, [
+    address,
+    '-c',
+    `${connections}`,
+    '-d',
+    `${depth}`,
+    '-t',
+    `${seconds}`,
+    '-w',
+    `${warmUpSeconds}`,
+    '-m',
+    mix,
+    '-s',
+    `${bytes}`,
+    '-k',
+    `${keys}`,
+  ]);
+  const number = (/** @type {RegExp} */ pattern) => Number(pattern.exec(text)?.[1] ?? Number.NaN);
+  return {
+    operationsPerSecond: number(/(\d+) op\/s/),
+    p50Us: number(/p50=(\d+)/),
+    p99Us: number(/p99=(\d+)/),
+    p999Us: number(/p99\.9=(\d+)/),
+    maxUs: number(/max=(\d+)/),
+    errors: number(/errs=(\d+)/),
   };
 }

@@ -32,7 +32,7 @@ export async function measureWorkloads(workloads, settings, compare) {
   for (const { name, target, ...own } of workloads) {
     const load = { connections: settings.connections, depth: 1, warmUpSeconds: 1, ...own };
     const results = await compare(async ({ connectString: address }, seconds) => {
-      const result = await measure({ ...load, address, seconds });
+      const result = await measure({ ...load, address, seconds }, settings.generator);
       if (result.errors > 0) throw new Error(`Cannot measure: ${result.errors} requests failed`);
       return result;
     });
@@ -51,7 +51,7 @@ export async function measureWorkloads(workloads, settings, compare) {
  * @param {BenchSettings} settings
  * @param {SpeedRow[]} measured
  */
-export function printSpeeds(subject, { connections, rounds, seconds }, measured) {
+export function printSpeeds(subject, { connections, rounds, seconds, generator }, measured) {
   const rows = measured.map(({ name, target, java, meerkat }) => {
     const factor = meerkat.perSecond / java.perSecond;
     const hasResult = target !== undefined && Number.isFinite(factor);
@@ -67,7 +67,7 @@ export function printSpeeds(subject, { connections, rounds, seconds }, measured)
   });
   printTable(
     `${subject}, operations per second: ${connections} connections, forceSync on, median of ` +
-      `${rounds} rounds of ${seconds} s`,
+      `${rounds} rounds of ${seconds} s, load from ${generator ?? 'meerkat bench'}`,
     ['workload', 'Java', 'Meerkat', 'ratio', 'target', 'p99.9 Java', 'p99.9 Meerkat'],
     rows,
   );

@@ -7,7 +7,11 @@ import { fileURLToPath } from 'node:url';
 const shapes = ['10,000 watchers x 100 shared paths', '10,000 watchers x 100 own paths'];
 const file = fileURLToPath(import.meta.url);
 
-if (process.argv[1] === file) await measure(process.argv[2] ?? '');
+const [, program, shape] = process.argv;
+if (program === file) {
+  if (shape === undefined) watches();
+  else await measure(shape);
+}
 
 export function watches() {
   for (const name of shapes) {
