@@ -7,12 +7,12 @@ import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { create, exists } from '../model/operations.ts';
 import { write } from '../testing/wrong-disks.ts';
 
-/** Member 3 leads. */
-function started(): ScriptedCluster {
-  const cluster = new ScriptedCluster({ resetMs: 5, separateLogs: true }).start();
+/** The last member leads. */
+function started(voters = 3): ScriptedCluster {
+  const cluster = new ScriptedCluster({ voters, resetMs: 5, separateLogs: true }).start();
   write(cluster, '/before');
   cluster.advance(100);
-  assert.equal(cluster.leader.id, 3);
+  assert.equal(cluster.leader.id, voters);
   return cluster;
 }
 
@@ -82,6 +82,60 @@ test('a candidate does not give way to a quorum that is as slow as itself', () =
   cluster.crash([cluster.leader], 'kill');
   untilElected(cluster, [1, 2, 3, 4]);
   assert.equal(cluster.leader.epoch, 2);
+});
+
+/** Ends the leader. Each quorum of the others has a member with syncs of 2,000 ms, or slower. */
+function withSlowMajority(voters: number, candidateSyncMs: number): ScriptedCluster {
+  const cluster = started(voters);
+  for (const member of cluster.members.slice((voters - 1) / 2, -1)) member.syncMs = 2000;
+  cluster.member(voters - 1).syncMs = candidateSyncMs;
+  cluster.crash([cluster.leader], 'kill');
+  return cluster;
+}
+
+for (const voters of [5, 7]) {
+  for (const syncMs of [2000, 2020, 3000]) {
+    test(`a candidate of ${voters} voters with syncs of ${syncMs} ms leads if the next one would need one of 2000 ms`, () => {
+      const cluster = withSlowMajority(voters, syncMs);
+      assert.ok(untilElected(cluster, [1, 2, voters - 1]) < 6 * syncMs);
+      assert.equal(cluster.leader.epoch, 2);
+    });
+  }
+}
+
+test('a candidate gives way to a slow quorum if it needs more than twice its time', () => {
+  const cluster = withSlowMajority(5, 4500);
+  untilElected(cluster, [1, 2, 3]);
+  assert.ok(cluster.notices.some((line) => line.startsWith('4: looking diskStuck')));
+});
+
+for (const lateMs of [2500, 5500, 6500]) {
+  test(`a candidate gives way to a healthy quorum that is complete only after ${lateMs} ms`, () => {
+    const cluster = withSlowMajority(5, 2000);
+    cluster.advance(lateMs);
+    cluster.world.start(cluster.member(5));
+    assert.ok(untilElected(cluster, [1, 2, 5]) < 1000);
+    assert.ok(cluster.notices.some((line) => line.startsWith('4: looking diskStuck')));
+  });
+}
+
+test('a candidate whose disk hangs gives way to a quorum with a reserve that has a longer history', () => {
+  const cluster = started();
+  const writer = cluster.open(cluster.leader);
+  cluster.isolate(cluster.leader);
+  writer.send(...create('/uncommitted'));
+  cluster.advance(50);
+  cluster.crash(cluster.members, 'kill');
+  cluster.fabric.heal();
+  cluster.advance(100);
+  for (const member of cluster.members) cluster.world.start(member);
+  cluster.advance(1);
+  cluster.member(3).syncMs = 850;
+  cluster.until(() => cluster.notices.some((line) => line.startsWith('3: looking diskStuck')));
+  cluster.member(3).syncMs = 0;
+  cluster.member(2).syncMs = 1e6;
+  assert.ok(untilElected(cluster, [1, 3]) < 2000);
+  assert.ok(cluster.notices.some((line) => line.startsWith('2: looking diskStuck')));
 });
 
 test('a leader answers reads while it stores that a voter has joined, and commits afterwards', () => {

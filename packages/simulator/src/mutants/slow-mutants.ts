@@ -177,9 +177,31 @@ export const slowMutants: readonly Mutant[] = [
     fault: 'each candidate gives way, although all disks are equally slow',
     detectedBy: { violation: 'a slow majority serves at its speed' },
     file: 'engine/replication/liveness/disk-wait.js',
-    find: 'Math.max(this.#followersMs, tookMs)',
-    replace: '0',
+    find: 'const followersMs = this.#followersMs()',
+    replace: 'const followersMs = 0',
     isOfLiveness,
+  },
+  {
+    name: 'slow-followers-ignored',
+    fault: 'a candidate gives way, although the next one needs followers that are as slow',
+    detectedBy: {
+      script: 'slow-disks.test.ts',
+      test: 'a candidate of 5 voters with syncs of 2000 ms leads if the next one would need one of 2000 ms',
+    },
+    file: 'engine/replication/liveness/disk-wait.js',
+    find: '? Infinity : longestMs',
+    replace: '? longestMs : longestMs',
+  },
+  {
+    name: 'late-follower-taken-for-slow',
+    fault: 'a follower that connects late lets a slow candidate keep a healthy quorum waiting',
+    detectedBy: {
+      script: 'slow-disks.test.ts',
+      test: 'a candidate gives way to a healthy quorum that is complete only after 5500 ms',
+    },
+    file: 'engine/replication/liveness/disk-wait.js',
+    find: 'contact.connectedMs',
+    replace: '0',
   },
   {
     name: 'backlog-not-reported',

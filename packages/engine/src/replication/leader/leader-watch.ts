@@ -41,7 +41,7 @@ export class LeaderWatch {
     this.#master = master;
     this.#leader = leader;
     this.#commits = new Timeline(context.timeouts.syncLimitMs);
-    this.diskWait = new DiskWait(context);
+    this.diskWait = new DiskWait(context, master);
   }
 
   /** Gives the quorum its whole time for the next step towards serving. */

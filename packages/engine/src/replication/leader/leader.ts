@@ -284,6 +284,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       const text = `it has accepted epoch ${link.acceptedEpoch} and cannot join epoch ${this.epoch}`;
       return this.#master.disconnect(link, text);
     }
+    if (this.#state.kind === 'promise') this.#watch.diskWait.onFinished(link);
     if (this.#state.kind === 'promise' && mayVote(link, this.#context)) {
       const { voters, view, joinTimeout } = this.#context;
       const isEmpty = link.peerLastZxid === 0 && currentEpoch === 0;
@@ -321,6 +322,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#master.endSynchronising(link);
     this.#laterEpochs.onJoined(link.sid);
     this.#context.voters.hearLearner(link.sid, 'data');
+    this.#watch.diskWait.onFinished(link);
     if (!this.isEstablished) return this.#serveWhenSynced();
     this.#history.recordJoined();
     this.#startServing(link);

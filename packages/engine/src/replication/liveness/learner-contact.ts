@@ -12,6 +12,7 @@ export interface Reporter extends SessionReporter {
 
 /** All that a master knows about the health of one learner. The times are monotonic. */
 export class LearnerContact {
+  readonly connectedMs: number;
   /** Its last bytes. Until it has the history, only those that complete a packet count. */
   heardMs: number;
   /** Its last report of progress, or the last piece of the history that it has taken. */
@@ -30,7 +31,7 @@ export class LearnerContact {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.heardMs = clock.monotonicMs();
+    this.connectedMs = this.heardMs = clock.monotonicMs();
   }
 
   /** Until when it has worked on its proposals, however far behind. */
