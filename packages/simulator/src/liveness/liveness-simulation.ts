@@ -2,7 +2,7 @@
  * Checks the promise of liveness (`guarantees.md`). A seed chooses a healthy quorum, gives the
  * other members faults that never end, and demands writes within `syncLimit` and two seconds. All
  * checkers of safety run meanwhile, and clients that hold locks check the promises of sessions.
- * Other seeds make all members slow, and demand writes at their speed.
+ * Other seeds make all or most members slow, and demand writes at their speed.
  */
 import { defaultEnsembleConfig } from '@meerkat/engine';
 import {
@@ -82,6 +82,7 @@ export class LivenessSimulation extends EnsembleWorld {
     const kind = this.#isSlow ? this.#slow.below(100) : 50;
     if (kind < 20) this.#slowAllDown();
     else if (kind >= 90) this.#slowCandidateDown();
+    else if (kind >= 80) this.#slowMajorityDown();
     else this.#harmMinority();
     this.#heal();
   }
@@ -153,10 +154,24 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#demandWrites(healthy);
   }
 
-  /** Demands that slow members elect within a number of their steps. */
+  /** Slows disks until the fast ones are one short of a quorum. The likely successors are slow. */
+  #slowMajorityDown(): void {
+    this.#untilAllServe();
+    const followers = this.#commonVoters.filter((each) => each !== this.leader);
+    const fast = followers.filter((_, index) => !this.#isQuorum(followers.slice(0, index + 1)));
+    const slow = this.members.filter((each) => !fast.includes(each));
+    this.#faults.slowDown(slow, 'syncs slowly');
+    this.#demandSlowElection();
+  }
+
   #slowAllDown(): void {
     this.#untilAllServe();
     this.#faults.slowDown(this.members);
+    this.#demandSlowElection();
+  }
+
+  /** Ends the leader, and demands that slow members elect within a number of their steps. */
+  #demandSlowElection(): void {
     const stepsMs =
       (slowElectionSteps + (this.#doListsDiffer ? newListSteps : 0)) *
       healthySyncMs *
