@@ -45,8 +45,8 @@ export class DiskWait {
 
   /** Records that a learner has finished the step. The time before it connected does not count. */
   onFinished({ sid, contact }: Learner): void {
-    const { clock, runningClock, view } = this.#context;
-    if (!view.isVoter(sid) || this.#tookMs.has(sid)) return;
+    const { clock, runningClock, view, trust } = this.#context;
+    if (this.#tookMs.has(sid) || !(view.isVoter(sid) || trust.isFormerVoter(sid))) return;
     this.#tookMs.set(sid, clock.monotonicMs() - Math.max(this.#beganMs, contact.connectedMs));
     if (this.#sinceMs !== null) runningClock.checkSoon();
   }
