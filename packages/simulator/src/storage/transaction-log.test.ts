@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import {
-  type DiskError,
+  DiskError,
   LogFileReader,
   TransactionLog,
   type TransactionLogListener,
@@ -256,6 +256,19 @@ test('a failed sync is final: it is reported once, and nothing is durable afterw
   log.close((error) => ends.push(error?.code));
   clock.runToEnd();
   assert.deepEqual(ends, ['EIO', 'EIO']);
+});
+
+test('a group whose sync fails is removed, also if another file has failed the log before', () => {
+  const { clock, disk, log, append } = setUp();
+  append(1, 1);
+  log.flush();
+  clock.runToEnd();
+  disk.fault = (operation) => (operation.kind === 'sync' ? 'EIO' : null);
+  append(2, 2);
+  log.flush();
+  log.pause()(new DiskError('EIO', `${directory}/historyId`, 'write'));
+  clock.runToEnd();
+  assert.deepEqual(zxidsOf(disk, 'log.1'), [1]);
 });
 
 test('a file that exists already is not overwritten', () => {

@@ -316,6 +316,7 @@ export class TransactionLog {
   #endStep(error: DiskError | null): void {
     const step = this.#step;
     assert(step !== 'idle', 'only a running disk operation ends');
+    if (step === 'group' && error !== null) this.#cutFailedGroup();
     if (this.#failure !== null) {
       this.#step = 'idle';
       return this.#refuse(this.#failure);
@@ -324,7 +325,6 @@ export class TransactionLog {
     const harmless = (step === 'extend' || step === 'fill') && error?.code === 'ENOSPC';
     if (error !== null && !harmless) {
       this.#step = 'idle';
-      if (step === 'group') this.#cutFailedGroup();
       return this.#fail(error);
     }
     if (step === 'group') return this.#endGroup();
