@@ -138,6 +138,54 @@ test('a candidate whose disk hangs gives way to a quorum with a reserve that has
   assert.ok(cluster.notices.some((line) => line.startsWith('2: looking diskStuck')));
 });
 
+for (const voters of [5, 7]) {
+  test(`a fast leader of ${voters} voters commits although its slow followers join one by one`, () => {
+    const cluster = started(voters);
+    for (const member of cluster.members.slice(0, (voters - 1) / 2))
+      member.syncMs = 2900 + 10 * member.id;
+    cluster.crash([cluster.leader], 'kill');
+    untilElected(cluster, [voters - 1]);
+    cluster.advance(100);
+    const client = cluster.open(cluster.leader);
+    cluster.until(() => client.session !== null || client.isClosed);
+    assert.notEqual(client.session, null, 'the creation of a session is a write');
+    cluster.advanceTicks(10);
+    assert.equal(cluster.leader.epoch, 2);
+  });
+}
+
+test('a leader that needs a slow follower stays while that one stores a voter that has joined', () => {
+  const cluster = new ScriptedCluster({ resetMs: 5, separateLogs: true }).start(2, 3);
+  cluster.advance(3000);
+  const writer = cluster.open(cluster.leader, { timeOut: 40_000 });
+  writer.take();
+  cluster.member(2).syncMs = 4500;
+  cluster.start(1);
+  cluster.crash([cluster.member(1)], 'kill');
+  const xid = writer.send(...create('/after'));
+  cluster.until(() => writer.received.length > 0 || writer.isClosed);
+  assert.deepEqual(writer.takeSummary(), [`#${xid}`]);
+  assert.equal(cluster.leader.epoch, 1);
+});
+
+test('a follower logs no write before it has stored that a voter has joined', () => {
+  const cluster = started();
+  cluster.crash([cluster.leader], 'kill');
+  untilElected(cluster, [1, 2]);
+  const writer = cluster.open(cluster.leader);
+  cluster.advance(100);
+  const { disk, replica } = cluster.member(1);
+  const { context } = replica?.member ?? assert.fail();
+  disk.delayMs = (path) => (path.endsWith('historyId') ? 1000 : 0);
+  cluster.world.start(cluster.member(3));
+  untilElected(cluster, [3]);
+  const before = context.durableZxid;
+  assert.equal(context.storage.history.stored?.memory[3], 1);
+  writer.send(...create('/after'));
+  cluster.until(() => context.durableZxid > before);
+  assert.equal(context.storage.history.stored?.memory[3], 2);
+});
+
 test('a leader answers reads while it stores that a voter has joined, and commits afterwards', () => {
   const cluster = started();
   cluster.crash([cluster.leader], 'kill');

@@ -154,10 +154,12 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#demandWrites(healthy);
   }
 
-  /** Slows disks until the fast ones are one short of a quorum. The likely successors are slow. */
+  /** Slows disks until the fast ones are one short of a quorum. */
   #slowMajorityDown(): void {
     this.#untilAllServe();
     const followers = this.#commonVoters.filter((each) => each !== this.leader);
+    // The likely successors come last, so they are either all slow or all fast.
+    if (this.#slow.percent(50)) followers.reverse();
     const fast = followers.filter((_, index) => !this.#isQuorum(followers.slice(0, index + 1)));
     const slow = this.members.filter((each) => !fast.includes(each));
     this.#faults.slowDown(slow, 'syncs slowly');

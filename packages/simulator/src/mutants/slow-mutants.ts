@@ -204,6 +204,28 @@ export const slowMutants: readonly Mutant[] = [
     replace: '0',
   },
   {
+    name: 'claims-stored-one-by-one',
+    fault: 'a follower reads nothing while it stores each voter that joins',
+    detectedBy: {
+      script: 'slow-disks.test.ts',
+      test: 'a fast leader of 7 voters commits although its slow followers join one by one',
+    },
+    file: 'engine/replication/learner/learner.js',
+    find: '!isSettled || this.#isObserver',
+    replace: 'true',
+  },
+  {
+    name: 'write-logged-before-claim',
+    fault: 'a follower has a write, and does not know all voters that may have acknowledged it',
+    detectedBy: {
+      script: 'slow-disks.test.ts',
+      test: 'a follower logs no write before it has stored that a voter has joined',
+    },
+    file: 'engine/replication/learner/learner.js',
+    find: 'this.#context.putBeforeLog();',
+    replace: '',
+  },
+  {
     name: 'backlog-not-reported',
     fault: 'a follower is dropped while it logs the writes behind its snapshot',
     detectedBy: {

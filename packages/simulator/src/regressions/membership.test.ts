@@ -396,6 +396,8 @@ test('a change that waits behind reads begins while the change before it is comm
 test('a removed member that its leader refuses dials it less and less often', () => {
   const ensemble = new ScriptedCluster({ ...withSpare, tickTimeMs: 2000 }).start();
   const [removed] = ensemble.followers;
+  // It stores the first configuration, which lists it.
+  ensemble.advance(100);
   ensemble.crash([removed]);
   change(ensemble, leaving(removed));
   removed.start();

@@ -46,8 +46,8 @@ export class LeaderHistory {
 
   /**
    * Records the voters that are in sync, once they are a quorum, and before their acknowledgements
-   * count: nothing is committed until that is durable. Followers store it before any later
-   * proposal.
+   * count: nothing is committed until that is durable. Followers store it before they log any
+   * later proposal.
    */
   recordJoined(): void {
     const { trust, view, ensemble, epochs } = this.#context;

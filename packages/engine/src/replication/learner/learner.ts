@@ -251,7 +251,7 @@ export class Learner
     return this.#takeover.isReceiving;
   }
 
-  /** See `PacketReceiver`: nothing is read while the disk works. */
+  /** See `PacketReceiver`: nothing is read while the next packet has to wait for the disk. */
   get isPaused(): boolean {
     const isWaiting = this.#takeover.isDiskBusy || this.#isStoring;
     return isWaiting || this.#phase === 'persisting' || this.#phase === 'ended';
@@ -331,7 +331,11 @@ export class Learner
     const isSettled = this.#phase === 'synced' || this.#phase === 'serving';
     const known = isSettled ? identityOf(claim) : { lists: claim.lists };
     if (isSettled || history.record !== null) history.updateLater(known);
-    this.afterFiles(() => this.observerMaster?.master.announceHistory());
+    // A snapshot does not pass through the log, and an observer may have none.
+    if (!isSettled || this.#isObserver) return this.afterFiles(() => {});
+    // Each voter that joins brings a claim. Reading on lets them share a sync, and answers PINGs.
+    this.#context.putBeforeLog();
+    this.observerMaster?.master.announceHistory();
   }
 
   /** See `BroadcastHost`. */

@@ -66,7 +66,7 @@ export class ProgressReports {
     const { isBusy, busyMs } = storage.files;
     if (isBusy && busyMs < timeouts.syncLimitMs) this.onProgress();
     const isDiskWorking = (storage.log?.busyMs ?? 0) <= timeouts.pingMs;
-    const isShown = isServing && this.#isPinged && !isCatchingUp;
+    const isShown = isServing && this.#isPinged && !isCatchingUp && !storage.log?.isPaused;
     const isDue = this.isAllowed && this.#hasProgressed && !isShown && isDiskWorking;
     this.#hasProgressed = false;
     // The first PING follows UPTODATE.

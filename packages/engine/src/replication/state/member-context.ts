@@ -142,10 +142,7 @@ export class MemberContext implements MemberServices {
         if (events?.selectMembers === undefined || ensemble.dynamicFile === null) return;
         this.storage.files.run((done) => events.selectMembers?.(text, config.version, done));
       },
-      putBeforeLog: () => {
-        const [{ files }, resume] = [this.storage, this.storage.log?.pause()];
-        files.whenDurable(() => resume?.(files.failure));
-      },
+      putBeforeLog: () => this.putBeforeLog(),
     });
     state.offersKeeperWrites = () => this.keeperMembers.hasAllVoters;
   }
@@ -245,6 +242,12 @@ export class MemberContext implements MemberServices {
   /** Calls `done` when the epochs and the record are durable, possibly at once. */
   whenStored(done: () => void): void {
     this.storage.files.whenDurable(() => this.attempt(done));
+  }
+
+  /** Lets later transactions reach the log only after the small files that are being written. */
+  putBeforeLog(): void {
+    const [{ files }, resume] = [this.storage, this.storage.log?.pause()];
+    files.whenDurable(() => resume?.(files.failure));
   }
 
   /** Records how far the files reach, so that a loss shows. */
