@@ -478,10 +478,9 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Puts a newer configuration from another member's vote in force. */
   #adopt(config: QuorumConfig): void {
-    const { membership } = this.context;
+    const { membership, isJoining } = this.context;
     // A former member that is to join again has files without a version, and its old data. With the
     // configuration of a stale voter, the two could be a quorum that has long been replaced.
-    const isJoining = this.context.config.reconfigEnabled && membership.current.version === 0;
     if (isJoining && config.version < this.#recoveredVersion) return;
     const change = membership.activate(config);
     if (change !== null) this.onMembersChanged(change);

@@ -306,9 +306,19 @@ export class MemberContext implements MemberServices {
     return isChanging && lastSeen.version <= this.state.lastProcessedZxid;
   }
 
-  /** Writes a configuration into the tree, by default the one in force. */
+  /** Whether the files of this member have no version yet, as before it is added. */
+  get isJoining(): boolean {
+    return this.config.reconfigEnabled && this.membership.current.version === 0;
+  }
+
+  /**
+   * Writes a configuration into the tree, by default the one in force. The tree of a joining member
+   * keeps its version, so that a snapshot still shows which configurations are older than its data.
+   */
   writeConfigNode(config: QuorumConfig = this.membership.current): void {
-    this.state.tree.setConfig(formatQuorumConfig(config), config.version, this.clock.wallMs());
+    const { tree } = this.state;
+    const version = config.version || (this.isJoining ? tree.configVersion : 0);
+    tree.setConfig(formatQuorumConfig(config), version, this.clock.wallMs());
   }
 
   /** Prepares the tree for a role: it has no pending changes, and the configuration in force. */
