@@ -33,13 +33,17 @@ export class NeededFiles {
   #snapshot: Entry | null = null;
   /** Oldest first. */
   #logs: Entry[] = [];
+  /** The last log that the snapshot has replaced. A recovery still reads it to its end. */
+  #replacedLog: string | undefined;
 
   constructor(disk: Disk) {
     this.#disk = disk;
   }
 
+  /** The files to watch. */
   get all(): readonly NeededFile[] {
-    return [...this.#entries];
+    const path = this.#replacedLog;
+    return path === undefined ? [...this.#entries] : [...this.#entries, { path, lastOffset: 0 }];
   }
 
   /** Whether the last check has missed a file that is still needed. */
@@ -57,6 +61,17 @@ export class NeededFiles {
     return this.#logs.findLast(({ isLost }) => isLost)?.zxid ?? -1;
   }
 
+  /**
+   * Removes the replaced log if it was emptied. A recovery would take it for a gap before the next
+   * epoch. Call this only while no needed file is lost.
+   */
+  removeEmptiedLog(): void {
+    const path = this.#replacedLog;
+    if (path === undefined || !this.isLost({ path, lastOffset: 0 })) return;
+    this.#replacedLog = undefined;
+    if (this.#disk.sizeBytes(path) === 0) this.#disk.remove(path);
+  }
+
   /** Whether the snapshot is there, and has everything up to `zxid`. */
   hasSnapshotAt(zxid: number): boolean {
     return this.#snapshot?.isLost === false && this.#snapshot.zxid >= zxid;
@@ -66,6 +81,7 @@ export class NeededFiles {
   onRecovered({ snapshot, replay, files, fresh, lastZxid, directories }: RecoveryReport): void {
     const hasReplayed = replay !== null && replay.recordCount > 0;
     this.#logs = hasReplayed ? replay.files.map((path) => entryOf(path, lastZxid)) : [];
+    this.#replacedLog = hasReplayed ? undefined : replay?.files.at(-1);
     this.#snapshot = snapshot && entryOf(files[0] as string, snapshot.zxid);
     const zxid = asZxid(0);
     if (fresh) this.onSnapshot(`${directories.snapshots}/${snapshotFileName(zxid, 'none')}`, zxid);
@@ -86,6 +102,7 @@ export class NeededFiles {
   onSnapshot(path: string, zxid: Zxid): NeededFile[] {
     const replaced = this.#logs.filter((log) => log.isLost && log.zxid <= zxid);
     this.#snapshot = entryOf(path, zxid);
+    this.#replacedLog = this.#logs.findLast((log) => log.zxid <= zxid)?.path ?? this.#replacedLog;
     this.#logs = this.#logs.filter((log) => log.zxid > zxid);
     return replaced;
   }
@@ -102,6 +119,7 @@ export class NeededFiles {
   /** Notes that the snapshot of a leader has replaced all logs. */
   onAdopted(): void {
     this.#logs = [];
+    this.#replacedLog = undefined;
   }
 
   /**

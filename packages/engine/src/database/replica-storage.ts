@@ -333,7 +333,10 @@ export class ReplicaStorage {
   #prepareRescue(): boolean {
     const { disk } = this.#ports;
     const { snapshots, logs } = this.#mustHaveDirectories();
-    if (!this.#findLoss()) return false;
+    if (!this.#findLoss()) {
+      this.#tryRescue(() => this.needed.removeEmptiedLog());
+      return false;
+    }
     return this.#tryRescue(() => {
       for (const [path, device] of this.#devices) {
         if (disk.sizeBytes(path) < 0) throw new DiskError('ENOENT', path, 'find the directory');

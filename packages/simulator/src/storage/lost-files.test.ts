@@ -316,3 +316,24 @@ test('no check takes a snapshot, a purge, a cut or the snapshot of a leader for 
     assert.deepEqual(warnings(cluster), []);
   }
 });
+
+for (const when of ['a check', 'the stop']) {
+  test(`a log is emptied after a snapshot at the end of an epoch: ${when} removes only that log`, () => {
+    const cluster = running({});
+    for (const { replica } of cluster.members) assert.ok(replica?.beginSnapshot());
+    cluster.advance(100);
+    const before = cluster.members.map(logs);
+    assertRestarts(cluster, []);
+    put(cluster, '/d');
+    for (const [index, member] of cluster.members.entries()) {
+      const path = before[index]?.at(-1) ?? '';
+      assert.ok(member.replica?.neededFiles.some((file) => file.path === path));
+      member.disk.truncate(path, 0);
+    }
+    if (when === 'the stop') stop(cluster);
+    else check(cluster);
+    for (const [index, member] of cluster.members.entries())
+      assert.deepEqual(logs(member).slice(0, -1), before[index]?.slice(0, -1));
+    assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
+  });
+}
