@@ -1,6 +1,6 @@
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { type Disk, DiskError } from '../base/ports.ts';
-import { type RecoveryReport, snapshotFileName } from '../storage/index.ts';
+import { listLogs, type RecoveryReport, StorageError, snapshotFileName } from '../storage/index.ts';
 
 /** A file that the next recovery will read. */
 export interface NeededFile {
@@ -61,15 +61,35 @@ export class NeededFiles {
     return this.#logs.findLast(({ isLost }) => isLost)?.zxid ?? -1;
   }
 
-  /**
-   * Removes the replaced log if it was emptied. A recovery would take it for a gap before the next
-   * epoch. Call this only while no needed file is lost.
-   */
-  removeEmptiedLog(): void {
+  /** Returns the zxid of the snapshot if the last log that it has replaced is lost; else null. */
+  findReplacedLoss(): Zxid | null {
     const path = this.#replacedLog;
-    if (path === undefined || !this.isLost({ path, lastOffset: 0 })) return;
+    const isLost = path !== undefined && this.isLost({ path, lastOffset: 0 });
+    return isLost ? (this.#snapshot?.zxid ?? null) : null;
+  }
+
+  /**
+   * Removes the emptied logs that come last before the snapshot at `zxid`, because a recovery would
+   * take one for a gap before the next epoch. The intact log before them is watched from now on.
+   * Call this only while no needed file is lost.
+   *
+   * @returns a warning if that has failed; else null
+   */
+  removeEmptiedLogs(directory: string, zxid: Zxid): string | null {
+    const needed = this.#logs.map(pathOf);
     this.#replacedLog = undefined;
-    if (this.#disk.sizeBytes(path) === 0) this.#disk.remove(path);
+    try {
+      for (const { path, zxid: firstZxid } of listLogs(this.#disk, directory).reverse()) {
+        if (firstZxid > zxid || needed.includes(path)) continue;
+        if (!this.isLost({ path, lastOffset: 0 })) this.#replacedLog = path;
+        if (this.#disk.sizeBytes(path) !== 0) break;
+        this.#disk.remove(path);
+      }
+      return null;
+    } catch (error) {
+      if (!(error instanceof DiskError) && !(error instanceof StorageError)) throw error;
+      return `an emptied log is not removed, so the next start may report a gap. ${error.message}. Delete the logs of 0 bytes`;
+    }
   }
 
   /** Whether the snapshot is there, and has everything up to `zxid`. */

@@ -326,15 +326,19 @@ export class ReplicaStorage {
   /**
    * Reports lost files, and creates their directories if those are gone too. A parent that is
    * missing or on another file system is left to the operator: its volume may return with the old
-   * files, and hide the new ones.
+   * files, and hide the new ones. If no needed file is lost, it removes emptied logs before them.
    *
    * @returns whether a file is lost, and new ones can be written
    */
   #prepareRescue(): boolean {
     const { disk } = this.#ports;
     const { snapshots, logs } = this.#mustHaveDirectories();
+    // The loss of a log that the snapshot has replaced costs no data, but leaves a gap in the logs.
+    const gapZxid = this.needed.findReplacedLoss();
+    this.#unbrokenFrom = asZxid(Math.max(this.#unbrokenFrom, gapZxid ?? 0));
     if (!this.#findLoss()) {
-      this.#tryRescue(() => this.needed.removeEmptiedLog());
+      const warning = gapZxid === null ? null : this.needed.removeEmptiedLogs(logs, gapZxid);
+      if (warning !== null) this.#listener.onNotice('files lost', warning);
       return false;
     }
     return this.#tryRescue(() => {

@@ -317,23 +317,74 @@ test('no check takes a snapshot, a purge, a cut or the snapshot of a leader for 
   }
 });
 
+/** Returns a cluster with a snapshot at the end of an epoch, and the logs before it by member. */
+function afterEpoch(): { cluster: ScriptedCluster; before: string[][] } {
+  const cluster = running({});
+  for (const { replica } of cluster.members) assert.ok(replica?.beginSnapshot());
+  cluster.advance(100);
+  const before = cluster.members.map(logs);
+  assertRestarts(cluster, []);
+  put(cluster, '/d');
+  return { cluster, before };
+}
+
 for (const when of ['a check', 'the stop']) {
-  test(`a log is emptied after a snapshot at the end of an epoch: ${when} removes only that log`, () => {
-    const cluster = running({});
-    for (const { replica } of cluster.members) assert.ok(replica?.beginSnapshot());
-    cluster.advance(100);
-    const before = cluster.members.map(logs);
-    assertRestarts(cluster, []);
+  for (const count of [1, 2]) {
+    test(`${when} removes ${count} emptied of the logs before a snapshot at the end of an epoch, and no other`, () => {
+      const { cluster, before } = afterEpoch();
+      for (const [index, member] of cluster.members.entries()) {
+        const paths = before[index]?.slice(-count) ?? [];
+        assert.ok(member.replica?.neededFiles.some(({ path }) => path === paths.at(-1)));
+        for (const path of paths) member.disk.truncate(path, 0);
+      }
+      if (when === 'the stop') stop(cluster);
+      else check(cluster);
+      for (const [index, member] of cluster.members.entries())
+        assert.deepEqual(logs(member).slice(0, -1), before[index]?.slice(0, -count));
+      assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
+    });
+  }
+}
+
+test('an emptied log that cannot be removed is reported once, and no longer watched', () => {
+  const { cluster, before } = afterEpoch();
+  const [member, path] = [cluster.member(1), before[0]?.at(-1) ?? ''];
+  member.disk.truncate(path, 0);
+  member.diskFault = ({ kind }) => (kind === 'remove' ? 'EIO' : null);
+  check(cluster);
+  assert.match(cluster.takeNotices().join('\n'), /1: .*an emptied log is not removed/);
+  check(cluster);
+  assert.ok(!member.replica?.neededFiles.some((file) => file.path === path));
+  assert.deepEqual(cluster.takeNotices(), []);
+});
+
+for (const how of ['emptied', 'deleted', 'deleted with the snapshot']) {
+  test(`a leader sends no DIFF across a log that is ${how} at the end of an epoch`, () => {
+    const cluster = running({
+      digests: false,
+      ensemble: () => ({ commitLogCount: 1, snapshotSizeFactor: 1000 }),
+    });
+    const [leader, late, other] = [cluster.member(3), cluster.member(2), cluster.member(1)];
+    late.crash('kill');
     put(cluster, '/d');
-    for (const [index, member] of cluster.members.entries()) {
-      const path = before[index]?.at(-1) ?? '';
-      assert.ok(member.replica?.neededFiles.some((file) => file.path === path));
-      member.disk.truncate(path, 0);
-    }
-    if (when === 'the stop') stop(cluster);
-    else check(cluster);
-    for (const [index, member] of cluster.members.entries())
-      assert.deepEqual(logs(member).slice(0, -1), before[index]?.slice(0, -1));
-    assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
+    leader.replica?.log?.requestRoll();
+    put(cluster, '/e');
+    assert.ok(leader.replica?.beginSnapshot());
+    cluster.advance(100);
+    const path = logs(leader).at(-1) ?? '';
+    other.crash('kill');
+    cluster.until(() => leader.role === 'looking');
+    cluster.start(other, leader);
+    // A leader that has lost its quorum backs off once.
+    cluster.leader.replica?.member?.stepDown(leader.id);
+    cluster.until(() => leader.role === 'leading' && other.role === 'following');
+    put(cluster, '/f');
+    if (how === 'emptied') leader.disk.truncate(path, 0);
+    else remove(leader, how === 'deleted' ? [path] : [path, ...snapshots(leader).slice(-1)]);
+    check(cluster);
+    cluster.takeNotices();
+    cluster.start(late);
+    assert.match(cluster.notices.join('\n'), /follower 2 at \w+ gets a SNAP/);
+    assert.ok(has(cluster, late, '/e'));
   });
 }
