@@ -72,8 +72,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #elector: Elector;
   /** Why the last role ended; null before the first. */
   #reason: RoleEndReason | null = null;
-  /** The version of the configuration in the recovered tree. */
-  #recoveredVersion = 0;
   /** The callback of `stop`, until the member has left. */
   #onStopped: (() => void) | null = null;
 
@@ -115,7 +113,6 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.context.loadEpochs();
     this.context.trust.load(report.directories.snapshots);
     this.context.durableZxid = report.lastZxid;
-    this.#recoveredVersion = this.context.state.tree.configVersion;
     this.context.settleTree();
     this.context.storage.history.syncLater();
     this.context.whenStored(() => {
@@ -422,7 +419,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   #onVote({ election }: Elector, sid: number, vote: Notification): void {
     const other = election.otherConfigIn(sid, vote);
     const isNewer = other !== null && other.version > this.view.current.config.version;
-    if (isNewer) this.#adopt(other);
+    if (isNewer) this.#adopt(other, vote);
     if (!election.isStopped && election.view.isVoter(sid)) {
       this.#hear(sid, () => this.#record(sid, vote, isNewer ? null : other));
       if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);
@@ -476,14 +473,24 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.leader?.onVoterLooking(sid, candidate);
   }
 
-  /** Puts a newer configuration from another member's vote in force. */
-  #adopt(config: QuorumConfig): void {
-    const { membership, isJoining } = this.context;
-    // A former member that is to join again has files without a version, and its old data. With the
-    // configuration of a stale voter, the two could be a quorum that has long been replaced.
-    if (isJoining && config.version < this.#recoveredVersion) return;
-    const change = membership.activate(config);
-    if (change !== null) this.onMembersChanged(change);
+  /**
+   * Puts a newer configuration from another member's vote in force.
+   *
+   * A former member that is to join again has its old data, and `server.N` lines without a version.
+   * It adopts no configuration that is older than its tree's, because it and stale voters could
+   * then be a quorum that has long been replaced. If its tree's is its own committed removal, it
+   * puts that in force instead, and its votes tell the voters that have missed the commit.
+   */
+  #adopt(heard: QuorumConfig, vote: Notification): void {
+    const { membership, isJoining, state, trust } = this.context;
+    const { configVersion } = state.tree;
+    const isOlder = isJoining && heard.version < configVersion;
+    if (isOlder && !trust.hasOwnHistory(vote)) return;
+    this.context.attempt(() => {
+      const config = isOlder ? membership.readRemoval(configVersion) : heard;
+      const change = config && membership.activate(config);
+      if (change !== null) this.onMembersChanged(change);
+    });
   }
 
   /** Takes a proposal from a vote, also while this member waits in vain for its sender's epoch. */

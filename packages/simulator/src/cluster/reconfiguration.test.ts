@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ErrorCode, OpCode } from '@meerkat/protocol';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
-import { memberLine } from '../members/ensemble-settings.ts';
 import { reconfig } from '../model/operations.ts';
 
 /** Five voters with reconfiguration enabled. */
@@ -114,40 +113,6 @@ function removing(syncMsOf: (id: number) => number, at = 5, removed = 1) {
   removeMember(client, removed);
   return { cluster, client };
 }
-
-test('a removed leader with new files does not undo its removal after a snapshot and a restart', () => {
-  const cluster = new ScriptedCluster({
-    config: { reconfigEnabled: true, skipAcl: true },
-    ensemble: (id) => ({ dynamicFile: `/data-${id}/conf/zoo.cfg.dynamic` }),
-    resetMs: 5,
-    // The checkers know no files that an operator writes in a script.
-    checkers: false,
-  }).start();
-  const { leader, followers } = cluster;
-  const client = cluster.open(leader);
-  // A tree from the first snapshot counts as fuzzy, and gets no other one without a leader.
-  assert.ok(leader.replica?.beginSnapshot());
-  cluster.advance(500);
-  client.take();
-  removeMember(client, leader.id);
-  cluster.until(() => followers.every((each) => each.replica?.member?.view.lastSeen));
-  for (const { host } of followers) cluster.fabric.setBlocked(leader.host, host, true);
-  cluster.until(() => client.received.length > 0);
-  assert.deepEqual(client.takeSummary(), ['#1']);
-  for (const member of cluster.members) member.crash('power');
-  cluster.fabric.heal();
-
-  const lines = cluster.members.map(({ id }) => `server.${id}=${memberLine(id, 'participant')}`);
-  leader.files.write(leader.disk, `${lines.join('\n')}\n`);
-  leader.start();
-  cluster.advance(100);
-  assert.ok(leader.replica?.beginSnapshot());
-  cluster.advance(500);
-  leader.crash('kill');
-  for (const member of cluster.members) member.start();
-  cluster.untilServing(followers);
-  assert.equal(cluster.leader.replica?.member?.view.current.config.members.has(leader.id), false);
-});
 
 test('no thread waits for the syncs of a reconfiguration', () => {
   const { cluster, client } = removing(() => 1000);

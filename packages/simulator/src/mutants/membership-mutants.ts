@@ -99,6 +99,50 @@ export const membershipMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'joiner-forgets-version',
+    fault: 'a snapshot of a member with new lines hides the reconfiguration in its data',
+    detectedBy: {
+      script: 'rejoining-members.test.ts',
+      test: 'a removed leader with new lines does not undo its removal after a snapshot and a restart',
+    },
+    file: 'engine/replication/state/member-context.js',
+    find: 'this.isJoining ? tree.configVersion : 0',
+    replace: '0',
+  },
+  {
+    name: 'joiner-hides-removal',
+    fault: 'a removed member with new lines does not tell the voters that have missed its removal',
+    detectedBy: {
+      script: 'rejoining-members.test.ts',
+      test: 'a removed leader with new lines completes its removal, if each quorum has needed it',
+    },
+    file: 'engine/replication/member.js',
+    find: 'membership.readRemoval(configVersion)',
+    replace: 'null',
+  },
+  {
+    name: 'joiner-adopts-older',
+    fault: 'a member with new lines adopts a configuration that is older than its data',
+    detectedBy: {
+      script: 'rejoining-members.test.ts',
+      test: 'a member with new lines and old data does not return to a replaced configuration',
+    },
+    file: 'engine/replication/member.js',
+    find: 'membership.readRemoval(configVersion)',
+    replace: '(membership.readRemoval(configVersion) ?? heard)',
+  },
+  {
+    name: 'joiner-tells-strangers',
+    fault: 'a removed member gives the configuration of its former ensemble to another one',
+    detectedBy: {
+      script: 'rejoining-members.test.ts',
+      test: 'a removed member with new lines does not tell another history of its removal',
+    },
+    file: 'engine/replication/member.js',
+    find: '!trust.hasOwnHistory(vote)',
+    replace: 'false',
+  },
+  {
     name: 'second-reconfig-taken',
     fault: 'a reconfiguration is accepted while another one is in progress',
     detectedBy: { violation: 'a member serves with the configuration that it has applied' },

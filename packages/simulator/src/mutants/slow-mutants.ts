@@ -248,17 +248,6 @@ export const slowMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'joiner-forgets-version',
-    fault: 'a snapshot of a member with new files hides the reconfiguration in its data',
-    detectedBy: {
-      script: 'reconfiguration.test.ts',
-      test: 'a removed leader with new files does not undo its removal after a snapshot and a restart',
-    },
-    file: 'engine/replication/state/member-context.js',
-    find: 'this.isJoining ? tree.configVersion : 0',
-    replace: '0',
-  },
-  {
     name: 'reconfiguration-answered-first',
     fault: 'a leader commits a reconfiguration before a restart would find it in force',
     detectedBy: {

@@ -354,29 +354,6 @@ test('a read behind a sync does not see a reconfiguration that was sent after it
   ensemble.finish();
 });
 
-test('a member with new files and old data does not return to a replaced configuration', () => {
-  const ensemble = new ScriptedCluster({ ...withSpare, spares: 1 }).start();
-  const [stale, rejoining] = ensemble.followers;
-  const leader = ensemble.leader;
-  change(ensemble, reconfig({ leaving: '9999' }));
-  ensemble.advance(ensemble.tickTimeMs);
-  ensemble.crash([stale], 'kill');
-  change(ensemble, leaving(stale));
-  ensemble.advance(ensemble.tickTimeMs);
-  ensemble.crash([rejoining, leader], 'kill');
-  const lines = [rejoining, leader].map(
-    ({ id }) => `server.${id}=${memberLine(id, 'participant')}`,
-  );
-  rejoining.files.write(rejoining.disk, `${lines.join('\n')}\n`);
-  rejoining.toldVersion = -1;
-  rejoining.isGivenMembers = true;
-  for (const member of [rejoining, stale]) ensemble.world.start(member);
-  ensemble.advance(10 * ensemble.tickTimeMs);
-  assert.equal(ensemble.world.leader, undefined);
-  ensemble.world.start(leader);
-  ensemble.untilServing([leader, rejoining]);
-});
-
 test('a change that waits behind reads begins while the change before it is committed', () => {
   const ensemble = new ScriptedCluster({ ...withSpare, voters: 5 }).start();
   const [first, second] = ensemble.followers;

@@ -306,7 +306,7 @@ export class MemberContext implements MemberServices {
     return isChanging && lastSeen.version <= this.state.lastProcessedZxid;
   }
 
-  /** Whether the files of this member have no version yet, as before it is added. */
+  /** Whether the `server.N` lines of this member have no version yet, as before it is added. */
   get isJoining(): boolean {
     return this.config.reconfigEnabled && this.membership.current.version === 0;
   }

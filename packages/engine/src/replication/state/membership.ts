@@ -5,7 +5,7 @@
  *
  * With `reconfigEnabled=false`, the configuration of zoo.cfg stays in force until the process ends.
  */
-import { assert, utf8 } from '@meerkat/protocol';
+import { assert, decodeUtf8, utf8 } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
 import type { Disk, DiskChanger } from '../../base/ports.ts';
 import { isWildcardHost } from '../../quorum/host-text.ts';
@@ -121,6 +121,21 @@ export class Membership {
     // (`QuorumPeerConfig.parse`).
     this.#write(config.version.toString(16), fileText(config, false));
     this.#files.select(config);
+  }
+
+  /**
+   * Reads the configuration of a version if it lacks this member, and `store` has written it, also
+   * before this start. Returns null otherwise.
+   *
+   * @throws DiskError
+   */
+  readRemoval(version: number): QuorumConfig | null {
+    const [{ dynamicFile, myId }, suffix] = [this.#ensemble, version.toString(16)];
+    const bytes =
+      dynamicFile === null ? null : this.#disk.readSmallFile(`${dynamicFile}.${suffix}`);
+    const config =
+      bytes && readConfigText(`${decodeUtf8(bytes, 0, bytes.length)}\nversion=${suffix}`);
+    return config?.members.size && !config.members.has(myId) ? config : null;
   }
 
   /**

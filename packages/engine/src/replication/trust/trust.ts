@@ -8,7 +8,7 @@ import type { Clock, Disk, Random } from '../../base/ports.ts';
 import type { Candidate, Notification, Weight } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import { type HistoryIdentity, isLossDecided, removeLossMarkers } from '../../storage/index.ts';
-import type { HistoryClaim } from '../wire/history-claim.ts';
+import { claimIn, type HistoryClaim, parseClaimFields } from '../wire/history-claim.ts';
 import { type Claimant, Claims, emptyClaim } from './claims.ts';
 import { ForeignDisk, foreignDiskText } from './foreign-disk.ts';
 import {
@@ -234,6 +234,13 @@ export class Trust {
   isEligible(sid: number): boolean {
     const voter = this.#standings().voters.get(sid);
     return voter === undefined || (voter.mayLead && voter.claim?.files !== 'empty');
+  }
+
+  /** Whether a vote shows that its sender has this member's history id, and is not foreign. */
+  hasOwnHistory({ claimText }: Notification): boolean {
+    const claim = claimIn(parseClaimFields(claimText));
+    if (claim === null || claim.id === null) return false;
+    return claim.id === this.claim.id && !areForeign(this.claim, claim);
   }
 
   /** Decides what the election does with a vote. */
