@@ -194,7 +194,7 @@ const layers = {
   shell: 'base commands',
   simulator: `
     model members cluster election faults checkers clients deadlines ensemble liveness harm
-    branches recorded regressions recipes/world recipes/scenarios recipes subtree backup series mutants explorer`,
+    recorded regressions recipes/world recipes/scenarios recipes subtree backup series branches mutants explorer`,
 };
 
 /** @type {Record<string, Record<string, readonly string[]>>} */

@@ -1,10 +1,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import type { SimulationOptions } from '../series/seed-job.ts';
 import { type BranchRecord, linesMaxOf, sumByFolder } from './branch-record.ts';
 import { findUnexecuted } from './engine-coverage.ts';
 
 // `npm run simulate:branches` lists the engine's code that no seed executes.
 const recordedSeeds = 100;
+/** The flag of `npm run simulate`, the share of the seeds, and the options of each series. */
+const series: readonly [string, number, SimulationOptions][] = [
+  ['', 1, { kind: 'ensemble' }],
+  ['--voters 1', 0.1, { kind: 'ensemble', overrides: { voters: 1, observers: 0 } }],
+  ['--liveness', 0.5, { kind: 'liveness' }],
+  ['--harm', 0.5, { kind: 'harm' }],
+  ['--crowd', 0.5, { kind: 'crowd' }],
+];
 const recordUrl = new URL('../../src/branches/unexecuted.json', import.meta.url);
 const usage = `npm run simulate:branches [part of a path ...]  lists the engine's code that no seed executes
   --seeds N   seeds 1 to N; with the default of ${recordedSeeds}, fails if a folder has more than its record
@@ -59,17 +68,15 @@ async function report(): Promise<void> {
   }
 }
 
-/** Runs the ensembles and standalone servers of `ensemble-simulation.test.ts`. */
+/** Runs each series. The engine is imported only now, when V8 counts. */
 async function runSeeds(): Promise<void> {
-  const { EnsembleSimulation } = await import('../ensemble/ensemble-simulation.ts');
-  for (let seed = 1; seed <= seeds; seed++) {
-    for (const voters of seed <= Math.ceil(seeds / 10) ? [undefined, 1] : [undefined]) {
+  const { createSimulation } = await import('../series/simulations.ts');
+  for (const [flag, share, options] of series) {
+    for (let seed = 1; seed <= Math.ceil(seeds * share); seed++) {
       try {
-        new EnsembleSimulation(seed, voters === undefined ? {} : { voters, observers: 0 }).run();
+        await createSimulation({ seed, options }).run();
       } catch (error) {
-        fail(
-          `seed ${seed}${voters === undefined ? '' : ' with --voters 1'} fails: ${String(error)}`,
-        );
+        fail(`seed ${seed}${flag && ` with ${flag}`} fails: ${String(error)}`);
       }
     }
   }

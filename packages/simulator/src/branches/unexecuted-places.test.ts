@@ -7,7 +7,7 @@ import { linesMaxOf, sumByFolder } from './branch-record.ts';
 
 test('the report names the source lines of code that a seed does not execute, and no others', () => {
   const command = fileURLToPath(new URL('./simulate-branches.js', import.meta.url));
-  const args = [command, '--seeds', '1', 'tree/tree.ts'];
+  const args = [command, '--seeds', '1', 'tree/tree.ts', 'rules/confinement.ts'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
   const source = readFileSync(new URL('../../../engine/src/tree/tree.ts', import.meta.url), 'utf8');
@@ -19,6 +19,8 @@ test('the report names the source lines of code that a seed does not execute, an
     'only restores call it',
   );
   assert.ok(!reported.some((line) => line.startsWith('createNode(')));
+  // A class without instances is listed by its members, on every version of Node.js.
+  assert.match(stdout, /confinement\.ts:[\d-]+ {2}mayRead\(/);
   assert.match(stdout, /^tree: \d+ places in \d+ lines/m);
 });
 
