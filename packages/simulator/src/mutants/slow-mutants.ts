@@ -16,11 +16,13 @@ export const slowMutants: readonly Mutant[] = [
   {
     name: 'lease-not-awaited',
     fault: 'a leader leaves the clients of a silent member no time to move',
-    detectedBy: { violation: 'a live client keeps its session' },
+    detectedBy: {
+      script: 'leases.test.ts',
+      test: 'a late handshake at another member leaves a client its time to move',
+    },
     file: 'engine/sessions/session-expirer.js',
     find: 'if (leftMs > 0)',
     replace: 'if (false)',
-    isOfLiveness,
   },
   {
     name: 'lease-without-quorum',
