@@ -69,7 +69,7 @@ const folderRules = Object.entries(folders).flatMap(([name, rows]) => {
 });
 
 /** The libraries of `cli`, lowest level first. The commands stand above them. */
-const cliLevels = [['base'], ['machine', 'admin'], ['target'], ['folder', 'past']];
+const cliLevels = [['base'], ['machine', 'admin'], ['lookup'], ['folder', 'past']];
 
 const cliRules = [
   ...cliLevels.flatMap((level, at) =>

@@ -6,4 +6,4 @@ export { LoadConnection } from './commands/bench/load-connection.ts';
 export { Recorder } from './commands/bench/recorder.ts';
 export { MixSource, type RequestSource, SequenceSource } from './commands/bench/request-source.ts';
 export * from './commands/bench/request-template.ts';
-export { dialOf } from './target/target.ts';
+export { dialOf } from './lookup/target.ts';

@@ -33,7 +33,7 @@ import { topCommand } from './commands/top/top-command.ts';
 import { undoCommand } from './commands/undo/undo-command.ts';
 import { userCommand } from './commands/user/user-command.ts';
 import { addAliases } from './former/aliases.ts';
-import { withExitStatus } from './target/admin-options.ts';
+import { withExitStatus } from './lookup/admin-options.ts';
 
 /** The commands in the order of the help, with an operator's daily ones first. */
 const groups = {

@@ -11,16 +11,16 @@ import type { ServerConfig } from '@meerkat/server';
 import { escapeValue, readConfigurationFile } from '@meerkat/server/offline';
 import { openPortRisk } from '../admin/reach-hints.ts';
 import type { Change } from '../base/change.ts';
-import { serviceOf } from '../machine/service.ts';
-import { environmentPath, type Service, usualAccount } from '../machine/unit-properties.ts';
 import {
   adminUrlKey,
   authFileKey,
   pathKeys,
   readClientFile,
   serverKey,
-} from '../target/client-file.ts';
-import { Target } from '../target/target.ts';
+} from '../lookup/client-file.ts';
+import { Target } from '../lookup/target.ts';
+import { serviceOf } from '../machine/service.ts';
+import { environmentPath, type Service, usualAccount } from '../machine/unit-properties.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
 import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';

@@ -2,7 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../base/argument-parsers.ts';
 import { type ChangeOptions, withChangeOptions } from '../base/change.ts';
-import { type TargetOptions, withTargetOptions } from '../target/target-options.ts';
+import { type TargetOptions, withTargetOptions } from '../lookup/target-options.ts';
 
 /** Those of `withFolderOptions`. */
 export type FolderOptions = ChangeOptions & TargetOptions;

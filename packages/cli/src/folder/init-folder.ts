@@ -3,9 +3,9 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type ConnectOptions, fileStore } from '@meerkat/client';
 import { decodeText, fileLimits, readBytes, readText } from '@meerkat/protocol/node';
-import { isEnsembleFolder } from '../target/client-file.ts';
-import { Target } from '../target/target.ts';
-import type { TargetOptions } from '../target/target-options.ts';
+import { isEnsembleFolder } from '../lookup/client-file.ts';
+import { Target } from '../lookup/target.ts';
+import type { TargetOptions } from '../lookup/target-options.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import {
   connectStringOf,

@@ -5,8 +5,8 @@ import { type ChangeOptions, runChange } from '../base/change.ts';
 import { runOperation } from '../base/run-operation.ts';
 import { memberOptions } from '../commands/restore/restore-command.ts';
 import { subtreeOptions } from '../commands/undo/subtree-command.ts';
+import { printReport, withExitStatus } from '../lookup/admin-options.ts';
 import type { RestoreSubtreeOptions } from '../past/subtree/subtree-options.ts';
-import { printReport, withExitStatus } from '../target/admin-options.ts';
 
 /** Adds them. The table of aliases hides them. */
 export function addOtherActions(commandOf: (words: string) => Command): void {
@@ -76,7 +76,7 @@ function addSubtree(restore: Command): void {
       (each) => restore.getOptionValueSource(each.attributeName()) === 'cli',
     );
     const mayBeSubtree = restore.args.length === 0 && !ofMember.some((name) => name in given);
-    const isNamed = async () => new (await import('../target/target.ts')).Target(given).server;
+    const isNamed = async () => new (await import('../lookup/target.ts')).Target(given).server;
     const isSubtree =
       mayBeSubtree &&
       ('server' in given || ('path' in given && (await isNamed().catch(() => true))));

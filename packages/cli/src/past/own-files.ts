@@ -3,8 +3,8 @@
 import { accessSync, constants } from 'node:fs';
 import { AdminError, isAbsence } from '../admin/admin-client.ts';
 import { printNote } from '../base/run-operation.ts';
-import { findTarget } from '../target/find-target.ts';
-import type { TargetOptions } from '../target/target-options.ts';
+import { findTarget } from '../lookup/find-target.ts';
+import type { TargetOptions } from '../lookup/target-options.ts';
 import { dataFolders } from './open-source.ts';
 
 /** Returns the member's zoo.cfg, if it has the ensemble of the options and readable data. */

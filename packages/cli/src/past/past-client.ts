@@ -2,9 +2,9 @@ import { asZxid, type Zxid } from '@meerkat/protocol';
 import { AdminClient, type AdminTarget, explained, isAbsence } from '../admin/admin-client.ts';
 import { Members } from '../admin/members.ts';
 import { cliLimits } from '../base/limits.ts';
-import { findAdmin } from '../target/find-admin.ts';
-import type { Use } from '../target/find-target.ts';
-import type { TargetOptions } from '../target/target-options.ts';
+import { findAdmin } from '../lookup/find-admin.ts';
+import type { Use } from '../lookup/find-target.ts';
+import type { TargetOptions } from '../lookup/target-options.ts';
 
 /** The admin servers that `history` and `undo` ask. Each member keeps another part of the past. */
 export class PastMembers {

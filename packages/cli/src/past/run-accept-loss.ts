@@ -20,9 +20,9 @@ import type { Change } from '../base/change.ts';
 import { commandLine } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
+import { memberFileOr } from '../lookup/this-member.ts';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
 import { findOwnServer } from '../machine/running-members.ts';
-import { memberFileOr } from '../target/this-member.ts';
 import { LocalMember } from './backup/local-member.ts';
 import { probeDataFiles, probeSalvage } from './files/data-files.ts';
 

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { shellWord } from '@meerkat/protocol';
 import { commandLine, type OptionValues } from '../base/command-line.ts';
-import type { TargetOptions } from '../target/target-options.ts';
+import type { TargetOptions } from '../lookup/target-options.ts';
 
 /** @param keyFile null for a store without encryption; default: `MEERKAT_KEY_FILE` */
 export function storeCommand(

@@ -9,7 +9,7 @@ import { Cluster } from '../commands/shell/friendly/base/cluster.ts';
 import type { Dialogue } from '../commands/shell/friendly/base/friendly-command.ts';
 import { friendlyDialect } from '../commands/shell/friendly/friendly-dialect.ts';
 import { nodePlatform } from '../commands/shell/node-platform.ts';
-import { Target } from '../target/target.ts';
+import { Target } from '../lookup/target.ts';
 
 /** Starts a friendly shell without colours and admin server, and a server in this process. */
 export async function friendlyScript(

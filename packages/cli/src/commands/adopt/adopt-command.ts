@@ -3,7 +3,7 @@ import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { daysOption } from '../../folder/folder-options.ts';
-import { defaultFolder } from '../../target/target-options.ts';
+import { defaultFolder } from '../../lookup/target-options.ts';
 
 const help = `
 Run it once, as root on a member of an ensemble that meerkat init has not created, such as one that

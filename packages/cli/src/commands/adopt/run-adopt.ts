@@ -9,8 +9,8 @@ import { InitFolder } from '../../folder/init-folder.ts';
 import type { Manifest } from '../../folder/manifest.ts';
 import { changeFolder } from '../../folder/open-folder.ts';
 import { memberResults } from '../../folder/results.ts';
-import { defaultFolder } from '../../target/target-options.ts';
-import { memberFileOr } from '../../target/this-member.ts';
+import { defaultFolder } from '../../lookup/target-options.ts';
+import { memberFileOr } from '../../lookup/this-member.ts';
 
 /** Runs `meerkat adopt`, and prints what to do next. @param file a member's zoo.cfg */
 export function runAdopt(file: string | undefined, options: IssuingOptions): Promise<void> {

@@ -141,8 +141,8 @@ async function onMember(
   options: OperationOptions,
   run: (place: string) => Promise<void>,
 ): Promise<void> {
-  const { memberBeside, memberFileOr } = await import('../../target/this-member.ts');
-  const { Target } = await import('../../target/target.ts');
+  const { memberBeside, memberFileOr } = await import('../../lookup/this-member.ts');
+  const { Target } = await import('../../lookup/target.ts');
   await runOperation(options, async () => {
     await run(argument ?? memberFileOr(undefined, memberBeside(new Target({}).source?.file)));
     return Number(process.exitCode ?? 0);

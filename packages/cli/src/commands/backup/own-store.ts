@@ -8,11 +8,11 @@ import { ExitCode } from '../../base/exit-codes.ts';
 import { printNote } from '../../base/run-operation.ts';
 import { InitFolder } from '../../folder/init-folder.ts';
 import { readSettings, valuesOf } from '../../folder/settings-file.ts';
+import { findTarget } from '../../lookup/find-target.ts';
+import { findMemberFile } from '../../lookup/this-member.ts';
 import { asService } from '../../machine/as-service.ts';
 import type { ListOptions } from '../../past/backup/list-backups.ts';
 import { LocalMember } from '../../past/backup/local-member.ts';
-import { findTarget } from '../../target/find-target.ts';
-import { findMemberFile } from '../../target/this-member.ts';
 
 /** The options of a command that finds its store. */
 export interface StoreOptions extends Partial<ListOptions> {

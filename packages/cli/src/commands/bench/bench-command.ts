@@ -2,7 +2,7 @@ import { errorText } from '@meerkat/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asArgument, hostsArgument, wholeNumber } from '../../base/argument-parsers.ts';
 import { parseHosts } from '../../base/dial.ts';
-import { type TargetOptions, targetHelp } from '../../target/target-options.ts';
+import { type TargetOptions, targetHelp } from '../../lookup/target-options.ts';
 import { type BenchOptions, parseMix, workloadNameOf } from './bench-options.ts';
 
 const examples = `
@@ -84,8 +84,8 @@ export function benchCommand(): Command {
 async function runBench(parsed: ParsedOptions, command: Command): Promise<void> {
   const { runLoad } = await import('./load.ts');
   const { formatProgress, formatResult } = await import('./report.ts');
-  const { findTarget } = await import('../../target/find-target.ts');
-  const { checkClientAddresses } = await import('../../target/find-admin.ts');
+  const { findTarget } = await import('../../lookup/find-target.ts');
+  const { checkClientAddresses } = await import('../../lookup/find-admin.ts');
   const stop = new AbortController();
   // A second Ctrl-C terminates the process.
   process.once('SIGINT', () => stop.abort());

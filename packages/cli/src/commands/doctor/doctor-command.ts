@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { runOperation } from '../../base/run-operation.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 import type { DoctorOptions } from './run-doctor.ts';
 
 const help = `

@@ -8,7 +8,7 @@ import { InitFolder, writePrivateFile } from '../../folder/init-folder.ts';
 import { subtreeOf, superuser } from '../../folder/manifest.ts';
 import { writeFirstDatabase } from '../../folder/root-acl.ts';
 import { userStores } from '../../folder/user-files.ts';
-import { adminUrlKey, serverKey } from '../../target/client-file.ts';
+import { adminUrlKey, serverKey } from '../../lookup/client-file.ts';
 import { checkEnsembleFolder, writeEnsemble } from './ensemble-folder.ts';
 import {
   type EnsembleOptions,

@@ -12,7 +12,7 @@ import {
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 import type { PastOptions } from './open-past.ts';
 
 /** Returns `meerkat history` with its verbs. */

@@ -14,6 +14,7 @@ import { historyDirectory } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../../base/run-operation.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
+import type { TargetOptions } from '../../lookup/target-options.ts';
 import { type AuthorLookup, withMemberAuthors } from '../../past/history/member-authors.ts';
 import { openIndexes } from '../../past/open-indexes.ts';
 import { isStore, namedSource, openLine } from '../../past/open-repository.ts';
@@ -21,7 +22,6 @@ import { openSource } from '../../past/open-source.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
 import { PastMembers } from '../../past/past-client.ts';
 import { notingUnverified } from '../../past/unverified.ts';
-import type { TargetOptions } from '../../target/target-options.ts';
 
 /** Gets a result from the admin servers, or else from files. */
 export async function fromPast<Result>(

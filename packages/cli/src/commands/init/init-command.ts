@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
 import { appendNames, daysOption, storeArgument } from '../../folder/folder-options.ts';
-import { defaultFolder } from '../../target/target-options.ts';
+import { defaultFolder } from '../../lookup/target-options.ts';
 import type { InitOptions } from './run-init.ts';
 
 const help = `

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { LocksOptions } from '../../admin/options.ts';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
-import { printReport, withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, withAdminOptions } from '../../lookup/admin-options.ts';
 
 const locksHelp = `
 Shows the locks, semaphores and elections of Curator, kazoo and Meerkat, and the

@@ -47,7 +47,7 @@ export function logCommand(): Command {
       if ((options.chop === undefined) !== (options.zxid === undefined)) {
         command.error('error: --chop and --zxid need each other');
       }
-      const { filesOr } = await import('../../target/this-member.ts');
+      const { filesOr } = await import('../../lookup/this-member.ts');
       const { runLog } = await import('./run-log.ts');
       await runOperation(options, () => runLog(filesOr(places), options));
     });

@@ -10,10 +10,10 @@ import { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import type { FolderOptions } from '../../folder/folder-options.ts';
 import { reasonOf } from '../../folder/init-error.ts';
 import { formatAddress, isLoopback, isSameHost } from '../../folder/manifest.ts';
-import { findAdmin } from '../../target/find-admin.ts';
-import { findTarget } from '../../target/find-target.ts';
-import type { Target } from '../../target/target.ts';
-import type { TargetOptions } from '../../target/target-options.ts';
+import { findAdmin } from '../../lookup/find-admin.ts';
+import { findTarget } from '../../lookup/find-target.ts';
+import type { Target } from '../../lookup/target.ts';
+import type { TargetOptions } from '../../lookup/target-options.ts';
 
 interface ListedMember {
   readonly id: number;

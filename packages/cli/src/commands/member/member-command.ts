@@ -4,7 +4,7 @@ import { type ChangeOptions, runChange, withChangeOptions } from '../../base/cha
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-options.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 import type { MemberChange, MemberName } from './member-change.ts';
 import { memberVerbs } from './member-verbs.ts';
 import type { MemberOptions } from './run-member-change.ts';

@@ -12,7 +12,7 @@ import { Members } from '../../admin/members.ts';
 import { type AdminOptions, ExitStatus, type StepDownOptions } from '../../admin/options.ts';
 import type { Report } from '../../admin/print-report.ts';
 import { proseLines } from '../../base/terminal/prose.ts';
-import { findAdmin } from '../../target/find-admin.ts';
+import { findAdmin } from '../../lookup/find-admin.ts';
 
 /** `meerkat member can-stop` and `take-permit`. */
 export async function stopReport(options: AdminOptions, question: StopQuestion): Promise<Report> {

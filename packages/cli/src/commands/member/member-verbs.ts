@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import type { AdminOptions, StepDownOptions } from '../../admin/options.ts';
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
-import { withAdminOptions } from '../../target/admin-options.ts';
+import { withAdminOptions } from '../../lookup/admin-options.ts';
 
 /** Returns `can-stop`, `take-permit` and `step-down`. */
 export function memberVerbs(): Command[] {

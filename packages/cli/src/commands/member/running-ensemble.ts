@@ -15,7 +15,7 @@ import type { InitFolder } from '../../folder/init-folder.ts';
 import { type Member, superuser } from '../../folder/manifest.ts';
 import { publishFolder, updateFolder } from '../../folder/update-folder.ts';
 import { withSession } from '../../folder/with-session.ts';
-import { Target } from '../../target/target.ts';
+import { Target } from '../../lookup/target.ts';
 
 /** The requests that a change of the members sends to the ensemble. */
 export interface RunningEnsemble {

@@ -7,10 +7,10 @@ import { LocalServer } from '../../folder/local-server.ts';
 import { formatAddress } from '../../folder/manifest.ts';
 import { valuesOf } from '../../folder/settings-file.ts';
 import { readSettingsInForce } from '../../folder/settings-in-force.ts';
+import { Target } from '../../lookup/target.ts';
 import { adminAddressOf, hostOr } from '../../machine/own-address.ts';
 import { findService, isActive, systemctl } from '../../machine/service.ts';
 import type { Service } from '../../machine/unit-properties.ts';
-import { Target } from '../../target/target.ts';
 
 /** The options of `meerkat restart`. */
 export interface RestartOptions extends ChangeOptions {

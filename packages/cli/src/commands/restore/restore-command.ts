@@ -34,7 +34,7 @@ export function restoreCommand(): Command {
       runOperation(options, async () => {
         const { runRestore } = await import('../../past/restore/run-restore.ts');
         const { asService } = await import('../../machine/as-service.ts');
-        const file = (await import('../../target/this-member.ts')).memberFileOr(argument);
+        const file = (await import('../../lookup/this-member.ts')).memberFileOr(argument);
         await asService(file, () => runRestore(file, options));
       }),
     );

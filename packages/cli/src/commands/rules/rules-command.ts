@@ -5,7 +5,7 @@ import { Argument, Command, InvalidArgumentError } from 'commander';
 import type { AdminOptions, RuleChange } from '../../admin/options.ts';
 import { wholeNumber, znodePath } from '../../base/argument-parsers.ts';
 import { withChangeOptions } from '../../base/change.ts';
-import { printReport, withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, withAdminOptions } from '../../lookup/admin-options.ts';
 
 const help = `
 A client is an address, a network, or a user as meerkat top shows it. A new rule replaces the one of

@@ -9,7 +9,7 @@ import { sessionId, wholeNumber, znodePath } from '../../base/argument-parsers.t
 import { withChangeOptions } from '../../base/change.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { withVerbs } from '../../base/verbs.ts';
-import { printReport, sortOption, withAdminOptions } from '../../target/admin-options.ts';
+import { printReport, sortOption, withAdminOptions } from '../../lookup/admin-options.ts';
 
 const sessionsHelp = `
 Exit status: 0 success, 1 no session matches the id or the filters, 3 no answer or refused.
@@ -68,7 +68,7 @@ function closeCommand(): Command {
     .addHelpText('after', closeHelp)
     .action(async (id: string, options: AdminOptions) => {
       const { printChange } = await import('../../admin/print-report.ts');
-      const { servingClient } = await import('../../target/find-admin.ts');
+      const { servingClient } = await import('../../lookup/find-admin.ts');
       const { closeReport } = await import('../../admin/reports.ts');
       await printChange(options, async () =>
         closeReport(await servingClient(options, 'change'), id, options),

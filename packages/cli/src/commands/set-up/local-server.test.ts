@@ -10,7 +10,7 @@ import { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import { LocalServer, toolsIn } from '../../folder/local-server.ts';
 import { parseSettings } from '../../folder/settings-file.ts';
 import { revised } from '../../folder/settings-record.ts';
-import { authFileKey } from '../../target/client-file.ts';
+import { authFileKey } from '../../lookup/client-file.ts';
 import { type RecordServer, startRecordServer } from '../../testing/record-server.ts';
 
 const settings = revised(null, parseSettings('syncLimit=6\n'));

@@ -7,7 +7,7 @@ import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } fro
 import { commandLine } from '../../base/command-line.ts';
 import { outputFailed } from '../../base/output.ts';
 import { displayOf } from '../../base/terminal/table.ts';
-import { findTarget } from '../../target/find-target.ts';
+import { findTarget } from '../../lookup/find-target.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
@@ -43,7 +43,7 @@ async function withTarget(options: StartOptions): Promise<StartOptions> {
     const target = await findTarget(named, use, { ...context, isQuiet });
     const { adminUrl } = options;
     if (adminUrl !== undefined || (target.source?.url && !target.source.file))
-      await (await import('../../target/find-admin.ts')).checkClientAddresses(
+      await (await import('../../lookup/find-admin.ts')).checkClientAddresses(
         target,
         use,
         adminUrl,

@@ -1,4 +1,4 @@
-import { signInHelp } from '../../target/target-options.ts';
+import { signInHelp } from '../../lookup/target-options.ts';
 import { commandList } from './friendly/commands/help.ts';
 
 /** An option of `meerkat shell`. */

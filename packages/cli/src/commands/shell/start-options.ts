@@ -1,8 +1,8 @@
 import type { ConnectOptions } from '@meerkat/client';
 import { CliError, invalidInvocation, parseWhole } from '@meerkat/shell';
-import type { Environment } from '../../target/client-file.ts';
-import { Target, type TargetContext } from '../../target/target.ts';
-import type { TargetOptions } from '../../target/target-options.ts';
+import type { Environment } from '../../lookup/client-file.ts';
+import { Target, type TargetContext } from '../../lookup/target.ts';
+import type { TargetOptions } from '../../lookup/target-options.ts';
 import { rgbOf } from './friendly/base/badge.ts';
 import type { ClusterOptions } from './friendly/base/cluster.ts';
 import type { ScriptForm } from './friendly/script-dialect.ts';

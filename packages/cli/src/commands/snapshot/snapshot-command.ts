@@ -49,7 +49,7 @@ export function snapshotCommand(): Command {
     .addCommand(compareCommand())
     .addCommand(summaryCommand())
     .action(async (places: string[], options: SnapshotOptions) => {
-      const { filesOr } = await import('../../target/this-member.ts');
+      const { filesOr } = await import('../../lookup/this-member.ts');
       const { dumpSnapshots } = await import('./dump-snapshot.ts');
       await runOperation(options, () => dumpSnapshots(filesOr(places), options));
     });
@@ -87,7 +87,7 @@ function summaryCommand(): Command {
     .addHelpText('after', summaryHelp)
     .action(
       async (place: string | undefined, path: string, depth: number, options: { json?: true }) => {
-        const { memberFileOr } = await import('../../target/this-member.ts');
+        const { memberFileOr } = await import('../../lookup/this-member.ts');
         const { summariseSnapshot } = await import('./summarise-snapshot.ts');
         await runOperation(options, () =>
           summariseSnapshot(memberFileOr(place), { ...options, path, depth }),

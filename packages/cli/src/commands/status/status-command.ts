@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import type { AdminOptions } from '../../admin/options.ts';
-import { withAdminOptions } from '../../target/admin-options.ts';
+import { withAdminOptions } from '../../lookup/admin-options.ts';
 
 const statusHelp = `
 Exit status: 0 healthy, 1 a member is missing or slow, a limit is near, a certificate is due, the
@@ -21,7 +21,7 @@ export function statusCommand(): Command {
     .action(async (options: AdminOptions) => {
       const { printView } = await import('../../admin/print-report.ts');
       const { statusReport } = await import('../../admin/reports.ts');
-      const { findAdmin } = await import('../../target/find-admin.ts');
+      const { findAdmin } = await import('../../lookup/find-admin.ts');
       await printView(options, async () => statusReport(await findAdmin(options)));
     });
 }

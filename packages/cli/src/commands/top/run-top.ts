@@ -6,8 +6,8 @@ import { FullScreen, type ScreenEvents } from '../../base/terminal/full-screen.t
 import { joinBlocks, proseLines } from '../../base/terminal/prose.ts';
 import { plainStyle } from '../../base/terminal/style.ts';
 import { displayOf } from '../../base/terminal/table.ts';
-import { printReport } from '../../target/admin-options.ts';
-import { servingClient } from '../../target/find-admin.ts';
+import { printReport } from '../../lookup/admin-options.ts';
+import { servingClient } from '../../lookup/find-admin.ts';
 import { askTopView, type TopView, topLines } from './top-view.ts';
 
 /** `meerkat top`. Resolves when the user quits. */

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../../base/argument-parsers.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
-import { sortOption, withAdminOptions } from '../../target/admin-options.ts';
+import { sortOption, withAdminOptions } from '../../lookup/admin-options.ts';
 
 const topHelp = `
 Keys: q quits, s changes the order of the clients, space pauses.

@@ -5,6 +5,7 @@ import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
 import { commandLine } from '../../base/command-line.ts';
 import { printLine } from '../../base/run-operation.ts';
 import { timeText } from '../../base/time-text.ts';
+import { findTarget } from '../../lookup/find-target.ts';
 import { askHistory } from '../../past/history/ask-history.ts';
 import { historyLine } from '../../past/history/change-lines.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
@@ -15,7 +16,6 @@ import { conflictLines, printPlan, printResult } from '../../past/subtree/plan-o
 import { refuseChroot } from '../../past/subtree/run-plan.ts';
 import { subjectText } from '../../past/subtree/run-subtree.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
-import { findTarget } from '../../target/find-target.ts';
 
 /** The options of `meerkat undo` without a source. Only those that were typed name addresses. */
 export type AskedUndoOptions = Omit<UndoOptions, 'server'> & { readonly server?: string };

@@ -9,11 +9,11 @@ import {
 } from '../../base/arguments.ts';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 import {
   defaultMaxBuffer,
   type RestoreSubtreeOptions,
 } from '../../past/subtree/subtree-options.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
 
 const help = `
 On a member, the default source is its own files. Elsewhere, name the backup store with --source.

@@ -11,9 +11,9 @@ import {
 import { commandLine } from '../../base/command-line.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 import { addressOptions, storeCommand } from '../../past/store-commands.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
 import { subtreeCommand, writingOptions } from './subtree-command.ts';
 
 const help = `

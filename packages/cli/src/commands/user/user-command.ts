@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { withExitCodes } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { appendNames, daysOption, withFolderOptions } from '../../folder/folder-options.ts';
-import { withTargetOptions } from '../../target/target-options.ts';
+import { withTargetOptions } from '../../lookup/target-options.ts';
 
 const help = `
 A user has a certificate from the folder of meerkat init, and an entry in the ACL of /. In an ensemble

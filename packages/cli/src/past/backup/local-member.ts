@@ -15,9 +15,9 @@ import { fileLimits, readText } from '@meerkat/protocol/node';
 import { NodeDisk, type ServerConfig } from '@meerkat/server';
 import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
 import { type HostAndPort, parseHosts } from '../../base/dial.ts';
+import { findClientFile } from '../../lookup/client-file.ts';
+import { dialOf } from '../../lookup/target.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
-import { findClientFile } from '../../target/client-file.ts';
-import { dialOf } from '../../target/target.ts';
 import { dataFolders } from '../open-source.ts';
 
 /** A server on this machine, known by its zoo.cfg or its data directory. */

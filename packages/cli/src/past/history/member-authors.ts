@@ -3,9 +3,9 @@ import { ChangesPage } from '@meerkat/api';
 import type { Author, Authors } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
 import { AdminClient } from '../../admin/admin-client.ts';
+import { Target } from '../../lookup/target.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
 import { adminAddressOf } from '../../machine/own-address.ts';
-import { Target } from '../../target/target.ts';
 
 /** Finds the client behind a transaction, or at least the leader that may know it. */
 export type AuthorLookup = Pick<Authors, 'find' | 'leaderAt'>;

@@ -21,7 +21,7 @@ import { NoAnswerError } from '../../base/exit-codes.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
 import { timeText } from '../../base/time-text.ts';
-import { Target } from '../../target/target.ts';
+import { Target } from '../../lookup/target.ts';
 import { historyCommand } from '../store-commands.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, type PlannedPast, printPlan, printResult } from './plan-output.ts';

@@ -13,8 +13,8 @@ import {
   zxidRangeText,
 } from '@meerkat/archive';
 import { printLine } from '../../base/run-operation.ts';
-import { checkClientAddresses } from '../../target/find-admin.ts';
-import { findTarget } from '../../target/find-target.ts';
+import { checkClientAddresses } from '../../lookup/find-admin.ts';
+import { findTarget } from '../../lookup/find-target.ts';
 import { openSource } from '../open-source.ts';
 import { findOwnSource } from '../own-files.ts';
 import { pointOf } from '../points.ts';

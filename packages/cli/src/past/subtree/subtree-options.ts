@@ -1,6 +1,6 @@
 import type { SubtreeRequest, UndoRequest } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
-import type { TargetOptions } from '../../target/target-options.ts';
+import type { TargetOptions } from '../../lookup/target-options.ts';
 import type { PointOptions } from '../points.ts';
 import type { UnverifiedOptions } from '../unverified.ts';
 

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
 import { commandName } from '../../../base/invocation.ts';
 import { operatingSettings, toolWords } from '../../../folder/member-files.ts';
-import { findClientFile } from '../../../target/client-file.ts';
+import { findClientFile } from '../../../lookup/client-file.ts';
 import { type Finding, warning } from './finding.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { type EndedSession, EndedSessionList } from '@meerkat/api';
 import { AdminClient, AdminError, type AdminTarget } from '../../../admin/admin-client.ts';
 import { isLoopbackUrl } from '../../../admin/admin-origin.ts';
-import { memberCheck } from '../../../target/same-ensemble.ts';
-import type { Target } from '../../../target/target.ts';
+import { memberCheck } from '../../../lookup/same-ensemble.ts';
+import type { Target } from '../../../lookup/target.ts';
 import { probeLimits } from './limits.ts';
 import type { MemberAnswers } from './member.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { ZnodeStat } from '@meerkat/api';
 import { Shell } from '@meerkat/shell';
-import { Target } from '../../../target/target.ts';
+import { Target } from '../../../lookup/target.ts';
 import { friendlyScript } from '../../../testing/friendly-script.ts';
 import { nodePlatform } from '../node-platform.ts';
 import { Cluster } from './base/cluster.ts';

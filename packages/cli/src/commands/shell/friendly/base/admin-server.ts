@@ -4,7 +4,7 @@ import { CliError, hex, shellLimits } from '@meerkat/shell';
 import { AdminClient, AdminError } from '../../../../admin/admin-client.ts';
 import type { Report } from '../../../../admin/print-report.ts';
 import { sessionReport, sessionsReport } from '../../../../admin/reports.ts';
-import type { Target } from '../../../../target/target.ts';
+import type { Target } from '../../../../lookup/target.ts';
 
 /** The questions of the shell to the HTTP API. */
 export interface AdminServer {

@@ -1,6 +1,6 @@
 import { type ConnectionState, isConnected } from '@meerkat/client';
 import type { ShellClient } from '@meerkat/shell';
-import type { Target } from '../../../../target/target.ts';
+import type { Target } from '../../../../lookup/target.ts';
 import type { AdminServer } from './admin-server.ts';
 
 /** The name of a cluster, and its colour as `#rrggbb`. */
