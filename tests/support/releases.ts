@@ -5,6 +5,8 @@ import { runProgramOk } from '../harness/child-processes.ts';
 import { repositoryRoot } from '../harness/paths.ts';
 import type { Command } from '../harness/running-program.ts';
 
+const changelog = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8');
+
 /** The files that the releases have stored: a folder for each, named after its version. */
 export const storedDataPath: string = join(repositoryRoot, 'tests/process/promises/testdata');
 
@@ -13,6 +15,9 @@ export const releases: readonly string[] = readdirSync(storedDataPath, { withFil
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)
   .sort(new Intl.Collator('en', { numeric: true }).compare);
+
+/** The version of the newest release in the changelog. */
+export const newestRelease: string = /^## \[(\d.*?)\]/m.exec(changelog)?.[1] ?? '';
 
 /** The releases that `RELEASES` selects: the `newest`, the `earlier` ones, or by default `all`. */
 export function selectedReleases(): readonly string[] {
@@ -27,7 +32,7 @@ export function selectedReleases(): readonly string[] {
 
 /** Returns the tag of a release, or for one without a tag the commit that the changelog names. */
 export function revisionOf(release: string): string {
-  const sections = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8').split(/^## /m);
+  const sections = changelog.split(/^## /m);
   const notes = sections.find((section) => section.startsWith(`[${release}]`)) ?? '';
   return /^Commit (\w+)\.$/m.exec(notes)?.[1] ?? `v${release}`;
 }
@@ -56,7 +61,7 @@ const buildScript = `
   rm -rf "$1"
   mkdir "$1"
   git archive --output "$1/source.tar" "$2"
-  cd "$1"
+  cd -P "$1"
   tar -xf source.tar
   rm source.tar
   npm ci --include=dev --no-audit --no-fund

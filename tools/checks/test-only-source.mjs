@@ -8,7 +8,6 @@ import { sourceFiles } from './source-files.mjs';
 
 /** The packages that run in a server or a command. The others are libraries. */
 const checked = /^packages\/(api|archive|cli|engine|protocol|security|server|shell)\/src\//;
-const declarations = 'tests/process/promises/records/declarations.txt';
 const ofTests = /\.test\.ts$|\/testing\/.*\.ts$|^tests\//;
 /** Names that the product does not have to use, with the reason. */
 const exempt = [
@@ -16,6 +15,8 @@ const exempt = [
   /^_(read|write|final|destroy)$/,
   // They show private state to the tests of invariants, and decide nothing.
   /^(containerCount|ttlCount|blockBytesFor)$/,
+  // Programs that embed a server call it.
+  /^configurationOfArguments$/,
 ];
 const declaration =
   /^export (?:async )?(?:function\*?|class|const) (\w+)|^ {2}(?:static |async |get |override )*(\w+)\(.*(?:\{\}?|\()$/gm;
@@ -31,13 +32,11 @@ export function checkTestOnlySource() {
   for (const { code } of sources) {
     for (const [word] of code.matchAll(/\w+/g)) uses.set(word, (uses.get(word) ?? 0) + 1);
   }
-  // Programs use the public names.
-  const published = new Set(readFileSync(join(root, declarations), 'utf8').match(/\w+$/gm));
   let found = 0;
   for (const { file, code } of sources.filter((source) => checked.test(source.file))) {
     for (const [, exported, member] of code.matchAll(declaration)) {
       const name = exported ?? member ?? '';
-      if (uses.get(name) !== 1 || published.has(name)) continue;
+      if (uses.get(name) !== 1) continue;
       if (exempt.some((pattern) => pattern.test(name))) continue;
       console.log(`${file}: the product does not use ${name}; call it, or remove it`);
       found++;

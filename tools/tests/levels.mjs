@@ -17,6 +17,7 @@ export const quickProcessFiles = filesIn('tests/process', [
   'promises/aliases',
   'promises/command-aliases',
   'promises/later-formats',
+  'promises/old-programs',
   'failover',
   'kill-9',
 ]);
@@ -97,7 +98,7 @@ export const seriesFiles = filesIn('packages/simulator/src', [
 /** Both commands run these files, each with its share of the seeds or releases. */
 export const dividedFiles = [
   ...seriesFiles,
-  ...filesIn('tests/process/promises', ['stored-data', 'old-programs']),
+  ...filesIn('tests/process/promises', ['stored-data']),
 ];
 
 /**

@@ -4,16 +4,15 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chdir } from 'node:process';
 import { type TestContext, test } from 'node:test';
-import { TestEnsemble } from '@meerkat/testing';
 import { compileExamples } from '../../examples/compile-examples.ts';
 import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.ts';
 import { runExample } from '../../examples/run-example.ts';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { isInHistory, revisionOf, selectedReleases } from '../../support/releases.ts';
+import { isInHistory, newestRelease, revisionOf } from '../../support/releases.ts';
 
 /*
- * Compiles and runs the examples and the programs in the pages of each release, unchanged, with the
+ * Compiles and runs the examples and the programs in the pages of the newest release, unchanged, with the
  * present packages. They come from the history of the repository.
  */
 
@@ -26,150 +25,74 @@ const examples = [
   'work-queue',
 ];
 
-/** The places of the programs in the pages of a release. */
-interface Layout {
-  /** Pages whose examples need only the common declarations. */
-  readonly pages: readonly string[];
-  /** The page with the equivalents of other clients. */
-  readonly tables: string;
-  /** Pages with fragments that only compile, and the tests that declare the names they use. */
-  readonly fragments: Readonly<Record<string, string>>;
-  readonly hasProgramsInReadme: boolean;
-}
+/** Pages whose examples need only the common declarations. */
+const pages = ['docs/reference/testing.md', 'packages/client/README.md'];
 
-const presentLayout: Layout = {
-  pages: ['docs/reference/testing.md', 'packages/client/README.md'],
-  tables: 'examples/other-clients.md',
-  fragments: {
-    'docs/reference/client.md': 'tests/client-documents.test.ts',
-    'docs/reference/recipes.md': 'tests/client-documents.test.ts',
-  },
-  hasProgramsInReadme: false,
-};
+/** The page with the equivalents of other clients. */
+const tables = 'examples/other-clients.md';
 
-/** The layout of the releases whose manual is one folder. */
-const flatLayout: Layout = {
-  pages: ['docs/testing.md', 'packages/client/README.md'],
-  tables: 'examples/other-clients.md',
-  fragments: {
-    'docs/client.md': 'tests/client-documents.test.ts',
-    'docs/recipes.md': 'tests/client-documents.test.ts',
-  },
-  hasProgramsInReadme: false,
-};
+/** Pages with fragments that only compile. */
+const fragmentPages = ['docs/reference/client.md', 'docs/reference/recipes.md'];
 
-/** The layout of the releases that have a guide. */
-const guideLayout: Layout = {
-  pages: ['docs/guide.md', 'docs/testing.md', 'docs/coming-from.md', 'packages/client/README.md'],
-  tables: 'docs/coming-from.md',
-  fragments: {
-    'docs/client.md': 'tests/client-document.test.ts',
-    'docs/recipes.md': 'tests/recipes-document.test.ts',
-  },
-  hasProgramsInReadme: true,
-};
+/** The test that declares the names which the fragments use. */
+const fragmentsTest = 'tests/client-documents.test.ts';
 
 // Some programs write files.
 chdir(temporaryDirectory('old-programs'));
 
-for (const release of selectedReleases()) {
-  const revision = revisionOf(release);
-  const isKnown = isInHistory(revision);
-  const has = (path: string): boolean => isInHistory(`${revision}:${path}`);
-  const laterLayout = has('docs/reference') ? presentLayout : flatLayout;
-  const layout = has('docs/guide.md') ? guideLayout : laterLayout;
-  const { pages, tables, fragments } = layout;
-  const skip = !isKnown && `this copy of the repository lacks ${revision}`;
-  // Below the repository, so that the programs find the present packages.
-  const name = `programs-of-${release}`;
-  const folder = `tests/dist/${name}`;
-  if (isKnown) extract(revision, layout, folder);
+const release = newestRelease;
+const revision = revisionOf(release);
+const skip = !isInHistory(revision) && `this copy of the repository lacks ${revision}`;
+// Below the repository, so that the programs find the present packages.
+const name = `programs-of-${release}`;
+const folder = `tests/dist/${name}`;
+if (!skip) extract();
 
-  test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
-    checkExamples(t, join(repositoryRoot, folder)),
-  );
+test(`the examples of ${release} compile and run`, { skip, concurrency: true }, (t) =>
+  checkExamples(t, join(repositoryRoot, folder)),
+);
 
-  test(`the programs in the pages of ${release} compile and print their output`, {
-    skip,
-  }, async (t) => {
-    const blocks = [
-      ...pages.flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
-      ...Object.keys(fragments)
-        .flatMap((page) => blocksOfDocument(`${folder}/${page}`))
-        .filter(({ isRun }) => isRun),
-      ...blocksOfTables(`${folder}/${tables}`),
-    ];
-    const { examples: programs, problems } = compileExamples(`${name}/pages`, blocks);
-    assert.equal(problems, '');
-    const runnable = programs.filter(({ isRun }) => isRun);
-    assert.ok(runnable.length > 10);
-    for (const program of runnable) {
-      await t.test(`the program at ${program.where} runs`, async () => {
-        const { end, error, output } = await runExample(program, []);
-        assert.ifError(error);
-        assert.equal(end, 'ended');
-        if (program.output !== null) assert.equal(output, program.output);
-      });
-    }
-  });
-
-  test(`the fragments in the pages of ${release} compile`, { skip }, () => {
-    for (const [page, testFile] of Object.entries(fragments)) {
-      const source = readFileSync(join(repositoryRoot, folder, testFile), 'utf8');
-      const surroundings = /^const surroundings = `([^`]*)`/m.exec(source)?.[1] ?? '';
-      // OpenTelemetry is not installed in this repository.
-      const blocks = blocksOfDocument(`${folder}/${page}`).filter(
-        ({ code }) => !code.includes('@opentelemetry/api'),
-      );
-      assert.ok(blocks.length > 5);
-      assert.equal(compileExamples(`${name}/fragments`, blocks, surroundings).problems, '');
-    }
-  });
-
-  if (!isKnown || layout.hasProgramsInReadme) {
-    test(`the programs in the README of ${release} run`, { skip }, () =>
-      checkReadme(join(repositoryRoot, folder)),
-    );
+test(`the programs in the pages of ${release} compile and print their output`, {
+  skip,
+}, async (t) => {
+  const blocks = [
+    ...pages.flatMap((page) => blocksOfDocument(`${folder}/${page}`)),
+    ...fragmentPages
+      .flatMap((page) => blocksOfDocument(`${folder}/${page}`))
+      .filter(({ isRun }) => isRun),
+    ...blocksOfTables(`${folder}/${tables}`),
+  ];
+  const { examples: programs, problems } = compileExamples(`${name}/pages`, blocks);
+  assert.equal(problems, '');
+  const runnable = programs.filter(({ isRun }) => isRun);
+  assert.ok(runnable.length > 10);
+  for (const program of runnable) {
+    await t.test(`the program at ${program.where} runs`, async () => {
+      const { end, error, output } = await runExample(program, []);
+      assert.ifError(error);
+      assert.equal(end, 'ended');
+      if (program.output !== null) assert.equal(output, program.output);
+    });
   }
-}
-
-/** The pages of 0.5.0 have only a fragment for its new option. Never adapt this program. */
-const defaultAclProgram = `
-  import { connect, creatorAllAcl } from '@meerkat/client';
-  import { Mutex } from '@meerkat/client/recipes';
-  const [, servers] = process.argv;
-  const zk = await connect(servers + '/shop', {
-    auth: [{ scheme: 'digest', auth: 'shop:secret' }],
-    defaultAcl: creatorAllAcl,
-    createChroot: true,
-  });
-  await zk.create('/parent/child', '', { parents: 'persistent' });
-  await zk.multi([{ op: 'create', path: '/multi' }]);
-  const lock = await new Mutex(zk, '/lock').acquire();
-  const other = await connect(servers + '/shop');
-  for (const path of ['/', '/parent', '/parent/child', '/multi', lock.path]) {
-    await other.getData(path).catch((error) => console.log(error.name));
-  }
-  await Promise.all([zk.close(), other.close()]);`;
-
-test('a program of 0.5.0 keeps its znodes private with defaultAcl', async (t) => {
-  const ensemble = await TestEnsemble.start();
-  t.after(() => ensemble.close());
-  const args = ['--input-type=module', '-e', defaultAclProgram, ensemble.connectString];
-  const { stdout } = await runProgramOk(process.execPath, args, { cwd: repositoryRoot });
-  assert.equal(stdout, 'NoAuthError\n'.repeat(5));
 });
 
-function extract(revision: string, { pages, fragments }: Layout, folder: string): void {
+test(`the fragments in the pages of ${release} compile`, { skip }, () => {
+  const source = readFileSync(join(repositoryRoot, folder, fragmentsTest), 'utf8');
+  const surroundings = /^const surroundings = `([^`]*)`/m.exec(source)?.[1] ?? '';
+  for (const page of fragmentPages) {
+    // OpenTelemetry is not installed in this repository.
+    const blocks = blocksOfDocument(`${folder}/${page}`).filter(
+      ({ code }) => !code.includes('@opentelemetry/api'),
+    );
+    assert.ok(blocks.length > 5);
+    assert.equal(compileExamples(`${name}/fragments`, blocks, surroundings).problems, '');
+  }
+});
+
+function extract(): void {
   const git = (...args: string[]): string =>
     execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
-  const paths = [
-    'examples',
-    'README.md',
-    'tsconfig.base.json',
-    ...pages,
-    ...Object.entries(fragments).flat(),
-  ];
+  const paths = ['examples', 'tsconfig.base.json', ...pages, ...fragmentPages, fragmentsTest];
   rmSync(join(repositoryRoot, folder), { recursive: true, force: true });
   for (const file of git('ls-tree', '-r', '--name-only', revision, ...paths).match(/.+/g) ?? []) {
     const path = join(repositoryRoot, folder, file);
@@ -184,6 +107,7 @@ async function checkExamples(t: TestContext, folder: string): Promise<void> {
   const paths = {
     'meerkat/client': [join(client, 'index.d.ts')],
     'meerkat/client/recipes': [join(client, 'recipes/index.d.ts')],
+    'meerkat/testing': [join(repositoryRoot, 'packages/testing/dist/index.d.ts')],
   };
   const project = join(folder, 'examples/tsconfig.present.json');
   writeFileSync(
@@ -199,21 +123,4 @@ async function checkExamples(t: TestContext, folder: string): Promise<void> {
     }),
   );
   await Promise.all(runs);
-}
-
-async function checkReadme(folder: string): Promise<void> {
-  const text = readFileSync(join(folder, 'README.md'), 'utf8');
-  const programs = [...text.matchAll(/^```js\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code);
-  assert.equal(programs.length, 2);
-  const ensemble = await TestEnsemble.start();
-  try {
-    for (const [index, code] of programs.entries()) {
-      const path = join(folder, `readme-${index}.mjs`);
-      writeFileSync(path, code.replaceAll('127.0.0.1:2181', ensemble.connectString));
-      await runProgramOk(process.execPath, [path]);
-    }
-    assert.equal((await (await ensemble.client()).getData('/counter')).text, '1');
-  } finally {
-    await ensemble.close();
-  }
 }

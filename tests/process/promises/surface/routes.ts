@@ -1,5 +1,3 @@
-import { requirement } from './record.ts';
-
 /** The parts of a JSON Schema that have facts. */
 interface Schema {
   readonly type?: string | readonly string[];
@@ -92,4 +90,9 @@ function schemaFacts(
       ? [requirement(place, 'members', required)]
       : []),
   ];
+}
+
+/** The fact that a request needs these parameters or members, and no others. */
+function requirement(place: string, kind: string, names: readonly string[]): string {
+  return `${place} requires ${kind} [${[...names].sort().join(' ')}]`;
 }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { Ensemble } from '../../../harness/ensemble.ts';
-import { temporaryDirectory } from '../../../harness/paths.ts';
+import { repositoryRoot, temporaryDirectory } from '../../../harness/paths.ts';
 import { freePort } from '../../../harness/ports.ts';
 import type { Config, ServerProcess } from '../../../harness/server-process.ts';
 import { until } from '../../../harness/until.ts';
@@ -17,28 +17,15 @@ const plainRoutes = ['live', 'ready', 'safe-to-stop', 'started']
 /** The metrics that only Linux has. */
 const linuxMetrics = /_fds|_file_descriptor_count/;
 
-/** The facts of the keys of zoo.cfg. */
-export async function keyFacts(root: string): Promise<string[]> {
-  type Groups = readonly { keys: readonly { name: string; support: string }[] }[];
-  const keys = (await internalExport<Groups>(root, ['server'], 'keyGroups')).flatMap(
-    (it) => it.keys,
-  );
-  return keys.flatMap(({ name, support }) => [
-    `key ${name}`,
-    ...(support === 'supported' ? [`key ${name} has an effect`] : []),
-  ]);
-}
-
 /** The facts of routes, admin commands and metrics, from a leader, a follower and an observer. */
-export async function serverFacts(root: string, recorded: ReadonlySet<string>): Promise<string[]> {
+export async function serverFacts(recorded: ReadonlySet<string>): Promise<string[]> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const tls = { secureClientPort: await freePort(), secureClientPortAddress: '127.0.0.1' };
   const ensemble = await Ensemble.create({
     voters: ['meerkat', 'meerkat'],
     observers: ['meerkat'],
-    config: await featuresWithMetrics(root),
+    config: await featuresWithMetrics(),
     memberOptions: (id) => ({
-      command: [process.execPath, join(root, 'packages/cli/bin/meerkat.js')],
       config: { 'admin.serverPort': ports[id - 1], ...(id === 3 && tls) },
     }),
   });
@@ -46,15 +33,15 @@ export async function serverFacts(root: string, recorded: ReadonlySet<string>): 
   try {
     await ensemble.start();
     const metrics = await metricFacts(ensemble, urls, recorded);
-    return [...metrics, ...(await adminFacts(root, ensemble.member(1), urls[0] ?? ''))];
+    return [...metrics, ...(await adminFacts(ensemble.member(1), urls[0] ?? ''))];
   } finally {
     await ensemble.kill();
   }
 }
 
-async function featuresWithMetrics(root: string): Promise<Config> {
+async function featuresWithMetrics(): Promise<Config> {
   type Create = (name: string, expires: Date) => Promise<{ key: string; cert: string }>;
-  const createAuthority = await internalExport<Create>(root, ['cli'], 'createAuthority');
+  const createAuthority = await internalExport<Create>(repositoryRoot, ['cli'], 'createAuthority');
   const { key, cert } = await createAuthority('surface', new Date('2099-01-01'));
   const folder = temporaryDirectory('surface');
   const [store, jaas] = [join(folder, 'store.pem'), join(folder, 'jaas.conf')];
@@ -127,7 +114,7 @@ async function prometheusFacts(url: string): Promise<string[]> {
   return [...types, ...labels];
 }
 
-async function adminFacts(root: string, member: ServerProcess, url: string): Promise<string[]> {
+async function adminFacts(member: ServerProcess, url: string): Promise<string[]> {
   const api = await until('the admin port is open', () =>
     fetch(`${url}/api/v1/openapi.json`).catch(() => undefined),
   );
@@ -138,7 +125,7 @@ async function adminFacts(root: string, member: ServerProcess, url: string): Pro
     if (response.status !== 404) facts.push(`route ${path} GET`);
   }
   type Table = readonly { name: string; aliases?: readonly string[]; method?: string }[];
-  const table = await internalExport<Table>(root, ['admin', 'server'], 'commandTable');
+  const table = await internalExport<Table>(repositoryRoot, ['server'], 'commandTable');
   for (const { name, aliases = [], method = 'GET' } of table) {
     for (const word of [name, ...aliases]) {
       facts.push(`route /commands/${word} ${method}`);

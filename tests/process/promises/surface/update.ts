@@ -1,19 +1,10 @@
-/* `npm run surface`: adds new facts to the records of the public surface, and never drops one. */
+/* `npm run surface`: adds new routes, fields and metrics to the record, and drops none. */
 
-import { repositoryRoot } from '../../../harness/paths.ts';
-import { surfaceParts } from './parts.ts';
-import { readRecord, updateRecord } from './record.ts';
+import { writeFileSync } from 'node:fs';
+import { readRecord, recordPath } from './record.ts';
+import { serverFacts } from './server.ts';
 
-for (const { name, recordPath, factsOf } of surfaceParts) {
-  try {
-    // The facts depend on the record, so new ones can lead to further ones.
-    for (let count = -1; count !== 0; ) {
-      const facts = await factsOf(repositoryRoot, readRecord(recordPath));
-      count = updateRecord(recordPath, facts).added.length;
-      console.log(`${name}: ${count === 0 ? 'up to date' : `${count} new facts`}`);
-    }
-  } catch (error) {
-    console.error(`Cannot update the record of ${name}: ${(error as Error).message}`);
-    process.exitCode = 1;
-  }
-}
+const recorded = readRecord();
+const facts = new Set([...recorded, ...(await serverFacts(recorded))]);
+writeFileSync(recordPath, `${[...facts].sort().join('\n')}\n`);
+console.log(`Recorded ${facts.size - recorded.size} new facts.`);
