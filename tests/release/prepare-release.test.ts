@@ -96,7 +96,9 @@ test('the kinds of changes decide which versions may follow', () => {
     ['1.9.3', fixed, '1.9.4 or 1.10.0 or 2.0.0'],
     ['1.9.3', '### Added\n- A key.', '1.10.0 or 2.0.0'],
     ['1.9.3', '### Fixed\n- **Breaking:** A default.', '2.0.0'],
-    ['0.9.3', '### Removed\n- A key.', '1.0.0'],
+    ['1.9.3', '### Removed\n- A key.', '2.0.0'],
+    ['0.9.3', '### Removed\n- A key.', '0.10.0 or 1.0.0'],
+    ['0.9.3', '### Fixed\n- **Breaking:** A default.', '0.10.0 or 1.0.0'],
   ] as const) {
     const message = new Repository(changelogAfter(previous, notes)).refusal(previous);
     assert.equal(/ need (.+): /.exec(message)?.[1], allowed);

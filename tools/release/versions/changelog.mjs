@@ -45,8 +45,8 @@ export function addRelease(text, version, date) {
 }
 
 /**
- * Lists the versions that a release with these notes may have
- * (docs/reference/upgrading.md#promises-between-versions).
+ * Lists the versions that a release with these notes may have. Before 1.0.0, a minor release may
+ * break a name.
  * @param {string} previous
  * @param {string} notes
  * @returns {string[]} the lowest first
@@ -57,7 +57,7 @@ export function allowedVersions(previous, notes) {
   const adds = /^### (Added|Changed|Deprecated)/m.test(notes);
   return [
     ...(breaks || adds ? [] : [`${major}.${minor}.${patch + 1}`]),
-    ...(breaks ? [] : [`${major}.${minor + 1}.0`]),
+    ...(breaks && major > 0 ? [] : [`${major}.${minor + 1}.0`]),
     `${major + 1}.0.0`,
   ];
 }

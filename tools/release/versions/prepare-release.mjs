@@ -79,7 +79,7 @@ function* notesProblems(version, notes, previous) {
   if (previous === undefined) return;
   const allowed = allowedVersions(previous, notes);
   if (!allowed.includes(version)) {
-    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/reference/upgrading.md#promises-between-versions.`;
+    yield `The changes since ${previous} need ${allowed.join(' or ')}: see docs/internals/releasing.md#write-the-changelog.`;
   }
 }
 
