@@ -96,10 +96,7 @@ export const seriesFiles = filesIn('packages/simulator/src', [
 ]);
 
 /** Both commands run these files, each with its share of the seeds or releases. */
-export const dividedFiles = [
-  ...seriesFiles,
-  ...filesIn('tests/process/promises', ['stored-data']),
-];
+export const dividedFiles = [...seriesFiles, ...filesIn('tests/process/promises', ['stored-data'])];
 
 /**
  * The share of each command. A range begins again at 1 if its test asserts something that only
