@@ -7,12 +7,12 @@ import { temporaryDirectory } from '../harness/paths.ts';
 import { freePort } from '../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../harness/running-program.ts';
 
-/** Saves a text as the operator > of PowerShell 5 does. */
+/** Saves a text as Notepad does with a byte order mark. */
 function save(path: string, text: string): void {
-  writeFileSync(path, `\ufeff${text.replaceAll('\n', '\r\n')}\r\n`, 'utf16le');
+  writeFileSync(path, `\ufeff${text.replaceAll('\n', '\r\n')}\r\n`);
 }
 
-test('a secure server and its tools work when PowerShell has saved all their files', async (t) => {
+test('a secure server and its tools work when Notepad has saved all their files', async (t) => {
   const cwd = temporaryDirectory('saved');
   /** Runs a line of sh, in which "$@" is the command. */
   const run = async (line: string): Promise<string> =>

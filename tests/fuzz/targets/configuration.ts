@@ -26,7 +26,7 @@ export async function zooCfg(): Promise<Target> {
   return {
     seeds: [
       joinParts([standalone]),
-      Buffer.from('\ufeffdataDir=/配置\r\nclientPort=2181\r\n', 'utf16le'),
+      Buffer.from('\ufeffdataDir=/配置\r\nclientPort=2181\r\n'),
       ...memberLists.map((list) => joinParts([ensemble + list, '1\n'])),
       ...memberLists.map((list) =>
         joinParts([`${ensemble}dynamicConfigFile=@/dynamic.1a\n`, '1', list]),

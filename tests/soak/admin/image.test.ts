@@ -313,7 +313,7 @@ peerTest('the health check reads zoo.cfg and myid as the server does', peers, as
   const port = await freePort();
   const container = new Container({ ZOO_MY_ID: '001' });
   const lines = `dataDir : ${container.root}/data\r\nadmin.enableServer false\r\n${await memberLine(1, port)}`;
-  writeFileSync(`${container.root}/conf/zoo.cfg`, `\ufeff${lines}`, 'utf16le');
+  writeFileSync(`${container.root}/conf/zoo.cfg`, `\ufeff${lines}`);
   const stop = await container.start(t, port);
   assert.equal((await container.exec('zkServer.sh', 'live')).code, 0);
   await stop();

@@ -54,7 +54,7 @@ test('the release reads an ensemble.json with a marker', async (t) => {
 });
 
 peerTest(
-  'the release and Java start with a rewritten zoo.cfg in UTF-16 that names Chinese paths',
+  'the release and Java start with a rewritten zoo.cfg in UTF-8 that names Chinese paths',
   ['java', 'zookeeper.jar'],
   async (t) => {
     const folder = join(temporaryDirectory('going-back'), '配置');
@@ -68,7 +68,7 @@ peerTest(
       'standaloneEnabled=false\r\nreconfigEnabled=true',
       `server.1=127.0.0.1:${await freePort()}:${await freePort()};127.0.0.1:${port}`,
     ];
-    writeFileSync(path, lines.join('\r\n'), 'utf16le');
+    writeFileSync(path, lines.join('\r\n'));
     const java: Command = [
       'java',
       '-cp',

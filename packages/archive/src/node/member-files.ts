@@ -1,12 +1,11 @@
 /** The files of the archiver in a member's `dataDir`. The server loads only this module. */
 
-import { existsSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
-import { readText } from '@meerkat/protocol/node';
 import { type BackupStatus, backupStatusShape } from '../archiver/backup-status.ts';
 import { ArchiveError } from '../base/archive-error.ts';
 import { field, hasShape, type Shape } from '../store/documents.ts';
@@ -132,7 +131,7 @@ function replaceFile(path: string, value: object, options: { flush: boolean }): 
 }
 
 function readNow<T>(path: string, shape: Shape<T>): T | null {
-  return existsSync(path) ? parse(path, readText(path), shape) : null;
+  return existsSync(path) ? parse(path, readFileSync(path, 'utf8'), shape) : null;
 }
 
 /** @throws ArchiveError when a later release has written the file */

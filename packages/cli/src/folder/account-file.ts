@@ -4,7 +4,8 @@
 
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
-import { fileLimits, readText } from '@meerkat/protocol/node';
+import { fileLimits } from '@meerkat/protocol/node';
+import { readNamedText } from '../base/read-text.ts';
 import { nameOf } from '../machine/service-user.ts';
 import type { Account } from '../machine/unit-properties.ts';
 import { InitError } from './init-error.ts';
@@ -21,7 +22,11 @@ export function formatAccount(account: Account): string {
 
 /** @throws InitError */
 export function readAccount(path: string): Account {
-  const { format, user, group = '' } = parseFields(readText(path, fileLimits.valueBytesMax)) ?? {};
+  const {
+    format,
+    user,
+    group = '',
+  } = parseFields(readNamedText(path, fileLimits.valueBytesMax)) ?? {};
   const problem = unknownFormatText(format);
   if (problem !== null) throw new InitError(`${path} ${problem}. Upgrade Meerkat`);
   if (isName(user) && (group === '' || isName(group))) return { user, group };

@@ -1,7 +1,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
+import { fileLimits, plainBytes, readBytes } from '@meerkat/protocol/node';
 import { type Credential, createAuthority } from './certificates.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
@@ -86,7 +86,7 @@ function pathOf(folder: InitFolder, purpose: Purpose, generation: Generation): s
 
 async function readCredential(path: string): Promise<Credential> {
   try {
-    const text = decodeText(await readBytes(path, fileLimits.storeBytesMax));
+    const text = plainBytes(await readBytes(path, fileLimits.storeBytesMax)).toString();
     const certificate = new X509Certificate(text);
     if (!certificate.checkPrivateKey(createPrivateKey(text))) {
       throw new Error('the key does not belong to the certificate');

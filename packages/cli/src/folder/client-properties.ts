@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { fileLimits, plainBytes, readBytes } from '@meerkat/protocol/node';
+import { fileLimits, plainBytes, readBytesSync } from '@meerkat/protocol/node';
+import { naming } from '../base/read-text.ts';
 import { writePrivateFile } from './init-folder.ts';
 import {
   adminPortOf,
@@ -54,7 +55,7 @@ export function addressLines({ server, adminUrl }: Addresses): string {
 /** Replaces the addresses in a `client.properties` that has some. All other lines stay. */
 export async function updateAddresses(path: string, addresses: Addresses): Promise<void> {
   if (!existsSync(path)) return;
-  const bytes = plainBytes(await readBytes(path, fileLimits.settingsBytesMax));
+  const bytes = naming(path, () => plainBytes(readBytesSync(path, fileLimits.settingsBytesMax)));
   const text = bytes
     .toString('latin1')
     .replace(

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type ConnectOptions, fileStore } from '@meerkat/client';
-import { decodeText, fileLimits, readBytes, readText } from '@meerkat/protocol/node';
+import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
+import { readPem } from '../base/read-text.ts';
 import { isEnsembleFolder } from '../lookup/client-file.ts';
 import { Target } from '../lookup/target.ts';
 import type { TargetOptions } from '../lookup/target-options.ts';
@@ -71,7 +72,7 @@ export class InitFolder {
   trusted(manifest: Pick<Manifest, 'members'>, purpose: 'members' | 'clients'): string {
     if (manifest.members[0]?.adopted) return '';
     const path = this.member(this.modelId(manifest), `${purpose}-ca.pem`);
-    return readText(path, fileLimits.storeBytesMax);
+    return readPem(path);
   }
 
   /** Keeps the folder out of git. */

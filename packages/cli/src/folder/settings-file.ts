@@ -1,7 +1,7 @@
 /** Edits a zoo.cfg. All other lines keep their place and their bytes. */
 import { PropertiesSyntaxError, readProperties } from '@meerkat/engine';
 import {
-  decodeLine,
+  decodeText,
   FileContentError,
   fileLimits,
   plainBytes,
@@ -23,6 +23,8 @@ export interface Setting {
 export function readSettings(path: string): Setting[] {
   try {
     const bytes = plainBytes(readBytesSync(path, fileLimits.settingsBytesMax));
+    // Refuses a value that is not in UTF-8.
+    decodeText(bytes);
     return parseSettings(bytes.toString('latin1'));
   } catch (error) {
     if (!(error instanceof PropertiesSyntaxError || error instanceof FileContentError)) throw error;
@@ -30,11 +32,11 @@ export function readSettings(path: string): Setting[] {
   }
 }
 
-/** Splits a text into its settings. */
+/** Splits a text into its settings. @param content one character for each byte of UTF-8 */
 export function parseSettings(content: string): Setting[] {
   const lines = content.matchAll(/(?!$)([ \t\f]*[#!][^\n]*|(?:[^\\\n]|\\.?)*)\n?/gs);
   return Array.from(lines, ([, text = '']) => {
-    const [property] = readProperties(decodeLine(text));
+    const [property] = readProperties(Buffer.from(text, 'latin1').toString());
     return { key: property?.key.trim() ?? '', value: property?.value.trim() ?? '', text };
   });
 }

@@ -4,14 +4,16 @@
  * still that of the copy, or a later revision has replaced it. Any other one is an operator's
  * change.
  */
+
 import { scryptSync } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseFields } from '@meerkat/engine';
 import { sideFormat, unknownFormatText } from '@meerkat/protocol';
-import { fileLimits, readText } from '@meerkat/protocol/node';
+import { fileLimits } from '@meerkat/protocol/node';
 import { isPublicSetting, isSecretKey } from '@meerkat/server/offline';
 import { memberChangeLimits } from '../base/limits.ts';
+import { readNamedText } from '../base/read-text.ts';
 import { InitError } from './init-error.ts';
 import { writePrivateFile } from './init-folder.ts';
 import { replaceSettings, type Setting, settingOf, valuesOf } from './settings-file.ts';
@@ -119,7 +121,9 @@ export function isMembersKey(key: string): boolean {
 /** Reads the copy in a directory; null if it has none. @throws InitError */
 export function readRevision(directory: string): SettingsRecord | null {
   const path = join(directory, revisionName);
-  return existsSync(path) ? parseRevision(readText(path, fileLimits.storeBytesMax), path) : null;
+  return existsSync(path)
+    ? parseRevision(readNamedText(path, fileLimits.storeBytesMax), path)
+    : null;
 }
 
 export function writeRevision(directory: string, record: SettingsRecord): Promise<void> {

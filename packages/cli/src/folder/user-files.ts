@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { shellWord } from '@meerkat/protocol';
-import { fileLimits, passwordIn, readBytes } from '@meerkat/protocol/node';
+import { fileLimits, passwordIn, readBytesSync } from '@meerkat/protocol/node';
+import { naming } from '../base/read-text.ts';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
@@ -20,7 +21,9 @@ export async function writeUserCertificate(
   if (!existsSync(passwordPath)) {
     await writePrivateFile(passwordPath, randomBytes(24).toString('hex'));
   }
-  const password = passwordIn(await readBytes(passwordPath, fileLimits.valueBytesMax));
+  const password = naming(passwordPath, () =>
+    passwordIn(readBytesSync(passwordPath, fileLimits.valueBytesMax)),
+  );
   const request = { commonName: name, hosts: [], usages: ['clientAuth'], expires } as const;
   const credential = await issueCertificate(authorities.clients, request);
   const store = await encodePkcs12(credential, name, password);

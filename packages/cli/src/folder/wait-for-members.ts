@@ -2,10 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { tlsDialerOf } from '@meerkat/client';
-import { decodeText, fileLimits, readBytes } from '@meerkat/protocol/node';
 import { askWord } from '@meerkat/server/members';
 import { parseProperties } from '@meerkat/shell';
 import { type HostAndPort, parseHosts } from '../base/dial.ts';
+import { readPem } from '../base/read-text.ts';
 import { certificatesIn } from './certificates.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
@@ -72,15 +72,15 @@ async function findProblem(
       // A rebuilt folder has no keys before its first renewal.
       if (!existsSync(folder.member(id, stores[store]))) continue;
       const loaded = settings.get(`${stores.prefix}${store}.fingerprints`);
-      const written = await fingerprintsOf(folder.member(id, stores[store]));
+      const written = fingerprintsOf(folder.member(id, stores[store]));
       if (loaded !== written) stale.push(stores[store]);
     }
   }
   return stale.length === 0 ? null : `has not loaded ${stale.join(', ')}`;
 }
 
-async function fingerprintsOf(path: string): Promise<string> {
-  const text = decodeText(await readBytes(path, fileLimits.storeBytesMax));
+function fingerprintsOf(path: string): string {
+  const text = readPem(path);
   return certificatesIn(text)
     .map((block) => new X509Certificate(block).fingerprint256)
     .join(',');

@@ -168,7 +168,10 @@ test('an address that is empty, or has quotes or a comment, leads to no other se
 
 test('a default file in a broken encoding is not passed over', (t) => {
   const HOME = homeWith(t, { [usualFile]: '# staging\nm\0e\0e\0r\0' });
-  assert.throws(() => new Target({}, { environment: { HOME } }), /client.properties: only a part/);
+  assert.throws(
+    () => new Target({}, { environment: { HOME } }),
+    /client.properties: line 2 .* UTF-16/,
+  );
 });
 
 test('a misspelt variable, an empty option and a flag of Java lead to no other server', (t) => {
@@ -265,7 +268,7 @@ test('a pasted character in the JAAS file of a command gets one warning', (t) =>
   connection.clientOptions();
   connection.clientOptions();
   const texts = write.mock.calls.map((call) => String(call.arguments[0]));
-  assert.equal(texts.filter((text) => /misread: line 1 has .*U\+201C/.test(text)).length, 1);
+  assert.equal(texts.filter((text) => /misread: line 1 has .* outside ASCII/.test(text)).length, 1);
 });
 
 test('jute.maxbuffer raises the limits of the client, from a file or a flag', (t) => {

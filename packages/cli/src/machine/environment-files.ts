@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { fileLimits } from '@meerkat/protocol/node';
+import { readNamedText } from '../base/read-text.ts';
 
 /**
  * Returns the texts of the files that an `EnvironmentFile` names, in the order in which systemd
@@ -7,7 +9,9 @@ import { basename, dirname, join } from 'node:path';
  */
 export function readEnvironmentFiles(pattern: string): string {
   return pathsMatching(pattern)
-    .flatMap((path) => unlessUnreadable(() => [readFileSync(path, 'utf8')]))
+    .flatMap((path) =>
+      unlessUnreadable(() => [readNamedText(path, fileLimits.settingsBytesMax, /^\s*[#;]/)]),
+    )
     .join('\n\n');
 }
 

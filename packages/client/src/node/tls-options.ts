@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import { errorText } from '@meerkat/protocol';
-import { fileLimits, plainStore, readBytes, withPassword } from '@meerkat/protocol/node';
+import { fileLimits, plainStore, readBytes } from '@meerkat/protocol/node';
 import { type KeyAndChain, readKeyStore, readTrustStore } from '@meerkat/security/tls/stores';
 import { Trust } from '@meerkat/security/tls/trust';
 import { BadArgumentsError } from '../base/errors.ts';
@@ -142,7 +142,7 @@ async function readStore<Content>(
 ): Promise<Content> {
   const bytes = await readTlsFile(name, store);
   try {
-    return await withPassword(passphrase, (spelling) => read(bytes, spelling));
+    return await read(bytes, passphrase);
   } catch (error) {
     throw unusableFile(`tls.${name}`, describeFile(store), error);
   }

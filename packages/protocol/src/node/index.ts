@@ -2,13 +2,10 @@
  * Reads the files that users write, and syncs directories. Only this folder of the package uses
  * Node.js.
  */
-export { decodeLine, decodeText, plainBytes, plainStore } from './encodings.ts';
 export { FileContentError } from './file-content-error.ts';
 export { keyBeside } from './key-beside.ts';
 export { fileLimits } from './limits.ts';
 export { nearestKey } from './nearest-key.ts';
-export { passwordIn, withPassword } from './passwords.ts';
-export { pastedCharacterIn } from './pasted-characters.ts';
 export { readBytes, readBytesSync, readText } from './read-file.ts';
 export { readLines } from './read-lines.ts';
 export {
@@ -18,3 +15,4 @@ export {
   type SecurityNamespace,
 } from './security-keys.ts';
 export { onUnsyncableDirectory, syncDirectory, syncDirectoryLater } from './sync-directory.ts';
+export { decodeText, passwordIn, plainBytes, plainStore } from './text.ts';

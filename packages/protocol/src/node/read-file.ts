@@ -1,9 +1,9 @@
 /** Reads the files that users write. Any of them may be a pipe. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { decodeText } from './encodings.ts';
 import { FileContentError } from './file-content-error.ts';
 import { fileLimits } from './limits.ts';
+import { decodeText } from './text.ts';
 
 /** Reads a text as `decodeText` does. @throws FileContentError, or the system's error */
 export function readText(path: string, bytesMax: number = fileLimits.settingsBytesMax): string {

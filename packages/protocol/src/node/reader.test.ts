@@ -4,86 +4,93 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import { decodeText, plainStore } from './encodings.ts';
-import { passwordIn, withPassword } from './passwords.ts';
 import { readBytes, readBytesSync } from './read-file.ts';
 import { readLines } from './read-lines.ts';
+import { decodeText, passwordIn, plainStore } from './text.ts';
 
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-/** The forms in which Notepad, PowerShell and other editors save a text. */
+/** The forms in which editors save a text in UTF-8. */
 function savedForms(text: string): Buffer[] {
   return ['\n', '\r\n', '\r'].flatMap((end) =>
-    ['', '\ufeff'].flatMap((mark) => {
-      const saved = mark + text.replaceAll('\n', end);
-      return [Buffer.from(saved), utf16(saved), utf16(saved).swap16()];
-    }),
+    ['', '\ufeff'].map((mark) => Buffer.from(mark + text.replaceAll('\n', end))),
   );
+}
+
+/** A text in UTF-16, with both orders of bytes, with and without a mark. */
+function utf16Forms(text: string): Buffer[] {
+  return [text, `\ufeff${text}`].flatMap((saved) => [utf16(saved), utf16(saved).swap16()]);
 }
 
 async function linesOf(chunks: Iterable<Buffer>, bytesMax?: number): Promise<string[]> {
   const lines: string[] = [];
   for await (const line of readLines(Readable.from(chunks), bytesMax)) lines.push(line);
-  return lines.filter((line) => line !== '');
+  return lines;
 }
 
-test('a text is the same with any byte order mark, line end and form of UTF-16', () => {
-  for (const text of ['dataDir=/données/配置/🦡\ntickTime=2\n', '1', '1\n', '']) {
+const bytewise = (bytes: Buffer): Buffer[] => [...bytes].map((byte) => Buffer.of(byte));
+
+test('a text is the same with any byte order mark and line end', () => {
+  for (const text of ['dataDir=/données/配置/🦡\ufffd\ntickTime=2\n', '1', '1\n', '']) {
     for (const bytes of savedForms(text))
       assert.equal(decodeText(bytes), text, bytes.toString('hex'));
   }
+  assert.equal(decodeText(Buffer.from('\ufeffa=1\n\ufeffb=2\n')), 'a=1\nb=2\n');
 });
 
-test('lines in Latin-1 and UTF-8, and marks of concatenated files, can be mixed', () => {
-  const bytes = Buffer.concat([latin1('# Grüße\n'), Buffer.from('\ufeffa=配置\n')]);
-  assert.equal(decodeText(bytes), '# Grüße\na=配置\n');
+test('comments in ISO 8859-1, GBK and Shift JIS are harmless', () => {
+  const comments = latin1('# Grüße\n ! \xc5\xe4\xd6\xc3\n# \x95\\\n# \x95\\\n');
+  const text = decodeText(Buffer.concat([comments, Buffer.from('a=配置\n')]));
+  assert.equal(text.split('\n')[4], 'a=配置');
 });
 
-test('UTF-32, and UTF-16 in only a part of a file, are refused with their name', () => {
-  const marked = utf16('\ufeffa=1\r\n');
-  for (const parts of [
-    [latin1('a=1\r\n'), utf16('b=2\r\n')],
-    [marked, latin1('b=2\r\n')],
-    [marked, latin1('b=22\r\n')],
-    [Buffer.from(marked).swap16(), latin1('b=22\r\n')],
-  ]) {
-    assert.throws(() => decodeText(Buffer.concat(parts)), /only a part of it is in UTF-16/);
-  }
-  assert.throws(() => decodeText(Buffer.from('fffe000061000000', 'hex')), /it is in UTF-32/);
+test('a value that is not in UTF-8 is refused with its line, and is not quoted', () => {
+  const message = 'line 2 is not in UTF-8; save the file as UTF-8';
+  for (const text of ['# ä\r\npassword=hünter', 'password=a\\\n#hünter', '# \\\nb=ü'])
+    assert.throws(() => decodeText(latin1(text)), { name: 'FileContentError', message });
 });
 
-test('PEM is converted, and a binary store is not', () => {
+test('UTF-16 and UTF-32 are refused, also in only a part of a file', () => {
+  const utf32 = Buffer.from('fffe000061000000', 'hex');
+  for (const bytes of [...utf16Forms('# a\r\nb=2'), ...utf16Forms('1\n'), utf32])
+    assert.throws(() => decodeText(bytes), /line \d has zero bytes, as in UTF-16; save/);
+  const appended = Buffer.concat([latin1('a=1\r\n'), utf16('b=2\r\n')]);
+  assert.throws(() => decodeText(appended), /line 2 has zero bytes/);
+});
+
+test('PEM is converted or refused, and a binary store stays as it is', () => {
   const pem = '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n';
   for (const bytes of savedForms(pem)) assert.equal(plainStore(bytes).toString(), pem);
+  assert.deepEqual(plainStore(latin1(`Müller\n${pem}`)), latin1(`Müller\n${pem}`));
+  for (const bytes of utf16Forms(pem)) assert.throws(() => plainStore(bytes), /as in UTF-16/);
   for (const start of ['3082', 'feedfeed']) {
     const store = Buffer.from(`${start}0d0a610062000d`, 'hex');
     assert.deepEqual(plainStore(store), store);
   }
 });
 
-test('the lines of a stream do not depend on its encoding or its chunks', async () => {
-  for (const bytes of savedForms('create /配置 é\nls /')) {
-    for (const chunks of [[bytes], [...bytes].map((byte) => Buffer.of(byte))])
-      assert.deepEqual(await linesOf(chunks), ['create /配置 é', 'ls /']);
+test('the lines of a stream do not depend on its line ends or its chunks', async () => {
+  for (const bytes of savedForms('create /配置 é\n\nls /')) {
+    for (const chunks of [[bytes], bytewise(bytes)])
+      assert.deepEqual(await linesOf(chunks), ['create /配置 é', '', 'ls /']);
   }
-  assert.deepEqual(await linesOf([latin1('set /a é\n')]), ['set /a é']);
   await assert.rejects(linesOf([latin1('ls\n12'), latin1('345')], 4), /a line has more than 4/);
 });
 
-test('a password file opens the store of the typed password, and that of its exact content', async () => {
-  const opens = (bytes: Buffer, password: string): Promise<boolean> =>
-    withPassword(passwordIn(bytes), (spelling) =>
-      spelling === password ? Promise.resolve(true) : Promise.reject(new Error(spelling)),
-    );
-  for (const text of ['pä ss', 'pä ss\n', 'pä ss\n\n', 'pä ss \n']) {
-    for (const bytes of savedForms(text)) assert.ok(await opens(bytes, 'pä ss'));
-    assert.ok(await opens(latin1(text), 'pä ss'));
-    for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), latin1(text)])
-      assert.ok(await opens(bytes, bytes.toString().replace(/\n$/, '')));
+test('a stream ends with an error at the first line that is not in UTF-8', async () => {
+  const script = latin1('ls /\r\nls /\r\nset /a é\r\n');
+  await assert.rejects(linesOf(bytewise(script)), /line 3 is not in UTF-8/);
+  for (const bytes of utf16Forms('ls /\r\n'))
+    await assert.rejects(linesOf([bytes]), /line 1 has zero bytes/);
+});
+
+test('a password has the blanks of its file, but not its mark and line ends', () => {
+  for (const end of ['', '\n', '\n\n']) {
+    for (const bytes of savedForms(` pä ss ${end}`)) assert.equal(passwordIn(bytes), ' pä ss ');
   }
-  assert.ok(await opens(Buffer.from('pä'), 'pÃ¤'));
-  await assert.rejects(opens(latin1('other \n'), 'password'), { message: 'other ' });
+  for (const text of ['pä', '#pä']) assert.throws(() => passwordIn(latin1(text)), /not in UTF-8/);
+  for (const bytes of utf16Forms('pass')) assert.throws(() => passwordIn(bytes), /as in UTF-16/);
 });
 
 test('a file above its limit is refused, also if it reports no size', async (t) => {

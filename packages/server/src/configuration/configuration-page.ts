@@ -17,9 +17,13 @@ ask for security.
 
 ## Encodings
 
-\`zoo.cfg\` and the other text files may be in UTF-8 or UTF-16, with a byte order mark and any line ends.
-A line that is not valid UTF-8 is read as ISO 8859-1, except in an import and, as in Java, in a JAAS file. A
-password file may end with blanks and empty lines. [Limits](limits.md#files) has the sizes.
+\`zoo.cfg\` and the other text files are read as UTF-8. They may have a byte order mark, any line ends, and
+comments in another encoding. A file in UTF-16, or a value that is not UTF-8, is refused with its line. For a path,
+the message has the line with \`\\u\` escapes that keeps the directory in use. [Limits](limits.md#files) has the sizes.
+
+A password file may end with empty lines. As in Java, blanks belong to the password, and quotes to a value. The server
+does not create a \`dataDir\` whose name seems misread: with quotes, a comment, an invisible character or a single
+backslash. The same holds for \`dataLogDir\` once the server has data.
 
 Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters.
 For \`dataDir=/srv/données\` in UTF-8, Java creates \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a

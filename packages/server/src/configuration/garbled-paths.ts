@@ -64,7 +64,8 @@ function isDataKey(key: string): boolean {
   return ['dataDir', 'dataLogDir'].includes(withoutPrefix(key));
 }
 
-function hasData(directory: string): boolean {
+/** Whether a data directory has snapshots or logs. */
+export function hasData(directory: string): boolean {
   try {
     return readdirSync(join(directory, versionDirectory)).length > 0;
   } catch (error) {

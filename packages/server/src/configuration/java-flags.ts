@@ -1,5 +1,11 @@
 import { dirname, join } from 'node:path';
-import { concernsSecurity, FileContentError, readText } from '@meerkat/protocol/node';
+import {
+  concernsSecurity,
+  FileContentError,
+  fileLimits,
+  plainBytes,
+  readBytesSync,
+} from '@meerkat/protocol/node';
 import { ConfigurationError } from './settings/configuration-error.ts';
 import { isUnknown } from './unknown-security-keys.ts';
 
@@ -57,7 +63,9 @@ function isUnknownSecurityKey(key: string): boolean {
  */
 function readScript(path: string): string {
   try {
-    return readText(path).replace(/^[ \t]*#.*|\bCLIENT_JVMFLAGS="[^"]*"/gm, '');
+    // Only the keys of flags are used, so values and comments may be in any encoding.
+    const text = plainBytes(readBytesSync(path, fileLimits.settingsBytesMax)).toString();
+    return text.replace(/^[ \t]*#.*|\bCLIENT_JVMFLAGS="[^"]*"/gm, '');
   } catch (error) {
     if (!(error instanceof FileContentError)) return '';
     // The script may require authentication.

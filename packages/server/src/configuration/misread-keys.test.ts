@@ -23,12 +23,6 @@ function warningsOf(t: TestContext, lines: string): string {
 
 test('the refusal for a missing key names the line that is meant to set it, and the cause', (t) => {
   for (const [line, cause] of [
-    ['\u00a0\u00a0dataDir=/a', /a no-break space \(U\+00A0\)/],
-    ['dataDir\u00a0=\u00a0/a', /a no-break space/],
-    ['\u3000dataDir=/a', /a typographic space/],
-    ['data\u200bDir=/a', /an invisible character \(U\+200B\)/],
-    ['dataDir\uff1d/a', /a full-width character \(U\+FF1D\)/],
-    ['dataDir\uff1dC:/a', /a full-width character/],
     ['datadir=/a', /datadir is an unknown key; write dataDir/],
     ['data_dir=/a', /write dataDir/],
   ] as const) {
@@ -41,22 +35,35 @@ test('the refusal for a missing key names the line that is meant to set it, and 
   assert.match(refusalOf(t, 'clientPort=1\n\u00a0#dataDir=/a').message, /add a line/);
 });
 
+test('the refusal for a missing key warns about a key with a pasted character', (t) => {
+  for (const start of ['\u00a0dataDir=', 'dataDir\u00a0=', 'data\u200bDir=', 'dataDir\uff1dC:']) {
+    const { message, warnings } = refusalOf(t, `clientPort=2181\n${start}/a\n`);
+    assert.match(message, /Cannot start without dataDir/);
+    assert.match(warnings.join('\n'), /:2: the line has no effect: .* outside ASCII/);
+  }
+});
+
+test('a security key with a pasted character is refused', (t) => {
+  for (const key of ['\u00a0sslQuorum', 'ssl\u200bQuorum', 'sessionRequireClientSASLAuth\u00a0'])
+    assert.match(refusalOf(t, `${standalone}${key}=true`).message, /:3: .* may ask for security/);
+});
+
 test('a refusal has warnings about the unknown keys before and after its line', (t) => {
   const { message, warnings } = refusalOf(t, `foo=1\ntickTime=2\u00a0\nsnapcount=9\n${standalone}`);
-  assert.match(message, /:2: Cannot start: tickTime .* a no-break space/);
+  assert.match(message, /:2: Cannot start: tickTime .* an invisible character/);
   assert.match(warnings.join('\n'), /:1: foo is an unknown key.*\n.*:3: .* write snapCount/);
 });
 
 test('pasted characters in an optional line give a warning, and the server starts', (t) => {
-  assert.match(warningsOf(t, '\u00a0server.1=a:1:2'), /:3: server.1 is not set: .* no-break/);
-  assert.match(warningsOf(t, 'dataLogDir=/a\u00a0'), /:3: the value of dataLogDir .* no-break/);
+  assert.match(warningsOf(t, '\u00a0server.1=a:1:2'), /:3: the line has no effect: .* no-break/);
+  assert.match(warningsOf(t, 'dataLogDir=/a\u00a0'), /:3: the value of dataLogDir .* invisible/);
   assert.equal(warningsOf(t, 'admin.clusterName=a\u00a0b'), '');
 });
 
 test('a pasted line of the dynamic file is refused with its cause', (t) => {
   const text = `${standalone}dynamicConfigFile=$DIR/members`;
   const { message } = refusalOf(t, text, { members: '\u00a0server.1=a:1:2' });
-  assert.match(message, /members:1: Cannot read server.1: the line has a no-break space/);
+  assert.match(message, /members:1: Cannot read the line: .* outside ASCII/);
 });
 
 test('a password after a pasted separator is in no message', (t) => {

@@ -1,6 +1,6 @@
 /** Explains lines that look like a setting, but are none for Java and so for this server. */
 import type { Property } from '@meerkat/engine';
-import { nearestKey, pastedCharacterIn } from '@meerkat/protocol/node';
+import { nearestKey } from '@meerkat/protocol/node';
 import { findKey, keyGroups, withoutPrefix } from './key-table.ts';
 import { isMembershipKey } from './membership.ts';
 import type { PropertiesFile } from './properties-file.ts';
@@ -14,17 +14,18 @@ interface MisreadKey {
   readonly cause: string;
 }
 
-/** Returns a warning for each key with a pasted character, and each value with one at an end. */
+/** The cause and the remedy for a key that fails `isAscii`. */
+export const notAsciiText =
+  'the key has a character outside ASCII, such as a no-break space; type the line again';
+
+/** Warns about keys that are not in ASCII, and values with a pasted character at an end. */
 export function pastedLineWarnings({ path, properties }: PropertiesFile): string[] {
-  return properties.flatMap((property) => {
-    const place = `${path}:${property.line}`;
-    const misread = pastedKey(property);
-    if (misread !== null) return [`${place}: ${misread.meant} is not set: ${misread.cause}`];
-    const name = javaTrim(property.key);
-    const value = javaTrim(property.value);
-    const pasted = pastedCharacterIn(value.slice(0, 1) + value.slice(-1));
-    if (pasted === null || !isKey(name) || pastedCharacterIn(name) !== null) return [];
-    return [`${place}: the value of ${name} begins or ends with ${pasted}`];
+  return properties.flatMap(({ key, value, line }) => {
+    if (!isAscii(key)) return `${path}:${line}: the line has no effect: ${notAsciiText}`;
+    const name = javaTrim(key);
+    const ends = javaTrim(value).slice(0, 1) + javaTrim(value).slice(-1);
+    if (!isKey(name) || !/[\p{Z}\p{Cf}\p{Pi}\p{Pf}]/u.test(ends)) return [];
+    return `${path}:${line}: the value of ${name} begins or ends with an invisible character or a typographic quote, which is a part of it`;
   });
 }
 
@@ -36,18 +37,15 @@ export function explainRefusal(
   const warnings = pastedLineWarnings(file);
   let refusal = error;
   for (const property of file.properties) {
+    if (!isAscii(property.key) || isKey(javaTrim(property.key))) continue;
     const place = { file: file.path, line: property.line };
-    const name = javaTrim(property.key);
-    const pasted = pastedKey(property);
-    if (pasted === null && isKey(name)) continue;
-    const misread = pasted ?? misspeltKey(property);
+    const misread = misspeltKey(property);
     if (misread !== null && misread.meant === refusal.missingKey) {
       refusal = new ConfigurationError(
         place,
         `Cannot start without ${misread.meant}: ${misread.cause}`,
       );
     }
-    if (pasted !== null) continue;
     const unknown = `${unknownKeyText(property)} is an unknown key; check its spelling`;
     warnings.push(`${place.file}:${place.line}: ${misread?.cause ?? unknown}`);
   }
@@ -59,7 +57,7 @@ export function explainRefusal(
 export function unknownKeyText({ key, value, line }: Property): string {
   // A word without a value may be a password that has slipped into a line of its own.
   const isWord = /^=*$/.test(javaTrim(value));
-  return isWord || pastedCharacterIn(key) !== null ? `the word in line ${line}` : javaTrim(key);
+  return isWord || !isAscii(key) ? `the word in line ${line}` : javaTrim(key);
 }
 
 /** Cuts a key at a separator that Java does not know, because the rest may be a password. */
@@ -67,16 +65,9 @@ export function shownKey(key: string): string {
   return javaTrim(key).replace(/(?<=\w)[\s\uff1a\uff1d].*/s, '...');
 }
 
-/** Finds the key that a line would set without its pasted characters. */
-export function pastedKey({ key }: Property): MisreadKey | null {
-  const pasted = pastedCharacterIn(key);
-  if (pasted === null) return null;
-  const plain = key
-    .normalize('NFKC')
-    .replace(/\p{Cf}/gu, '')
-    .replaceAll('\u3002', '.');
-  const meant = withoutPrefix(/^[^\w#!]*([\w.]+)/.exec(plain)?.[1] ?? '');
-  return isKey(meant) ? { meant, cause: `the line has ${pasted}` } : null;
+/** All keys are in ASCII. Text from a web page or a word processor may only look so. */
+export function isAscii(key: string): boolean {
+  return !/[^\0-\x7f]/.test(key);
 }
 
 /** Finds the key that an unknown one is a misspelling of. */

@@ -1,30 +1,41 @@
-import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
-import { findKey } from './key-table.ts';
+import type { Property } from '@meerkat/engine';
+import { hasData } from './garbled-paths.ts';
+import { findKey, withoutPrefix } from './key-table.ts';
 import type { PropertiesFile } from './properties-file.ts';
-import { withResolvedPaths } from './relative-paths.ts';
+import { ConfigurationError } from './settings/configuration-error.ts';
 import { javaTrim } from './values/java-trim.ts';
 
 /**
  * Warns about paths of a zoo.cfg that do not exist and are probably not those that the user means.
- * They are read as in Java, so a server would start with a new data directory.
+ * They are read as in Java.
+ *
+ * @param properties those of the file, with the paths in use
+ * @throws ConfigurationError if the server would start without its data because of such a path
  */
-export function misreadPathWarnings(file: PropertiesFile): string[] {
+export function checkMisreadPaths(file: PropertiesFile, properties: readonly Property[]): string[] {
   const lines = file.javaText.split('\n');
-  return withResolvedPaths(file.properties, file.path).flatMap(({ key, value, line }) => {
+  const last = new Map(properties.map((one) => [withoutPrefix(javaTrim(one.key)), one]));
+  const dataDir = javaTrim(last.get('dataDir')?.value ?? '');
+  return [...last].flatMap(([key, { value, line }]) => {
     const path = javaTrim(value);
     if (findKey(key)?.type !== 'path' || existsSync(path)) return [];
     const cause = causeOf(lines[line - 1] ?? '', path);
     if (cause === null) return [];
-    return [`${file.path}:${line}: ${key} is read as ${path}, which does not exist; ${cause}`];
+    const problem = `${key} is read as ${path}, which does not exist; ${cause}`;
+    if (key !== 'dataDir' && !(key === 'dataLogDir' && hasData(dataDir)))
+      return [`${file.path}:${line}: ${problem}`];
+    throw new ConfigurationError(
+      { file: file.path, line },
+      `Cannot start: ${problem}. If the name is right, create the directory`,
+    );
   });
 }
 
-/** @param line with one character for each byte */
 function causeOf(line: string, path: string): string | null {
-  if (!isUtf8(Buffer.from(line, 'latin1')))
-    return 'the line is not in UTF-8, so save the file as UTF-8 if that name is garbled';
-  if (/["']$|\s#/.test(path)) return 'quotes and a comment are part of a value, so remove them';
+  if (/["'\p{Pi}\p{Pf}]$|\s#/u.test(path))
+    return 'quotes and a comment are part of a value, so remove them';
+  if (/(?! )[\p{Z}\p{Cf}]/u.test(path)) return 'it has an invisible character, so type it again';
   if (/\\[^u:= ]/.test(line.replaceAll('\\\\', '')))
     return 'a backslash begins an escape, so write / or \\\\';
   const twin = ['NFC', 'NFD'].find((form) => existsSync(path.normalize(form)));

@@ -13,21 +13,22 @@ import {
 } from './membership.ts';
 import {
   explainRefusal,
-  pastedKey,
+  isAscii,
+  notAsciiText,
   pastedLineWarnings,
   shownKey,
   unknownKeyText,
 } from './misread-keys.ts';
-import { misreadPathWarnings } from './misread-paths.ts';
+import { checkMisreadPaths } from './misread-paths.ts';
 import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
 import { ConfigurationError, formatPlace, ValueError } from './settings/configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
 import { resolveRequiredSchemes } from './settings/sasl-settings.ts';
 import type { ConfigurationNotice, ServerConfig } from './settings/server-config.ts';
-import { escapeValue } from './static-configuration.ts';
 import { unexpandedPathWarnings } from './unexpanded-paths.ts';
 import { checkUnknownSecurityKeys } from './unknown-security-keys.ts';
+import { escapeValue } from './values/escape-value.ts';
 import { javaTrim } from './values/java-trim.ts';
 
 /** A configuration with messages about it. */
@@ -90,8 +91,9 @@ function configurationOf(
   const reading = new ConfigurationReader(draft, path);
   draft.server.maskedText = maskedConfiguration(file.properties);
   draft.server.sasl.properties = systemPropertiesOf(file.properties, defaults);
-  const warnings = [...misreadPathWarnings(file), ...pastedLineWarnings(file)];
+  const warnings = pastedLineWarnings(file);
   const properties = withPathsInUse(file, (warning) => warnings.push(warning));
+  warnings.push(...checkMisreadPaths(file, properties));
   reading.applyAll(withDefaults(properties, defaults));
   reading.checkFlags(environment);
   if (draft.dynamicConfigFile !== null) reading.applyDynamicFile(draft.dynamicConfigFile);
@@ -208,9 +210,8 @@ class ConfigurationReader {
     );
     for (const property of properties) {
       const key = javaTrim(property.key);
-      const misread = isMembershipKey(key) ? null : pastedKey(property);
-      if (misread !== null) {
-        const problem = `Cannot read ${misread.meant}: ${misread.cause}`;
+      if (!isAscii(key)) {
+        const problem = `Cannot read the line: ${notAsciiText}`;
         throw new ConfigurationError({ file, line: property.line }, problem);
       }
       const isVersion = key === 'version';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { EnsembleConfig, Oracle, QuorumConfig, QuorumMember } from '@meerkat/engine';
-import { fileLimits, readText } from '@meerkat/protocol/node';
+import { FileContentError, fileLimits, readText } from '@meerkat/protocol/node';
 import { applyOwnClientAddress, applyStandaloneClientAddress } from './client-addresses.ts';
 import { type Membership, toQuorumConfig } from './membership.ts';
 import { readMyId } from './my-id.ts';
@@ -110,8 +110,16 @@ function proposedMembers(draft: ConfigurationDraft, file: string): QuorumConfig 
 class OracleFile implements Oracle {
   readonly #path: string;
 
+  /** @throws ConfigurationError if the file exists, but could never say yes in its encoding */
   constructor(path: string) {
     this.#path = path;
+    try {
+      readText(path, fileLimits.valueBytesMax);
+    } catch (error) {
+      if (!(error instanceof FileContentError)) return;
+      const problem = `Cannot read the oracle: ${error.message}`;
+      throw new ConfigurationError({ file: path, line: 0 }, problem);
+    }
   }
 
   /** Whether the first character of the file is `1`; false when it cannot be read. */

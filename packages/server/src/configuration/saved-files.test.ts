@@ -12,11 +12,8 @@ type Save = (text: string) => Buffer;
 const windows = (text: string): string => `\ufeff${text.replaceAll('\n', '\r\n')}\r\n`;
 const utf8: Save = (text) => Buffer.from(text);
 const latin1: Save = (text) => Buffer.from(text, 'latin1');
-const editors: Save[] = [
-  utf8,
-  (text) => Buffer.from(windows(text)),
-  (text) => Buffer.from(windows(text), 'utf16le'),
-];
+const utf16: Save = (text) => Buffer.from(windows(text), 'utf16le');
+const editors: Save[] = [utf8, (text) => Buffer.from(windows(text))];
 
 const relative = 'pathsRelativeTo=file\nclientPort=2181\n';
 const snapshot = 'version-2/snapshot.0';
@@ -43,7 +40,7 @@ function valuesInJava(path: string): Record<string, string> {
   return Object.fromEntries(properties.map(({ key, value }) => [key, value]));
 }
 
-test('zoo.cfg, the dynamic file and myid are read as Notepad and PowerShell save them', (t) => {
+test('zoo.cfg, the dynamic file and myid are read as Notepad saves them', (t) => {
   const files = {
     'zoo.cfg': `dataDir=данные\n${relative}initLimit=9\nsyncLimit=5\nstandaloneEnabled=false\nadmin.clusterName=订单\ndynamicConfigFile=配置\n`,
     配置: 'server.7=127.0.0.1:2888:3888\n',
@@ -57,30 +54,73 @@ test('zoo.cfg, the dynamic file and myid are read as Notepad and PowerShell save
   }
 });
 
-test('a java.env that requires authentication is noticed in every encoding', (t) => {
+test('a java.env that requires authentication is noticed or refused in every encoding', (t) => {
   const files = {
     'zoo.cfg': `${relative}dataDir=data\n`,
     'java.env': 'JVMFLAGS=-Dzookeeper.sessionRequireClientSASLAuth=true\n',
   };
-  for (const save of editors)
+  for (const save of [...editors, (text: string) => latin1(text.replace(/true$/m, 'true # ä'))])
     assert.throws(() => dataDirOf(saved(t, files, save)), /without the required authentication/);
+  const path = saved(t, files);
+  writeFileSync(join(dirname(path), 'java.env'), utf16(files['java.env']));
+  assert.throws(() => dataDirOf(path), /java.env: Cannot check .* as in UTF-16/);
 });
 
-test('a zoo.cfg in Latin-1 keeps its meaning, and a warning names the encoding of a new path', (t) => {
-  const cfg = { 'zoo.cfg': `${relative}dataDir=données\n` };
-  assert.deepEqual(dataDirOf(saved(t, { ...cfg, 'données/myid': '1' }, latin1)), ['données', '']);
-  assert.match(dataDirOf(saved(t, cfg, latin1))[1], /:3: dataDir is read as .* not in UTF-8/);
+test('zoo.cfg, myid and the oracle are refused in UTF-16', (t) => {
+  const members = 'initLimit=9\nsyncLimit=5\nserver.1=a:1:2\nserver.2=b:1:2\noraclePath=oracle\n';
+  const files = { 'zoo.cfg': `${relative}dataDir=.\n${members}`, myid: '1\n', oracle: '1\n' };
+  for (const [name, text] of Object.entries(files)) {
+    const path = saved(t, files);
+    writeFileSync(join(dirname(path), name), utf16(text));
+    assert.throws(() => dataDirOf(path), new RegExp(`${name}: Cannot read .* line 1 .* UTF-16`));
+  }
 });
 
-test('a warning names the cause when a new path is probably not the one that was meant', (t) => {
-  const warningOf = (path: string): string =>
-    dataDirOf(saved(t, { 'zoo.cfg': `${relative}dataDir=${path}\n`, 'é/myid': '1' }))[1];
-  for (const path of ['"data"', 'data # mine'])
-    assert.match(warningOf(path), /quotes and a comment/);
-  assert.match(warningOf('zk\\data'), /read as .*zkdata, .* a backslash begins an escape/);
+test('in Latin-1, a comment is harmless, and a password is refused without being shown', (t) => {
+  const cfg = (line: string): string =>
+    saved(t, { 'zoo.cfg': `${relative}${line}\ndataDir=data\n` }, latin1);
+  assert.deepEqual(dataDirOf(cfg('# données')), ['data', '']);
+  for (const line of ['ssl.keyStore.password=hünter', 'dataLogDir=ü\\\nssl.password=hunter']) {
+    assert.throws(() => dataDirOf(cfg(line)), {
+      message:
+        /zoo.cfg: Cannot read the configuration: line 3 is not in UTF-8; save the file as UTF-8$/,
+    });
+  }
+});
+
+test('the refusal of a path in Latin-1 or GBK offers the line that keeps its directory', (t) => {
+  for (const name of ['données', '\xca\xfd\xbe\xdd']) {
+    const files = { 'zoo.cfg': `${relative}admin.clusterName=é\ndataDir=${name}\n` };
+    const path = saved(t, { ...files, [`${name}/${snapshot}`]: '' }, latin1);
+    assert.throws(
+      () => dataDirOf(path),
+      ({ message }: Error) => {
+        const offered = /zoo.cfg:4: .* not in UTF-8; .* write (.*?);/.exec(message)?.[1];
+        writeFileSync(path, `${relative}${offered}\n`);
+        return true;
+      },
+    );
+    assert.deepEqual(dataDirOf(path), [name, '']);
+  }
+});
+
+test('a new dataDir that is probably not the one that was meant is refused with the cause', (t) => {
+  const start = (path: string): [string, string] =>
+    dataDirOf(saved(t, { 'zoo.cfg': `${relative}dataDir=${path}\n`, 'é/myid': '1', 'a #/b': '' }));
+  for (const path of ['"data"', '\u201cdata\u201d', 'data # mine'])
+    assert.throws(() => start(path), /:3: Cannot start: .* quotes and a comment/);
+  for (const path of ['data\u00a0', '\u00a0data', 'da\u200bta'])
+    assert.throws(() => start(path), /an invisible character/);
+  assert.throws(() => start('zk\\data'), /read as .*zkdata, .* a backslash begins an escape/);
   // The file systems of macOS do not tell the forms apart.
-  if (process.platform === 'linux') assert.match(warningOf('e\u0301'), /Unicode form NFC/);
-  for (const path of ['zk\\\\data', 'a#1', '\\u00e4']) assert.equal(warningOf(path), '');
+  if (process.platform === 'linux') assert.throws(() => start('e\u0301'), /Unicode form NFC/);
+  for (const path of ['zk\\\\data', 'a#1', '\\u00e4', 'a #']) assert.equal(start(path)[1], '');
+});
+
+test('such a dataLogDir is refused if the server has data, and else gives a warning', (t) => {
+  const cfg = { 'zoo.cfg': `${relative}dataDir=data\ndataLogDir="log"\n` };
+  assert.match(dataDirOf(saved(t, cfg))[1], /:4: dataLogDir is read as .* quotes/);
+  assert.throws(() => dataDirOf(saved(t, { ...cfg, [`data/${snapshot}`]: '' })), /:4: Cannot/);
 });
 
 test('a data directory under a garbled name is used if only it has data', (t) => {
@@ -122,7 +162,7 @@ test('Java reads the values in use from a zoo.cfg that the server has rewritten'
       pathsRelativeTo: 'file',
       clientPort: '2181',
       dataLogDir: 'donnÃ©es',
-      'ssl.keyStore.password': 'Ã¤',
+      'ssl.keyStore.password': 'ä',
       dynamicConfigFile: 'иван.1',
     });
   }

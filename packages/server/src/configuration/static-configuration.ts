@@ -2,11 +2,12 @@ import { copyFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { dirname, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { decodeLine, syncDirectory, syncDirectoryLater } from '@meerkat/protocol/node';
+import { syncDirectory, syncDirectoryLater } from '@meerkat/protocol/node';
 import { findGarbledPaths } from './garbled-paths.ts';
 import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { hasPathsRelativeToFile } from './relative-paths.ts';
 import type { PortKind } from './settings/server-config.ts';
+import { escapeValue } from './values/escape-value.ts';
 import { javaTrim } from './values/java-trim.ts';
 
 /** Suffix of the copy before the first change (`QuorumPeerConfig.backupOldConfig`). */
@@ -72,32 +73,23 @@ function prepareMove(
   return { text: kept.join('\n'), options: { encoding: 'latin1', flush: true, mode } };
 }
 
-/** Escapes a value for a properties file, which Java reads as ISO 8859-1. */
-export function escapeValue(text: string): string {
-  return text.replaceAll('\\', '\\\\').replace(/[^ -~]/g, escapeUnit);
-}
-
-function escapeUnit(unit: string): string {
-  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-}
-
 /**
- * Returns the lines with `\u` escapes, so that Java and earlier releases read the values that this
- * server uses. Comments keep their bytes. So do paths whose garbled name is in use, and passwords,
- * which may be garbled in their stores.
+ * Returns the lines with `\u` escapes, so that Java reads the values that this server uses.
+ * Comments keep their bytes. So do paths whose garbled name is in use.
  */
 function linesForJava(file: PropertiesFile): string[] {
   const lines = file.javaText.split('\n');
   const garbled = findGarbledPaths(file).map(({ line }) => line);
-  for (const { key, line } of file.properties) {
-    if (garbled.includes(line) || key.endsWith('.password')) continue;
+  for (const { line } of file.properties) {
+    if (garbled.includes(line)) continue;
     let at = line - 1;
     do {
       // A backslash before such a letter has no meaning, but would undo its escape.
-      lines[at] = decodeLine(lines[at] ?? '').replace(
-        /\\\\|\\?([^\0-\x7f])/g,
-        (whole, unit?: string) => (unit === undefined ? whole : escapeUnit(unit)),
-      );
+      lines[at] = Buffer.from(lines[at] ?? '', 'latin1')
+        .toString()
+        .replace(/\\\\|\\?([^\0-\x7f])/g, (whole, unit?: string) =>
+          unit === undefined ? whole : escapeValue(unit),
+        );
     } while (isContinued(lines[at++] ?? ''));
   }
   return lines;

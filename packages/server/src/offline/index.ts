@@ -7,7 +7,7 @@ export {
 } from '../configuration/read-configuration.ts';
 export { isPublicSetting, isSecretKey } from '../configuration/secret-keys.ts';
 export { ConfigurationError } from '../configuration/settings/configuration-error.ts';
-export { escapeValue } from '../configuration/static-configuration.ts';
+export { escapeValue } from '../configuration/values/escape-value.ts';
 export { DataDirectoryLock, DirectoryLockedError } from '../directory-lock/data-directory-lock.ts';
 export { NodeDisk } from '../ports/node-disk.ts';
 export { MemoryShortError, SecondTree } from '../runtime/second-tree.ts';

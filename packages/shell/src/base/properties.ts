@@ -4,7 +4,10 @@
  */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
-  for (const line of text.replace(/\\[\r\n]\s*/g, '').split(/[\r\n]/)) {
+  // A backslash at the end of a comment continues nothing. In Shift JIS, it is half of a letter.
+  const lines = text.replace(/\r\n?/g, '\n').matchAll(/[ \t\f]*[#!][^\n]*|(?:[^\\\n]+|\\.?)+/gs);
+  for (const [logical] of lines) {
+    const line = logical.replace(/\\\n[ \t\f]*/g, '');
     const [, key, value = ''] = /^\s*([^\s#!=:][^\s=:]*)\s*[=:\s]?\s*(.*)$/.exec(line) ?? [];
     if (key !== undefined)
       properties.set(key, value.trimEnd().replace(/\\(u[\da-fA-F]{4}|.)/g, unescape));

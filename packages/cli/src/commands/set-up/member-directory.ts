@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
-import { fileLimits, readBytesSync, readText } from '@meerkat/protocol/node';
+import { fileLimits, readBytesSync } from '@meerkat/protocol/node';
 import { type LoadedConfiguration, readConfigurationFile } from '@meerkat/server/offline';
+import { readNamedText } from '../../base/read-text.ts';
 import { accountName, readAccount } from '../../folder/account-file.ts';
 import { readSettings, type Setting, valuesOf } from '../../folder/settings-file.ts';
 import { readRevision, type SettingsRecord } from '../../folder/settings-record.ts';
@@ -60,7 +61,7 @@ export function readMemberDirectory(
       `${key} in its zoo.cfg is ${JSON.stringify(values.get(key)) ?? 'missing'}, expected ${expected}. To use another disk, mount it at /var/lib/meerkat/data`,
     );
   }
-  const id = readText(join(path, 'data/myid'), fileLimits.valueBytesMax).trim();
+  const id = readNamedText(join(path, 'data/myid'), fileLimits.valueBytesMax).trim();
   if (/^\d+$/.test(id) && !values.has(`server.${id}`)) {
     throw refusal(`its zoo.cfg lacks server.${id}, so the member was removed. Add a new one`);
   }

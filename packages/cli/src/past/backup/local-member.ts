@@ -11,10 +11,11 @@ import {
 import type { BackupIdentity } from '@meerkat/archive/member-files';
 import { historyDirectory, isWildcardHost, readHistoryId, versionDirectory } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { fileLimits, readText } from '@meerkat/protocol/node';
+import { fileLimits } from '@meerkat/protocol/node';
 import { NodeDisk, type ServerConfig } from '@meerkat/server';
 import { askWord, lineEnsembleOf, parseMntr, parseSrvr } from '@meerkat/server/members';
 import { type HostAndPort, parseHosts } from '../../base/dial.ts';
+import { readNamedText } from '../../base/read-text.ts';
 import { findClientFile } from '../../lookup/client-file.ts';
 import { dialOf } from '../../lookup/target.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
@@ -145,7 +146,8 @@ export function archivedMember(
 ): ArchivedMember {
   const myid = join(dirname(folders.snapshots), 'myid');
   return {
-    id: /\d+/.exec(existsSync(myid) ? readText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
+    id:
+      /\d+/.exec(existsSync(myid) ? readNamedText(myid, fileLimits.valueBytesMax) : '')?.[0] ?? '0',
     disk: new NodeDisk(),
     folders: { ...folders, history: join(dirname(folders.logs), historyDirectory) },
     ask: () => askProgress(name, connect, folders),

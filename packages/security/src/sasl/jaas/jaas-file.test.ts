@@ -85,29 +85,34 @@ test('an empty property does not give a user an empty password', () => {
   assert.equal(parse(`x\${SUFFIX}`).get('Server')?.[0]?.options.get('user_a'), 'x');
 });
 
-test('a byte order mark and UTF-16 do not change the users, and Latin-1 is read as in Java', () => {
-  const text = 'Server {\r\n  a.DigestLoginModule required user_ann="pä";\r\n};\r\n';
+test('a byte order mark and comments in Latin-1 do not change the users', () => {
+  const text = 'Server {\r\n  a.DigestLoginModule required user_ann="pä"; // ä\r\n};/* \r\nä */';
   assert.deepEqual(usersOf(`\ufeff${text}`), { ann: 'pä' });
-  assert.deepEqual(usersOf(Buffer.from(`\ufeff${text}`, 'utf16le')), { ann: 'pä' });
-  assert.deepEqual(usersOf(Buffer.from(text, 'latin1')), { ann: 'p\ufffd' });
+  assert.deepEqual(usersOf(Buffer.from(text.replace('pä', 'p'), 'latin1')), { ann: 'p' });
+});
+
+test('a password in Latin-1 and a file in UTF-16 are refused with the line', () => {
+  const text = 'Server {\r\n  a.DigestLoginModule required user_ann="pä";\r\n};\r\n';
+  assert.throws(() => usersOf(Buffer.from(text, 'latin1')), /: line 2 is not in UTF-8; save/);
+  assert.throws(() => usersOf(Buffer.from(text, 'utf16le')), /: line 1 .* as in UTF-16; save/);
 });
 
 test('typographic quotes stay in a password as in Java, and a warning names their line', () => {
   const text = 'Server {\n a.DigestLoginModule required\n user_bob=\u201chunter\u201d;\n};';
   assert.deepEqual(usersOf(text), { bob: '\u201chunter\u201d' });
   assert.deepEqual(read(text).warnings, [
-    'line 3 has a typographic quote (U+201C); type the line again in ASCII',
+    'line 3 has a blank or punctuation outside ASCII, such as a typographic quote; type it again',
   ]);
   assert.deepEqual(read('// \u201c\nServer { a required user_b="\u00a0\u201c"; };').warnings, []);
 });
 
-test('the refusal of a pasted file names the line and the character, but no password', () => {
+test('the refusal of a pasted file names the line, but no password', () => {
   for (const [text, cause] of [
-    ['Server {\n\u00a0 a required user_b="hunter"; };', /line 2 has a no-break space/],
-    ['Server\u00a0{ a required user_b="hunter"; };', /line 1 has a no-break space/],
-    ['Server { a required\n\u00a0user_b="hunter"; };', /line 2 has a no-break space/],
-    ['Server { a required\nuser_b="hunter\u201d;\n};', /line 2 has a typographic quote/],
-    ['Server { a required\nuser_b="hunter"\uff1b\n};', /line 2 has a full-width character/],
+    ['Server {\n\u00a0 a required user_b="hunter"; };', /line 2 has a blank or punctuation/],
+    ['Server\u00a0{ a required user_b="hunter"; };', /line 1 has a blank or punctuation/],
+    ['Server { a required\n\u00a0user_b="hunter"; };', /line 2 has a blank or punctuation/],
+    ['Server { a required\nuser_b="hunter\u201d;\n};', /line 2 has a blank or punctuation/],
+    ['Server { a required\nuser_b="hunter"\uff1b\n};', /line 2 has a blank or punctuation/],
   ] as const) {
     assert.throws(
       () => usersOf(text),

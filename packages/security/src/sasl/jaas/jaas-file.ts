@@ -24,8 +24,8 @@ export type ClientLogin =
 export class JaasFile {
   readonly path: string;
   readonly #sections: ReadonlyMap<string, readonly JaasModule[]>;
-  /** The first line with each character that only looks like a blank or punctuation. */
-  readonly #pasted = new Map<string, number>();
+  /** The lines with a character that only looks like a blank or punctuation. */
+  readonly #pasted = new Set<number>();
 
   /**
    * Reads a file.
@@ -43,15 +43,12 @@ export class JaasFile {
       if (!stats.isFile() || stats.size > jaasBytesMax) {
         throw new JaasError(`it is not a regular file of at most ${jaasBytesMax} bytes`);
       }
-      // Java reads UTF-8 here, so its clients too have U+FFFD for the other letters of a password.
       const text = plainBytes(readBytesSync(this.path, jaasBytesMax)).toString();
       const property = (name: string): string | undefined => {
         const value = properties.get(name) ?? systemProperty(name);
         return typeof value === 'object' ? value.reveal() : value;
       };
-      this.#sections = parseJaas(text, property, (line, character) => {
-        if (!this.#pasted.has(character)) this.#pasted.set(character, line);
-      });
+      this.#sections = parseJaas(text, property, (line) => this.#pasted.add(line));
     } catch (error) {
       throw this.error(errorText(error));
     }
@@ -64,7 +61,12 @@ export class JaasFile {
 
   /** Messages about pasted characters, which are part of a name or password, as in Java. */
   get warnings(): string[] {
-    return [...this.#pasted].map(([character, line]) => `line ${line} has ${character}`);
+    const [line] = this.#pasted;
+    if (line === undefined) return [];
+    const others = this.#pasted.size > 1 ? `, and so have ${this.#pasted.size - 1} more` : '';
+    return [
+      `line ${line} has a blank or punctuation outside ASCII, such as a typographic quote${others}; type it again`,
+    ];
   }
 
   /** The names of all sections. */

@@ -1,5 +1,3 @@
-import { pastedCharacterIn } from '@meerkat/protocol/node';
-
 /** A login module in a section of a JAAS file. */
 export interface JaasModule {
   /** The name of its Java class. */
@@ -18,14 +16,15 @@ export type PropertyLookup = (name: string) => string | undefined;
 /**
  * Parses a JAAS file like Java's `ConfigFile`: `Section { module flag option="value"; };`.
  *
- * @param onPasted receives each line with a character that only looks like a blank or punctuation
+ * @param text with U+FFFD for bytes that are not UTF-8, which only comments may have
+ * @param onPasted receives each line with a blank or punctuation outside ASCII and outside quotes
  * @returns the modules of each section
  * @throws JaasError with the line and the expected token
  */
 export function parseJaas(
   text: string,
   property: PropertyLookup,
-  onPasted: (line: number, character: string) => void = () => {},
+  onPasted: (line: number) => void = () => {},
 ): ReadonlyMap<string, readonly JaasModule[]> {
   const tokens = new Tokens(text, onPasted);
   const sections = new Map<string, JaasModule[]>();
@@ -67,11 +66,11 @@ function readModule(tokens: Tokens, property: PropertyLookup): JaasModule {
 /** Reads words, strings and punctuation by the rules of Java's `StreamTokenizer`. */
 class Tokens {
   readonly #text: string;
-  readonly #onPasted: (line: number, character: string) => void;
+  readonly #onPasted: (line: number) => void;
   #at = 0;
   #line = 1;
 
-  constructor(text: string, onPasted: (line: number, character: string) => void) {
+  constructor(text: string, onPasted: (line: number) => void) {
     this.#text = text;
     this.#onPasted = onPasted;
   }
@@ -83,10 +82,12 @@ class Tokens {
 
   /** Reads a word or a string. */
   readText(expected: string): string {
-    if (this.skip('"')) return this.#readString();
-    const text = this.#match(word);
+    const isString = this.skip('"');
+    const text = isString ? this.#readString() : this.#match(word);
     if (text === null) throw this.error(`expected ${expected}`);
-    this.#notePasted(text);
+    if (text.includes('\ufffd'))
+      throw new JaasError(`line ${this.#line} is not in UTF-8; save the file as UTF-8`);
+    if (!isString) this.#notePasted(text);
     return text;
   }
 
@@ -109,8 +110,7 @@ class Tokens {
   }
 
   #notePasted(text: string): void {
-    const character = pastedCharacterIn(text);
-    if (character !== null) this.#onPasted(this.#line, character);
+    if (/[^\0-\x7f\p{L}\p{M}\p{N}\ufffd]/u.test(text)) this.#onPasted(this.#line);
   }
 
   /** A string ends at the next quote, or else with its line. */

@@ -6,7 +6,6 @@ import {
   passwordIn,
   plainStore,
   readBytes,
-  withPassword,
 } from '@meerkat/protocol/node';
 import {
   type StoreSettings,
@@ -65,11 +64,15 @@ export async function loadStore<Content>(
       ? (password?.reveal() ?? '')
       : await readFileOf(passwordKey, passwordPath, fileLimits.valueBytesMax, passwordIn);
   try {
-    return await withPassword(text, (spelling) => read(bytes, spelling));
+    return await read(bytes, text);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    if (error.kind === 'password')
-      throw new TlsSettingError(`${passwordKey} does not open ${location}; correct the password`);
+    if (error.kind === 'password') {
+      const blanks = text === text.trim() ? '' : ', of which the blanks at its ends are a part';
+      throw new TlsSettingError(
+        `${passwordKey} does not open ${location}; correct the password${blanks}`,
+      );
+    }
     const advice = /\.bcfks$/i.test(location)
       ? 'convert BCFKS with keytool -importkeystore -deststoretype PKCS12'
       : remedy;

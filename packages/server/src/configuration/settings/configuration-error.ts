@@ -1,5 +1,3 @@
-import { pastedCharacterIn } from '@meerkat/protocol/node';
-
 /** The position of a setting. */
 export interface SettingPlace {
   /** The configuration file, or `arguments`. */
@@ -38,8 +36,8 @@ export class ValueError extends Error {
 
 /** @param expected the rule for valid values, such as `true or false` */
 export function invalidValue(value: string, expected: string): ValueError {
-  const pasted = pastedCharacterIn(value);
-  const cause = pasted === null ? '' : `; it has ${pasted}`;
+  const hasInvisible = /(?! )[\p{Z}\p{Cf}]/u.test(value);
+  const cause = hasInvisible ? '; it has an invisible character, so type it again' : '';
   return new ValueError(`is ${quoteValue(value)}, expected ${expected}${cause}`);
 }
 

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { counted } from '@meerkat/api/text';
@@ -9,7 +8,7 @@ import {
   formatZnode,
   parseExport,
 } from '@meerkat/api/transfer';
-import { plainBytes, readBytes } from '@meerkat/protocol/node';
+import { decodeText, readBytes } from '@meerkat/protocol/node';
 import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
 import { clientTree } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
@@ -81,13 +80,12 @@ export const importCommand: FriendlyCommand = {
 
 /** Reads and validates a whole export. The file may be a pipe, and compressed with gzip. */
 export async function readExportFile(file: string): Promise<ExportedZnode[]> {
-  const bytes = await readBytes(file, shellLimits.subtreeBytesMax)
+  const text = await readBytes(file, shellLimits.subtreeBytesMax)
     .then(withoutGzip)
-    .then(plainBytes)
+    .then((bytes) => decodeText(bytes, null))
     .catch(failTo('read', file));
-  if (bytes.length === 0) throw new CliError(`Cannot read ${file}: it is empty.`);
-  if (!isUtf8(bytes)) throw new CliError(`Cannot read ${file}: it is not text in UTF-8.`);
-  return parseExport(bytes.toString());
+  if (text === '') throw new CliError(`Cannot read ${file}: it is empty.`);
+  return parseExport(text);
 }
 
 function withoutGzip(bytes: Buffer): Buffer {
