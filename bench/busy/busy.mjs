@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { buildRelease, releases } from '../../tests/dist/support/releases.js';
+import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
 import { openHolders, takeLocks } from '../shared/holders.mjs';
 import { meerkatLibrary } from '../shared/libraries.mjs';
 import { measure } from '../shared/load.mjs';
@@ -24,10 +24,9 @@ const loads = [
 /** @param {BenchSettings} settings */
 export async function busy(settings) {
   const { rounds, seconds, connections, logs } = settings;
-  const release = releases.at(-1) ?? '';
   const builds = [
     { name: 'meerkat', executable: meerkatPath },
-    { name: 'release', executable: (await buildRelease(release)).at(-1) },
+    { name: 'release', executable: (await buildRelease()).at(-1) },
   ];
   if (logs !== undefined) mkdirSync(logs, { recursive: true });
   const rows = [];
@@ -54,7 +53,7 @@ export async function busy(settings) {
   printTable(
     `Three members, ${connections} connections, ${rounds} rounds of ${seconds} s: median of ` +
       'operations per second; in all rounds, disconnections of idle clients and failed requests',
-    ['', ...['this', release].flatMap((name) => [name, 'disconnections', 'failed']), 'speed'],
+    ['', ...['this', newestRelease].flatMap((name) => [name, 'disconnections', 'failed']), 'speed'],
     rows,
   );
 }

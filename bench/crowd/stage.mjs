@@ -6,7 +6,7 @@ import { open } from '@meerkat/client';
 import { javaArguments } from '../../tests/dist/harness/java-programs.js';
 import { freePort } from '../../tests/dist/harness/ports.js';
 import { inTime } from '../../tests/dist/harness/until.js';
-import { buildRelease, releases } from '../../tests/dist/support/releases.js';
+import { buildRelease } from '../../tests/dist/support/releases.js';
 import { compile } from '../shared/programs.mjs';
 import { startEnsemble } from '../shared/servers.mjs';
 import { createTlsFiles } from '../shared/tls-files.mjs';
@@ -80,7 +80,7 @@ export class Stage {
   static async start(system, configuration, tools, directory) {
     const { members, hasTls } = configuration;
     const securePorts = await Promise.all(Array.from({ length: members }, () => freePort()));
-    const release = system === 'release' ? await buildRelease(releases.at(-1) ?? '') : undefined;
+    const release = system === 'release' ? await buildRelease() : undefined;
     const ensemble = await startEnsemble(
       system === 'java' ? 'java' : 'meerkat',
       directory,

@@ -6,7 +6,7 @@ import { meerkatPath, repositoryRoot } from '../../tests/dist/harness/paths.js';
 import { hasPeer, javaZooKeeperVersion } from '../../tests/dist/harness/peers.js';
 import { RunningProgram } from '../../tests/dist/harness/running-program.js';
 import { ServerProcess } from '../../tests/dist/harness/server-process.js';
-import { buildRelease, releases } from '../../tests/dist/support/releases.js';
+import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
 import { asInProduction } from '../shared/servers.mjs';
 import { addressOf, hostNameOf, nameLifeSeconds } from './network.mjs';
 import { askEtcd, etcdWrite, zooKeeperWrite } from './writers.mjs';
@@ -56,7 +56,6 @@ export const lightJvm = [
   // These files are named by process ids, which other namespaces use too.
   '-XX:-UsePerfData',
 ];
-const newestRelease = releases.at(-1) ?? '';
 
 /** @type {System[]} */
 export const systems = [
@@ -73,9 +72,8 @@ export const systems = [
     title: 'Release',
     memberPorts: [2888, 3888],
     hasSessions: true,
-    version: () => buildRelease(newestRelease).then(() => newestRelease),
-    create: async (options) =>
-      zooKeeperServer('meerkat', options, await buildRelease(newestRelease)),
+    version: () => buildRelease().then(() => newestRelease),
+    create: async (options) => zooKeeperServer('meerkat', options, await buildRelease()),
   },
   {
     name: 'java',

@@ -1,10 +1,10 @@
-// Compares the restart and the throughput with the fastest other build, so that small losses cannot
-// add up. Exits with 1 if this one has lost more than 10 %. Each round starts new servers of all
-// builds, and loads them in short turns.
+// Compares the restart and the throughput with the fastest other build. Exits with 1 if this one
+// has lost more than 10 %. Each round starts new servers of all builds, and loads them in short
+// turns.
 //
 //   node bench/release/release.mjs [--rows <pattern>] [rounds] [built checkout...]
 //
-// Without a checkout, it takes the releases from 0.4.0 on. `--rows` measures only the rows whose
+// Without a checkout, it takes the newest release. `--rows` measures only the rows whose
 // names match a regular expression, such as 'standalone, getData'.
 import { cpSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseMix, runLoad } from '@meerkat/cli';
 import { meerkatPath } from '../../tests/dist/harness/paths.js';
-import { buildRelease, releases } from '../../tests/dist/support/releases.js';
+import { buildRelease, newestRelease } from '../../tests/dist/support/releases.js';
 import { createFolder, startMembers, untilServing } from '../secure/systems.mjs';
 import { createZnodes } from '../shared/large-tree.mjs';
 import { startEnsemble, startServer, withDirectory } from '../shared/servers.mjs';
@@ -32,14 +32,12 @@ const [rounds = '12', ...checkouts] = positionals;
 if (!/^[1-9]\d*$/.test(rounds)) {
   throw new Error(`Cannot compare: the rounds are ${rounds}, expected a whole number from 1`);
 }
-/** The first release whose `init` writes the ensemble that is measured. */
-const firstRelease = '0.4.0';
-const names = checkouts.length > 0 ? checkouts : releases.slice(releases.indexOf(firstRelease));
+const names = checkouts.length > 0 ? checkouts : [newestRelease];
 /** The command of this build, and then those of `names`. */
 const builds = [meerkatPath];
 for (const name of names) {
   const path = checkouts.length > 0 ? resolve(name, 'packages/cli/bin/meerkat.js') : null;
-  builds.push(path ?? (await buildRelease(name)).at(-1) ?? '');
+  builds.push(path ?? (await buildRelease()).at(-1) ?? '');
 }
 const indexes = [...builds.keys()];
 const znodes = 500_000;

@@ -1,14 +1,14 @@
 /*
- * Lets a release write a small example of each format that it has, for
+ * Lets a release write a small example of each format, for
  * tests/process/promises/stored-data.test.ts. Its own server, commands and client write the files,
  * and report the expected content.
  *
  *     node tests/dist/capture/capture-release.js <built checkout> <version>
  */
-import { cpSync, existsSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { storedDataPath } from '../support/releases.ts';
-import { type Expected, runIn, saveFiles, workFolder } from '../support/stored-data.ts';
+import { type Expected, saveFiles, workFolder } from '../support/stored-data.ts';
+import { archivePathOf, packRelease } from '../support/stored-releases.ts';
 import * as histories from './release/histories.ts';
 import * as operations from './release/operations.ts';
 import * as records from './release/records.ts';
@@ -17,54 +17,51 @@ import * as servers from './release/servers.ts';
 
 type Writer = (release: Release, folder: string) => Promise<Expected>;
 
-/**
- * The name of each folder, a command of the first release that has this example, and the writer.
- */
-const formats: readonly (readonly [string, string, Writer])[] = [
-  ['data-plain', 'server', (release, folder) => servers.standalone(release, folder, '')],
-  ['data-gzip', 'server', (release, folder) => servers.standalone(release, folder, 'gz')],
-  ['data-snappy', 'server', (release, folder) => servers.standalone(release, folder, 'snappy')],
-  ['member', 'server', servers.member],
-  ['config-fallback', 'server', servers.configFallback],
-  ['foreign-voters', 'restore', servers.foreignVoters],
-  ['init', 'init', servers.init],
-  ['backup-plain', 'backup', (release, folder) => operations.backup(release, folder, false)],
-  ['backup-encrypted', 'backup', (release, folder) => operations.backup(release, folder, true)],
-  ['history', 'history', operations.history],
-  ['export', 'restore', operations.exportFile],
-  ['plans', 'undo', operations.plans],
-  ['clone', 'restore', operations.clone],
-  ['fork', 'set-up', histories.fork],
-  ['decisions', 'set-up', histories.decisions],
-  ['adoption', 'set-up', histories.adoption],
-  ['set-up', 'set-up', servers.setUp],
-  ['drills', 'set-up', operations.drills],
-  ['keeper-writes', 'set-up', operations.keeperWrites],
-  ['audit', 'set-up', operations.audit],
-  ['record', 'rules', records.record],
-  ['adopted-folder', 'rules', records.adoptedFolder],
-  ['restore-claim', 'rules', operations.restoreClaim],
-  ['service-account', 'adopt', records.serviceAccount],
-];
+/** The writer of each folder. */
+const writers: Readonly<Record<string, Writer>> = {
+  'data-plain': (release, folder) => servers.standalone(release, folder, ''),
+  'data-gzip': (release, folder) => servers.standalone(release, folder, 'gz'),
+  'data-snappy': (release, folder) => servers.standalone(release, folder, 'snappy'),
+  member: servers.member,
+  'config-fallback': servers.configFallback,
+  'foreign-voters': servers.foreignVoters,
+  init: servers.init,
+  'backup-plain': (release, folder) => operations.backup(release, folder, false),
+  'backup-encrypted': (release, folder) => operations.backup(release, folder, true),
+  history: operations.history,
+  export: operations.exportFile,
+  plans: operations.plans,
+  clone: operations.clone,
+  fork: histories.fork,
+  decisions: histories.decisions,
+  'automatic-decision': histories.automaticDecision,
+  adoption: histories.adoption,
+  'set-up': servers.setUp,
+  drills: operations.drills,
+  'keeper-writes': operations.keeperWrites,
+  audit: operations.audit,
+  record: records.record,
+  'adopted-folder': records.adoptedFolder,
+  'restore-claim': operations.restoreClaim,
+  'service-account': records.serviceAccount,
+};
 
 const [checkout, name] = process.argv.slice(2);
 if (checkout === undefined || name === undefined) {
   throw new Error('Usage: capture-release.js <built checkout> <version>');
 }
-const target = join(storedDataPath, name);
+const target = archivePathOf(name);
 if (existsSync(target)) throw new Error(`Cannot capture ${name}: ${target} exists`);
 const release = await loadRelease(resolve(checkout));
-const help = await runIn(workFolder(), release.command, '--help');
 const all = workFolder();
-for (const [format, command, write] of formats) {
-  if (!help.includes(`\n  ${command} `)) continue;
+for (const [format, write] of Object.entries(writers)) {
   const folder = workFolder();
   const expected = await write(release, folder);
   writeFileSync(join(folder, 'expected.json'), withLinesForItems(expected));
   saveFiles(folder, join(all, format));
   console.log(format);
 }
-cpSync(all, target, { recursive: true });
+packRelease(all, name);
 
 /** JSON with a line for each znode, session and line of output. */
 function withLinesForItems(expected: Expected): string {

@@ -1,55 +1,39 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgramOk } from '../harness/child-processes.ts';
 import { repositoryRoot } from '../harness/paths.ts';
 import type { Command } from '../harness/running-program.ts';
+import { storedReleases } from './stored-releases.ts';
 
-const changelog = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8');
+/** The changelog of this clone. */
+export const changelog: string = readFileSync(join(repositoryRoot, 'CHANGELOG.md'), 'utf8');
 
-/** The files that the releases have stored: a folder for each, named after its version. */
-export const storedDataPath: string = join(repositoryRoot, 'tests/process/promises/testdata');
+/**
+ * The only release whose programs the tests run. It is the newest one with stored data, so the
+ * commit of a release is still tested against the release before it.
+ */
+export const newestRelease: string = storedReleases.at(-1) ?? '';
 
-/** The versions of all releases, the oldest first. */
-export const releases: readonly string[] = readdirSync(storedDataPath, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .map(({ name }) => name)
-  .sort(new Intl.Collator('en', { numeric: true }).compare);
+const notes = changelog.split(/^## /m).find((section) => section.startsWith(`[${newestRelease}]`));
 
-/** The version of the newest release in the changelog. */
-export const newestRelease: string = /^## \[(\d.*?)\]/m.exec(changelog)?.[1] ?? '';
-
-/** The releases that `RELEASES` selects: the `newest`, the `earlier` ones, or by default `all`. */
-export function selectedReleases(): readonly string[] {
-  const selection = process.env.RELEASES ?? 'all';
-  if (selection === 'all') return releases;
-  if (selection === 'newest') return releases.slice(-1);
-  if (selection === 'earlier') return releases.slice(0, -1);
-  throw new Error(
-    `Cannot select releases: RELEASES is ${selection}, expected all, newest or earlier`,
-  );
-}
-
-/** Returns the tag of a release, or for one without a tag the commit that the changelog names. */
-export function revisionOf(release: string): string {
-  const sections = changelog.split(/^## /m);
-  const notes = sections.find((section) => section.startsWith(`[${release}]`)) ?? '';
-  return /^Commit (\w+)\.$/m.exec(notes)?.[1] ?? `v${release}`;
-}
+/** The tag of the newest release, or the commit that the changelog names for it. */
+export const releaseRevision: string =
+  /^Commit (\w+)\.$/m.exec(notes ?? '')?.[1] ?? `v${newestRelease}`;
 
 /** Whether this clone has a commit, or a file as `<commit>:<path>`. */
 export function isInHistory(object: string): boolean {
   return spawnSync('git', ['cat-file', '-e', object], { cwd: repositoryRoot }).status === 0;
 }
 
-/** Builds a release from the history, unless an earlier run has, and returns its command. */
-export async function buildRelease(release: string): Promise<Command> {
+/** Builds the newest release, unless an earlier run has, and returns its command. */
+export async function buildRelease(): Promise<Command> {
   const builds = join(repositoryRoot, '.build/releases');
-  const folder = join(builds, release);
+  const folder = join(builds, newestRelease);
   mkdirSync(builds, { recursive: true });
-  // Test files that run at the same time may need the same release, so they take turns. `timeout`
+  // Test files that run at the same time may need the build, so they take turns. `timeout`
   // ends all processes of a build that hangs, because each of them holds the lock.
-  const build = ['timeout', '600', 'sh', '-ec', buildScript, 'sh', folder, revisionOf(release)];
+  const build = ['timeout', '600', 'sh', '-ec', buildScript, 'sh', folder, releaseRevision];
   const options = { cwd: repositoryRoot, timeoutMs: 1_200_000 };
   await runProgramOk('flock', [`${folder}.lock`, ...build], options);
   return [process.execPath, join(folder, 'packages/cli/bin/meerkat.js')];

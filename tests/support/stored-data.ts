@@ -183,7 +183,7 @@ export async function openFiles(from: string): Promise<string> {
   return to;
 }
 
-/** Git keeps no modes, so all files get those of keys. */
+/** The archives keep no modes, so all files get those of keys. */
 function copyFiles(from: string, to: string, relocate: (text: string) => string): void {
   for (const file of filesIn(from)) {
     const bytes = readFileSync(join(from, file));

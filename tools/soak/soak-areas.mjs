@@ -79,7 +79,7 @@ export function soakAreas(seed, isRelease) {
     ensembles: folder('ensembles', 3),
     'zookeeper-3.9': beside('3.9'),
     'zookeeper-3.8': beside('3.8'),
-    upgrade: sampled(folder('upgrade', 2), { environment: { RELEASES: 'newest' } }),
+    upgrade: folder('upgrade', 2),
     failures: folder('failures', 1),
     crowd: folder('crowd', 1),
     memory: folder('memory', 1),

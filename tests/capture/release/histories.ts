@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type * as Engine from '@meerkat/engine';
+import type * as Server from '@meerkat/server';
 import { Ensemble } from '../../harness/ensemble.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { logFiles } from '../../support/log-files.ts';
@@ -40,14 +42,31 @@ export async function fork(release: Release, folder: string): Promise<Expected> 
   return { tree, outputs: await outputsOf(release, folder, lines) };
 }
 
-/** Two of three members, with a pending `accept-loss` on one and `--discard` on the other. */
+/** Two of three members, with a pending `accept-loss` on one and `discard-data` on the other. */
 export async function decisions(release: Release, folder: string): Promise<Expected> {
   const ensemble = await startMembers(release, folder);
   const tree = await write(release, ensemble, '/app');
   await ensemble.kill();
   ensemble.members.forEach(keepStored);
   await runIn(folder, release.command, 'accept-loss 1/zoo.cfg');
-  await runIn(folder, release.command, 'accept-loss 2/zoo.cfg --discard');
+  await runIn(folder, release.command, 'member discard-data 2/zoo.cfg');
+  keepOnly(folder, '1', '2');
+  return { tree };
+}
+
+/**
+ * Two of three members. The second has lost its data, and the first has a pending decision of
+ * `acceptLossAutomatically`. A server takes its own decision at once, so only a crash leaves it.
+ */
+export async function automaticDecision(release: Release, folder: string): Promise<Expected> {
+  const ensemble = await startMembers(release, folder);
+  const tree = await write(release, ensemble, '/app');
+  await ensemble.kill();
+  ensemble.members.forEach(keepStored);
+  ensemble.member(2).wipe();
+  const { decideAutomatically } = (await release.load('engine/dist/index.js')) as typeof Engine;
+  const { NodeDisk } = (await release.load('server/dist/index.js')) as typeof Server;
+  decideAutomatically(new NodeDisk(), ensemble.member(1).dataDirectory);
   keepOnly(folder, '1', '2');
   return { tree };
 }

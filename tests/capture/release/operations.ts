@@ -66,7 +66,7 @@ export async function backup(
   const outputs = await outputsOf(release, folder, [
     'backup list --store store',
     'history -r /second --source store',
-    'show /snapshot/ttl --at latest --source store',
+    'history show /snapshot/ttl --at latest --source store',
   ]);
   return { tree, zxid, outputs };
 }
@@ -84,7 +84,7 @@ export async function history(release: Release, folder: string): Promise<Expecte
   }
   const outputs = await outputsOf(release, folder, [
     'history -r / --source data',
-    'blame /indexed --source data',
+    'history blame /indexed --source data',
   ]);
   // Without the authors, the server takes the addresses from sessions.log.
   const [authors, aside] = [join(folder, 'data/history'), join(folder, 'history')];
@@ -124,7 +124,7 @@ export async function restoreClaim(release: Release, folder: string): Promise<Ex
 /** A store with the result of a drill. */
 export async function drills(release: Release, folder: string): Promise<Expected> {
   await writeStore(release, folder);
-  await runIn(folder, release.command, 'drill --source store');
+  await runIn(folder, release.command, 'backup drill --store store');
   const entry = readFileSync(join(folder, 'store/drills/0000000001.json'), 'utf8');
   return { facts: (JSON.parse(entry) as { last: unknown }).last };
 }
@@ -178,7 +178,7 @@ export async function exportFile(release: Release, folder: string): Promise<Expe
 
 /**
  * A data directory with the shown plan of an `undo` in `shown`, and the journal of an interrupted
- * `restore --path` in `interrupted`. The expected tree is the one before both mishaps.
+ * `undo subtree` in `interrupted`. The expected tree is the one before both mishaps.
  */
 export async function plans(release: Release, folder: string): Promise<Expected> {
   const server = await release.start(folder);
@@ -203,7 +203,7 @@ export async function plans(release: Release, folder: string): Promise<Expected>
   });
   const port = await freePort();
   proxy.listen(port, server.host);
-  const line = `restore --path /parts --at 0x${before.toString(16)} --source data --journal interrupted --server ${server.host}:${port} --max-buffer 1024 --apply`;
+  const line = `undo subtree /parts --at 0x${before.toString(16)} --source data --journal interrupted --server ${server.host}:${port} --max-buffer 1024 --apply`;
   const restore = new RunningProgram(line.split(' '), folder, release.command, {
     MEERKAT_AUTH: `digest ${superuser}`,
   });

@@ -3,7 +3,9 @@
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Accounts from '#packages/cli/dist/folder/account-file.js';
+import type * as Changes from '#packages/cli/dist/folder/change-ensemble.js';
 import type * as Records from '#packages/cli/dist/folder/ensemble-record.js';
+import type * as Folders from '#packages/cli/dist/folder/init-folder.js';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
 import { until } from '../../harness/until.ts';
@@ -29,8 +31,7 @@ export async function record(release: Release, folder: string): Promise<Expected
   const cluster = await runInit(release, folder, `--members ${members.join()} ${users}`);
   cpSync(cluster, join(folder, 'older'), { recursive: true });
   const run = (line: string): Promise<string> => runIn(folder, release.command, line);
-  await run(`init --add-member ${await addressWithPorts(4)} cluster`);
-  await run('init --remove-member 4 cluster');
+  await recordFormerMember(release, cluster);
   const ids = [1, 2, 3];
   const install = async (id: number, lines: string) => {
     appendFileSync(join(cluster, `zk${id}/zoo.cfg`), lines);
@@ -55,12 +56,12 @@ export async function record(release: Release, folder: string): Promise<Expected
   await Promise.all((await Promise.all(ids.map(start))).map((program) => program.close('SIGKILL')));
   const running = await Promise.all(ids.map(start));
 
-  await run('init --remove-user billing cluster');
+  await run('user remove billing --folder cluster');
   const admin = '--client-configuration cluster/clients/admin/client.properties';
   await run(`rules limit x509:CN=orders --requests 500 --bytes 1000000 ${admin}`);
   await run(`rules confine x509:CN=kafka /kafka --read /shared ${admin}`);
   await run(`rules block 10.0.3.0/24 --for 36500d ${admin}`);
-  await until('a permit is granted', () => run(`status --can-stop 2 ${admin}`).catch(() => false));
+  await until('a permit is granted', () => run(`member take-permit 2 ${admin}`).catch(() => false));
   const { rules } = JSON.parse(await run(`rules --json ${admin}`)) as { rules: unknown };
   const records = (await release.load('cli/dist/folder/ensemble-record.js')) as typeof Records;
   const server = members[0]?.split(':', 2).join(':') ?? '';
@@ -75,12 +76,21 @@ export async function record(release: Release, folder: string): Promise<Expected
     for (const name of ['zoo.cfg.bak', 'audit.log'])
       rmSync(join(folder, `${id}`, name), { force: true });
   }
-  for (const name of ['.gitignore', 'zk4'])
-    rmSync(join(cluster, name), { recursive: true, force: true });
   return { tree, facts: { rules } };
 }
 
-/** The folder of `init --adopt` for members without TLS, whose lines have client addresses. */
+/** Changes a folder as `member add` and `member remove` do. The commands need a fourth server. */
+async function recordFormerMember(release: Release, cluster: string): Promise<void> {
+  const { InitFolder } = (await release.load('cli/dist/folder/init-folder.js')) as typeof Folders;
+  const changes = (await release.load('cli/dist/folder/change-ensemble.js')) as typeof Changes;
+  const folder = new InitFolder(cluster);
+  const manifest = await folder.readManifest();
+  const added = changes.newMembers(folder, manifest, await addressWithPorts(4), 'the host');
+  await changes.setMembers(folder, [...manifest.members, ...added]);
+  await changes.setMembers(folder, manifest.members);
+}
+
+/** The folder of `meerkat adopt` for members without TLS, whose lines have client addresses. */
 export async function adoptedFolder({ command }: Release, folder: string): Promise<Expected> {
   const lines = [`dataDir=${folder}/data`, 'initLimit=10', 'syncLimit=5'];
   for (const id of [1, 2, 3]) {
@@ -92,8 +102,7 @@ export async function adoptedFolder({ command }: Release, folder: string): Promi
   writeFileSync(join(folder, 'data/myid'), '1\n');
   // Without the identity of `runIn`, the command creates a superuser and needs no running member.
   const [node, ...args] = command;
-  await runProgramOk(node, [...args, 'init', '--adopt', file], { cwd: folder });
-  rmSync(join(folder, 'cluster/.gitignore'));
+  await runProgramOk(node, [...args, 'adopt', file, '--folder', 'cluster'], { cwd: folder });
   keepOnly(folder, 'cluster');
   return {};
 }

@@ -146,11 +146,8 @@ export async function runInit(
   folder: string,
   options: string,
 ): Promise<string> {
-  await runIn(folder, withPreload(command, longLife), `init ${options}`);
-  const cluster = join(folder, 'cluster');
-  // It would keep the whole folder out of the repository.
-  rmSync(join(cluster, '.gitignore'));
-  return cluster;
+  await runIn(folder, withPreload(command, longLife), `init ${options} --folder cluster`);
+  return join(folder, 'cluster');
 }
 
 /**

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { runProgram } from '../../harness/child-processes.ts';
 import { meerkatPath } from '../../harness/paths.ts';
-import { storedDataPath } from '../../support/releases.ts';
 import { openFiles } from '../../support/stored-data.ts';
+import { unpackRelease } from '../../support/stored-releases.ts';
 
 /* Each side file is refused with the same words if a later release has written it. */
 
@@ -20,12 +20,14 @@ const cases = [
   ['backup-plain', 'data/backup.status', asJson, 'doctor zoo.cfg'],
   ['backup-plain', 'data/cloned', asText, 'restore zoo.cfg --source store --at latest'],
   ['history', 'data/history/authors.0', asJson, 'history -r / --source data'],
-  ['init', 'cluster/ensemble.json', asJson, 'init --add-user billing cluster'],
+  ['init', 'cluster/ensemble.json', asJson, 'user add billing --folder cluster'],
 ] as const;
+
+const stored = unpackRelease('0.2.0');
 
 for (const [example, file, mark, line] of cases) {
   test(`${file} in a later format is refused and stays as it is`, async () => {
-    const cwd = await openFiles(join(storedDataPath, '0.2.0', example));
+    const cwd = await openFiles(join(stored, example));
     const path = join(cwd, file);
     const text = mark(existsSync(path) ? readFileSync(path, 'utf8') : '');
     writeFileSync(path, text);

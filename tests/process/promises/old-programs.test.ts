@@ -9,7 +9,7 @@ import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.
 import { runExample } from '../../examples/run-example.ts';
 import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { isInHistory, newestRelease, revisionOf } from '../../support/releases.ts';
+import { isInHistory, newestRelease, releaseRevision } from '../../support/releases.ts';
 
 /*
  * Compiles and runs the examples and the programs in the pages of the newest release, unchanged, with the
@@ -41,7 +41,7 @@ const fragmentsTest = 'tests/client-documents.test.ts';
 chdir(temporaryDirectory('old-programs'));
 
 const release = newestRelease;
-const revision = revisionOf(release);
+const revision = releaseRevision;
 const skip = !isInHistory(revision) && `this copy of the repository lacks ${revision}`;
 // Below the repository, so that the programs find the present packages.
 const name = `programs-of-${release}`;

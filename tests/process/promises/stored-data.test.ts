@@ -24,11 +24,13 @@ import {
   type ZooKeeper,
 } from '@meerkat/client';
 import { ConfigCenter } from '@meerkat/client/recipes';
-import { isRestoredEpoch } from '@meerkat/engine';
+import { isDecidedAutomatically, isRestoredEpoch } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 import { Installation } from '#packages/cli/dist/commands/set-up/installation.js';
 import { readMemberDirectory } from '#packages/cli/dist/commands/set-up/member-directory.js';
 import { accountName, readAccount } from '#packages/cli/dist/folder/account-file.js';
+import { memberWriter, newMembers, setMembers } from '#packages/cli/dist/folder/change-ensemble.js';
+import { InitFolder } from '#packages/cli/dist/folder/init-folder.js';
 import { readRevision } from '#packages/cli/dist/folder/settings-record.js';
 import { openRepository } from '#packages/cli/dist/past/open-repository.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
@@ -42,7 +44,6 @@ import { adminKeys } from '../../support/admin/admin-servers.ts';
 import { ArchiverProcess } from '../../support/archive/backup-commands.ts';
 import { drillEntries } from '../../support/archive/supervised-backup.ts';
 import { logFiles } from '../../support/log-files.ts';
-import { releases, selectedReleases, storedDataPath } from '../../support/releases.ts';
 import {
   addressWithPorts,
   auditConfig,
@@ -58,10 +59,11 @@ import {
   writeAudited,
   type Znode,
 } from '../../support/stored-data.ts';
+import { storedReleases, unpackRelease } from '../../support/stored-releases.ts';
 
 /*
  * The files of each release open whole in the present code. tests/capture/capture-release.ts has
- * written each folder of testdata with the programs of its release, and `expected.json` from their
+ * written each archive in testdata with the programs of its release, and `expected.json` from their
  * reports. Never capture a release again to make a test pass.
  */
 
@@ -83,6 +85,7 @@ const checks: Readonly<Record<string, Check>> = {
   clone,
   fork,
   decisions,
+  'automatic-decision': automaticDecision,
   adoption,
   'set-up': setUp,
   drills,
@@ -94,16 +97,29 @@ const checks: Readonly<Record<string, Check>> = {
   'service-account': serviceAccount,
 };
 
-const formatsOf = (release: string): string[] => readdirSync(join(storedDataPath, release));
-
-test('each format has an example, and each example a check', () => {
-  assert.deepEqual(new Set(releases.flatMap(formatsOf)), new Set(Object.keys(checks)));
+/** The extracted archives, the oldest first. */
+const stored = storedReleases.map((release) => {
+  const root = unpackRelease(release);
+  return { release, root, formats: readdirSync(root) };
 });
 
-for (const release of selectedReleases()) {
-  for (const format of formatsOf(release)) {
+/** The values of `RELEASES`, which divides the releases between the levels of the gate. */
+const shares: Readonly<Record<string, typeof stored>> = {
+  all: stored,
+  newest: stored.slice(-1),
+  earlier: stored.slice(0, -1),
+};
+const share = shares[process.env.RELEASES ?? 'all'];
+assert.ok(share, `RELEASES is ${process.env.RELEASES}, expected all, newest or earlier`);
+
+test('each format has an example, and each example a check', () => {
+  assert.deepEqual(new Set(stored.flatMap(({ formats }) => formats)), new Set(Object.keys(checks)));
+});
+
+for (const { release, root, formats } of share) {
+  for (const format of formats) {
     test(`the folder ${format} of ${release} opens whole`, async (t) => {
-      const folder = await openFiles(join(storedDataPath, release, format));
+      const folder = await openFiles(join(root, format));
       const check = checks[format];
       assert.ok(check);
       assertReadsHistoryIds(folder);
@@ -211,7 +227,7 @@ async function init(t: TestContext, folder: string, { tree }: Expected): Promise
   const shell = `shell -server ${addresses[0]} -client-configuration client.properties whoami`;
   assert.match(await runIn(join(cluster, 'clients/orders'), meerkatCommand, shell), /CN=orders/);
   // This needs ensemble.json and the authorities.
-  await runIn(folder, meerkatCommand, 'init --add-user billing cluster');
+  await runIn(folder, meerkatCommand, 'user add billing --folder cluster');
   for (const user of ['orders', 'billing']) await as(user, 0, (zk) => zk.create(`/${user}`));
 }
 
@@ -219,7 +235,7 @@ async function backup(t: TestContext, folder: string, expected: Expected): Promi
   const data = join(folder, 'data');
   assertHas({ format: 1, ...readStatus(data) }, readJson(data, 'backup.status'));
   await assertOutputs(folder, expected);
-  await runIn(folder, meerkatCommand, 'drill --source store --no-save');
+  await runIn(folder, meerkatCommand, 'backup drill --store store --dry-run');
 
   // The member is down and has no logs, so the archiver has only backup.id and the spool.
   mkdirSync(join(data, 'version-2'));
@@ -261,7 +277,7 @@ async function plans(t: TestContext, folder: string, expected: Expected): Promis
   const zxid = `0x${expected.zxid?.toString(16)}`;
   const runs = [
     ['shown', zxid, `undo ${zxid} --source data`],
-    ['interrupted', '/parts', 'restore --path /parts --resume'],
+    ['interrupted', '/parts', 'undo subtree /parts --resume'],
   ] as const;
   for (const [journal, subject, line] of runs) {
     // The name of a plan depends on the address of its server.
@@ -306,6 +322,18 @@ async function decisions(t: TestContext, folder: string, expected: Expected): Pr
   assert.ok(existsSync(join(folder, '2/data/version-2.replaced-1')));
 }
 
+/** Without the decision, the first member would wait: the only other voter has no data. */
+async function automaticDecision(
+  t: TestContext,
+  folder: string,
+  expected: Expected,
+): Promise<void> {
+  const data = join(folder, '1/data');
+  assert.ok(isDecidedAutomatically(new NodeDisk(), data));
+  await assertMembersServe(t, folder, [1, 2], expected);
+  await until('the decision is taken', () => !existsSync(join(data, 'accept-loss')));
+}
+
 async function assertMembersServe(
   t: TestContext,
   folder: string,
@@ -338,10 +366,19 @@ async function setUp(_: TestContext, folder: string): Promise<void> {
   assert.ok(new Installation(join(folder, 'machine'), source).changedKeys.includes('backup.store'));
 }
 
-/** The command rewrites ensemble.json, and must keep all that it had. */
+/**
+ * Writes the files of a new member with the functions of `member add`, which itself needs a running
+ * ensemble. They rewrite ensemble.json, and must keep all that it had.
+ */
 async function assertAddsMember(folder: string, address: string): Promise<void> {
   const manifest = readJson(folder, 'cluster/ensemble.json') as { members: unknown[] };
-  await runIn(folder, meerkatCommand, `init --add-member ${address} cluster`);
+  const cluster = new InitFolder(join(folder, 'cluster'));
+  const before = await cluster.readManifest();
+  const [added] = newMembers(cluster, before, address, 'the host');
+  assert.ok(added);
+  const write = await memberWriter(cluster, before, 365);
+  await setMembers(cluster, [...before.members, added]);
+  await write(added, [...before.members, added]);
   const { members, ...settings } = readJson(folder, 'cluster/ensemble.json') as typeof manifest;
   assertHas({ ...settings, members: members.slice(0, -1) }, manifest);
 }
@@ -388,14 +425,14 @@ async function record(
       ),
     );
   assertHas(await answerTo('rules'), facts);
-  assertHas(await answerTo('status --can-stop 1'), { id: '1', stop: { safe: true } });
+  assertHas(await answerTo('member take-permit 1'), { id: '1', stop: { safe: true } });
 
   // Only the record can give these to the older copy.
   const { users, subtrees, former } = readJson(folder, 'cluster/ensemble.json') as Record<
     string,
     unknown
   >;
-  const output = await runIn(folder, meerkatCommand, 'init --update older');
+  const output = await runIn(folder, meerkatCommand, 'folder update --folder older');
   assertHas(readJson(folder, 'older/ensemble.json'), { users, subtrees, former });
   assert.match(readText(folder, 'older/zk1/zoo.cfg'), /^snapCount=5000$/m);
   assert.match(output, /ssl\.trustStore\.password/);
@@ -416,7 +453,7 @@ async function serviceAccount(_: TestContext, folder: string, { facts }: Expecte
 async function drills(_: TestContext, folder: string, { facts }: Expected): Promise<void> {
   const { objects } = await openRepository(join(folder, 'store'));
   assertHas(await new DrillJournal(objects).lastOf(1), facts);
-  await runIn(folder, meerkatCommand, 'drill --source store');
+  await runIn(folder, meerkatCommand, 'backup drill --store store');
   assert.equal(drillEntries(join(folder, 'store')).length, 2);
 }
 
@@ -472,7 +509,9 @@ async function closing(zk: ZooKeeper, use: () => Promise<unknown>): Promise<void
 async function assertOutputs(folder: string, { outputs }: Expected): Promise<void> {
   assert.ok(outputs);
   for (const [line, expected] of Object.entries(outputs)) {
-    assertHas(await outputOf(folder, meerkatCommand, line), expected);
+    // The archives up to 0.6.0 have `history blame` and `history show` without their first word.
+    const command = line.replace(/^(blame|show) /, 'history $&');
+    assertHas(await outputOf(folder, meerkatCommand, command), expected);
   }
 }
 

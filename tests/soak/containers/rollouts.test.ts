@@ -13,12 +13,10 @@ import {
   serviceAddress,
 } from '../../support/containers/engine.ts';
 import { writeReleaseImage } from '../../support/containers/image-archives.ts';
-
-/** The last release whose chart ran the archiver in a container of its own. */
-const release = '0.6.0';
+import { newestRelease } from '../../support/releases.ts';
 
 async function addRelease(folder: string): Promise<void> {
-  const tree = await writeReleaseImage(join(folder, 'images/release.tar'), release);
+  const tree = await writeReleaseImage(join(folder, 'images/release.tar'));
   cpSync(join(tree, 'deploy/helm/meerkat'), join(folder, 'home/former-chart'), { recursive: true });
 }
 
@@ -35,8 +33,7 @@ clusterTest('rollouts keep the data and the sessions', addRelease, async (machin
 
   await inTurn(t, {
     'the chart of the release installs with its own values': async () => {
-      await machine.run(`sed -i 's/keep: 35d/options: [--interval, 5s]/' my-values.yaml
-        helm install meerkat former-chart --values my-values.yaml --set image.tag=${release}
+      await machine.run(`helm install meerkat former-chart --values my-values.yaml --set image.tag=${newestRelease}
         kubectl rollout status statefulset/meerkat`);
       hosts = await serviceAddress(machine, 'meerkat');
       await holdSession(machine, hosts);

@@ -3,21 +3,21 @@ import { ErrorCode, toHex } from '@meerkat/protocol';
 import { keeperOperations as keeper, operations } from '@meerkat/simulator';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { peerTest } from '../../harness/peers.ts';
-import { buildRelease } from '../../support/releases.ts';
+import { buildRelease, newestRelease } from '../../support/releases.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 import { WireClient } from '../../support/wire-client.ts';
 
-/* Tests Keeper's writes beside a member that does not know them. */
+/* Tests Keeper's writes beside a member that does not know them, or lacks `keeperExtensions`. */
 
 const { create, getData, multi, readMultiResults } = operations;
 
-for (const other of ['ZooKeeper', '0.3.0']) {
+for (const other of ['ZooKeeper', newestRelease]) {
   const isJava = other === 'ZooKeeper';
   peerTest(
     `${other} follows Keeper's writes and reads them from its log, and as a leader refuses them`,
     isJava ? ['java', 'zookeeper.jar'] : [],
     async (t) => {
-      const options = isJava ? {} : { command: await buildRelease(other) };
+      const options = isJava ? {} : { command: await buildRelease() };
       const ensemble = await Ensemble.of(t, {
         voters: ['meerkat', 'meerkat', isJava ? 'java' : 'meerkat'],
         memberOptions: (id) => (id === 3 ? options : { config: { keeperExtensions: 'true' } }),

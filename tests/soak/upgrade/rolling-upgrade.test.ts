@@ -1,31 +1,35 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
-import { type Command, meerkatCommand } from '../../harness/running-program.ts';
+import { meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
 import { Load } from '../../support/load-client.ts';
-import { buildRelease, isInHistory, revisionOf, selectedReleases } from '../../support/releases.ts';
+import {
+  buildRelease,
+  isInHistory,
+  newestRelease,
+  releaseRevision,
+} from '../../support/releases.ts';
 import { replaceAll } from '../../support/replace-all.ts';
 import { assertSameTrees } from '../../support/trees.ts';
 
 /*
- * Replaces three members of each release by the present code one by one, and back, while clients
- * write. No acknowledged write, session, ephemeral node or watch may be lost. The leader is
+ * Replaces three members of the newest release by the present code one by one, and back, while
+ * clients write. No acknowledged write, session, ephemeral node or watch may be lost. The leader is
  * replaced last, so the release leads the mixed ensemble on the way up, and the present code on the
  * way back.
  */
-for (const release of selectedReleases()) {
-  const isKnown = isInHistory(revisionOf(release));
-  const missing = `the history of this clone lacks ${release}: run git fetch --unshallow --tags`;
-  const skip = !isKnown && process.env.PEERS !== 'required' && missing;
-  test(`three members of ${release} are upgraded and go back under load`, { skip }, async (t) => {
-    assert.ok(isKnown, missing);
-    await rollUpAndBack(t, await buildRelease(release));
-  });
-}
 
-async function rollUpAndBack(t: TestContext, old: Command): Promise<void> {
+const isKnown = isInHistory(releaseRevision);
+const missing = `the history of this clone lacks ${newestRelease}: run git fetch --unshallow --tags`;
+const skip = !isKnown && process.env.PEERS !== 'required' && missing;
+
+test(`three members of ${newestRelease} are upgraded and go back under load`, {
+  skip,
+}, async (t) => {
+  assert.ok(isKnown, missing);
+  const old = await buildRelease();
   const ensemble = await Ensemble.of(t, {
     voters: ['meerkat', 'meerkat', 'meerkat'],
     memberOptions: () => ({ command: old }),
@@ -65,9 +69,9 @@ async function rollUpAndBack(t: TestContext, old: Command): Promise<void> {
     await ensemble.start();
     assert.deepEqual(await assertSameTrees(ensemble), tree);
   }
-}
+});
 
-/** Asks Linux for the script that a member runs, since releases can report the same version. */
+/** Asks Linux for the script that a member runs. */
 function scriptOf({ pid }: ServerProcess): string | undefined {
   return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')[1];
 }

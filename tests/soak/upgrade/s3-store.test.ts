@@ -12,39 +12,36 @@ import {
   createZnodes,
   fetchedDirectory,
 } from '../../support/archive/stored-backup.ts';
-import { buildRelease, selectedReleases } from '../../support/releases.ts';
+import { buildRelease, newestRelease } from '../../support/releases.ts';
 import { treeOf } from '../../support/trees.ts';
 
-// The first release has no backups.
-for (const release of selectedReleases().filter((name) => name !== '0.1.0')) {
-  condaTest(
-    `the store of ${release} in S3 continues with the same settings, and goes back`,
-    [],
-    async (t) => {
-      const [node, ...old] = await buildRelease(release);
-      const s3 = await startSeaweedFs();
-      t.after(() => s3.close());
-      const { server, configuration, zk } = await connectedServer(t);
-      const store = 's3://backups/a b+é';
-      const env = { ...s3.environment, MEERKAT_KEY_FILE: join(server.directory, 'key') };
-      writeFileSync(env.MEERKAT_KEY_FILE, randomBytes(32).toString('hex'));
-      const runOld = (...args: string[]) => runProgramOk(node, [...old, ...args], { env });
+condaTest(
+  `the store of ${newestRelease} in S3 continues with the same settings, and goes back`,
+  [],
+  async (t) => {
+    const [node, ...old] = await buildRelease();
+    const s3 = await startSeaweedFs();
+    t.after(() => s3.close());
+    const { server, configuration, zk } = await connectedServer(t);
+    const store = 's3://backups/a b+é';
+    const env = { ...s3.environment, MEERKAT_KEY_FILE: join(server.directory, 'key') };
+    writeFileSync(env.MEERKAT_KEY_FILE, randomBytes(32).toString('hex'));
+    const runOld = (...args: string[]) => runProgramOk(node, [...old, ...args], { env });
 
-      // The drills store full backups of two parts.
-      await createZnodes(zk, 6, randomBytes(1_000_000));
-      await runOld('backup', 'now', configuration, '--store', store);
-      await runOld('drill', '--source', store);
-      await createZnodes(zk, 5);
-      await backup(['now', configuration], env);
-      await runMeerkatOk(['drill', '--source', store], { env });
-      await createZnodes(zk, 5);
-      await runOld('backup', 'now', configuration);
-      await runOld('drill', '--source', store, '--no-save');
+    // The drills store full backups of two parts.
+    await createZnodes(zk, 6, randomBytes(1_000_000));
+    await runOld('backup', 'now', configuration, '--store', store);
+    await runOld('backup', 'drill', '--store', store);
+    await createZnodes(zk, 5);
+    await backup(['now', configuration], env);
+    await runMeerkatOk(['backup', 'drill', '--store', store], { env });
+    await createZnodes(zk, 5);
+    await runOld('backup', 'now', configuration);
+    await runOld('backup', 'drill', '--store', store, '--dry-run');
 
-      const directory = await fetchedDirectory(['--store', store], env);
-      const restored = await connectedServer(t, { directory });
-      assert.deepEqual(await treeOf(restored.zk), await treeOf(zk));
-    },
-    { timeoutMs: 900_000 },
-  );
-}
+    const directory = await fetchedDirectory(['--store', store], env);
+    const restored = await connectedServer(t, { directory });
+    assert.deepEqual(await treeOf(restored.zk), await treeOf(zk));
+  },
+  { timeoutMs: 900_000 },
+);

@@ -9,7 +9,7 @@ import { runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { zooKeeperClassPath } from '../../harness/peers.ts';
 import { assembleImage, imageOf, imageRoot } from '../../release/image/support/image.ts';
-import { buildRelease } from '../releases.ts';
+import { buildRelease, newestRelease } from '../releases.ts';
 
 /** Writes an archive with one layer, and the settings of each of its names. */
 export async function writeArchive(
@@ -40,15 +40,15 @@ export async function writeOwnImage(file: string): Promise<void> {
   });
 }
 
-/** The image of a release. Returns the folder with its sources. */
-export async function writeReleaseImage(file: string, release: string): Promise<string> {
-  const [, command = ''] = await buildRelease(release);
+/** The image of the newest release. Returns the folder with its sources. */
+export async function writeReleaseImage(file: string): Promise<string> {
+  const [, command = ''] = await buildRelease();
   const tree = join(command, '../../../..');
   const program = join(tree, 'tools/release/artifacts.mjs');
   await runProgramOk(process.execPath, [program, 'executable'], { cwd: tree, timeoutMs: 600_000 });
   const root = await assembleImage(tree, join(tree, '.build/release/executable'));
   await writeArchive(file, await layerOf(root), {
-    [`registry.example/meerkat:${release}`]: configOf(tree),
+    [`registry.example/meerkat:${newestRelease}`]: configOf(tree),
   });
   return tree;
 }
