@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
@@ -100,26 +100,21 @@ peerTest('pages fit a phone and load nothing from other hosts', ['chromium'], as
   assert.deepEqual([...origins], [new URL(home).origin]);
 });
 
-peerTest('the playground runs, and opens links in their own release', ['chromium'], async (t) => {
-  const earlier = join(folder, 'playground/0.0.1');
-  cpSync(join(repositoryRoot, 'packages/console/dist/playground'), earlier, { recursive: true });
-  t.after(() => rmSync(earlier, { recursive: true }));
+peerTest('the playground runs, and opens a shared link', ['chromium'], async (t) => {
   const page = await openPage(t, home);
   await mounted(page);
   await page.getByRole('link', { name: 'Playground', exact: true }).click();
   await page.locator('[data-node=zk1]').first().waitFor();
 
   await page.goto('about:blank');
-  await page.goto(`${home}playground/#v=0.0.1&voters=5`, { waitUntil: 'commit' });
-  await page.waitForFunction('location.pathname.endsWith("/0.0.1/")');
+  await page.goto(`${home}playground/#v=0.0.1&voters=5`);
   await page.locator('[data-node=zk5]').first().waitFor();
 });
 
-test('an update of a site removes old pages and keeps the playgrounds of releases', async () => {
+test('an update of a site removes old pages and keeps the files of the host', async () => {
   const published = temporaryDirectory('site');
   await updateSite(published);
-  const { version } = JSON.parse(read(repositoryRoot, 'package.json')) as { version: string };
-  const kept = ['CNAME', `playground/${version}/worker.js`];
+  const kept = ['CNAME', '.nojekyll'];
   for (const name of [...kept, 'removed.html', 'playground/worker.js']) {
     writeFileSync(join(published, name), 'earlier');
   }

@@ -1,12 +1,12 @@
 // `npm run docs [-- --serve] [--port N] [--base /path/]`: builds the documentation site.
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildPlaygroundWhenNeeded, installWhenNeeded, root } from '../shared/set-up.mjs';
 import { writePages } from './pages.mjs';
 import { serveSite } from './serve-site.mjs';
-import { pagesFolder, siteFolder, toolsFolder, version } from './settings.mjs';
+import { pagesFolder, siteFolder, toolsFolder } from './settings.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +28,9 @@ for (const folder of [pagesFolder, siteFolder]) rmSync(folder, { recursive: true
 await writePages();
 generate('typedoc/bin/typedoc', ['--out', join(pagesFolder, 'api')]);
 generate('vitepress/bin/vitepress.js', ['build', '--base', base]);
-addPlayground();
+cpSync(join(root, 'packages/console/dist/playground'), join(siteFolder, 'playground'), {
+  recursive: true,
+});
 
 console.log(`The site is in ${relative(root, siteFolder)}.`);
 if (serve) console.log(`Serving ${await serveSite(base, Number(port))} until Ctrl-C.`);
@@ -47,16 +49,4 @@ function generate(program, args) {
   if (status === 0) return;
   console.error(`Cannot build the site: ${program} failed, see the errors above`);
   process.exit(1);
-}
-
-/** Adds `playground/`, and a copy that later releases keep: see update-site.mjs. */
-function addPlayground() {
-  const folder = join(siteFolder, 'playground');
-  for (const target of [folder, join(folder, version)]) {
-    cpSync(join(root, 'packages/console/dist/playground'), target, { recursive: true });
-  }
-  cpSync(join(toolsFolder, 'open-release.js'), join(folder, 'open-release.js'));
-  const script = `<script src="open-release.js" data-version="${version}"></script>`;
-  const page = join(folder, 'index.html');
-  writeFileSync(page, readFileSync(page, 'utf8').replace('</head>', `${script}</head>`));
 }
