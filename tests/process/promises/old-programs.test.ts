@@ -12,8 +12,8 @@ import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
 import { isInHistory, newestRelease, releaseRevision } from '../../support/releases.ts';
 
 /*
- * Compiles and runs the examples and the programs in the pages of the newest release, unchanged, with the
- * present packages. They come from the history of the repository.
+ * Compiles and runs the examples and the programs in the pages of the newest release, unchanged,
+ * with the present packages. They come from the history of the repository.
  */
 
 /** They check their own results. `config-center` needs MariaDB and is only compiled. */
