@@ -82,7 +82,7 @@ const cliRules = [
     severity: 'error',
     from: {
       path: '^packages/cli/src/.+/',
-      pathNot: `${testSource}|^packages/cli/src/(${cliLevels.flat().join('|')}|commands|former)/`,
+      pathNot: `${testSource}|^packages/cli/src/(${cliLevels.flat().join('|')}|commands)/`,
     },
     to: {},
   },

@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { repositoryRoot } from './harness/paths.ts';
-import { internalExport } from './process/promises/surface/internal-export.ts';
 
 /* Checks links, file names and the completeness of lists in the documents. */
 
@@ -121,31 +120,6 @@ test('no guide names a script that only a clone has', () => {
   // The tutorial begins with a clone.
   assert.deepEqual(naming.map(repositoryPath), ['docs/guides/tutorial.md']);
 });
-
-test('only the table in the upgrade notes has the former spellings of commands', async () => {
-  const aliases = await internalExport<{ was: string }[]>(repositoryRoot, ['cli'], 'aliases');
-  const notes = sourceOf('docs/reference/upgrading.md');
-  const [table = ''] = /^\| Former command.*?\n\n/ms.exec(notes) ?? [];
-  const unlisted = aliases.filter(({ was }) => !patternOf(was).test(table));
-  assert.deepEqual(unlisted, []);
-  const uses = documents().flatMap((file) => {
-    const text = readFileSync(file, 'utf8').replace(table, '');
-    const found = aliases.flatMap(({ was }) => patternOf(was).exec(text)?.[0] ?? []);
-    return found.map((use) => `${repositoryPath(file)}: ${use}`);
-  });
-  assert.deepEqual(uses, []);
-});
-
-/**
- * Matches a command, or a command with an option among its arguments. Only the latter counts
- * without the word `meerkat`, since the shell has a `diff` too.
- */
-function patternOf(spelling: string): RegExp {
-  const [command, option] = spelling.split(/ (?=-)/);
-  const end = '(?![\\w-])';
-  if (option === undefined) return new RegExp(`meerkat ${command}${end}`);
-  return new RegExp(`(meerkat |\`)${command} ([^\`\\n|;#]* )?${option}${end}`);
-}
 
 /** Names of the language in ARCHITECTURE.md. */
 const builtIns = new Set(['`Date`', '`Math.random`']);

@@ -115,7 +115,7 @@ async function backUpAndRestore(ensemble, store, record) {
   record('backup into a folder', seconds(backup.elapsedMs));
   await ensemble.stop();
   for (const member of ensemble.members) member.wipe();
-  const apply = ['--store', store, '--apply'];
+  const apply = ['--source', store, '--apply'];
   const first = await runCommand('restore', leader.configPath, '--at', 'latest', ...apply);
   record('restore of the first member', seconds(first.elapsedMs));
   const name = /--as (\S+)/.exec(first.stdout)?.[1];

@@ -59,7 +59,7 @@ test('a recursive removal is in the history and in a backup, and can be undone',
     const history = await runMeerkatOk(['history', '/a/x', '--store', store]);
     assert.match(history.stdout, /delete/);
     const target = ['--server', server.connectString, '--journal', temporaryDirectory('journal')];
-    await runMeerkatOk(['undo', '/a', '--store', store, ...target, '--apply']);
+    await runMeerkatOk(['undo', '/a', '--source', store, ...target, '--apply']);
     await withClient(server, async (zk) => {
       assert.equal((await zk.getData('/a/x')).text, 'kept');
       assert.deepEqual((await zk.getChildren('/')).sort(), ['a', 'zookeeper']);

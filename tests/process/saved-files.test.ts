@@ -38,7 +38,7 @@ test('a secure server and its tools work when Notepad has saved all their files'
 
   save(join(cwd, 'key'), 'ab'.repeat(32));
   await run('"$@" backup now 配置/zk1/zoo.cfg --store store --key-file key');
-  await run('"$@" init --add-user billing 配置');
+  await run('"$@" user add billing --folder 配置');
   const manifest: unknown = JSON.parse(readFileSync(join(cwd, '配置/ensemble.json'), 'utf8'));
   assert.deepEqual(manifest, { ...(manifest as object), format: 1, users: ['billing'] });
 });

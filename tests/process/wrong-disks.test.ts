@@ -193,10 +193,10 @@ test('a decision goes to the data beside its zoo.cfg, from any working directory
     writeFileSync(join(folder, id, 'data/myid'), id);
     writeFileSync(join(folder, id, 'zoo.cfg'), `${lines}server.1=a:1:2\nserver.2=b:1:2\n`);
   }
-  const args = ['accept-loss', '../2/zoo.cfg', '--discard'];
+  const args = ['member', 'discard-data', '../2/zoo.cfg'];
   const cwd = join(folder, '1');
   const isDecided = (id: string) => existsSync(join(folder, id, 'data/discard-data'));
-  const dryRun = await runMeerkat(['member', 'discard-data', '../2/zoo.cfg', '--dry-run'], { cwd });
+  const dryRun = await runMeerkat([...args, '--dry-run'], { cwd });
   assert.match(dryRun.stdout, /server 2 sets its files aside.*\nDry run: nothing was changed/);
   assert.equal(isDecided('2'), false);
   const { stdout } = await runMeerkat(args, { cwd });

@@ -49,7 +49,10 @@ executableTest('the shell, the tools and the console use a server', [], async (t
   // The admin thread starts a thread of its own for this.
   const past = await request(`${url}api/v1/past/znodes/a?at=0x2`);
   assert.equal(past.status, 200, past.text);
-  assert.match(await meerkat.run('bench', '-s', address, '-c1', '-k1', '-t0.1', '-w0'), /\/s/);
+  assert.match(
+    await meerkat.run('bench', '--server', address, '-c1', '-k1', '-t0.1', '-w0'),
+    /\/s/,
+  );
   await assertServes(`${url}ui/`, 'static');
   await server.close();
   assert.equal(await server.exitCode, 0);

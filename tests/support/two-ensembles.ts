@@ -135,24 +135,6 @@ async function mixKinds(line: string, use: Line[1], a: Side, b: Side): Promise<v
   }
 }
 
-/** The former options of `init` have only ever used `--folder` or `./cluster`. */
-export async function testFormerInit(t: TestContext): Promise<void> {
-  const [a, b] = await Promise.all([startSide(t), startSide(t)]);
-  const before = [await a.state(), await b.state()];
-  for (const line of ['init --remove-member 2', 'init --update', 'init --backup /mnt/zk']) {
-    const { code, stderr } = await run(line, (each) => {
-      sources.MEERKAT_CLIENT_CONFIGURATION?.(each, a);
-      sources['./cluster']?.(each, b);
-    });
-    assert.ok(code !== 0 && /is meant.*own.*folder cluster/.test(stderr), stderr);
-  }
-  const alone = await run('init --update', (each) =>
-    sources.MEERKAT_CLIENT_CONFIGURATION?.(each, a),
-  );
-  assert.match(alone.stderr, /cluster is no folder/);
-  assert.deepEqual([await a.state(), await b.state()], before);
-}
-
 /** A file has the client addresses of A, but B has taken the admin port that it states. */
 export async function testTakenAdminPort(t: TestContext): Promise<void> {
   const [a, b] = await Promise.all([startSide(t), startSide(t)]);

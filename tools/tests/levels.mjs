@@ -15,7 +15,6 @@ export const processFolders = [
 export const quickProcessFiles = filesIn('tests/process', [
   'promises/surface',
   'promises/aliases',
-  'promises/command-aliases',
   'promises/later-formats',
   'promises/old-programs',
   'failover',

@@ -135,7 +135,15 @@ test('bench refuses an option that its workload does not use', async () => {
       ['kafka', '--size'],
       ['watchers', '--depth'],
     ] as const) {
-      const { code, err } = await meerkat(['bench', '-s', address, '--mix', mix, option, '2']);
+      const { code, err } = await meerkat([
+        'bench',
+        '--server',
+        address,
+        '--mix',
+        mix,
+        option,
+        '2',
+      ]);
       assert.equal(code, 1);
       assert.equal(
         err,

@@ -32,7 +32,6 @@ import { testServerCommand } from './commands/test-server/test-server-command.ts
 import { topCommand } from './commands/top/top-command.ts';
 import { undoCommand } from './commands/undo/undo-command.ts';
 import { userCommand } from './commands/user/user-command.ts';
-import { addAliases } from './former/aliases.ts';
 import { withExitStatus } from './lookup/admin-options.ts';
 
 /** The commands in the order of the help, with an operator's daily ones first. */
@@ -63,7 +62,7 @@ export async function runProgram(argv: readonly string[]): Promise<void> {
   await program.parseAsync([...argv]);
 }
 
-/** Returns the parser of all commands and aliases. */
+/** Returns the parser of all commands. */
 export function buildProgram(): Command {
   const program = new Command('meerkat')
     .description('Apache ZooKeeper in TypeScript: the same protocols and files, without Java')
@@ -75,7 +74,6 @@ export function buildProgram(): Command {
     .showHelpAfterError('See: meerkat --help')
     .enablePositionalOptions();
   addInGroups(program, [...allCommands(), completionCommand(program, shellOutline)]);
-  addAliases(program);
   for (const noun of program.commands.filter((each) => each.registeredArguments.length === 0)) {
     const verbs = noun
       .createHelp()

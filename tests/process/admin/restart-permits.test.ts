@@ -37,7 +37,7 @@ test('the ensemble lets one member stop at a time', async (t) => {
     });
     const other = (holder % 3) + 1;
     await untilStopAnswer(urlOf(other), new RegExp(`^409 .*server.${holder} has the permit`));
-    const { code } = await runMeerkat(['status', '--can-stop', '--url', urlOf(other)]);
+    const { code } = await runMeerkat(['member', 'take-permit', '--url', urlOf(other)]);
     assert.equal(code, 1);
   });
 
@@ -58,7 +58,7 @@ test('the ensemble lets one member stop at a time', async (t) => {
       await ensemble.member(holder).restart();
       const next = (holder % 3) + 1;
       await untilStopAnswer(urlOf(next), /^200/);
-      await runMeerkat(['status', '--can-stop', '--no-permit', '--url', urlOf(holder)]);
+      await runMeerkat(['member', 'can-stop', '--url', urlOf(holder)]);
       await until('the next one gets it', async () => (await ask(next)).hasPermit);
     },
   );

@@ -22,7 +22,7 @@ function post(url: string, json: object = {}, headers: Record<string, string> = 
 
 function command(url: string, ...args: string[]) {
   const env = { MEERKAT_AUTH: asSuperuser.authorization };
-  return runMeerkat(['step-down', '--url', url, ...args], { env });
+  return runMeerkat(['member', 'step-down', '--url', url, ...args], { env });
 }
 
 test('a superuser changes the leader through any member', async (t) => {
@@ -53,7 +53,7 @@ test('a superuser changes the leader through any member', async (t) => {
       /observer/,
     );
     const { code, stderr } = await command(urlOf(1), '--to', '9');
-    assert.equal(code, 3);
+    assert.equal(code, 1);
     assert.match(stderr, /no such member\.\nName one of the voters: 1 \(server\.1\), 2/);
   });
 
@@ -75,7 +75,7 @@ test('a superuser changes the leader through any member', async (t) => {
     for (const to of ['9', '4']) {
       const { code, stdout, stderr } = await command(urlOf(1), '--to', to, '--dry-run');
       assert.match(stderr, /is no voter that serves/);
-      assert.deepEqual([code, stdout], [3, '']);
+      assert.deepEqual([code, stdout], [1, '']);
     }
   });
 
@@ -168,7 +168,7 @@ test('a standalone server says that it has no leader to change', async (t) => {
   const { server, url } = await startAdminServer(superuserKey);
   t.after(() => server.kill());
   const { code, stderr } = await command(url);
-  assert.equal(code, 3);
+  assert.equal(code, 1);
   assert.match(stderr, /this server is standalone/);
 });
 

@@ -7,7 +7,6 @@ import { formatZxid } from '@meerkat/protocol';
 import { track } from '../../harness/child-processes.ts';
 import { runMeerkat } from '../../harness/meerkat.ts';
 import { meerkatPath, temporaryDirectory } from '../../harness/paths.ts';
-import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 import { startAdminServer } from '../../support/admin/admin-servers.ts';
 import { aclFor } from '../../support/admin/api-user.ts';
@@ -84,19 +83,8 @@ test('on a member that is not adopted, the verbs need no address', posix, async 
     }
   });
 
-  await t.test('new names have the common exit codes, and earlier ones their own', async () => {
-    const absent = `/a --url 127.0.0.1:${await freePort()}`;
-    const lines = [
-      `history show ${absent}`,
-      `show ${absent}`,
-      'undo subtree /a',
-      'member can-stop',
-    ];
-    const results = await Promise.all(lines.map((line) => run(line)));
-    assert.deepEqual(
-      results.map(({ code }) => code),
-      [3, 1, 2, 1],
-    );
+  await t.test('can-stop says no for a standalone server', async () => {
+    assert.equal((await run('member can-stop')).code, 1);
   });
 
   await t.test('the doctor checks the files of the member, unless a server is named', async () => {

@@ -30,7 +30,7 @@ test('first data founds an ensemble only when its store shows that it has no bac
   rmSync(store);
   await first.printed(/serves clients/);
   await until('the store has a backup', async () => {
-    return (await runMeerkat(['show', '/zookeeper', '--store', store])).code === 0;
+    return (await runMeerkat(['history', 'show', '/zookeeper', '--store', store])).code === 0;
   });
   await first.close();
 

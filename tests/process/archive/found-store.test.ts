@@ -46,9 +46,10 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
   });
 
   await t.test('an empty store is an error, and not that of the member', async () => {
-    for (const line of ['backup prune --keep 0s --apply', 'backup list', 'drill'])
+    for (const line of ['backup prune --keep 0s --apply', 'backup list'])
       assert.match(await run({ ...member, MEERKAT_STORE: '' }, line, 1), /is empty/);
-    assert.match(await run(member, 'drill --source=', 1), /is empty/);
+    assert.match(await run({ ...member, MEERKAT_STORE: '' }, 'backup drill', 2), /is empty/);
+    assert.match(await run(member, 'backup drill --store=', 2), /is empty/);
   });
 
   await t.test('a folder without a store does not hide that of the member', async () => {
@@ -64,7 +65,7 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
   await t.test('--folder prevails over MEERKAT_STORE, but not over --store', async () => {
     const exported = { ...operator, MEERKAT_STORE: store };
     assert.match(await run(exported, 'backup list --folder plain', 1), /no zoo.cfg in plain/);
-    for (const words of ['list --store', 'drill --source']) {
+    for (const words of ['list --store', 'drill --store']) {
       const both = `backup ${words} ${store} --folder plain`;
       assert.match(
         await run(operator, both, words.startsWith('list') ? 1 : 2),

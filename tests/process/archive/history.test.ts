@@ -57,16 +57,19 @@ test('the history commands explain the files of a running server', async (suite)
     const pattern =
       /^\S+Z {2}(\w+)\.\.\w+ {2}deleted \/billing and 30 below it {2}by digest:ci from 127.0.0.1 \(session \w+\)\n$/;
     assert.match(line, pattern);
-    const state = await output(`show -r /billing --before ${pattern.exec(line)?.[1]}`);
+    const state = await output(`history show -r /billing --before ${pattern.exec(line)?.[1]}`);
     assert.equal(state.match(/data +\/billing/g)?.length, 31);
     assert.match(state, /ACL +digest:ops:x:cdrwa/);
-    const { code, stderr } = await run('show /billing');
+    const { code, stderr } = await run('history show /billing');
     assert.equal(code, 1);
     assert.match(
       stderr,
       /does not exist at .* `npx meerkat history \/billing --source \S+zoo.cfg`/,
     );
-    assert.match((await run('show /$(id)')).stderr, /meerkat history '\/\$\(id\)' --source/);
+    assert.match(
+      (await run('history show /$(id)')).stderr,
+      /meerkat history '\/\$\(id\)' --source/,
+    );
   });
 
   await suite.test('without a match, the note says where the source ends', async () => {
@@ -85,16 +88,19 @@ test('the history commands explain the files of a running server', async (suite)
         .replace(/^0x\w+ +\S+ +/gm, '')
         .trim()
         .split('\n');
-    assert.deepEqual(withoutStamps(await output(`diff /config --from ${formatZxid(pushed)}`)), [
-      'digest:ci from 127.0.0.1  pool.max: 40 -> 4000',
-      'digest:ops from 127.0.0.1  level: "info" -> "debug\\u202e"',
-    ]);
-    assert.deepEqual(withoutStamps(await output('blame /config')).slice(1), [
+    assert.deepEqual(
+      withoutStamps(await output(`history diff /config --from ${formatZxid(pushed)}`)),
+      [
+        'digest:ci from 127.0.0.1  pool.max: 40 -> 4000',
+        'digest:ops from 127.0.0.1  level: "info" -> "debug\\u202e"',
+      ],
+    );
+    assert.deepEqual(withoutStamps(await output('history blame /config')).slice(1), [
       'digest:ci from 127.0.0.1   pool.max: 4000',
       'digest:ops from 127.0.0.1  level: "debug\\u202e"',
       'digest:ops from 127.0.0.1  v: 1',
     ]);
-    const old = await output(`show /config --raw --at ${formatZxid(pushed - 1)}`);
+    const old = await output(`history show /config --raw --at ${formatZxid(pushed - 1)}`);
     assert.equal(old, settings(40, 'info'));
   });
 

@@ -115,17 +115,17 @@ test('certificates are renewed, and new authorities begin, only without --dry-ru
   assert.notEqual(read(), first);
 });
 
-test('a new name tells failures apart by exit code, and its alias keeps 1', async () => {
+test('the exit code tells failures apart', async () => {
   const nowhere = `--server 127.0.0.1:${await freePort()}`;
   const codeOf = async (line: string) => (await runMeerkat(line.split(' '), { cwd: home })).code;
-  for (const [line, code, alias] of [
-    ['user remove unknown', 1, 'init --remove-user unknown'],
-    ['certificates renew --days x', 2, 'init --renew --days x'],
-    [`folder update ${nowhere}`, 3, `init --update ${nowhere}`],
-    ['user delete orders', 2, 'init --delete-user orders'],
-    ['user add reports', 0, 'init --add-user reports'],
+  for (const [line, code] of [
+    ['user remove unknown', 1],
+    ['certificates renew --days x', 2],
+    [`folder update ${nowhere}`, 3],
+    ['user delete orders', 2],
+    ['user add reports', 0],
   ] as const) {
-    assert.deepEqual(await Promise.all([codeOf(line), codeOf(alias)]), [code, 1], line);
+    assert.equal(await codeOf(line), code, line);
   }
   assert.deepEqual(await json('user add reports=/other', 1), {
     error: 'Cannot create the user reports: it exists. Choose another name',

@@ -46,7 +46,10 @@ test('without a certificate, commands say what they need', async () => {
 
 test('backup and doctor need only the zoo.cfg, and the doctor is content', async () => {
   await meerkat(elsewhere, 'backup', 'now', zooCfg, '--store', 'store');
-  assert.match(await meerkat(elsewhere, 'drill', '--store', 'store', '--member', zooCfg), /equal/);
+  assert.match(
+    await meerkat(elsewhere, 'backup', 'drill', '--store', 'store', '--member', zooCfg),
+    /equal/,
+  );
   const { stdout } = await runMeerkat(['doctor', zooCfg], { cwd: elsewhere });
   for (const check of ['ensemble', 'configuration', 'sessions', 'security']) {
     assert.match(stdout, new RegExp(`^ok +${check} `, 'm'));
@@ -55,12 +58,12 @@ test('backup and doctor need only the zoo.cfg, and the doctor is content', async
 });
 
 test("step-down works in a member's directory, but not for an ordinary user", async () => {
-  const refused = await runMeerkat(['step-down', ...asOrders], { cwd: elsewhere });
-  assert.equal(refused.code, 3);
+  const refused = await runMeerkat(['member', 'step-down', ...asOrders], { cwd: elsewhere });
+  assert.equal(refused.code, 1);
   assert.match(refused.stderr, /only a superuser may, and x509:CN=orders is none/);
   // Member 1 is asked as a follower and as the leader.
   for (const to of ['2', '1', '3']) {
-    const { stdout, stderr } = await runMeerkat(['step-down', '--to', to], {
+    const { stdout, stderr } = await runMeerkat(['member', 'step-down', '--to', to], {
       cwd: ensemble.machine(1),
     });
     assert.match(stdout, /leads now|leads already|have elected/, stderr);
@@ -75,7 +78,7 @@ test("step-down works in a member's directory, but not for an ordinary user", as
 });
 
 test('a user is confined to its subtree, and one command removes it', async () => {
-  const added = await ensemble.init('--add-user', 'billing=/apps/billing');
+  const added = await ensemble.run('user', 'add', 'billing=/apps/billing');
   assert.match(added, /confined it to \/apps\/billing/);
   assert.match(readFileSync(join(ensemble.user('billing'), 'connect.txt'), 'utf8'), /only \/apps/);
   const [billing, orders] = [
@@ -88,12 +91,12 @@ test('a user is confined to its subtree, and one command removes it', async () =
   await assert.rejects(orders.getData('/apps/billing'), NoAuthError);
 
   const refusal = async (...args: string[]) =>
-    (await runMeerkat(['init', ...args, ensemble.folder])).stderr;
-  assert.match(await refusal('--add-user', 'all=/apps'), /one subtree contains the other/);
-  assert.match(await refusal('--add-user', 'a=apps'), /expected a path such as \/a/);
-  assert.match(await refusal('--remove-user', 'admin'), /expected one of orders, billing/);
+    (await runMeerkat([...args, '--folder', ensemble.folder])).stderr;
+  assert.match(await refusal('user', 'add', 'all=/apps'), /one subtree contains the other/);
+  assert.match(await refusal('user', 'add', 'a=apps'), /expected a path such as \/a/);
+  assert.match(await refusal('user', 'remove', 'admin'), /expected one of orders, billing/);
 
-  await ensemble.init('--remove-user', 'billing');
+  await ensemble.run('user', 'remove', 'billing');
   await until('its connection is closed', () => billing.state.status !== 'connected');
   const asBilling = ['--client-configuration', join(ensemble.user('billing'), 'client.properties')];
   assert.match((await runMeerkat(['sessions', ...asBilling])).stderr, /A rule blocks/);
@@ -101,7 +104,7 @@ test('a user is confined to its subtree, and one command removes it', async () =
     await meerkat(ensemble.machine(1), 'rules'),
     /CN=billing +block.*All members enforce/s,
   );
-  assert.match(await refusal('--add-user', 'billing'), /its earlier certificate would work again/);
+  assert.match(await refusal('user', 'add', 'billing'), /its earlier certificate would work again/);
 });
 
 test('a member is added in two runs, votes, and is removed', async (t) => {
@@ -131,7 +134,7 @@ test('init writes observers, a name and a store, which can also be added later',
   assert.match(read('clients/admin/client.properties'), /server=a:2281,b:2281,c:2281,d:2281,e:/);
   assert.match(read('zk1/zoo.cfg'), /^server.4=d:2888:3888:observer;.*^admin.clusterName=tiers$/ms);
   assert.match(read('zk5/zoo.cfg'), /^backup.store=\/mnt\/a b$/m);
-  await meerkat(elsewhere, 'init', 'tiers', '--backup', 's3://backups/zk');
+  await meerkat(elsewhere, 'backup', 'enable', 's3://backups/zk', '--folder', 'tiers');
   assert.deepEqual(read('zk5/zoo.cfg').match(/^backup.*/gm), ['backup.store=s3://backups/zk']);
   const refusal = async (...args: string[]) => (await runMeerkat(args, { cwd: elsewhere })).stderr;
   assert.match(await refusal('init', 'tiers', ...layout, '--backup', '/b'), /never overwritten/);

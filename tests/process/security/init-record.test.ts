@@ -14,8 +14,8 @@ const cwd = dirname(ensemble.folder);
 before(() => ensemble.start());
 after(() => ensemble.close());
 
-async function init(...args: string[]): Promise<string> {
-  return (await runMeerkatOk(['init', ...args], { cwd })).stdout;
+async function meerkat(line: string, folder: string): Promise<string> {
+  return (await runMeerkatOk([...line.split(' '), '--folder', folder], { cwd })).stdout;
 }
 
 function copy(name: string): string {
@@ -34,31 +34,31 @@ test('a folder from before the record does not bring a removed member back', asy
   const manifest = JSON.parse(readFileSync(path, 'utf8')) as { members: object[] };
   manifest.members.push({ ...manifest.members[0], id: 4, host: 'zk4.example' });
   writeFileSync(path, JSON.stringify(manifest));
-  assert.match(await init('--update', stale), /^Updated stale. Members: [\d., ]+ Users/);
-  await init('--update', 'cluster');
+  assert.match(await meerkat('folder update', stale), /^Updated stale. Members: [\d., ]+ Users/);
+  await meerkat('folder update', 'cluster');
   for (const folder of [stale, 'cluster'])
     assert.doesNotMatch(readFileSync(join(cwd, folder, 'zk1/zoo.cfg'), 'utf8'), /zk4/);
 });
 
 test('an older copy neither loses a new user nor renews a removed one', async () => {
   const older = copy('older');
-  await init('--add-user', 'billing=/billing', 'cluster');
-  await init('--remove-user', 'orders', 'cluster');
+  await meerkat('user add billing=/billing', 'cluster');
+  await meerkat('user remove orders', 'cluster');
   const key = join(cwd, older, 'clients/orders/client.pem');
   const removed = readFileSync(key);
-  assert.match(await init('--renew', older), /^Updated older\..* Users: billing\./m);
+  assert.match(await meerkat('certificates renew', older), /^Updated older\..* Users: billing\./m);
   assert.deepEqual(readFileSync(key), removed);
   assert.match(
     readFileSync(join(cwd, older, 'clients/billing/connect.txt'), 'utf8'),
     /only \/billing/,
   );
-  await init('--add-user', 'stock', older);
-  await init('--update', 'cluster');
+  await meerkat('user add stock', older);
+  await meerkat('folder update', 'cluster');
   assert.deepEqual(usersOf('cluster'), ['billing', 'stock']);
 });
 
 test('users can read the record but not change it, and it has no key', async () => {
-  await init('--add-user', 'reader', 'cluster');
+  await meerkat('user add reader', 'cluster');
   const [reader, admin] = [await ensemble.connect('reader', 1), await ensemble.connect('admin', 1)];
   await admin.sync('/');
   await assert.rejects(reader.setData('/zookeeper/ensemble', ''), NoAuthError);
@@ -68,10 +68,10 @@ test('users can read the record but not change it, and it has no key', async () 
 });
 
 test('a lost folder is rebuilt on a member, and an existing one is never overwritten', async () => {
-  await init('--update', 'cluster');
-  const adopt = ['--adopt', join(ensemble.machine(2), 'zoo.cfg'), '--folder', 'rebuilt'];
-  assert.match(await init(...adopt), /no keys of members/);
-  assert.match((await runMeerkat(['init', ...adopt], { cwd })).stderr, /has one already/);
+  await meerkat('folder update', 'cluster');
+  const adopt = ['adopt', join(ensemble.machine(2), 'zoo.cfg'), '--folder', 'rebuilt'];
+  assert.match((await runMeerkatOk(adopt, { cwd })).stdout, /no keys of members/);
+  assert.match((await runMeerkat(adopt, { cwd })).stderr, /has one already/);
   assert.deepEqual(usersOf('rebuilt'), usersOf('cluster'));
   for (const name of ['zk1/zoo.cfg', 'zk3/client.properties']) {
     const [one, other] = ['cluster', 'rebuilt'].map((folder) =>
@@ -87,8 +87,9 @@ test('a lost folder is rebuilt on a member, and an existing one is never overwri
 test('a copy from before a new authority is refused', async () => {
   const older = copy('before-rotation');
   rmSync(join(cwd, copy('rotating'), 'authority'), { recursive: true });
-  const step = await runMeerkat(['init', '--new-authority', '--wait', '0', 'rotating'], { cwd });
+  const rotate = ['certificates', 'replace-authorities', '--wait', '0', '--folder', 'rotating'];
+  const step = await runMeerkat(rotate, { cwd });
   assert.match(step.stderr, /has not loaded/);
-  const { stderr } = await runMeerkat(['init', '--renew', older], { cwd });
+  const { stderr } = await runMeerkat(['certificates', 'renew', '--folder', older], { cwd });
   assert.match(stderr, /another copy of it has replaced the authorities/);
 });

@@ -22,8 +22,8 @@ let server: RunningProgram | undefined;
 let damageZxid = '';
 
 async function meerkat(line: string): Promise<string> {
-  return (await runMeerkatOk(line.split(' '), { cwd, env: line.startsWith('init') ? {} : env }))
-    .stdout;
+  const hasFolder = /^init |--folder/.test(line);
+  return (await runMeerkatOk(line.split(' '), { cwd, env: hasFolder ? {} : env })).stdout;
 }
 
 function copy(from: string, to: string): void {
@@ -84,15 +84,15 @@ before(async () => {
   await meerkat(`init --members 127.0.0.1:${ports.join(':')} --user old`);
   writeFileSync(join(cwd, 'cluster/zk1/zoo.cfg'), 'preAllocSize=64\n', { flag: 'a' });
   await start('cluster/zk1');
-  await meerkat('init --update');
+  await meerkat('folder update --folder cluster');
   await server?.close();
   copy('machine', 'old-disk');
   copy('cluster', 'old-folder');
   await start('old-disk');
   const { mzxid } = await as('old', (zk) => zk.setData('/', 'damage'));
   damageZxid = `0x${mzxid.toString(16)}`;
-  await meerkat('init --remove-user old');
-  await meerkat('init --add-user next=/next');
+  await meerkat('user remove old --folder cluster');
+  await meerkat('user add next=/next --folder cluster');
   await server?.close();
   copy('machine', 'disk');
 });
@@ -107,10 +107,10 @@ test('a restore keeps the rules and the users, also for an older copy of the fol
   });
   assert.deepEqual(await rules(), expectedRules);
   copy('old-folder', 'older');
-  assert.match(await meerkat('init --update older'), /Users: next\./);
+  assert.match(await meerkat('folder update --folder older'), /Users: next\./);
   await assertRepaired();
   assert.equal(
-    await meerkat('init --update folder'),
+    await meerkat('folder update --folder folder'),
     'folder is up to date.\nNothing was changed.\n',
   );
 });
@@ -130,8 +130,11 @@ test('an undo takes rules back only if it names them', async () => {
 test('after an old disk, the folder brings the rules back, but spares a user added since', async () => {
   await start('old-disk');
   copy('old-folder', 'older');
-  await meerkat('init --add-user other older');
-  assert.match(await meerkat('init --update folder'), /Blocked the removed user CN=old again/);
+  await meerkat('user add other --folder older');
+  assert.match(
+    await meerkat('folder update --folder folder'),
+    /Blocked the removed user CN=old again/,
+  );
   await assertRepaired();
   assert.deepEqual(manifestOf('folder').users, ['next', 'other']);
 });
@@ -143,20 +146,20 @@ test('a removal counts even if an older copy has got a higher revision', async (
     join(cwd, 'older/ensemble.json'),
     JSON.stringify({ ...manifestOf('older'), revision: 9 }),
   );
-  await meerkat('init --add-user other older');
-  assert.match(await meerkat('init --update folder'), /CN=next is not among the users/);
+  await meerkat('user add other --folder older');
+  assert.match(await meerkat('folder update --folder folder'), /CN=next is not among the users/);
   assert.deepEqual(await rules(), expectedRules);
-  await meerkat('init --remove-user next folder');
+  await meerkat('user remove next --folder folder');
   assert.ok((await rules()).includes('block x509:CN=next'));
 });
 
 test('users that two copies have added under the same revision all stay', async () => {
   await start('old-disk');
   copy('old-folder', 'older');
-  await meerkat('init --add-user other older');
-  await meerkat('init --add-user third older');
+  await meerkat('user add other --folder older');
+  await meerkat('user add third --folder older');
   assert.equal(manifestOf('older').revision, manifestOf('folder').revision);
-  await meerkat('init --update folder');
+  await meerkat('folder update --folder folder');
   await assertRepaired();
   assert.deepEqual(manifestOf('folder').users, ['next', 'other', 'third']);
 });
@@ -168,7 +171,7 @@ test('a folder without a list of removed users repairs the bootstrap data', asyn
     JSON.stringify({ ...manifestOf('folder'), removed: undefined }),
   );
   rmSync(join(cwd, 'folder/clients/old'), { recursive: true });
-  await meerkat('init --update folder');
+  await meerkat('folder update --folder folder');
   await assertRepaired();
 });
 
@@ -177,12 +180,12 @@ test('rules that an operator has removed stay removed, and the name can be used 
   const clear = () =>
     as('admin', (zk) => zk.setData('/zookeeper/rules/table', '{"format":1,"rules":[]}'));
   await clear();
-  const output = await meerkat('init --remove-user old folder');
+  const output = await meerkat('user remove old --folder folder');
   assert.match(output, /CN=old is not among the users.*\n.*no rule confines CN=next/);
   assert.deepEqual(await rules(), ['block x509:CN=old']);
   await clear();
   copy('folder', 'older');
-  await meerkat('init --add-user old folder');
-  assert.match(await meerkat('init --update older'), /Users: next, old\./);
+  await meerkat('user add old --folder folder');
+  assert.match(await meerkat('folder update --folder older'), /Users: next, old\./);
   assert.deepEqual(await rules(), []);
 });

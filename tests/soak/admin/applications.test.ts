@@ -71,13 +71,13 @@ test('the tools understand the trees of Kafka, HBase, Solr and HDFS', async (sui
     await leader.setData('/hbase/master', applicationValues.hbaseBackup);
     await leader.setData('/hbase/master', applicationValues.hbaseNextMaster);
     const past = (...args: string[]) =>
-      output(...args, '/hbase/master', '--source', join(server.directory, 'zoo.cfg'));
+      output('history', ...args, '/hbase/master', '--source', join(server.directory, 'zoo.cfg'));
     assert.match(
       await past('show'),
       /data +\{"1":\{"1":"localhost","2":14213,.*\n +\(binary, shown as/,
     );
     assert.match(
-      await past('history'),
+      await past(),
       /the readable part is the same\n.*1\.2: 14210 -> 14213.*\n.*binary; \+ \{"1":\{"1":"localhost"/,
     );
     assert.match(

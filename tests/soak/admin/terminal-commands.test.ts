@@ -45,8 +45,8 @@ test('meerkat sessions closes a session, and explains it in the words of the API
   const { zk, id } = await openClient(t, server.connectString);
   await zk.addAuth('digest', '\x1b[2J:secret');
   assert.match((await meerkat('sessions')).stdout, RegExp(`^${id} .* digest:\\\\u001b\\[2J `, 'm'));
-  assert.equal((await meerkat(`sessions ${id} --close`)).code, 3);
-  const closed = await meerkat(`sessions ${BigInt(id)} --close`, { MEERKAT_AUTH: superuser });
+  assert.equal((await meerkat(`sessions close ${id}`)).code, 1);
+  const closed = await meerkat(`sessions close ${BigInt(id)}`, { MEERKAT_AUTH: superuser });
   const { explanation } = await untilEnded(url, id);
   const withoutDate = (text = '') => text.replace(/\d{4}-\d\d-\d\d.([\d:]{8})Z?/, '$1');
   assert.equal(withoutDate(closed.stdout.split('\n')[0]), withoutDate(explanation));
@@ -55,8 +55,10 @@ test('meerkat sessions closes a session, and explains it in the words of the API
 
 test('a script can tell "no" from "no answer"', async () => {
   assert.equal((await meerkat('sessions 0x1')).code, 1);
-  assert.equal((await meerkat('status --can-stopp')).code, 3);
-  const { code, stdout, stderr } = await meerkat(`status --json -u 127.0.0.1:${await freePort()}`);
+  assert.equal((await meerkat('status --unknown')).code, 3);
+  const { code, stdout, stderr } = await meerkat(
+    `status --json --url 127.0.0.1:${await freePort()}`,
+  );
   assert.deepEqual(
     [code, stdout, (JSON.parse(stderr) as ErrorBody).code],
     [3, '', 'CONNECTIONLOSS'],
@@ -70,9 +72,9 @@ test('meerkat status follows an ensemble until it has lost its quorum', async (t
       const result = await meerkat(`${line} --url ${urlOf(3)}`);
       return result.stdout.includes(text) && result;
     });
-  assert.equal((await untilPrinted('status --can-stop 1', 'server.1 can be stopped')).code, 0);
+  assert.equal((await untilPrinted('member take-permit 1', 'server.1 can be stopped')).code, 0);
   await ensemble.member(1).kill();
-  assert.equal((await untilPrinted('status --can-stop', 'Do not stop server.3')).code, 1);
+  assert.equal((await untilPrinted('member take-permit', 'Do not stop server.3')).code, 1);
   await ensemble.member(2).kill();
   await until(
     'there is no leader',
@@ -93,7 +95,7 @@ peerTest(
   async (t) => {
     const own = await startAdminServer(sessionKeys);
     t.after(() => own.server.kill());
-    const terminal = new PseudoTerminal(t, `meerkat top -i 1 --timeout 60 -u ${own.url}`);
+    const terminal = new PseudoTerminal(t, `meerkat top -i 1 --timeout 60 --url ${own.url}`);
     await terminal.expect(/sort: load/);
     const { zk, id } = await openClient(t, own.server.connectString);
     await terminal.expect(RegExp(id));

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Command } from 'commander';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { programOf, visibleCommands } from '../../process/promises/surface/commands.ts';
-import { type Line, testFormerInit, testPairs } from '../../support/two-ensembles.ts';
+import { type Line, testPairs } from '../../support/two-ensembles.ts';
 
 /** A change that cannot be repeated is a dry run, or names something that does not exist. */
 const lines: readonly Line[] = [
@@ -29,9 +29,6 @@ const lines: readonly Line[] = [
   ['undo /none --apply', 'change'],
   ['undo subtree /none --at latest --apply', 'change'],
   ['bench --duration 0.1 --warm-up 0 --connections 1 --keys 1', 'change'],
-  ['step-down --dry-run', 'change'],
-  ['status --can-stop 2', 'change'],
-  ['sessions 0x1 --close', 'change'],
   ['member add zk3.example --dry-run', 'folder'],
   ['member remove 9', 'folder'],
   ['member replace 9', 'folder'],
@@ -58,5 +55,3 @@ test('the table has each command that connects', async () => {
 
 test('with two sources, each command acts on the first ensemble or names both', (t) =>
   testPairs(t, lines));
-
-test('the former options of init change no folder beside another source', testFormerInit);

@@ -20,7 +20,7 @@ peerTest(
     t.after(() => ensemble.close());
     // All clients have one address here, so its limit would not tell them apart.
     await ensemble.start('maxClientCnxns=0\n');
-    await ensemble.init('--add-user', 'kafka=/kafka,solr=/apps/solr,noisy=/apps/noisy');
+    await ensemble.run('user', 'add', 'kafka=/kafka,solr=/apps/solr,noisy=/apps/noisy');
     const forKafka = settingsOf(ensemble, 'kafka', '/kafka');
     const forSolr = settingsOf(ensemble, 'solr', '/apps/solr');
     const kafka = await Kafka.start(t, forKafka, { systemProperties: forKafka.systemProperties });

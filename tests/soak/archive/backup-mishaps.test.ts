@@ -45,7 +45,7 @@ peerTest(
         'a new line can be listed and restored after damage in the old one',
         async () => {
           appendFileSync(join(store, '000001/ranges/000001.json'), 'x');
-          await meerkat('backup', 'init', file, '--new-line');
+          await meerkat('backup', 'init', file, '--new-timeline');
           await meerkat('backup', 'now', file);
           assert.match(await meerkat('backup', 'list', '--store', store), /DAMAGED.*restorable/s);
           const restore = ['restore', file, '--source', store, '--at', 'latest'];

@@ -36,15 +36,7 @@ peerTest(
     const { server, configuration, zk } = await connectedServer(t, { config: { snapCount: 100 } });
     const store = temporaryDirectory('store');
     await createZnodes(zk, 300);
-    await backup([
-      'now',
-      '--source',
-      server.dataDirectory,
-      '--server',
-      server.connectString,
-      '--store',
-      store,
-    ]);
+    await backup(['now', server.dataDirectory, '--server', server.connectString, '--store', store]);
     await zk.create('/ephemeral', '', { mode: 'ephemeral' });
     // The word `hash` shows the digests of the zxids that are multiples of 128.
     const zxid = await createZnodes(zk, 512 - (await createZnodes(zk, 1)));
@@ -153,7 +145,7 @@ test('a copied data directory cannot write to the store, and a fork needs a new 
     JSON.stringify({ ...(JSON.parse(readFileSync(copied, 'utf8')) as object), path }),
   );
   assert.match(await refusedBackup(['run', copy.configuration]), /has forked.*--new-timeline/);
-  await backup(['init', copy.configuration, '--new-line']);
+  await backup(['init', copy.configuration, '--new-timeline']);
   assert.match(
     await backup(['now', copy.configuration]),
     new RegExp(`000002: fork.*\n.* through ${formatZxid(zxid)},`),
@@ -178,7 +170,7 @@ test('a member that has only a port with TLS is archived with a certificate', as
   await ensemble.close();
   const joined = join(cwd, 'data', 'backup.id');
   rmSync(joined);
-  const restore = ['restore', 'zoo.cfg', '--store', 'store', '--at', 'latest', '--apply'];
+  const restore = ['restore', 'zoo.cfg', '--source', 'store', '--at', 'latest', '--apply'];
   assert.match((await runMeerkatOk(restore, { cwd })).stdout, /cannot back up yet.*backup join/);
   const again = [...restore.slice(0, 4), '--as', 'r100', '--apply', ...identity];
   assert.doesNotMatch((await runMeerkatOk(again, { cwd })).stdout, /backup join/);

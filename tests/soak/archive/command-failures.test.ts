@@ -34,7 +34,7 @@ test('a command that fails says why in one line', async (t) => {
     for (const command of [
       ['history', '-r', '/', '--source', file],
       ['log', file],
-      ['drill', '--source', store],
+      ['backup', 'drill', '--store', store],
     ]) {
       const { code, stderr } = await startWithFullOutput(...command).ended;
       assert.match(stderr, /^Cannot write the output: ENOSPC.*\n$/);
@@ -78,7 +78,7 @@ test('a command that fails says why in one line', async (t) => {
 
   await t.test('a folder that cannot be written is named, with a remedy', async () => {
     const folder = join(file, 'folder');
-    const drill = ['drill', '--source', store];
+    const drill = ['backup', 'drill', '--store', store];
     const { stderr } = await runMeerkat(drill, { env: { TMPDIR: folder } });
     assert.match(stderr, /^Cannot write a temporary file in .*folder: .*set TMPDIR/);
     const message = await refusal('backup', 'get', folder, '--store', store);
@@ -89,7 +89,7 @@ test('a command that fails says why in one line', async (t) => {
     const source = ['--source', `${store}/000007`];
     for (const command of [
       ['restore', file, '--at', 'latest'],
-      ['show', '/'],
+      ['history', 'show', '/'],
     ]) {
       const message = await refusal(...command, ...source);
       assert.match(

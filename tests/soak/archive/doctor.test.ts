@@ -91,7 +91,7 @@ peerTest(
     await t.test("Java's tools read the backup, and print the same as ours", async () => {
       const folder = temporaryDirectory('get');
       await backup(['get', join(folder, 'first'), '--store', store]);
-      await runMeerkatOk(['drill', '--source', store]);
+      await runMeerkatOk(['backup', 'drill', '--store', store]);
       await backup(['get', join(folder, 'drilled'), '--store', store]);
       const runs = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap(
         (path): ToolRun[] => {

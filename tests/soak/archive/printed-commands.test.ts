@@ -41,7 +41,7 @@ test('the advice of the backup commands works as it is printed', async (t) => {
     /backup run '.*it'\\''s \$HOME "a b"\/my.cfg'$/m,
   );
   assert.match(
-    await pasted(printed(await errorsOf(['show', '/', '--source', store]), inBackticks)),
+    await pasted(printed(await errorsOf(['history', 'show', '/', '--source', store]), inBackticks)),
     /nothing can be restored yet/,
   );
   rmSync(join(server.dataDirectory, 'backup.id'));
@@ -54,7 +54,7 @@ test('the advice of the backup commands works as it is printed', async (t) => {
     await pasted(printed((await backup('prune', '--keep', '1d')).stdout, inBackticks)),
     /every digest equal/,
   );
-  const absent = await errorsOf(['show', `/${awkwardName}`, '--source', store]);
+  const absent = await errorsOf(['history', 'show', `/${awkwardName}`, '--source', store]);
   assert.match(await pasted(printed(absent, inBackticks), join(folder, '..')), /deleted \/it's/);
 });
 
@@ -64,7 +64,7 @@ test('the command that takes a restore back names a source that has the restore'
   await app.zk.create('/billing', 'x');
   await run(['backup', 'now', file, ...encrypted]);
   await app.zk.delete('/billing');
-  const restore = ['restore', '--path', '/billing', '--at', 'latest', '--source', store, '--apply'];
+  const restore = ['undo', 'subtree', '/billing', '--at', 'latest', '--source', store, '--apply'];
   restore.push('--server', server.connectString);
   const takeBack = /To take it back: (.*)/;
 
@@ -95,7 +95,7 @@ test('a plan warns if it begins in the middle of a deletion, and names its start
   );
 
   const live = [...source, '--server', server.connectString];
-  const subtree = ['restore', '--path', '/billing', ...live, '--before'];
+  const subtree = ['undo', 'subtree', '/billing', ...live, '--before'];
   const warning = (remedy: string) =>
     new RegExp(`WARNING: .* deletion in /billing,.* ${remedy} ${hex(0)}$`, 'm');
   assert.match(await run([...subtree, hex(10)]), warning('pass --before'));

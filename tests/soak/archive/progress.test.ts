@@ -38,19 +38,19 @@ peerTest(
       'Storing the log',
     );
     await shows(
-      `drill --source ${store}`,
+      `backup drill --store ${store}`,
       'Fetching a full backup',
       'Reading a snapshot',
       'Reading the log',
     );
     await shows(`${shell} export /app ${file}`, 'Reading: 50% of 2 znodes');
     await shows(`${shell} import /copy ${file}`, 'Comparing', 'Writing: 0% of 2 znodes');
-    for (const command of [`drill --source ${store}`, `${shell} export /app`])
+    for (const command of [`backup drill --store ${store}`, `${shell} export /app`])
       assert.ok(!(await output(`${command} | cat`)).includes('\x1b[K'));
     await withClient(server, (zk) => zk.deleteTree('/app'));
     const latest = `--at latest --source ${store} --apply`;
     await shows(
-      `restore --path /app --server ${server.connectString} ${latest}`,
+      `undo subtree /app --server ${server.connectString} ${latest}`,
       'Reading the ensemble',
       'Writing to the ensemble',
     );

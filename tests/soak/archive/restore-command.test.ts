@@ -37,7 +37,7 @@ peerTest(
           try {
             await archiver.untilStored(1000);
             assert.match(
-              await meerkat('drill', '--source', store),
+              await meerkat('backup', 'drill', '--store', store),
               /every digest equal\n.*saved as a full backup\nno gap/,
             );
           } finally {
@@ -99,7 +99,7 @@ peerTest(
               path,
               bytes.map((byte, at) => (at === bytes.length >> 1 ? byte ^ 0xff : byte)),
             );
-            const runs = [refusal('drill', '--source', store, '--no-save')];
+            const runs = [refusal('backup', 'drill', '--store', store, '--dry-run')];
             if (!path.includes('/authors/'))
               runs.push(refusal(...restore, '--at', 'latest', '--apply'));
             for (const message of await Promise.all(runs))

@@ -75,7 +75,7 @@ peerTest(
     const { id } = await ensemble.leader();
     for (const verb of ['join', 'now']) await meerkat('backup', verb, file(id), '--store', store);
     assert.match(
-      await meerkat('drill', '--source', store),
+      await meerkat('backup', 'drill', '--store', store),
       /full backup 0xc[89a-f]0.*every digest equal/,
     );
     assert.match(

@@ -82,7 +82,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
       for (const message of [
         (await runMeerkat(history)).stderr,
         await refusal('undo', early, ...target),
-        await refusal('restore', '--path', '/early', '--at', early, ...target),
+        await refusal('undo', 'subtree', '/early', '--at', early, ...target),
       ]) {
         assert.ok(message.includes(`--source ${store}/000001`), message);
       }
@@ -96,7 +96,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
         for (const command of [
           restoreOn(other, copy, ...latest),
           restoreOn(other, copy, '--at', '2999-01-01T00:00Z'),
-          ['drill', '--source', copy],
+          ['backup', 'drill', '--store', copy],
           ['backup', 'get', join(copy, '../data'), '--store', copy],
         ]) {
           assert.match(await refusal(...command), /000002 cannot be restored/);

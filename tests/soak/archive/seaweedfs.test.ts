@@ -69,7 +69,7 @@ condaTest(
     const archiver = new ArchiverProcess(t, [configuration], env);
     await archiver.untilStored(await createZnodes(zk, 12, randomBytes(1_000_000)));
     await archiver.kill();
-    assert.equal((await runMeerkatOk(['drill', '--source', store], { env })).stderr, '');
+    assert.equal((await runMeerkatOk(['backup', 'drill', '--store', store], { env })).stderr, '');
     const directory = await fetchedDirectory(['--store', store], env);
     assert.deepEqual(await treeOf((await connectedServer(t, { directory })).zk), await treeOf(zk));
   },

@@ -40,7 +40,7 @@ async function meerkat(line: string, status = 0, variables = {}): Promise<string
 
 /** Returns the command that restores the present state of a subtree. */
 function restoreLine(path: string, address = server.connectString): string {
-  return `restore --path ${path} --at ${formatZxid(root.zxid)} --server ${address}`;
+  return `undo subtree ${path} --at ${formatZxid(root.zxid)} --server ${address}`;
 }
 
 test('two commands bring back 800 znodes with data, ACLs and counters in one transaction', async () => {
@@ -113,7 +113,7 @@ test('after a change between the plan and --apply, nothing is written and the pa
 
 test('--apply keeps the target of its plan, although the point has moved', async () => {
   await zk.create('/moving');
-  const restore = `restore --path /moving --at latest --server ${server.connectString}`;
+  const restore = `undo subtree /moving --at latest --server ${server.connectString}`;
   const [state] = (await meerkat(restore)).split('\n');
   assert.equal((await meerkat(`${restore} --apply`)).split('\n')[0], state);
 });

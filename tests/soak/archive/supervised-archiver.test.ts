@@ -198,7 +198,7 @@ test('a separate archiver shows in the health, and gives way to the key', async 
 
   const archiver = new ArchiverProcess(t, [configuration]);
   await untilBackup(url, ({ state, drill }) => state === 'current' && drill === 'none');
-  await runMeerkatOk(['drill', '--store', store]);
+  await runMeerkatOk(['backup', 'drill', '--store', store]);
   await untilBackup(url, ({ drill }) => drill === 'passed');
 
   await zk.close();

@@ -176,7 +176,7 @@ test('one key backs up an ensemble through the loss of one disk and of all', asy
         runMeerkatOk([
           'restore',
           ensemble.member(id).configPath,
-          '--store',
+          '--source',
           store,
           ...args,
           '--apply',
@@ -255,6 +255,6 @@ test('the secure ensemble needs no certificate for its encrypted backup', async 
     (await runMeerkat(['backup', 'list', '--store', `${folder}/zk`])).stderr,
     /is encrypted/,
   );
-  const restore = ['restore', 'zoo.cfg', '--store', `${folder}/zk`, '--at', 'latest'];
+  const restore = ['restore', 'zoo.cfg', '--source', `${folder}/zk`, '--at', 'latest'];
   assert.match((await runMeerkatOk(restore, { cwd: ensemble.machine(1) })).stdout, /--apply/);
 });

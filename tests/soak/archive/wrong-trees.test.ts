@@ -74,7 +74,7 @@ async function hideChange(t: TestContext, config: Config) {
   ];
   const target = ['--server', server.connectString, '--journal', temporaryDirectory('journal')];
   const writers = (source: string) => [
-    ['restore', '--path', '/value', '--at', point, '--source', source, ...target, '--apply'],
+    ['undo', 'subtree', '/value', '--at', point, '--source', source, ...target, '--apply'],
     ['undo', change, '--source', source, ...target, '--apply'],
     ['restore', server.configPath, '--at', point, '--source', source],
   ];
@@ -88,17 +88,17 @@ test('no command gives a state from behind a hidden gap', async (t) => {
   const folder = temporaryDirectory('fetched');
   for (const command of [
     ['backup', 'get', folder, '--store', store],
-    ['drill', '--source', store],
-    ['show', '/value', '--at', point, '--source', store],
-    ['show', '/value', '--before', '0x200000001', '--source', server.configPath],
-    ['blame', '/value', '--at', point, '--source', server.configPath],
+    ['backup', 'drill', '--store', store],
+    ['history', 'show', '/value', '--at', point, '--source', store],
+    ['history', 'show', '/value', '--before', '0x200000001', '--source', server.configPath],
+    ['history', 'blame', '/value', '--at', point, '--source', server.configPath],
     ...writers(store),
   ]) {
     assert.match(await refusal(...command), finding, command.join(' '));
   }
   assert.deepEqual(readdirSync(folder), []);
   assert.equal(await value(), 'later');
-  const { stdout, stderr } = await run('diff', '/value', '--source', store);
+  const { stdout, stderr } = await run('history', 'diff', '/value', '--source', store);
   assert.match(stderr, /may lack transactions between 0x1\w+ and 0x200000001/);
   assert.doesNotMatch(stdout, /^-.*old/m);
   await refused(api.send('GET', `/past/znodes/value?at=${point}`), 410, 'TOOOLD');
@@ -112,7 +112,7 @@ test('without digests, readers name an election, and writers need an option', as
   }
   assert.equal(await value(), 'later');
   for (const command of [
-    ['show', '/value', '--at', point, '--source', store],
+    ['history', 'show', '/value', '--at', point, '--source', store],
     [...get, '--unverified-is-fine'],
   ]) {
     const { code, stderr } = await run(...command);
@@ -157,7 +157,7 @@ test('a store refuses another server, and notices the loss of its last segment',
     rmSync(segmentsOf(store).at(-1) ?? '');
     await reported;
     await second.untilStored(await createZnodes(zk, 1));
-    assert.match(await meerkat('drill', '--source', store), /ends at 0x4/);
+    assert.match(await meerkat('backup', 'drill', '--store', store), /ends at 0x4/);
   });
 
   await t.test('a clone knows the id of its original, and cannot join its store', async () => {
@@ -177,7 +177,7 @@ test('a store refuses another server, and notices the loss of its last segment',
       const copy = await ServerProcess.start({ target: server.target, directory });
       t.after(() => copy.kill());
       assert.ok(await withClient(copy, (other) => other.exists('/production')));
-      await meerkat('backup', 'join', copy.configPath, '--store', store, '--new-line');
+      await meerkat('backup', 'join', copy.configPath, '--store', store, '--new-timeline');
       assert.match(await meerkat('backup', 'now', copy.configPath), /000002: fork.*\n +restorable/);
     },
   );

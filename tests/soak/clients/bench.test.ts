@@ -14,7 +14,7 @@ for (const target of ['java', 'meerkat'] as const) {
       await ensemble.start();
       const applications = ['kafka', 'solr', 'dubbo'].map((name) => `-m ${name} -c 6 -d 10 -k 20`);
       for (const load of [...applications, '-m watchers -c 200']) {
-        const args = `bench --json -s ${ensemble.connectString} -w 0 -t 1 ${load}`.split(' ');
+        const args = `bench --json --server ${ensemble.connectString} -w 0 -t 1 ${load}`.split(' ');
         const { stdout: output } = await runMeerkatOk(args);
         assert.match(output, /"errorCount": 0,.*"connectionsLost": 0,/s);
         // Kafka's changes of watched znodes are too rare for one second.

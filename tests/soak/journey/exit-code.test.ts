@@ -22,10 +22,12 @@ peerTest(
     await journey.run(3, 'systemctl stop meerkat; rm -r /var/lib/meerkat');
     assert.match(await journey.setUpMachine(3), /^It serves/m);
 
-    const advice = await journey.run(operator, 'meerkat init --add-member zk4.example cluster');
+    // The folder has the directory of member 4, but the ensemble does not list it.
+    const add = 'meerkat member add zk4.example --folder cluster';
+    assert.match(await journey.run(operator, `! ${add} --wait 0`), /has not caught up yet/);
+    await journey.run(operator, 'meerkat shell reconfig -remove 4');
     assert.match(await journey.setUpMachine(4), /until reconfig adds it/);
     assert.match(await journey.setUpMachine(4), /needs no restart.*until reconfig adds it/s);
-    const [add = ''] = /meerkat shell .*reconfig -add.*/.exec(advice) ?? assert.fail(advice);
     await journey.run(operator, add);
     assert.match(await journey.setUpMachine(4), /^It serves/m);
 

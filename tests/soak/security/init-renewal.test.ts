@@ -10,7 +10,7 @@ import { InitEnsemble, memberIds } from '../../support/security/init-ensemble.ts
 /* Replaces certificates and authorities while a client writes, without an error or a retry. */
 
 const ensemble = new InitEnsemble();
-const rotate = ['--renew', '--new-authority'];
+const rotate = ['certificates', 'replace-authorities'];
 
 before(() => ensemble.start('security.reloadIntervalMs=100\n'));
 after(() => ensemble.close());
@@ -18,7 +18,7 @@ after(() => ensemble.close());
 test('members present renewed certificates without a restart', () =>
   whileWriting(async () => {
     const old = ensemble.tlsOf('orders');
-    await ensemble.init('--renew');
+    await ensemble.run('certificates', 'renew');
     for (const id of memberIds) {
       const renewed = new X509Certificate(
         readFileSync(join(ensemble.folder, `zk${id}/server.pem`)),
@@ -35,12 +35,12 @@ test('each step of a new authority waits for all members, and the last one ends 
   whileWriting(async (leader) => {
     const original = ensemble.tlsOf('orders');
     const [early = 0, late = 0] = memberIds.filter((id) => id !== leader);
-    const impatient = ensemble.beginInit(...rotate, '--wait', '0');
+    const impatient = ensemble.begin(...rotate, '--wait', '0');
     assert.equal(await impatient.exitCode, 1);
     assert.match(impatient.output, /step: zk1 has not loaded clients-ca.pem, members-ca.pem/);
     let previous = original;
     for (const step of [1, 2, 3]) {
-      const run = ensemble.beginInit(...rotate);
+      const run = ensemble.begin(...rotate);
       await run.printed(new RegExp(`Step ${step} of 3.*zk${late} has not loaded`, 's'));
       for (const id of [leader, early]) ensemble.deliver(id);
       for (const id of [leader, early]) await run.printed(new RegExp(`zk${id} is ready`));

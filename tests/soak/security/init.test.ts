@@ -52,7 +52,7 @@ test('a member that has lost its data receives the ACL of the root', async () =>
 });
 
 test('a user that is added later can write, and only the superuser passes its ACLs', async () => {
-  await ensemble.init('--add-user', 'billing');
+  await ensemble.run('user', 'add', 'billing');
   const billing = await ensemble.connect('billing', 1);
   const orders = await ensemble.connect('orders', 1);
   const admin = await ensemble.connect('admin', 1);

@@ -18,7 +18,8 @@ test('one command for each member restores a secure ensemble, and its archivers 
   writeFileSync(key, 'ab'.repeat(32));
   const onFirst = async (...args: string[]) => {
     const options = { cwd: ensemble.machine(1), env: { MEERKAT_KEY_FILE: key } };
-    return (await runMeerkatOk([...args, '--store', store], options)).stdout;
+    const flag = args[0] === 'restore' ? '--source' : '--store';
+    return (await runMeerkatOk([...args, flag, store], options)).stdout;
   };
   const onOthers = async (output: string) => {
     const command = printed(output, /:\n {2}(.*)\n$/);
@@ -61,5 +62,5 @@ test('one command for each member restores a secure ensemble, and its archivers 
     problem === null && Number(storedZxid) >= after;
   await Promise.all(archivers.map((archiver) => archiver.until('continues', isCurrent)));
   assert.equal((await (await ensemble.connect('orders', 2)).getData('/before')).text, 'kept');
-  assert.match(await onFirst('drill'), /full backup 0x6400000000 .* every digest equal/);
+  assert.match(await onFirst('backup', 'drill'), /full backup 0x6400000000 .* every digest equal/);
 });

@@ -85,6 +85,6 @@ export async function deleteAndRestore(
     store,
   ]);
   const [zxid = ''] = /0x[0-9a-f]+/.exec(history.stdout) ?? [];
-  const restore = ['restore', '--path', path, '--before', zxid, '--source', store, ...server];
+  const restore = ['undo', 'subtree', path, '--before', zxid, '--source', store, ...server];
   await runMeerkatOk([...restore, '--journal', join(folder, 'journal'), '--apply']);
 }

@@ -28,7 +28,7 @@ export class InitEnsemble {
       this.ports.push([await freePort(), await freePort(), await freePort(), await freePort()]);
     }
     const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
-    await this.init('--members', members.join(), '--user', 'orders');
+    await this.run('init', '--members', members.join(), '--user', 'orders');
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
       appendFileSync(join(this.machine(id), 'zoo.cfg'), settings);
@@ -36,14 +36,14 @@ export class InitEnsemble {
     await Promise.all(memberIds.map((id) => this.restart(id)));
   }
 
-  /** Starts `meerkat init` for the folder. */
-  beginInit(...args: string[]): RunningProgram {
-    return new RunningProgram(['init', ...args, 'cluster'], this.#root);
+  /** Starts a command for the folder. */
+  begin(...args: string[]): RunningProgram {
+    return new RunningProgram([...args, '--folder', 'cluster'], this.#root);
   }
 
-  /** Runs `meerkat init`, which must succeed, and returns its output. */
-  async init(...args: string[]): Promise<string> {
-    const run = this.beginInit(...args);
+  /** Runs a command for the folder, which must succeed, and returns its output. */
+  async run(...args: string[]): Promise<string> {
+    const run = this.begin(...args);
     assert.equal(await run.exitCode, 0, run.output);
     return run.output;
   }

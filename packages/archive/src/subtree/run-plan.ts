@@ -9,7 +9,7 @@ import { planResume, planRollBack } from './plan-rest.ts';
 import { failureOf, type SessionTicket } from './tree-client.ts';
 import { RefusedPartError, writeParts } from './write-parts.ts';
 
-/** One run of `restore --path` or `undo`, and its surroundings. */
+/** One run of `undo subtree` or `undo`, and its surroundings. */
 export interface PlanRun {
   readonly tree: LiveTree;
   /** The session of `tree`. */

@@ -154,17 +154,11 @@ const signInAdvice =
   'A rule for a digest or SASL user holds only after it has signed in. Unless ACLs make it sign in, name its address or its certificate.';
 
 /** `meerkat sessions <id>`. */
-export async function sessionReport(
-  client: AdminClient,
-  id: string,
-  { close }: { close?: true } = {},
-): Promise<Report> {
-  if (close) await client.delete(`/sessions/${id}`);
+export async function sessionReport(client: AdminClient, id: string): Promise<Report> {
   const session = await client.get(`/sessions/${id}`, AnySession);
   return {
     json: session,
     exitStatus: ExitStatus.ok,
-    ...(close && { hasChange: true }),
     lines: (display) => sessionDetailLines(session, Date.now(), display),
   };
 }
@@ -177,7 +171,10 @@ export async function closeReport(
 ): Promise<Report> {
   const session = await client.get(`/sessions/${id}`, AnySession);
   const isOpen = session.state !== 'ended';
-  if (isOpen && !dryRun) return sessionReport(client, id, { close: true });
+  if (isOpen && !dryRun) {
+    await client.delete(`/sessions/${id}`);
+    return { ...(await sessionReport(client, id)), hasChange: true };
+  }
   if (isOpen && !(await client.get('/sign-in', SignInState)).proved) {
     const message = `Cannot close session ${id}: no ACL names you.`;
     throw new AdminError({ code: 'NOAUTH', message, hint: 'Sign in as a superuser.' });

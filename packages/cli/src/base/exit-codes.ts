@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** The exit codes of commands. `former/` keeps those that earlier releases have promised. */
+/** The exit codes of commands. docs/reference/shell.md lists the commands that have others. */
 export const ExitCode = {
   /** Done, nothing to do, or yes. */
   ok: 0,
@@ -16,18 +16,6 @@ export const ExitCode = {
 export class NoAnswerError extends Error {
   override readonly name: string = 'NoAnswerError';
   readonly exitCode: number = ExitCode.noAnswer;
-}
-
-let translate = (code: number): number => code;
-
-/** Gives the failures of the running command other codes. */
-export function translateFailures(translation: (code: number) => number): void {
-  translate = translation;
-}
-
-/** Returns the code with which the running command exits after an error. */
-export function failureCodeOf(error: unknown): number {
-  return translate(exitCodeOf(error));
 }
 
 /** Returns the `exitCode` of an error or of one of its causes, or else that of a failure. */
@@ -47,4 +35,12 @@ export function withExitCodes(command: Command, meanings = '0 done, 1 refused or
   return command
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? ExitCode.ok : ExitCode.usage))
     .addHelpText('after', `Exit status: ${meanings}, 2 wrong command line, 3 no answer.`);
+}
+
+/**
+ * Makes a command exit with 1 after any failure, as the parser does after a wrong command line.
+ * `runOperation` finds the code among the options. The verbs of the command do not inherit it.
+ */
+export function withOneFailureCode(command: Command): Command {
+  return command.setOptionValue('failureCode', ExitCode.failed);
 }

@@ -1,11 +1,13 @@
 import { completeCommands, type KnownArguments } from './command-line.ts';
-import { ExitCode, failureCodeOf } from './exit-codes.ts';
+import { ExitCode, exitCodeOf } from './exit-codes.ts';
 import { printable } from './terminal/printable.ts';
 import { clearStatus } from './terminal/status-line.ts';
 
 /** The options that decide how a command fails. */
 export interface OperationOptions extends KnownArguments {
   readonly json?: boolean;
+  /** The exit code of every failure, from `withOneFailureCode`. Default: that of the error. */
+  readonly failureCode?: number;
 }
 
 /**
@@ -28,7 +30,7 @@ export async function runOperation(
     const message = completeCommands(error.message, options);
     if (options.json) printJson({ error: message, ...failureFields?.() });
     process.stderr.write(`${message.split('\n').map(printable).join('\n')}\n`);
-    process.exitCode = failureCodeOf(error);
+    process.exitCode = options.failureCode ?? exitCodeOf(error);
   }
 }
 

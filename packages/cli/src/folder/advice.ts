@@ -1,23 +1,10 @@
 /** The next steps that the commands print after a change of the folder. */
 import { shellWord } from '@meerkat/protocol';
-import { commandLine } from '../base/command-line.ts';
-import { formatAddress, listedOf, type Member } from './manifest.ts';
-import { memberLine } from './member-files.ts';
+import { listedOf, type Member } from './manifest.ts';
 
 /** How the directory of a member gets to run. */
 export function setUpAdvice({ id, host }: Member): string {
   return `copy to ${host}, and run there as root: meerkat set-up zk${id}`;
-}
-
-/**
- * The command that adds a member of the folder to the ensemble. `reconfig -add` needs a client port
- * in the line, and Curator would then use only that member.
- */
-export function additionAdvice(folder: string, member: Member, reconfig: string): string {
-  const { id, host, clientPort, quorumPort, electionPort, clientPart } = member;
-  if (clientPart !== '') return `${reconfig} -add ${shellWord(`${id}=${memberLine(member)}`)}`;
-  const address = `${formatAddress(host, clientPort)}:${quorumPort}:${electionPort}`;
-  return commandLine(['member', 'add', address], { folder });
 }
 
 /** Follows a change of the members. */

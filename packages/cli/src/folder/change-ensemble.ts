@@ -12,7 +12,7 @@ import { certificatesIn } from './certificates.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
 import { InitError } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { hasPorts, type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
+import { type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
 import {
   clientPartLike,
   memberStores,
@@ -23,7 +23,6 @@ import {
   writeToolProperties,
 } from './member-files.ts';
 import { readSettings, type Setting, withSetting, writeSettings } from './settings-file.ts';
-import { checkOwnHost } from './shared-hosts.ts';
 import { writeInstructions, writeUserCertificate } from './user-files.ts';
 
 /*
@@ -63,35 +62,6 @@ export async function changeSettings(
     const path = folder.member(id, 'zoo.cfg');
     await writeSettings(path, settings.reduce(withSetting, readSettings(path)));
   }
-}
-
-/**
- * Writes the directories of further members. The zoo.cfg of each lists only the members before it,
- * so new members cannot be a quorum among themselves.
- *
- * @param text as for `parseMembers`
- * @returns the new members
- * @throws InitError when one is invalid, or has the host of a voter without ports of its own
- */
-export async function addMembers(
-  folder: InitFolder,
-  text: string,
-  days: number,
-): Promise<Member[]> {
-  const manifest = await folder.readManifest();
-  const members = [...manifest.members];
-  const added = newMembers(folder, manifest, text, 'a part of --add-member');
-  const parts = text.split(',');
-  for (const [index, member] of added.entries()) {
-    if (!hasPorts(parts[index] ?? '')) checkOwnHost(member, [...members, ...added.slice(0, index)]);
-  }
-  const write = await memberWriter(folder, manifest, days);
-  for (const member of added) {
-    members.push(member);
-    await write(member, members);
-  }
-  await setMembers(folder, members);
-  return added;
 }
 
 /**
@@ -143,24 +113,6 @@ export async function memberWriter(
     }
     if (authorities && expires) await writeMemberCertificates(folder, member, authorities, expires);
   };
-}
-
-/**
- * Takes a member out of the manifest and of all lists. Its directory stays.
- *
- * @throws InitError when it is unknown, or the only voter
- */
-export async function removeMember(folder: InitFolder, id: number): Promise<void> {
-  const manifest = await folder.readManifest();
-  const members = manifest.members.filter((member) => member.id !== id);
-  if (members.length === manifest.members.length) {
-    const ids = members.map((member) => member.id).join(', ');
-    throw new InitError(`Cannot remove a member: the id is ${id}, expected one of ${ids}`);
-  }
-  if (members.every(({ isObserver }) => isObserver)) {
-    throw new InitError(`Cannot remove member ${id}: it is the only one that votes`);
-  }
-  await setMembers(folder, members);
 }
 
 /**

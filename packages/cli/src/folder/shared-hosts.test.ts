@@ -1,30 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connectStringOf, type Member, parseMembers } from './manifest.ts';
-import { checkOwnHost, sharedHostWarnings } from './shared-hosts.ts';
+import { sharedHostWarnings } from './shared-hosts.ts';
 
-function membersOf(voters: string, observers?: string, change?: Partial<Member>): Member[] {
+function membersOf(voters: string, observers?: string): Member[] {
   const first = parseMembers(voters);
   const others = observers === undefined ? [] : parseMembers(observers, first, first.length + 1);
-  return [...first, ...others.map((member) => ({ ...member, isObserver: true, ...change }))];
+  return [...first, ...others.map((member) => ({ ...member, isObserver: true }))];
 }
 
 function add(host: string, members: readonly Member[]): number {
   const [member] = parseMembers(host, members, members.length + 1) as [Member];
-  checkOwnHost(member, members);
   return member.clientPort;
 }
 
-test('another spelling of the host of a voter is refused', () => {
-  assert.throws(() => add('[2001:DB8:0::1]', membersOf('a,[2001:db8::1]')), /member 2 has/);
-  assert.throws(() => add('localhost', membersOf('a,127.0.0.1')), /member 2 has/);
-  const edited = membersOf('a,b').map((member) => ({ ...member, host: member.host.toUpperCase() }));
-  assert.throws(() => add('b', edited), /member 2 has/);
-});
-
-test('a voter may share its host with an observer, but not with a member that is joining', () => {
+test('a voter on the host of an observer gets other ports', () => {
   assert.equal(add('d', membersOf('a,b,c', 'd')), 2282);
-  assert.throws(() => add('d', membersOf('a,b,c', 'd', { stage: 'joining' })), /member 4 has/);
 });
 
 test('an ensemble on one machine grows on that machine', () => {

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Deliberate faults of `restore --path` and `undo`. Their simulation must detect each of them. */
+/** Deliberate faults of `undo subtree` and `undo`. Their simulation must detect each of them. */
 export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',

@@ -48,7 +48,7 @@ test('backups keep their guarantees under faults', async (t) => {
   await assertPasses(t, { kind: 'backup' }, seedRange('BACKUP_SEEDS', 20));
 });
 
-test('restore --path and undo keep their guarantees beside other writers', async (t) => {
+test('undo subtree and undo keep their guarantees beside other writers', async (t) => {
   const outcomes = await assertPasses(t, { kind: 'subtree' }, seedRange('SUBTREE_SEEDS', 10));
   if (outcomes.length < 10) return;
   for (const ending of ['written at once', 'written in parts', 'resumed', 'rolled back'])

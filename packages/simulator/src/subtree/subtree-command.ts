@@ -28,7 +28,7 @@ import type { SubtreeWorld } from './subtree-world.ts';
 /** The moments at which a fault can be aimed: around each change of the journal, and each part. */
 export type Step = 'journal' | 'request' | 'reply';
 
-/** Runs the production code of `restore --path` and `undo` with `--apply`, in place of the CLI. */
+/** Runs the production code of `undo subtree` and `undo` with `--apply`, in place of the CLI. */
 export class SubtreeCommand {
   readonly run: Run;
   readonly #world: SubtreeWorld;

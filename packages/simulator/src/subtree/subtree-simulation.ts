@@ -10,7 +10,7 @@ import { SubtreeCommand } from './subtree-command.ts';
 import { SubtreeWorld } from './subtree-world.ts';
 
 /**
- * An operator takes accidents back with `restore --path` and `undo`, while members, the network and
+ * An operator takes accidents back with `undo subtree` and `undo`, while members, the network and
  * the commands fail, and applications write. The seed determines everything.
  */
 export class SubtreeSimulation {

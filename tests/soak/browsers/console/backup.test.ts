@@ -21,7 +21,7 @@ peerTest('the overview has the age of the backup and its last drill', ['chromium
 
   const snapshot = objectsOf(store).find((name) => /snapshot\..*gz$/.test(name));
   writeFileSync(join(store, snapshot ?? ''), 'damaged');
-  assert.equal((await runMeerkat(['drill', '--store', store])).code, 1);
+  assert.equal((await runMeerkat(['backup', 'drill', '--store', store])).code, 1);
   await see(page.locator('.notice.critical'), /Its last restore test failed .* ago\. .*snapshot/);
   await see(page.locator('.ensemble.critical h1'), /The backup's restore test has failed/);
 });

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { type ChangeOptions, runChange, withChangeOptions } from '../../base/change.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 
 const acceptHelp = `
 Run it on the machine of a server whose log asks for it. The server may be running or stopped.
@@ -17,7 +18,7 @@ Examples:
 
 /** `meerkat accept-loss`: ends a wait that protects acknowledged writes. */
 export function acceptLossCommand(): Command {
-  return withChangeOptions(new Command('accept-loss'))
+  return withChangeOptions(withOneFailureCode(new Command('accept-loss')))
     .description('Let a server continue although acknowledged writes may be lost')
     .argument('[file]', 'a zoo.cfg or a data directory; default: the member on this machine')
     .addHelpText('after', acceptHelp)

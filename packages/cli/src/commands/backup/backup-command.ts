@@ -8,7 +8,7 @@ import {
   withApplyOptions,
 } from '../../base/arguments.ts';
 import { runChange, withChangeOptions } from '../../base/change.ts';
-import { withExitCodes } from '../../base/exit-codes.ts';
+import { withExitCodes, withOneFailureCode } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { archiverLimits } from '../../base/limits.ts';
 import { type OperationOptions, runOperation } from '../../base/run-operation.ts';
@@ -27,17 +27,16 @@ export function backupCommand(): Command {
     .addHelpText('after', help);
   const verbs = [
     enableBackupCommand(),
-    list(),
-    withExitCodes(drillCommand()),
-    now(),
-    get(),
-    prune(),
+    withOneFailureCode(list()),
+    withExitCodes(drill()),
+    ...[now(), get(), prune()].map(withOneFailureCode),
   ];
   for (const verb of verbs) backup.addCommand(verb);
-  for (const verb of [init(), join(), run()])
+  for (const verb of [init(), join(), run()].map(withOneFailureCode))
     backup.addCommand(verb.helpGroup('For members that run ZooKeeper:'));
-  const supervised = new Command('supervised').action(() =>
-    runOperation({}, async () => (await import('./run-supervised.ts')).runSupervised()),
+  const supervised = withOneFailureCode(new Command('supervised')).action(
+    (options: OperationOptions) =>
+      runOperation(options, async () => (await import('./run-supervised.ts')).runSupervised()),
   );
   return backup.addCommand(supervised, { hidden: true });
 }
@@ -161,8 +160,7 @@ function list(): Command {
     );
 }
 
-/** Returns `backup drill` without its exit codes. */
-export function drillCommand(): Command {
+function drill(): Command {
   return withChangeOptions(withFoundStore(new Command('drill')))
     .description('Run a restore test: restore the backup in memory, and verify it')
     .option('--member <zoo.cfg>', "compare with this member's files if the log has no digests")
@@ -245,8 +243,7 @@ function withFoundStore(command: Command): Command {
     .option('-f, --folder <folder>', 'use the store of this ensemble folder')
     .hook('preAction', () => {
       if (command.getOptionValue('folder') === undefined) return;
-      // `--source` is a former name of `--store`.
-      if (['store', 'source'].some((name) => command.getOptionValueSource(name) === 'cli'))
+      if (command.getOptionValueSource('store') === 'cli')
         command.error("error: option '--folder' cannot be used with option '--store'");
       // As everywhere, an option prevails over a variable.
       command.setOptionValue('store', undefined);

@@ -13,8 +13,8 @@ import { yieldMemory } from '../../base/yield-memory.ts';
  * @returns the reason of its failure; null if it has passed
  */
 export function runDrillProcess(job: ArchiverJob, signal: AbortSignal): Promise<string | null> {
-  // The earlier name, which also works if the program has meanwhile been replaced by an older one.
-  const args = ['drill', '--store', job.store, ...(job.hasDigests ? [] : ['--member', job.place])];
+  const member = job.hasDigests ? [] : ['--member', job.place];
+  const args = ['backup', 'drill', '--store', job.store, ...member];
   return new Promise<string | null>((resolve, reject) => {
     const child = spawnOwnExecutable([...launcherArguments, ...args], {
       // The variable of npx makes the drill exit with its parent.

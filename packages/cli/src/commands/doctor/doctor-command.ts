@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withTargetOptions } from '../../lookup/target-options.ts';
 import type { DoctorOptions } from './run-doctor.ts';
@@ -15,7 +16,7 @@ Examples:
 
 /** `meerkat doctor`: examines a member and its ensemble. */
 export function doctorCommand(): Command {
-  return withTargetOptions(new Command('doctor'))
+  return withTargetOptions(withOneFailureCode(new Command('doctor')))
     .description('Check disks, data, members, clocks and backups, and say what to do')
     .argument('[file-or-address]', 'a zoo.cfg, or a host:port; default: the member on this machine')
     .option('--json', 'print one object for each finding')

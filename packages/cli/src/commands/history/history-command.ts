@@ -9,7 +9,7 @@ import {
   storeAsSource,
   withPointOptions,
 } from '../../base/arguments.ts';
-import { withExitCodes } from '../../base/exit-codes.ts';
+import { withExitCodes, withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
 import { withTargetOptions } from '../../lookup/target-options.ts';
@@ -23,7 +23,7 @@ export function historyCommand(): Command {
     '-r /billing --since -1h --only delete',
     '/app/config --source s3://backups/zk',
   ];
-  return withVerbs(changesCommand('history', examples), ...verbs)
+  return withVerbs(withOneFailureCode(changesCommand('history', examples)), ...verbs)
     .description('List the changes of a znode with their authors; show its past data')
     .usage('[options] <path> | <command> [options] <path>')
     .option('--only <type,...>', `only these changes: ${changeTypes.join(', ')}`, typesArgument)
@@ -31,22 +31,19 @@ export function historyCommand(): Command {
     .action(pastAction(async () => (await import('./print-changes.ts')).printHistory));
 }
 
-/** Returns `history diff` without its exit codes. */
-export function diffCommand(): Command {
+function diffCommand(): Command {
   return changesCommand('diff', ['diff /app/config --since -2h'])
     .description('Print how the data of a znode has changed, oldest first')
     .action(pastAction(async () => (await import('./print-changes.ts')).printDiff));
 }
 
-/** Returns `history blame` without its exit codes. */
-export function blameCommand(): Command {
+function blameCommand(): Command {
   return withPointOptions(pastCommand('blame', ['blame /app/config']))
     .description('Print the last change of each JSON key or line of a znode')
     .action(pastAction(async () => (await import('./print-state.ts')).printBlame));
 }
 
-/** Returns `history show` without its exit codes. */
-export function showCommand(): Command {
+function showCommand(): Command {
   const examples = [
     'show -r /billing --before 0x5000a1f14',
     'show /app/config --raw > config.json',

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { appendNames, daysOption, storeArgument } from '../../folder/folder-options.ts';
 import { defaultFolder } from '../../lookup/target-options.ts';
 import type { InitOptions } from './run-init.ts';
@@ -21,7 +22,7 @@ Examples:
 
 /** `meerkat init`: creates the folder of a secure ensemble. */
 export function initCommand(): Command {
-  const command = new Command('init')
+  const command = withOneFailureCode(new Command('init'))
     .description('Create the files of a new, secure ensemble')
     .argument('[folder]', 'the same as --folder')
     .option('-f, --folder <folder>', 'the new ensemble folder', defaultFolder)

@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { javaNumber, sessionId, znodePath } from '../../base/argument-parsers.ts';
 import { placeHelp, pointArgument, pointHelp } from '../../base/arguments.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { LogOptions } from './run-log.ts';
 
@@ -18,7 +19,7 @@ Examples:
 /** `meerkat log`: prints, repairs and shortens transaction logs. */
 export function logCommand(): Command {
   const printing = ['json', 'path', 'session', 'from', 'to', 'op'];
-  return new Command('log')
+  return withOneFailureCode(new Command('log'))
     .description('Print transaction logs, or write a repaired or shortened copy')
     .argument('[file...]', `a log, ${placeHelp}`)
     .option('-d, --dump', 'print the transactions (default)')

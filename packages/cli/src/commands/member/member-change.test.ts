@@ -13,12 +13,11 @@ import {
 } from '@meerkat/engine';
 import { readConfigurationFile } from '@meerkat/server/offline';
 import { Change } from '../../base/change.ts';
-import { additionAdvice } from '../../folder/advice.ts';
-import { addMembers, removeMember } from '../../folder/change-ensemble.ts';
 import { InitFolder } from '../../folder/init-folder.ts';
 import { parseMembers } from '../../folder/manifest.ts';
 import { settingOf } from '../../folder/settings-file.ts';
 import { adoptedFolder } from '../../testing/adopted-folder.ts';
+import { addMembers, removeMember } from '../../testing/folder-members.ts';
 import { createEnsemble } from '../init/create-ensemble.ts';
 import { MemberChange } from './member-change.ts';
 import type { RunningEnsemble } from './running-ensemble.ts';
@@ -331,7 +330,7 @@ test('applications get only the observers, and an observer is replaced by one', 
   assert.equal(ensemble.serversOf('orders'), 'zk1:2281,zk2:2281,zk3:2281');
 });
 
-test('changes that init has begun are completed, and an outdated folder is refused', async (t) => {
+test('changes that only the folder has are completed, and an outdated folder is refused', async (t) => {
   const ensemble = await created(t);
   const { folder, change } = ensemble;
   await addMembers(folder, 'zk4,zk5', 30);
@@ -363,8 +362,7 @@ test('lines without client addresses get none at any step of a change', async (t
   await change.remove(4);
   await change.replace(1, 'zk5');
   await change.add('zk6', true);
-  const [offline = assert.fail()] = await addMembers(folder, 'zk7', 30);
-  assert.match(additionAdvice('f', offline, ''), / member add zk7:2181:2888:3888 --folder f$/);
+  await addMembers(folder, 'zk7', 30);
   await change.add('zk7:2181:2888:3888', false);
   await ensemble.assertMembers([2, 3, 5, 7], [6]);
 });

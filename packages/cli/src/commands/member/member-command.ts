@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { wholeNumber } from '../../base/argument-parsers.ts';
 import { type ChangeOptions, runChange, withChangeOptions } from '../../base/change.ts';
-import { withExitCodes } from '../../base/exit-codes.ts';
+import { withExitCodes, withOneFailureCode } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { daysOption, waitOption, withFolderOptions } from '../../folder/folder-options.ts';
 import { withTargetOptions } from '../../lookup/target-options.ts';
@@ -106,7 +106,7 @@ function changes(): Command[] {
     .action((id: MemberName, host: string | undefined, options: MemberOptions) =>
       run(options, (change) => change.replace(id, host)),
     );
-  return [add, remove, replace].map(withFolderOptions);
+  return [add, remove, replace].map(withFolderOptions).map(withOneFailureCode);
 }
 
 function waiting(command: Command): Command {

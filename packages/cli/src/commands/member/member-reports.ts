@@ -16,7 +16,7 @@ import { findAdmin } from '../../lookup/find-admin.ts';
 
 /** `meerkat member can-stop` and `take-permit`. */
 export async function stopReport(options: AdminOptions, question: StopQuestion): Promise<Report> {
-  const { permit, needsPermit } = question;
+  const { permit } = question;
   // The answer of another member would be about that member.
   const admin = await findAdmin(options, permit ? 'change' : 'read', question.member === undefined);
   const member = await askToStop(new AdminClient(admin), question);
@@ -34,7 +34,7 @@ export async function stopReport(options: AdminOptions, question: StopQuestion):
   return {
     json: member,
     exitStatus: safe ? ExitStatus.ok : ExitStatus.no,
-    ...(needsPermit && { hasChange: safe && hasPermit === true }),
+    ...(permit && { hasChange: safe && hasPermit === true }),
     lines: (display) => proseLines(sentences.join(' '), display, safe ? 'green' : 'red'),
   };
 }

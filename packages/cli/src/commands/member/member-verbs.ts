@@ -71,8 +71,7 @@ Examples:
   meerkat member step-down --to 2 --dry-run
 `;
 
-/** Returns `step-down` without its exit codes. */
-export function stepDownCommand(): Command {
+function stepDownCommand(): Command {
   return withChangeOptions(withAdminOptions(new Command('step-down'), 'change'))
     .description('Have the leader hand over to a follower, and wait for the new leader')
     .option('--to <member>', 'the next leader, by id or name; default: the first that is ready')

@@ -7,6 +7,7 @@ import {
   withApplyOptions,
   withPointOptions,
 } from '../../base/arguments.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { RestoreOptions } from '../../past/restore/restore-options.ts';
 
@@ -23,7 +24,7 @@ Examples:
 
 /** `meerkat restore`. */
 export function restoreCommand(): Command {
-  const command = withApplyOptions(withPointOptions(new Command('restore')))
+  const command = withApplyOptions(withPointOptions(withOneFailureCode(new Command('restore'))))
     .description('Take a stopped member back to a zxid or time')
     .argument('[zoo.cfg]', 'the member whose files are replaced; default: that on this machine')
     .addOption(sourceOption())
@@ -42,8 +43,7 @@ export function restoreCommand(): Command {
   return command.option('--path <path>', 'with --clone: only this subtree', znodePath);
 }
 
-/** Returns the options that a restore of a subtree has not had. */
-export function memberOptions(): Option[] {
+function memberOptions(): Option[] {
   const ofFirstMember = [
     new Option('--back', 'return to the files that the last restore has moved aside').conflicts([
       'at',

@@ -8,7 +8,6 @@ import { readConfigurationFile } from '@meerkat/server/offline';
 import {
   beginRotationStep,
   confirmRotationStep,
-  removeMember,
   renewCertificates,
 } from '../../folder/change-ensemble.ts';
 import { InitFolder } from '../../folder/init-folder.ts';
@@ -16,6 +15,7 @@ import { type Member, parseMembers } from '../../folder/manifest.ts';
 import { modelIn, writeMemberDirectory } from '../../folder/member-files.ts';
 import { readRevision, type SettingsRecord } from '../../folder/settings-record.ts';
 import { unitText } from '../../machine/unit-text.ts';
+import { removeMember } from '../../testing/folder-members.ts';
 import { createEnsemble } from '../init/create-ensemble.ts';
 import { Installation } from './installation.ts';
 import { readMemberDirectory } from './member-directory.ts';

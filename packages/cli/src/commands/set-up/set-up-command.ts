@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { withChangeOptions } from '../../base/change.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { lazyAction } from '../../base/lazy-action.ts';
 import { appendNames, waitOption } from '../../folder/folder-options.ts';
 
@@ -25,7 +26,7 @@ Examples:
 
 /** `meerkat set-up`: makes this machine a member. */
 export function setUpCommand(): Command {
-  const command = new Command('set-up')
+  const command = withOneFailureCode(new Command('set-up'))
     .description("Install or update a member's directory on this machine")
     .argument('<directory>', 'such as zk1')
     .option('--remove <key,...>', 'accept that the zoo.cfg no longer has these keys', appendNames)

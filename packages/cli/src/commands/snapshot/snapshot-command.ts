@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { javaNumber, sessionId, wholeNumber, znodePath } from '../../base/argument-parsers.ts';
 import { placeHelp, pointArgument, pointHelp } from '../../base/arguments.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import type { CompareOptions } from './compare-snapshots.ts';
 import type { SnapshotOptions } from './dump-snapshot.ts';
@@ -30,7 +31,7 @@ Examples:
 export function snapshotCommand(): Command {
   // Commander has no long options with one hyphen. It reads -json as -j with the value "son".
   const javaJson = new Option('-j <son>').choices(['son']).implies({ ncdu: true }).hideHelp();
-  return new Command('snapshot')
+  return withOneFailureCode(new Command('snapshot'))
     .description('Print, compare or summarise snapshots')
     .enablePositionalOptions()
     .argument('[file...]', `a snapshot, ${placeHelp}`)
@@ -56,7 +57,7 @@ export function snapshotCommand(): Command {
 }
 
 function compareCommand(): Command {
-  return new Command('compare')
+  return withOneFailureCode(new Command('compare'))
     .description('Compare the sizes of subtrees, like zkSnapshotComparer.sh')
     .requiredOption('-l, --left <file>', 'the first snapshot')
     .requiredOption('-r, --right <file>', 'the second snapshot')
@@ -78,7 +79,7 @@ function compareCommand(): Command {
 }
 
 function summaryCommand(): Command {
-  return new Command('summary')
+  return withOneFailureCode(new Command('summary'))
     .description('Print the sizes of subtrees, like zkSnapshotRecursiveSummaryToolkit.sh')
     .argument('[file]', `a snapshot, ${placeHelp}`)
     .argument('[path]', 'the subtree', znodePath, '/')

@@ -47,7 +47,7 @@ export function subtreeCommand(): Command {
 }
 
 /** Returns the options that only a subtree has, and `writingOptions`. */
-export function subtreeOptions(): Option[] {
+function subtreeOptions(): Option[] {
   return [
     new Option('--acl', 'also restore the ACLs of existing znodes, and ACL versions'),
     new Option('--delete-extra', 'delete the znodes that did not exist then'),

@@ -9,6 +9,7 @@ import {
   zxidArgument,
 } from '../../base/arguments.ts';
 import { commandLine } from '../../base/command-line.ts';
+import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
 import { withTargetOptions } from '../../lookup/target-options.ts';
@@ -28,7 +29,7 @@ Examples:
 
 /** Returns `meerkat undo` with its verb. */
 export function undoCommand(): Command {
-  const command = withTargetOptions(new Command('undo'))
+  const command = withTargetOptions(withOneFailureCode(new Command('undo')))
     .description('Take a deletion or other changes back in a running ensemble')
     .usage('[options] <path|zxid[..zxid]> | subtree [options] <path>')
     .argument('<path|zxid[..zxid]>', 'a znode, or transactions from meerkat history', undoSubject)

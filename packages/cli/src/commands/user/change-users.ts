@@ -61,7 +61,7 @@ export function runRemoval(name: string, options: FolderOptions): Promise<void> 
  *
  * @throws InitError when a name is in use or the ensemble cannot be reached
  */
-export async function addUsers(
+async function addUsers(
   folder: InitFolder,
   change: Change,
   added: Users,
@@ -108,7 +108,7 @@ export async function addUsers(
  *
  * @throws InitError when it is unknown, or the ensemble cannot be reached
  */
-export async function removeUser(folder: InitFolder, change: Change, name: string): Promise<void> {
+async function removeUser(folder: InitFolder, change: Change, name: string): Promise<void> {
   const manifest = await folder.readManifest();
   const { users, subtrees, removed = [] } = manifest;
   // Only the certificate is left of a user whose addition the ensemble has lost.

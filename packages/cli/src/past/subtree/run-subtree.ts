@@ -1,6 +1,5 @@
 import {
   AbsentSubtreeError,
-  ArchiveError,
   findSplitDeletion,
   LogSearch,
   latestChange,
@@ -33,12 +32,8 @@ import type {
 export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number> {
   const place = given.source || (await findOwnSource(given));
   const options = { ...(await withServer(given)), ...(place && { source: place }) };
-  const { path, at, before } = options;
-  if (path === undefined)
-    throw new ArchiveError('--server needs --path. For the whole tree, pass --path /.');
+  const { path } = options;
   return runPlan(options, path, async (tree, shownZxid) => {
-    if (!(at || before) || before?.kind === 'latest')
-      throw new ArchiveError('No target is given. Pass --at or --before with a zxid or time.');
     const source = refusingUnverified(await openSource(options.source), options);
     const target = await resolvePoint(
       source,

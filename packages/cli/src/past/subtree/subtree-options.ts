@@ -22,7 +22,9 @@ export interface WritingOptions extends TargetOptions, UnverifiedOptions {
 export interface RestoreSubtreeOptions
   extends WritingOptions,
     PointOptions,
-    Partial<Omit<SubtreeRequest, 'zxid'>> {}
+    Partial<Omit<SubtreeRequest, 'zxid'>> {
+  readonly path: string;
+}
 
 /** The options of `meerkat undo`. */
 export interface UndoOptions extends WritingOptions, Pick<UndoRequest, 'path' | 'session'> {}

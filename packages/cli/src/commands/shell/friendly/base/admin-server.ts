@@ -45,7 +45,7 @@ export async function findAdminServer(
         return locks.flatMap(({ holders, waiters }) => [...holders, ...waiters]);
       },
       sessions: (isEnded) => sessionsReport(api, { limit, ...(isEnded && { ended: true }) }),
-      session: (id) => sessionReport(api, id, {}),
+      session: (id) => sessionReport(api, id),
     };
   } catch (error) {
     if (error instanceof AdminError || error instanceof CliError) return error.message;
