@@ -42,7 +42,7 @@ export const LaxMember = Type.Object({
   id: Type.String(),
   name: Type.String(),
   reason: Type.Enum(['unsupported', 'no-answer', 'behind'], {
-    description: 'unsupported: it runs ZooKeeper, or an earlier release',
+    description: 'unsupported: it runs ZooKeeper',
   }),
 });
 export type LaxMember = Static<typeof LaxMember>;

@@ -28,7 +28,7 @@ export const Session = Type.Object({
   requestsPerSecond: nullable(
     Type.Number({ description: 'With pings, since the previous list or since it connected' }),
   ),
-  // ZooKeeper and earlier releases do not count these four.
+  // ZooKeeper does not count these four.
   timeMsPerSecond: Type.Optional(CostRates.properties.timeMsPerSecond),
   bytesPerSecond: Type.Optional(CostRates.properties.bytesPerSecond),
   waitMsPerSecond: Type.Optional(CostRates.properties.waitMsPerSecond),

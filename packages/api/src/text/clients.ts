@@ -54,8 +54,8 @@ export function busyClientText(cost: Cost, language: Language): string {
 /** Names the members whose clients are missing in the rates. */
 export function unmeasuredText(names: readonly string[], language: Language): string {
   return {
-    en: `The rates lack the clients of ${names.join(', ')}: no answer, ZooKeeper, or an earlier release.`,
-    zh: `速率不包含 ${names.join('、')} 的客户端：未响应，或运行的是 ZooKeeper 或旧版本。`,
+    en: `The rates lack the clients of ${names.join(', ')}: no answer, or ZooKeeper.`,
+    zh: `速率不包含 ${names.join('、')} 的客户端：未响应，或运行的是 ZooKeeper。`,
   }[language];
 }
 
@@ -86,8 +86,8 @@ export function ruleText(rule: Rule, nowMs: number, language: Language): string 
 export function laxMemberText({ name, reason }: LaxMember, language: Language): string {
   return {
     unsupported: {
-      en: `${name} cannot enforce rules: it runs ZooKeeper, or an earlier release. Upgrade it, or keep clients away from it.`,
-      zh: `${name} 无法执行规则：它运行的是 ZooKeeper 或旧版本。请升级它，或不要让客户端连接它。`,
+      en: `${name} cannot enforce rules: it runs ZooKeeper. Upgrade it, or keep clients away from it.`,
+      zh: `${name} 无法执行规则：它运行的是 ZooKeeper。请升级它，或不要让客户端连接它。`,
     },
     'no-answer': {
       en: `${name} does not answer. It gets the rules when it joins the leader.`,

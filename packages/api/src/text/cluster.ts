@@ -53,7 +53,7 @@ export function healthText(
   };
 }
 
-/** The level of the whole answer. An earlier release has only the levels of its parts. */
+/** The level of the whole answer: the worst of its own and those of its parts. */
 export function clusterLevel(cluster: Assessed): Level {
   return worstLevel([cluster, cluster.health, cluster.backup, ...limitFindings(cluster, 'en')]);
 }

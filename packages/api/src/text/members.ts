@@ -297,8 +297,8 @@ export function memberHint(
     stalled: { en: `${name} does not keep up.`, zh: `${name} 未能跟上集群。` },
     unreachable: { en: `${name} does not answer.`, zh: `${name} 没有响应。` },
     unknown: {
-      en: `${name} runs ZooKeeper or an older Meerkat, and server.${id} has no client address without TLS. meerkat doctor asks it with your certificate.`,
-      zh: `${name} 运行的是 ZooKeeper 或旧版 Meerkat，且 server.${id} 没有非 TLS 的客户端地址。meerkat doctor 可用你的证书查询它。`,
+      en: `${name} runs ZooKeeper, and server.${id} has no client address without TLS. meerkat doctor asks it with your certificate.`,
+      zh: `${name} 运行的是 ZooKeeper，且 server.${id} 没有非 TLS 的客户端地址。meerkat doctor 可用你的证书查询它。`,
     },
   };
   return hints[state]?.[language] ?? null;

@@ -11,10 +11,11 @@ export interface StopQuestion {
   readonly needsPermit?: boolean;
 }
 
+const refusals: readonly string[] = ['NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN'];
+
 /**
- * Asks whether a member can stop, and gets the permit with a yes. An earlier release has no
- * permits, and a visitor may not be allowed one: they get only the answer. With `needsPermit`, the
- * latter is a failure.
+ * Asks whether a member can stop, and gets the permit with a yes. A visitor that is not allowed
+ * a permit gets only the answer, or with `force` or `needsPermit` a failure.
  *
  * @throws AdminError
  */
@@ -26,9 +27,8 @@ export async function askToStop(
     const body = { member: wanted, force };
     if (permit !== false) return await client.post('/cluster/restart-permit', ClusterMember, body);
   } catch (error) {
-    const codes =
-      force || needsPermit ? ['NOTFOUND'] : ['NOTFOUND', 'NOTSIGNEDIN', 'NOAUTH', 'FORBIDDEN'];
-    if (!(error instanceof AdminError && codes.includes(error.code))) throw error;
+    const isRefused = error instanceof AdminError && refusals.includes(error.code);
+    if (!isRefused || force || needsPermit) throw error;
   }
   const { members, selfId } = await client.get('/cluster', Cluster, { fresh: true });
   const member = members.find(({ id, name }) => [id, name].includes(wanted ?? selfId));

@@ -99,10 +99,9 @@ export async function costsReport(
 
 /** `meerkat rules`: the table, after the change if there is one. */
 export async function rulesReport(client: AdminClient, change: RuleChange | null): Promise<Report> {
-  // An earlier release does not say whether the table differs.
-  const { isChange = true, ...list } = await (change === null
+  const { isChange, ...list } = await (change === null
     ? client.get('/rules', RuleList)
-    : client.post(change.path, RuleList, change.body).catch(explainOldRelease));
+    : client.post(change.path, RuleList, change.body));
   const { rules, problem, nowMs, connections } = list;
   const met = change?.body.dryRun && connections ? await sessionsMetBy(client, change.body) : [];
   const warnings = [
@@ -121,7 +120,7 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
   return {
     json: list,
     exitStatus: warnings.length === 0 ? ExitStatus.ok : ExitStatus.warning,
-    ...(change !== null && { hasChange: isChange }),
+    ...(change !== null && { hasChange: isChange === true }),
     lines: (display) =>
       joinBlocks(
         tableLines(columns, rules, display),
@@ -135,12 +134,6 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
         advice === null ? [] : proseLines(advice, display, 'dim'),
       ),
   };
-}
-
-function explainOldRelease(error: unknown): never {
-  if (!(error instanceof AdminError && error.message.includes('dryRun'))) throw error;
-  const message = 'Cannot make a dry run: the member runs an earlier release.';
-  throw new AdminError({ code: error.code, message, hint: 'Name another one with --url.' });
 }
 
 function metText(connections: number): string {

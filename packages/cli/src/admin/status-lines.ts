@@ -55,7 +55,6 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
   );
   const { backup, heavyClients = [] } = cluster;
   const backupTone = backup && backup.level !== 'ok' ? tones[backup.level] : undefined;
-  const backupLine = backup?.explanation ?? unreportedBackup(cluster);
   // One that is near is among the findings.
   const quota = cluster.quotas?.find(({ kind, level }) => kind === 'data' && level === 'ok');
   const loss = acceptsLossText(cluster.members, 'en');
@@ -65,7 +64,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
     [
       ...proseLines(title, display, tones[level]),
       ...proseLines(detail, display),
-      ...(backupLine === null ? [] : proseLines(backupLine, display, backupTone)),
+      ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
       ...(quota ? proseLines(quotaText(quota, 'en'), display) : []),
       ...findings,
       ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
@@ -75,15 +74,6 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
     ],
     tableLines(memberColumns('en').map(memberColumn), cluster.members, display),
   );
-}
-
-/** Names the member to ask if the answering member is from before 0.4.0, and another one is not. */
-function unreportedBackup({ members }: Cluster): string | null {
-  const isOld = ({ version }: ClusterMember) => /^0\.[0-3]\./.test(version ?? '');
-  const old = members.find((member) => member.self && isOld(member));
-  const newer = members.find((member) => member.product === 'Meerkat' && !isOld(member));
-  if (old === undefined || newer === undefined) return null;
-  return `${old.name} runs ${old.version}, which does not report a backup. Ask ${newer.name} with --url ${newer.adminUrl ?? '<its admin server>'}.`;
 }
 
 function memberColumn(title: string, index: number): Column<ClusterMember> {

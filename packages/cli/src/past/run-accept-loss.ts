@@ -57,7 +57,7 @@ export async function runAcceptLoss(
   const result = { effect, atNextStart: !isRunning };
   const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
   const refusal = new Error(
-    `${cannot}: the server has a leader, or runs ZooKeeper or an earlier release. ` +
+    `${cannot}: the server has a leader, or runs ZooKeeper. ` +
       `Check it with ${doctor}. Nothing was changed.`,
   );
   const marker = lossMarkerPath(resolve(replica.dataDir), isDiscard ? 'discard' : 'accept');

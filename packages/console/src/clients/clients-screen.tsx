@@ -91,9 +91,7 @@ function Sessions() {
               {list.total === 0 && (address || user || path) ? <NoMatch /> : <List list={list} />}
             </div>
             {list.sessions.some((each) => each.state === 'connected' && each.watches === null) && (
-              <small>
-                {t('Members that run ZooKeeper or an older Meerkat do not tell users and watches.')}
-              </small>
+              <small>{t('Members that run ZooKeeper do not tell users and watches.')}</small>
             )}
             <Pager next={list.next} />
             {areOpen(list) && <UnlistedMembers members={list.unlistedMembers} />}

@@ -39,8 +39,8 @@ export const clientsTexts = {
   'silent for {span}': '静默 {span}',
   'silent for at least {span}': '静默至少 {span}',
   'Last heard before': '最后一次消息早于',
-  'Members that run ZooKeeper or an older Meerkat do not tell users and watches.':
-    '运行 ZooKeeper 或旧版 Meerkat 的成员不提供用户和监听信息。',
+  'Members that run ZooKeeper do not tell users and watches.':
+    '运行 ZooKeeper 的成员不提供用户和监听信息。',
   Expired: '已过期',
   Deleted: '已删除',
   '{count} {count|ephemeral|ephemerals}': '{count} 个临时节点',

@@ -65,7 +65,7 @@ export function certificateNotes(
   return [[noteName, JSON.stringify(report)]];
 }
 
-/** Returns null for a member without TLS, for an earlier release, and for ZooKeeper. */
+/** Returns null for a member without TLS, and for one that was asked with four-letter words. */
 export function certificatesOf({ texts }: MemberReport): CertificateReport | null {
   return JSON.parse(texts?.get(noteName) ?? 'null') as CertificateReport | null;
 }

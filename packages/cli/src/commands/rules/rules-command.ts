@@ -46,7 +46,6 @@ export function rulesCommand(): Command {
     .addHelpText('after', help)
     .action(async (_action, _client, _values, options: RulesOptions, command: Command) => {
       const change = changeOf(command, options);
-      // Only if it is set, since an earlier release refuses the field.
       if (change !== null && options.dryRun) change.body.dryRun = true;
       const use = change === null ? 'read' : 'change';
       await printReport(options, (admin, { rulesReport }) => rulesReport(admin, change), use);

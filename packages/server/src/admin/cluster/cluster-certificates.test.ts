@@ -143,12 +143,8 @@ test('a member that was refused as expired is named only while it cannot be aske
   assert.equal(summaryOf(surveyOf(refusing, valid, {})), healthy);
 });
 
-test('an earlier release is due as late as the other members, and ZooKeeper never', () => {
-  const earlier = (days: number) => ({
-    figures: new Map([['meerkat_certificate_expires_seconds', days * 86_400]]),
-  });
-  assert.match(summaryOf(surveyOf(valid, earlier(5), {})), /^warning: .* of zk2 expires/);
-  const shortLived = surveyOf(ending(1, {}, 0.1), earlier(0.5), {});
+test('a short-lived certificate is not due, and ZooKeeper reports none', () => {
+  const shortLived = surveyOf(ending(1, {}, 0.1), valid, {});
   assert.equal(summaryOf(shortLived), healthy);
   assert.deepEqual(stoppable(shortLived), [1, 2, 3]);
 });

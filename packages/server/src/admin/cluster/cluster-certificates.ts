@@ -50,7 +50,7 @@ function ofMember(member: SurveyedMember, survey: Survey): ClusterCertificate[] 
       expiresMs: certificate.endMs,
     }));
   }
-  const known = refusedEnd(member, survey) ?? earlierReleaseEnd(member, survey);
+  const known = refusedEnd(member, survey);
   return known === null ? [] : [{ kind: 'member', member: member.name, subject: null, ...known }];
 }
 
@@ -62,18 +62,6 @@ function refusedEnd({ id, state }: SurveyedMember, { members }: Survey): End | n
   const refused = new Map(members.flatMap((member) => certificatesOf(member)?.refused ?? []));
   const expiresMs = refused.get(id);
   return expiresMs === undefined ? null : { level: 'critical', expiresMs };
-}
-
-/** An earlier release reports only the first end. It is due as late as the others' certificates. */
-function earlierReleaseEnd({ figures }: SurveyedMember, { members, timeMs }: Survey): End | null {
-  const seconds = figures.get('meerkat_certificate_expires_seconds');
-  if (seconds === undefined) return null;
-  const periodsMs = members
-    .flatMap((member) => certificatesOf(member)?.own ?? [])
-    .map(({ endMs, dueMs }) => endMs - (dueMs ?? endMs));
-  const endMs = timeMs + 1000 * seconds;
-  const dueMs = endMs - Math.min(serverLimits.expiry.dueMsMax, ...periodsMs);
-  return { level: levelOf({ endMs, dueMs }, timeMs, false), expiresMs: endMs };
 }
 
 /** A user's certificate is never critical: the ensemble works, and the user may have a new one. */

@@ -21,7 +21,7 @@ export function clusterQuotas(members: readonly SurveyedMember[]): ClusterQuota[
 
 /**
  * Returns the memory and the heap of each member that reports them, the fullest first. The member
- * that sets a quota also has its level, which is all that the commands of earlier releases see.
+ * that sets a quota also has its level.
  */
 export function clusterMemory(members: readonly SurveyedMember[]): MemberMemory[] {
   const quotas = clusterQuotas(members);

@@ -33,12 +33,9 @@ export function stepDownError(cause: Cause, leader = '', wanted?: string): ApiEr
         'Try again when the reconfiguration has ended and all members have the same server.N lines.',
       );
     case 'olderFollower':
-      return refused('a follower runs ZooKeeper, or an earlier release of Meerkat', upgrade);
+      return refused('a follower runs ZooKeeper', upgrade);
     case 'unsupported':
-      return refused(
-        `the leader, ${leader}, runs ZooKeeper, or an earlier release of Meerkat`,
-        upgrade,
-      );
+      return refused(`the leader, ${leader}, runs ZooKeeper`, upgrade);
     case 'noQuorum':
       return refused(
         `the voters that are in sync with ${leader} are no quorum`,

@@ -22,7 +22,7 @@ export interface MemberQuestions {
 export interface SampledSession extends Omit<Session, keyof CostRates> {
   /** Requests and pings. */
   readonly received: number | null;
-  /** Absent on ZooKeeper and on earlier releases. */
+  /** Absent on ZooKeeper. */
   readonly timeMs?: number;
   readonly bytes?: number;
   readonly waitedMs?: number;
