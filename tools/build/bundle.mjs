@@ -13,7 +13,7 @@ import { keepConstants } from './keep-constants.mjs';
 /** @typedef {import('esbuild').BuildOptions} BuildOptions */
 
 /** The libraries that are loaded by their name at run time, which bundlers do not follow. */
-const libraries = ['jks-js', 'koffi', 'minizlib', 'node-forge'];
+const libraries = ['jks-js', 'koffi', 'minizlib', 'node-forge', 'snappyjs'];
 
 /** A server loads TLS and SASL only if its settings need them. */
 const optionalPackages = ['@meerkat/security'];

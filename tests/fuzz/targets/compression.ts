@@ -2,13 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { compress } from 'snappyjs';
 import { DiskError } from '#packages/engine/dist/base/ports.js';
-import {
-  compressBlock,
-  compressedBytesMax,
-  decompressBlock,
-  SnappyError,
-} from '#packages/server/dist/ports/snappy/snappy-block.js';
+import { decompressBlock, SnappyError } from '#packages/server/dist/ports/snappy/snappy-block.js';
 import { repositoryRoot } from '../../harness/paths.ts';
 import { InputFile } from '../input-file.ts';
 import type { Target } from '../target.ts';
@@ -48,9 +44,6 @@ export async function compressedFile(): Promise<Target> {
 export function snappyBlock(): Target {
   const plain = Buffer.alloc(1024);
   const again = Buffer.alloc(plain.length);
-  const block = Buffer.alloc(compressedBytesMax(plain.length));
-  const compress = (bytes: Buffer): Buffer =>
-    block.subarray(0, compressBlock(bytes, 0, bytes.length, block, 0));
   const texts = ['a', 'ab'.repeat(50), '/zookeeper/quota /zookeeper/config /zookeeper/quota/a'];
   return {
     seeds: texts.map((text) => Buffer.from(compress(Buffer.from(text)))),

@@ -20,8 +20,8 @@ export async function stageTestKit(dist) {
   return {
     main: './dist/index.js',
     exports: { '.': './dist/index.js', './package.json': './package.json' },
-    // Reads compressed snapshots from a directory.
-    dependencies: { minizlib: dependencies?.minizlib },
+    // For compressed snapshots in a directory.
+    dependencies: { minizlib: dependencies?.minizlib, snappyjs: dependencies?.snappyjs },
     peerDependencies: { [client]: `^${manifestOf(root).version}` },
   };
 }

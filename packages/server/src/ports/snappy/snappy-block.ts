@@ -1,6 +1,6 @@
 /**
- * Compresses and decompresses raw Snappy blocks (google/snappy, format_description.txt): the
- * uncompressed length as a varint, then literals and back references.
+ * Decompresses raw Snappy blocks (google/snappy, format_description.txt): the uncompressed length
+ * as a varint, then literals and back references.
  *
  * ```
  * varint length | element*
@@ -9,6 +9,9 @@
  *          10 copy, 1..64    tag = (n-1)<<2 | 2, offset as 2 bytes LE
  *          11 copy, 1..64    tag = (n-1)<<2 | 3, offset as 4 bytes LE
  * ```
+ *
+ * `snappyjs` only compresses here, because its decompressor never returns from the damaged block
+ * `01 fc fa ff ff ff 00`, and fills a block that ends early with zeros.
  */
 
 /** The bytes are not valid Snappy data. */
@@ -17,52 +20,9 @@ export class SnappyError extends Error {
   readonly code: string = 'ERR_SNAPPY';
 }
 
-const hashBits = 14;
-/** Position + 1 of the last four bytes with this hash; 0 means none. */
-const lastSeen = new Int32Array(1 << hashBits);
-
 /** Maximum compressed length of a block of `length` bytes. */
 export function compressedBytesMax(length: number): number {
   return 32 + length + Math.ceil(length / 6);
-}
-
-/**
- * Compresses `source[start, end)`, at most 64 KB, into `target`.
- *
- * @returns the end of the block in `target`
- */
-export function compressBlock(
-  source: Uint8Array,
-  start: number,
-  end: number,
-  target: Uint8Array,
-  targetStart: number,
-): number {
-  let out = writeVarint(end - start, target, targetStart);
-  lastSeen.fill(0);
-  let literalStart = start;
-  let at = start;
-  // Without matches the steps grow, so that random data does not take long.
-  let step = 32;
-  while (at + 4 <= end) {
-    const word = fourBytes(source, at);
-    const hash = Math.imul(word, 0x1e35a7bd) >>> (32 - hashBits);
-    const candidate = (lastSeen[hash] ?? 0) - 1 + start;
-    const known = candidate >= start && fourBytes(source, candidate) === word;
-    lastSeen[hash] = at - start + 1;
-    if (!known) {
-      at += step++ >>> 5;
-      continue;
-    }
-    let matched = 4;
-    while (at + matched < end && source[candidate + matched] === source[at + matched]) matched++;
-    out = writeLiteral(source, literalStart, at, target, out);
-    out = writeCopies(at - candidate, matched, target, out);
-    at += matched;
-    literalStart = at;
-    step = 32;
-  }
-  return writeLiteral(source, literalStart, end, target, out);
 }
 
 /**
@@ -143,76 +103,4 @@ function littleEndian(block: Uint8Array, at: number, bytes: number): number {
 
 function damaged(at: number): SnappyError {
   return new SnappyError(`Cannot decompress a Snappy block: byte ${at} is invalid`);
-}
-
-function fourBytes(bytes: Uint8Array, at: number): number {
-  return (
-    (bytes[at] ?? 0) |
-    ((bytes[at + 1] ?? 0) << 8) |
-    ((bytes[at + 2] ?? 0) << 16) |
-    ((bytes[at + 3] ?? 0) << 24)
-  );
-}
-
-function writeVarint(value: number, target: Uint8Array, at: number): number {
-  let out = at;
-  let rest = value;
-  while (rest >= 0x80) {
-    target[out++] = (rest & 0x7f) | 0x80;
-    rest >>>= 7;
-  }
-  target[out++] = rest;
-  return out;
-}
-
-function writeLiteral(
-  source: Uint8Array,
-  start: number,
-  end: number,
-  target: Uint8Array,
-  at: number,
-): number {
-  const count = end - start;
-  if (count === 0) return at;
-  let out = at;
-  const length = count - 1;
-  if (length < 60) {
-    target[out++] = length << 2;
-  } else if (length < 0x100) {
-    target[out++] = 60 << 2;
-    target[out++] = length;
-  } else {
-    target[out++] = 61 << 2;
-    target[out++] = length & 0xff;
-    target[out++] = length >>> 8;
-  }
-  target.set(source.subarray(start, end), out);
-  return out + count;
-}
-
-/** Writes a match as copies of 4 to 64 bytes. */
-function writeCopies(offset: number, length: number, target: Uint8Array, at: number): number {
-  let out = at;
-  let rest = length;
-  while (rest >= 68) {
-    out = writeCopy(offset, 64, target, out);
-    rest -= 64;
-  }
-  if (rest > 64) {
-    out = writeCopy(offset, 60, target, out);
-    rest -= 60;
-  }
-  return writeCopy(offset, rest, target, out);
-}
-
-function writeCopy(offset: number, count: number, target: Uint8Array, at: number): number {
-  if (count < 12 && offset < 2048) {
-    target[at] = ((offset >>> 8) << 5) | ((count - 4) << 2) | 1;
-    target[at + 1] = offset & 0xff;
-    return at + 2;
-  }
-  target[at] = ((count - 1) << 2) | 2;
-  target[at + 1] = offset & 0xff;
-  target[at + 2] = offset >>> 8;
-  return at + 3;
 }

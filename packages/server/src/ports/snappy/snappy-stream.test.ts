@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { compressBlock, compressedBytesMax, decompressBlock } from './snappy-block.ts';
+import { compress as compressBlock } from 'snappyjs';
+import { decompressBlock } from './snappy-block.ts';
 import { SnappyStreamReader, SnappyStreamWriter } from './snappy-stream.ts';
 
 /** Six lines, compressed by snappy-java 1.1.8.3. */
@@ -62,10 +63,8 @@ test('any bytes are the same after compressing and decompressing a block', () =>
     .map((runs) => Buffer.concat(runs.flatMap(([bytes, n]) => Array<Uint8Array>(n).fill(bytes))));
   fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 3000 }), repetitive), (bytes) => {
-      const compressed = new Uint8Array(compressedBytesMax(bytes.length));
-      const end = compressBlock(bytes, 0, bytes.length, compressed, 0);
       const back = new Uint8Array(bytes.length);
-      assert.equal(decompressBlock(compressed.subarray(0, end), back), bytes.length);
+      assert.equal(decompressBlock(compressBlock(bytes), back), bytes.length);
       assert.deepEqual(Buffer.from(back), Buffer.from(bytes));
     }),
     { numRuns: 300 },
@@ -73,12 +72,11 @@ test('any bytes are the same after compressing and decompressing a block', () =>
 });
 
 test('decompressing a damaged block never exceeds its length', () => {
-  const compressed = new Uint8Array(compressedBytesMax(line.length * 6));
   const source = Buffer.from(line.repeat(6));
-  const end = compressBlock(source, 0, source.length, compressed, 0);
+  const compressed = compressBlock(source);
   fc.assert(
-    fc.property(fc.nat(end - 1), fc.nat(255), (at, byte) => {
-      const damaged = compressed.slice(0, end);
+    fc.property(fc.nat(compressed.length - 1), fc.nat(255), (at, byte) => {
+      const damaged = Buffer.from(compressed);
       damaged[at] = byte;
       const target = new Uint8Array(source.length);
       try {
@@ -89,4 +87,11 @@ test('decompressing a damaged block never exceeds its length', () => {
     }),
     { numRuns: 500 },
   );
+});
+
+test('a block with a negative length of a literal, or one that ends early, is refused', () => {
+  for (const digits of ['01fcfaffffff00', '0a0061']) {
+    const block = Buffer.from(digits, 'hex');
+    assert.throws(() => decompressBlock(block, new Uint8Array(10)), { name: 'SnappyError' });
+  }
 });

@@ -9,8 +9,9 @@
  *
  * The header may occur again in place of a length, where streams were concatenated.
  */
+import { createRequire } from 'node:module';
+import type * as SnappyJs from 'snappyjs';
 import {
-  compressBlock,
   compressedBytesMax,
   decompressBlock,
   decompressedLength,
@@ -25,6 +26,8 @@ const decompressedBytesMax = 64 * 1024 * 1024;
 
 /** Compresses a stream in blocks of 32 KB. */
 export class SnappyStreamWriter {
+  /** The library is loaded only when it is needed, which it is not on most servers. */
+  readonly #snappy = createRequire(import.meta.url)('snappyjs') as typeof SnappyJs;
   readonly #block = new Uint8Array(blockBytes);
   #filled = 0;
   #headerWritten = false;
@@ -57,11 +60,12 @@ export class SnappyStreamWriter {
   }
 
   #compress(): Uint8Array {
-    const piece = Buffer.allocUnsafe(4 + compressedBytesMax(this.#filled));
-    const end = compressBlock(this.#block, 0, this.#filled, piece, 4);
-    piece.writeInt32BE(end - 4, 0);
+    const block = this.#snappy.compress(this.#block.subarray(0, this.#filled));
     this.#filled = 0;
-    return piece.subarray(0, end);
+    const piece = Buffer.allocUnsafe(4 + block.length);
+    piece.writeInt32BE(block.length, 0);
+    piece.set(block, 4);
+    return piece;
   }
 }
 
