@@ -1,5 +1,7 @@
+import { styleText } from 'node:util';
+
 /** A colour or weight of text. */
-export type Tone = keyof typeof codes;
+export type Tone = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'blue' | 'magenta' | 'cyan';
 
 /** Returns `text` in a tone. */
 export type Style = (tone: Tone, text: string) => string;
@@ -8,11 +10,9 @@ export type Style = (tone: Tone, text: string) => string;
 export const plainStyle: Style = (_tone, text) => text;
 
 /** The style of a terminal with colours. */
-export const colorStyle: Style = (tone, text) => `\x1b[${codes[tone]}m${text}\x1b[0m`;
+export const colorStyle: Style = (tone, text) => styleText(tone, text, { validateStream: false });
 
 /** Returns the style for a stream. Node.js observes `NO_COLOR` and `TERM=dumb`. */
 export function styleOf(stream: NodeJS.WriteStream): Style {
   return stream.isTTY && stream.hasColors() ? colorStyle : plainStyle;
 }
-
-const codes = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33, blue: 34, magenta: 35, cyan: 36 };
