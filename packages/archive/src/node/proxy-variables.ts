@@ -36,7 +36,8 @@ export function proxyFor(destination: Destination, variables: NodeJS.ProcessEnv)
 /**
  * Tools differ in the forms of `no_proxy`, so this accepts those of curl and of Go: `*`, a domain
  * with its subdomains, an address, each with an optional port, and a range such as `10.0.0.0/8`.
- * Like curl, it ignores a dot at the end of a name.
+ * Like curl, it ignores a dot at the end of a name. `proxy-from-env` knows no ranges, and no
+ * subdomains of `example.org`, so it would send such requests through the proxy.
  */
 function covers(entry: string, { protocol, hostname, port }: Destination): boolean {
   const host = plainHost(hostname);

@@ -55,7 +55,10 @@ export function keyPath(parent: string, key: JsonKey): string {
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+|\S/g;
 const noMembers: JsonValue['members'] = new Map();
 
-/** Reads a text that is known to be valid JSON. */
+/**
+ * Reads a text that is known to be valid JSON. The tree of `jsonc-parser` has no `lead` and no
+ * limit of depth, and allows repeated keys, so its conversion would be as long as this class.
+ */
 class JsonReader {
   readonly #text: string;
   readonly #tokens = new RegExp(tokens);

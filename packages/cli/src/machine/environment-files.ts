@@ -15,7 +15,10 @@ export function readEnvironmentFiles(pattern: string): string {
     .join('\n\n');
 }
 
-/** Expands the wildcards of glob(7), for which Node 20 has no function. */
+/**
+ * Expands the wildcards of glob(7), for which Node 20 has no function. `tinyglobby` takes `(` and
+ * `|` for syntax, so it misses files that systemd reads.
+ */
 function pathsMatching(pattern: string): string[] {
   if (!/[*?[]/.test(pattern)) return [pattern];
   const expression = expressionOf(basename(pattern));

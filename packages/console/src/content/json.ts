@@ -5,7 +5,8 @@ const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+
 
 /**
  * Indents valid JSON. Only white space changes: `JSON.stringify` would round 64-bit numbers,
- * reorder numeric keys and drop repeated ones.
+ * reorder numeric keys and drop repeated ones. The formatter of `jsonc-parser` does not limit the
+ * indentation, and runs out of memory on 40 KB of brackets.
  */
 export function indentJson(json: string): string {
   let depth = 0;

@@ -9,7 +9,10 @@ export function printable(text: string): string {
   );
 }
 
-/** Returns the number of columns that printable text takes in a terminal. */
+/**
+ * Returns the number of columns that printable text takes in a terminal. `string-width` would add
+ * about a fifth to the start time of a command.
+ */
 export function widthOf(text: string): number {
   return Array.from(text.replace(/[\p{Mn}\p{Cf}]/gu, '').replace(wide, '..')).length;
 }

@@ -2,7 +2,10 @@ import { printable, widthOf } from './printable.ts';
 import type { Tone } from './style.ts';
 import type { Display } from './table.ts';
 
-/** Returns printable lines of a paragraph, broken between words to fit into a terminal. */
+/**
+ * Returns printable lines of a paragraph, broken between words to fit into a terminal. `wrap-ansi`
+ * loads as slowly as `string-width`, and would separate a number from its unit.
+ */
 export function proseLines(text: string, display: Display, tone?: Tone): string[] {
   const { style, columns = Number.POSITIVE_INFINITY } = display;
   const lines: string[] = [];

@@ -3,7 +3,11 @@ import { ErrorBody } from '@meerkat/api';
 import type { FastifySchema } from 'fastify';
 import type { Api } from './api.ts';
 
-/** Adds `/openapi.json`, which describes the routes that are added to `api` afterwards. */
+/**
+ * Adds `/openapi.json`, which describes the routes that are added to `api` afterwards.
+ * `@fastify/swagger` omits bodies without a schema, and describes a route with several content
+ * types wrongly.
+ */
 export function openApiRoute(api: Api, version: string): void {
   const paths: Record<string, Record<string, object>> = {};
   api.addHook('onRoute', ({ method, url, schema = {} }) => {
