@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileLimits, readText } from '@meerkat/protocol/node';
+import { naming } from '../base/read-text.ts';
 import { memberFolder } from './client-file.ts';
 
 /**
@@ -8,7 +9,8 @@ import { memberFolder } from './client-file.ts';
  * write any path and any server into the member's file, so root sends only a file of that user.
  */
 export function readAuthFile(path: string, clientFile: string): string {
-  const read = (file: string): string => readText(file, fileLimits.valueBytesMax).trim();
+  const read = (file: string): string =>
+    naming(path, () => readText(file, fileLimits.valueBytesMax)).trim();
   if (process.geteuid?.() !== 0 || dirname(resolve(clientFile)) !== memberFolder) return read(path);
   const descriptor = openSync(path, 'r');
   try {

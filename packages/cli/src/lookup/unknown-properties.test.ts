@@ -58,3 +58,11 @@ test('a check that Java takes from the JVM is refused, unless a key overrides it
     assert.ok(tlsOf(ofJvm, own));
   }
 });
+
+test('a security key before a full-width separator is refused without its value', () => {
+  for (const key of ['zookeeper.client.secure', 'zookeeper.ssl.keyStore.password']) {
+    const message = `Cannot connect: ${key} is followed by a character outside ASCII; type its line again`;
+    for (const value of ['true', 'hunter two'])
+      assert.throws(() => check(`${key}\uff1d${value}`), { message });
+  }
+});

@@ -25,6 +25,12 @@ export function checkUnknownProperties(properties: ReadonlyMap<string, string>):
     valueInEffect: (key) => properties.get(key) ?? defaults.get(key),
   };
   return [...properties].flatMap(([name, value]) => {
+    // The rest of the name may be a password, after a full-width `=`.
+    const [, start = ''] = /^([\w.]+)[^\0-\x7f]/.exec(name) ?? [];
+    if (known.includes(start)) {
+      const message = `Cannot connect: ${start} is followed by a character outside ASCII; type its line again`;
+      throw new CliError(message, invalidInvocation);
+    }
     if (value === '' || known.includes(name) || ofOthers.some((keys) => keys.test(name))) return [];
     if (kafkaKeys.has(name)) return [];
     const prefixed = `zookeeper.${name}`;
