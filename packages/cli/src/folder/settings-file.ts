@@ -1,13 +1,7 @@
 /** Edits a zoo.cfg. All other lines keep their place and their bytes. */
-import { PropertiesSyntaxError, readProperties } from '@meerkat/engine';
-import {
-  decodeText,
-  FileContentError,
-  fileLimits,
-  plainBytes,
-  readBytesSync,
-} from '@meerkat/protocol/node';
-import { escapeValue } from '@meerkat/server/offline';
+import { accessSync, constants } from 'node:fs';
+import { readProperties } from '@meerkat/engine';
+import { ConfigurationError, escapeValue, readPropertiesFile } from '@meerkat/server/offline';
 import { InitError } from './init-error.ts';
 import { writePrivateFile } from './init-folder.ts';
 
@@ -21,14 +15,12 @@ export interface Setting {
 
 /** @throws InitError when the file has no properties; the error of the file system */
 export function readSettings(path: string): Setting[] {
+  // Callers tell a missing or forbidden file from a wrong one by the system's error.
+  accessSync(path, constants.R_OK);
   try {
-    const bytes = plainBytes(readBytesSync(path, fileLimits.settingsBytesMax));
-    // Refuses a value that is not in UTF-8.
-    decodeText(bytes);
-    return parseSettings(bytes.toString('latin1'));
+    return parseSettings(readPropertiesFile(path).javaText);
   } catch (error) {
-    if (!(error instanceof PropertiesSyntaxError || error instanceof FileContentError)) throw error;
-    throw new InitError(`Cannot read ${path}: ${error.message}`);
+    throw error instanceof ConfigurationError ? new InitError(error.message) : error;
   }
 }
 

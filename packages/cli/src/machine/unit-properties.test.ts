@@ -135,6 +135,17 @@ test('an EnvironmentFile with wildcards stands for its files, in their order', o
   assert.equal(parseService(unit, readEnvironmentFiles).file, '/d/2.env');
 });
 
+test('an EnvironmentFile may have comments in Latin-1, but no such values', (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'meerkat-environment-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'env');
+  writeFileSync(path, '# ä\r\n; ä\r\nA=1\r\n', 'latin1');
+  assert.match(readEnvironmentFiles(path), /^A=1$/m);
+  writeFileSync(path, 'A=1\nB=ä\n', 'latin1');
+  const message = `Cannot read ${path}: line 2 is not in UTF-8; save the file as UTF-8`;
+  assert.throws(() => readEnvironmentFiles(path), { message });
+});
+
 test('root takes only the variables for the store from the service', () => {
   const text = 'AWS_REGION=a\nAWS_ACCESS_KEY_ID=b\nhttps_proxy=c\nLD_PRELOAD=d\nNODE_OPTIONS=e';
   const environment = { AWS_REGION: 'own' };

@@ -28,6 +28,7 @@ backslash. The same holds for \`dataLogDir\` once the server has data.
 Java reads \`zoo.cfg\` as ISO 8859-1, and needs \`\\u\` escapes for other letters.
 For \`dataDir=/srv/données\` in UTF-8, Java creates \`/srv/donnÃ©es\`. Such a file or directory stays in use, with a
 warning, until you rename it. If a data directory has data under both names, the server does not start.
+When Java rewrites \`zoo.cfg\`, it replaces escapes with letters in its default charset. If that is not UTF-8, write them again.
 
 ## Invalid values
 
