@@ -20,7 +20,7 @@ import {
 
 /** Notations of values, separated by bars. */
 const values = [
-  '|  | 5 |\t5\t|5\u00a0|5|+5|-1|-5|0|00|010|08|0x10|-0X10|#10|1e3|5.5|.5|-0.5d|10s|10 s|1,000',
+  '|  | 5 |\t5\t|5\\u00a0|5|+5|-1|-5|0|00|010|08|0x10|-0X10|#10|1e3|5.5|.5|-0.5d|10s|10 s|1,000',
   '2147483647|2147483648|99999999999|3|+3|"5"|5 # five|5;|\\u0035|\\5|5\\',
   "true|TRUE| True |false|False|yes|no|Yes|No|on|'true'|gz|GZ|snappy|participant|Participant",
   '[::1]|::1|[::1|127.1|127.0.0.1|[127.0.0.1]|10.0.0.256|0.0.0.0|[::]|::|fe80::1%5',
@@ -72,7 +72,7 @@ const texts: readonly (readonly [before: string, after: string])[] = [
   ['', 'dataLogDir=/x/a b\\u0041\\:\\=c  \t'],
   ['', 'dataLogDir=/x/\u00c3\u00a9/\\u20ac'],
   ['', 'dataLogDir=c:\\temp\\new'],
-  ['', 'dataLogDir=/x/\u00a0'],
+  ['', 'dataLogDir=/x/\\u00a0'],
   ['', 'dataLogDir="/x/y"'],
   ['', 'dataLogDir=/x\\u12'],
   ['', 'dataLogDir='],
