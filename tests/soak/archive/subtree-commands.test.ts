@@ -182,9 +182,9 @@ test('a plan that is being written can be neither rolled back nor written a seco
 test('the options for a running ensemble and for a stopped member do not mix', async () => {
   assert.match(
     await meerkat('restore zoo.cfg --at latest --roll-back', 1),
-    /--roll-back is for a running ensemble/,
+    /unknown option '--roll-back'/,
   );
-  assert.match(await meerkat(`${restoreLine('/')} --clone`, 1), /cannot be used with/);
+  assert.match(await meerkat(`${restoreLine('/')} --clone`, 2), /unknown option '--clone'/);
 });
 
 test('a saved plan is private, and is refused when it is damaged', async () => {
