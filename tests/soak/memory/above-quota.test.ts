@@ -10,7 +10,7 @@ import { WireClient } from '../../support/wire-client.ts';
 
 const { create, getData, remove } = operations;
 const large = (n: number): operations.Operation =>
-  create(`/large-${n}`, { data: new Uint8Array(100_000) });
+  create(`/leak/large-${n}`, { data: new Uint8Array(100_000) });
 
 test('a member with data above its quota starts, and serves reads, locks and deletions', async (t) => {
   const ensemble = await Ensemble.of(t, {
@@ -30,7 +30,9 @@ test('a member with data above its quota starts, and serves reads, locks and del
     t.after(() => client.connection.destroy());
     return client;
   };
-  await untilRefused(await connect(), 20, large);
+  const writer = await connect();
+  await writer.succeed(create('/leak'));
+  await untilRefused(writer, 20, large);
 
   const text = readFileSync(small.configPath, 'utf8');
   writeFileSync(small.configPath, text.replace('memoryLimit=256M', 'memoryLimit=200M'));
@@ -48,10 +50,10 @@ test('a member with data above its quota starts, and serves reads, locks and del
   const client = await connect();
   assert.equal((await client.call(large(-1))).err, ErrorCode.apiError);
   await client.succeed(
-    getData('/large-0'),
+    getData('/leak/large-0'),
     create('/locks'),
     create('/locks/lock-', { flags: CreateFlag.ephemeralSequential }),
   );
-  for (let n = 0; n < 800; n++) await client.succeed(remove(`/large-${n}`));
+  for (let n = 0; n < 800; n++) await client.succeed(remove(`/leak/large-${n}`));
   await client.succeed(large(-1));
 });
