@@ -109,7 +109,7 @@ test('each alert names its own runbook', () => {
 });
 
 test('only the upgrade notes name earlier releases of Meerkat', () => {
-  const naming = pages().filter((page) => /(?<![\d.])0\.[1-4]\.0\b/.test(textOf(page)));
+  const naming = pages().filter((page) => /(?<![\d.])0\.[1-7]\.0\b/.test(textOf(page)));
   assert.deepEqual(naming.map(repositoryPath), ['docs/reference/upgrading.md']);
 });
 

@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgramOk } from '../harness/child-processes.ts';
@@ -24,6 +24,20 @@ export const releaseRevision: string =
 /** Whether this clone has a commit, or a file as `<commit>:<path>`. */
 export function isInHistory(object: string): boolean {
   return spawnSync('git', ['cat-file', '-e', object], { cwd: repositoryRoot }).status === 0;
+}
+
+/** Lists the files of the newest release: all, or those at or below these paths. */
+export function releaseFiles(...paths: readonly string[]): string[] {
+  return git('ls-tree', '-r', '--name-only', releaseRevision, ...paths).match(/.+/g) ?? [];
+}
+
+/** Reads a file of the newest release from the history. */
+export function readReleaseFile(path: string): string {
+  return git('show', `${releaseRevision}:${path}`);
+}
+
+function git(...args: readonly string[]): string {
+  return execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
 }
 
 /** Builds the newest release, unless an earlier run has, and returns its command. */

@@ -88,6 +88,10 @@ export function soakAreas(seed, isRelease) {
     admin: folder('admin', 3),
     archive: folder('archive', 3),
     journey: folder('journey', 2),
+    'journey-of-release': {
+      ...folder('journey', 2, { GUIDES: 'release' }),
+      parts: filesIn('tests/soak/journey', ['production', 'on-call']),
+    },
     clients: folder('clients', 2),
     applications: sampled(folder('applications', 1), {
       parts: filesIn('tests/soak/applications', ['kafka', 'solr', 'hbase', 'dubbo']),

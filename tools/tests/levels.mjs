@@ -16,6 +16,7 @@ export const quickProcessFiles = filesIn('tests/process', [
   'promises/surface',
   'promises/aliases',
   'promises/later-formats',
+  'promises/old-commands',
   'promises/old-programs',
   'failover',
   'kill-9',

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { chdir } from 'node:process';
@@ -7,13 +6,21 @@ import { type TestContext, test } from 'node:test';
 import { compileExamples } from '../../examples/compile-examples.ts';
 import { blocksOfDocument, blocksOfTables } from '../../examples/example-blocks.ts';
 import { runExample } from '../../examples/run-example.ts';
-import { runProgramOk } from '../../harness/child-processes.ts';
+import { runProgram, runProgramOk } from '../../harness/child-processes.ts';
 import { repositoryRoot, temporaryDirectory } from '../../harness/paths.ts';
-import { isInHistory, newestRelease, releaseRevision } from '../../support/releases.ts';
+import {
+  isInHistory,
+  newestRelease,
+  readReleaseFile,
+  releaseFiles,
+  releaseRevision,
+} from '../../support/releases.ts';
+import { removals, unlistedErrors } from './manual/removed-names.ts';
 
 /*
  * Compiles and runs the examples and the programs in the pages of the newest release, unchanged,
- * with the present packages. They come from the history of the repository.
+ * with the present packages. They come from the history of the repository. Only a name that the
+ * changelog lists as removed may keep a program from compiling, and that program is not run.
  */
 
 /** They check their own results. `config-center` needs MariaDB and is only compiled. */
@@ -41,8 +48,7 @@ const fragmentsTest = 'tests/client-documents.test.ts';
 chdir(temporaryDirectory('old-programs'));
 
 const release = newestRelease;
-const revision = releaseRevision;
-const skip = !isInHistory(revision) && `this copy of the repository lacks ${revision}`;
+const skip = !isInHistory(releaseRevision) && `this clone lacks ${releaseRevision}`;
 // Below the repository, so that the programs find the present packages.
 const name = `programs-of-${release}`;
 const folder = `tests/dist/${name}`;
@@ -63,8 +69,8 @@ test(`the programs in the pages of ${release} compile and print their output`, {
     ...blocksOfTables(`${folder}/${tables}`),
   ];
   const { examples: programs, problems } = compileExamples(`${name}/pages`, blocks);
-  assert.equal(problems, '');
-  const runnable = programs.filter(({ isRun }) => isRun);
+  assert.deepEqual(unlistedErrors(removals, problems), []);
+  const runnable = programs.filter(({ isRun, where }) => isRun && !problems.includes(`${where}(`));
   assert.ok(runnable.length > 10);
   for (const program of runnable) {
     await t.test(`the program at ${program.where} runs`, async () => {
@@ -85,19 +91,18 @@ test(`the fragments in the pages of ${release} compile`, { skip }, () => {
       ({ code }) => !code.includes('@opentelemetry/api'),
     );
     assert.ok(blocks.length > 5);
-    assert.equal(compileExamples(`${name}/fragments`, blocks, surroundings).problems, '');
+    const { problems } = compileExamples(`${name}/fragments`, blocks, surroundings);
+    assert.deepEqual(unlistedErrors(removals, problems), []);
   }
 });
 
 function extract(): void {
-  const git = (...args: string[]): string =>
-    execFileSync('git', args, { cwd: repositoryRoot, encoding: 'utf8' });
   const paths = ['examples', 'tsconfig.base.json', ...pages, ...fragmentPages, fragmentsTest];
   rmSync(join(repositoryRoot, folder), { recursive: true, force: true });
-  for (const file of git('ls-tree', '-r', '--name-only', revision, ...paths).match(/.+/g) ?? []) {
+  for (const file of releaseFiles(...paths)) {
     const path = join(repositoryRoot, folder, file);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, git('show', `${revision}:${file}`));
+    writeFileSync(path, readReleaseFile(file));
   }
 }
 
@@ -114,8 +119,11 @@ async function checkExamples(t: TestContext, folder: string): Promise<void> {
     project,
     JSON.stringify({ extends: './tsconfig.json', compilerOptions: { paths } }),
   );
-  await runProgramOk(join(repositoryRoot, 'node_modules/.bin/tsc'), ['-p', project]);
-  const runs = examples.map((example) =>
+  const compiler = join(repositoryRoot, 'node_modules/.bin/tsc');
+  const { stdout: problems } = await runProgram(compiler, ['-p', project, '--pretty', 'false']);
+  assert.deepEqual(unlistedErrors(removals, problems), []);
+  const runnable = examples.filter((example) => !problems.includes(`/examples/${example}/`));
+  const runs = runnable.map((example) =>
     t.test(`the example ${example} succeeds`, async () => {
       const main = join(folder, 'examples/dist', example, 'main.js');
       // Without a connect string, an example starts its own server.
