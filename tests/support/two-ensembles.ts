@@ -1,6 +1,6 @@
 /**
  * Runs commands with two sources that name different ensembles. The first source names A. A command
- * has to act on A, or to refuse and name both, and B must never notice it.
+ * has to act on A, or to refuse, and B must never notice it.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { runMeerkat, runMeerkatOk } from '../harness/meerkat.ts';
 import { temporaryDirectory } from '../harness/paths.ts';
 import { freePort, listenOnLoopback } from '../harness/ports.ts';
 import { startAdminEnsemble } from './admin/admin-servers.ts';
+import { withoutDefaultPorts } from './admin/service-machine.ts';
 import { asSuperuser, superuserKey } from './admin/superuser.ts';
 import { RecordingProxy } from './recording-proxy.ts';
 
@@ -35,7 +36,7 @@ interface Run {
   readonly cwd: string;
 }
 
-/** In the order of the manual's table. */
+/** In the order of the manual's table. The working directory follows, which is no source. */
 const sources: Record<string, (run: Run, side: Side) => void> = {
   '--server': ({ args }, { server, url }) => args.push('--server', server, '--url', url),
   '--client-configuration': ({ args }, { file }) => args.push('--client-configuration', file),
@@ -44,37 +45,34 @@ const sources: Record<string, (run: Run, side: Side) => void> = {
     Object.assign(env, { MEERKAT_SERVER: server, MEERKAT_ADMIN_URL: url }),
   MEERKAT_CLIENT_CONFIGURATION: ({ env }, { file }) =>
     Object.assign(env, { MEERKAT_CLIENT_CONFIGURATION: file }),
-  'default file': ({ cwd }, { server, url }) => {
-    mkdirSync(join(cwd, '.config/meerkat'), { recursive: true });
-    const text = `meerkat.server=${server}\nmeerkat.adminUrl=${url}\n`;
-    writeFileSync(join(cwd, '.config/meerkat/client.properties'), text);
-  },
+  'default file': ({ cwd }, side) => writeAddresses(join(cwd, '.config/meerkat'), side),
   member: ({ env }, { configPath }) =>
     Object.assign(env, { ZOO_CONF_DIR: dirname(configPath), ZOO_DATA_DIR: '/none' }),
   './cluster': ({ cwd }, { folder }) => symlinkSync(folder, join(cwd, 'cluster')),
+  './client.properties': ({ cwd }, side) => writeAddresses(cwd, side),
 };
 
-/** The rules of the manual. */
-function expectationOf(first: string, second: string, use: Line[1]): 'A' | 'refusal' | 'no folder' {
-  const both = `${first} ${second}`;
-  const hasFolder = ['--client-configuration', '--folder', 'MEERKAT_CLIENT_CONFIGURATION'];
-  if (use === 'read') return 'A';
-  if (both === '--client-configuration --folder') return 'refusal';
-  if (both === 'MEERKAT_SERVER MEERKAT_CLIENT_CONFIGURATION') return 'refusal';
-  if (use === 'change') return second === './cluster' && !first.startsWith('--') ? 'refusal' : 'A';
-  if (first === '--server' && second.startsWith('--')) return 'refusal';
-  if (second === './cluster')
-    return ['--client-configuration', '--folder'].includes(first) ? 'A' : 'refusal';
-  return hasFolder.includes(first) ? 'A' : 'no folder';
+function writeAddresses(directory: string, { server, url }: Side): void {
+  mkdirSync(directory, { recursive: true });
+  const text = `meerkat.server=${server}\nmeerkat.adminUrl=${url}\n`;
+  writeFileSync(join(directory, 'client.properties'), text);
+}
+
+/** The rules of the manual. Returns the message of a refusal, or null if the command acts on A. */
+function refusalOf(first: string, second: string, use: Line[1]): RegExp | null {
+  if (use === 'folder' && second === '--folder') return /has none of its members/;
+  if (use === 'folder' && first !== '--folder') return /no(ne| ensemble folder) is named/;
+  const isNamed = /^(--|MEERKAT_)/.test(first);
+  return !isNamed && second === './client.properties' ? /counts only if it is named/ : null;
 }
 
 /** Runs each command with each pair of sources. */
 export async function testPairs(t: TestContext, lines: readonly Line[]): Promise<void> {
   const [a, b] = await Promise.all([startSide(t), startSide(t)]);
   const names = Object.keys(sources);
-  const pairs = names.flatMap((first, at) =>
-    names.slice(at + 1).map((second) => [first, second] as const),
-  );
+  const pairs = names
+    .filter((first) => !first.startsWith('./'))
+    .flatMap((first, at) => names.slice(at + 1).map((second) => [first, second] as const));
   for (const [line, use] of lines) {
     await t.test(line, async () => {
       const before = await b.state();
@@ -84,30 +82,19 @@ export async function testPairs(t: TestContext, lines: readonly Line[]): Promise
           sources[second]?.(each, b);
         });
         const text = `${first} and ${second}: ${code} ${stderr}`;
-        const expected = expectationOf(first, second, use);
-        const here = second === './cluster' ? ['folder cluster', 'use cluster'] : [];
-        const names = (side: Side): boolean =>
-          [...side.ports, side.folder, ...(side === b ? here : [])].some((word) =>
-            stderr.includes(word),
-          );
-        // A server of another test may have a default port, and the refusal then names no member.
-        const isHidden = first === 'member' && /nothing names it|the default port/.test(stderr);
-        if (expected === 'no folder')
-          assert.match(stderr, /no ensemble folder|Cannot find the ensemble folder/, text);
-        else if (expected === 'refusal')
-          assert.ok(
-            code !== 0 &&
-              /is meant|none of its members/.test(stderr) &&
-              (isHidden || names(a)) &&
-              names(b),
-            text,
-          );
-        else assert.doesNotMatch(stderr, /is meant|Cannot reach|ConnectionLoss|error:/, text);
-        const isQuiet = use === 'read' || (line.startsWith('shell') && first === '--server');
-        if (expected === 'A' && !isQuiet)
-          assert.match(stderr, new RegExp(`^Ensemble: \\S*:${a.ports[0]}\\b.*, from `), text);
-        if (expected === 'A' && use === 'read') assert.ok(code === 0 || code === 1, text);
-        if (line === 'status') assert.ok(stdout.includes(`:${a.ports[0]}`), stdout);
+        const refusal = refusalOf(first, second, use);
+        if (refusal !== null) {
+          // The doctor prints its failure as a finding.
+          assert.ok(code !== 0 && refusal.test(stderr + stdout), text);
+          assert.doesNotMatch(stderr, /--folder (cluster|\/)/, 'no command leads to B');
+        } else {
+          assert.doesNotMatch(stderr, /is meant|Cannot reach|ConnectionLoss|error:/, text);
+          const isQuiet = use === 'read' || (line.startsWith('shell') && first === '--server');
+          if (!isQuiet)
+            assert.match(stderr, new RegExp(`^Ensemble: \\S*:${a.ports[0]}\\b.*, from `), text);
+          if (use === 'read') assert.ok(code === 0 || code === 1, text);
+          if (line === 'status') assert.ok(stdout.includes(`:${a.ports[0]}`), stdout);
+        }
         assert.equal(await b.state(), before, text);
       }
       if (!line.startsWith('bench')) await mixKinds(line, use, a, b);
@@ -123,7 +110,6 @@ async function mixKinds(line: string, use: Line[1], a: Side, b: Side): Promise<v
   const ways: ((run: Run) => void)[] = [
     ({ args }) => args.push(...(needsFolder ? ['--folder', a.folder] : ['--server', a.server])),
   ];
-  if (needsFolder) ways.push((each) => sources['./cluster']?.(each, a));
   if (line.startsWith('shell'))
     ways.push(({ env }) => Object.assign(env, { MEERKAT_SERVER: a.server }));
   for (const way of ways) {
@@ -191,7 +177,12 @@ export async function testTakenAdminPort(t: TestContext): Promise<void> {
 
 function run(line: string, prepare: (run: Run) => void) {
   const cwd = temporaryDirectory('pair');
-  const env = { HOME: cwd, XDG_CONFIG_HOME: '', MEERKAT_AUTH: asSuperuser.authorization };
+  const env = {
+    ...withoutDefaultPorts,
+    HOME: cwd,
+    XDG_CONFIG_HOME: '',
+    MEERKAT_AUTH: asSuperuser.authorization,
+  };
   const args: string[] = [];
   prepare({ args, env, cwd });
   // `bench` has no admin server, and the shell takes its options first.

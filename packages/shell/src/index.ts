@@ -31,5 +31,5 @@ export { lsCommand } from './commands/ls.ts';
 export { awaitReconnection } from './commands/reconfig.ts';
 export { setCommand, setZnode } from './commands/set.ts';
 export { Shell, type ShellPorts } from './shell.ts';
-export { hasUnpairedQuote } from './words.ts';
+export { hasUnpairedQuote, splitWords } from './words.ts';
 export { zkCliDialect } from './zkcli-dialect.ts';

@@ -52,13 +52,15 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
     assert.match(await run(member, 'backup drill --store=', 2), /is empty/);
   });
 
-  await t.test('a folder without a store does not hide that of the member', async () => {
+  await t.test('the store of a member serves only for the ensemble of that member', async () => {
     await run(operator, 'init plain');
-    const env = {
-      ...member,
-      MEERKAT_CLIENT_CONFIGURATION: 'plain/clients/admin/client.properties',
-    };
-    assert.match(await run(env, 'backup list'), /^Using the store of .*zoo.cfg/);
+    const file = 'plain/clients/admin/client.properties';
+    const ofFolder = await run({ ...member, MEERKAT_CLIENT_CONFIGURATION: file }, 'backup list', 1);
+    assert.match(ofFolder, /no zoo.cfg in .*plain has one/);
+    const other = await run({ ...member, MEERKAT_SERVER: '127.0.0.1:1' }, 'backup drill', 1);
+    assert.match(other, /no member of the ensemble of MEERKAT_SERVER/);
+    const own = await run({ ...member, MEERKAT_SERVER: server.connectString }, 'backup list');
+    assert.match(own, /^Using the store of .*zoo.cfg/);
     assert.match(await run(member, 'backup list --folder plain', 1), /no zoo.cfg in plain has one/);
   });
 
@@ -75,12 +77,12 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
   });
 
   await t.test('the machine of the operator has the store and the key of its folder', async () => {
-    assert.match(await run(operator, 'backup list', 1), /no member and no ensemble folder/);
     await run(operator, `init --backup ${store}`);
+    assert.match(await run(operator, 'backup list', 1), /no member on this machine/);
     writeFileSync(join(home, 'cluster/zk1/backup.key'), 'ab'.repeat(32), { mode: 0o600 });
     appendFileSync(join(home, 'cluster/zk1/zoo.cfg'), 'backup.keyFile=backup.key\n');
     for (const verb of ['list', 'drill --dry-run', 'get other', 'prune --keep 0s']) {
-      const output = await run(operator, `backup ${verb}`);
+      const output = await run(operator, `backup ${verb} --folder cluster`);
       assert.ok(output.startsWith(`Using the store of cluster: ${store}\n`), output);
     }
     const line = 'backup prune --keep 0s --apply';
@@ -94,11 +96,14 @@ test('the verbs of backup find the store of a member or a folder', posix, async 
       ...member,
       MEERKAT_CLIENT_CONFIGURATION: 'cluster/clients/admin/client.properties',
     };
-    assert.match(await run(env, 'backup list'), /^Using the store of cluster/);
+    assert.match(await run(env, 'backup list'), /^Using the store of .*cluster/);
   });
 
   await t.test('a folder with two stores is refused', async () => {
     appendFileSync(join(home, 'cluster/zk2/zoo.cfg'), `backup.store=${join(home, 'second')}\n`);
-    assert.match(await run(operator, 'backup list', 1), /Cannot tell which store is meant/);
+    assert.match(
+      await run(operator, 'backup list -f cluster', 1),
+      /Cannot tell which store is meant/,
+    );
   });
 });

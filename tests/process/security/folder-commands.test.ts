@@ -20,8 +20,8 @@ after(() => ensemble.close());
 type Result = Record<string, unknown>;
 
 /** Standard output must have nothing but the object. */
-async function json(line: string, code = 0, cwd = home, env = {}): Promise<Result> {
-  const result = await runMeerkat([...line.split(' '), '--json'], { cwd, env });
+async function json(line: string, code = 0, env = {}): Promise<Result> {
+  const result = await runMeerkat([...line.split(' '), '--json'], { cwd: home, env });
   assert.equal(result.code, code, `${line}\n${result.stderr}`);
   return JSON.parse(result.stdout) as Result;
 }
@@ -45,8 +45,9 @@ async function dryRun(line: string, folder = ensemble.folder): Promise<Result> {
   return result;
 }
 
-for (const line of ['user add billing=/billing', 'user remove orders', 'backup enable /mnt/zk']) {
-  test(`${line} has a dry run, makes its change once, and says so`, async () => {
+for (const words of ['user add billing=/billing', 'user remove orders', 'backup enable /mnt/zk']) {
+  const line = `${words} -f cluster`;
+  test(`${words} has a dry run, makes its change once, and says so`, async () => {
     await dryRun(line);
     assert.equal((await json(line)).changed, true);
     assert.equal((await json(line)).changed, false);
@@ -54,70 +55,68 @@ for (const line of ['user add billing=/billing', 'user remove orders', 'backup e
 }
 
 test('backup enable says that the service has to write to a folder', async () => {
-  const { stdout } = await runMeerkat(['backup', 'enable', '/mnt/other', '--dry-run'], {
-    cwd: home,
-  });
+  const { stdout } = await runMeerkat(
+    ['backup', 'enable', '/mnt/other', '-f', 'cluster', '--dry-run'],
+    {
+      cwd: home,
+    },
+  );
   assert.match(stdout, /The user of the service.* must be able to write there/);
 });
 
 test('the lists need no folder, and show what the ensemble has', async () => {
-  const { users } = await json('user list', 0, ensemble.machine(2));
+  const { env } = ensemble.onMachine(2);
+  const { users } = await json('user list', 0, env);
   assert.deepEqual(users, [
     { name: 'admin', identity: 'x509:CN=admin', state: 'superuser', subtree: null },
     { name: 'billing', identity: 'x509:CN=billing', state: 'admitted', subtree: '/billing' },
     { name: 'orders', identity: 'x509:CN=orders', state: 'blocked', subtree: null },
   ]);
-  const { members } = await json('member list');
+  const { members } = await json('member list', 0, env);
   assert.deepEqual(
     (members as Result[]).map(({ id, role, address }) => [id, role, address]),
     [1, 2, 3].map((id) => [id, 'voter', ensemble.address(id)]),
   );
 });
 
-test('an older copy of the folder is updated, and no command guesses between two', async () => {
+test('an older copy of the folder is updated', async () => {
   const copy = join(home, 'copy');
   cpSync(ensemble.folder, copy, { recursive: true });
-  await json('user add reports');
+  await json('user add reports -f cluster');
   await dryRun('folder update copy', copy);
-  const env = { MEERKAT_CLIENT_CONFIGURATION: join(copy, 'clients/admin/client.properties') };
-  assert.match(
-    String((await json('folder update', 2, home, env)).error),
-    /in the folder copy, but .* run: .*folder update --json --folder cluster/,
-  );
-  const redirected = { ...env, MEERKAT_SERVER: '127.0.0.1:1' };
-  const refusal = await json('folder update', 2, elsewhere, redirected);
-  assert.match(String(refusal.error), /MEERKAT_SERVER names .*, but MEERKAT_CLIENT_CONF/);
-  assert.equal((await json('folder update', 0, elsewhere, env)).changed, true);
+  assert.equal((await json('folder update -f copy')).changed, true);
   assert.ok(existsSync(join(copy, 'clients/reports/connect.txt')));
-  assert.equal((await json('folder update', 0, copy)).changed, false);
+  assert.equal((await json('folder update -f copy')).changed, false);
 });
 
-test('the folder here is not changed while a variable names another ensemble', async () => {
+test('only a named folder is changed, whatever the variables name', async () => {
   const other = `127.0.0.1:${await freePort()}`;
-  for (const variable of ['MEERKAT_SERVER', 'MEERKAT_ADMIN_URL']) {
-    const { error, changed } = await json('user remove billing', 2, home, { [variable]: other });
-    assert.match(
-      String(error),
-      new RegExp(`${variable} names ${other}, but the folder cluster names`),
-    );
+  const file = join(ensemble.user('admin'), 'client.properties');
+  for (const env of [{}, { MEERKAT_SERVER: other }, { MEERKAT_CLIENT_CONFIGURATION: file }]) {
+    const { error, changed } = await json('user remove billing', 2, env);
+    assert.match(String(error), /none is named/);
     assert.equal(changed, false);
   }
-  await json('folder update --folder cluster', 0, home, { MEERKAT_SERVER: other });
-  await json('folder update', 0, home, { MEERKAT_SERVER: ensemble.address(2) });
+  const empty = await runMeerkat(['user', 'remove', 'billing', '--folder', ''], {
+    cwd: ensemble.folder,
+  });
+  assert.match(empty.stderr, /"" is no folder/);
+  await json('folder update --folder cluster', 0, { MEERKAT_SERVER: other });
 });
 
 test('certificates are renewed, and new authorities begin, only without --dry-run', async () => {
   const read = () => readFileSync(join(ensemble.folder, 'zk1/member.pem'), 'utf8');
   const first = read();
-  await dryRun('certificates renew');
-  assert.equal((await dryRun('certificates replace-authorities')).step, 1);
-  assert.equal((await json('certificates renew')).changed, true);
+  await dryRun('certificates renew -f cluster');
+  assert.equal((await dryRun('certificates replace-authorities -f cluster')).step, 1);
+  assert.equal((await json('certificates renew -f cluster')).changed, true);
   assert.notEqual(read(), first);
 });
 
 test('the exit code tells failures apart', async () => {
   const nowhere = `--server 127.0.0.1:${await freePort()}`;
-  const codeOf = async (line: string) => (await runMeerkat(line.split(' '), { cwd: home })).code;
+  const codeOf = async (line: string) =>
+    (await runMeerkat(`${line} -f cluster`.split(' '), { cwd: home })).code;
   for (const [line, code] of [
     ['user remove unknown', 1],
     ['certificates renew --days x', 2],
@@ -127,11 +126,14 @@ test('the exit code tells failures apart', async () => {
   ] as const) {
     assert.equal(await codeOf(line), code, line);
   }
-  assert.deepEqual(await json('user add reports=/other', 1), {
+  assert.deepEqual(await json('user add reports=/other -f cluster', 1), {
     error: 'Cannot create the user reports: it exists. Choose another name',
     changed: false,
   });
-  assert.match(String((await json('user add new cluster', 1)).error), /is an ensemble folder/);
+  assert.match(
+    String((await json('user add new cluster -f cluster', 1)).error),
+    /is an ensemble folder/,
+  );
 });
 
 test('a command finishes its work when its output is closed', async () => {

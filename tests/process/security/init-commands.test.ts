@@ -24,14 +24,18 @@ async function meerkat(cwd: string, ...args: string[]): Promise<string> {
   return (await runMeerkatOk(args, { cwd })).stdout;
 }
 
-test("in a member's directory, commands need no options", async () => {
-  assert.match(await meerkat(ensemble.machine(1), 'shell', 'whoami'), /x509: CN=admin/);
-  assert.match(await meerkat(ensemble.machine(1), 'sessions', '--json'), /"sessions"/);
-  assert.match(await meerkat(ensemble.machine(2), 'top', '--json'), /"selfId": "2"/);
+async function onMember(id: number, ...args: string[]): Promise<string> {
+  return (await runMeerkatOk(args, ensemble.onMachine(id))).stdout;
+}
+
+test("with a member's file, commands need no options", async () => {
+  assert.match(await onMember(1, 'shell', 'whoami'), /x509: CN=admin/);
+  assert.match(await onMember(1, 'sessions', '--json'), /"sessions"/);
+  assert.match(await onMember(2, 'top', '--json'), /"selfId": "2"/);
 });
 
 test("a user's file names the ensemble and the identity from any directory", async () => {
-  assert.match(await meerkat(ensemble.machine(1), 'shell', ...asOrders, 'whoami'), /CN=orders/);
+  assert.match(await onMember(1, 'shell', ...asOrders, 'whoami'), /CN=orders/);
   const plain = ['--url', `http://127.0.0.1:${ensemble.adminPort(2)}`];
   assert.match(await meerkat(elsewhere, 'locks', '--json', ...plain, ...asOrders), /"locks"/);
 });
@@ -57,19 +61,20 @@ test('backup and doctor need only the zoo.cfg, and the doctor is content', async
   }
 });
 
-test("step-down works in a member's directory, but not for an ordinary user", async () => {
+test("step-down works with a member's file, but not for an ordinary user", async () => {
   const refused = await runMeerkat(['member', 'step-down', ...asOrders], { cwd: elsewhere });
   assert.equal(refused.code, 1);
   assert.match(refused.stderr, /only a superuser may, and x509:CN=orders is none/);
   // Member 1 is asked as a follower and as the leader.
   for (const to of ['2', '1', '3']) {
-    const { stdout, stderr } = await runMeerkat(['member', 'step-down', '--to', to], {
-      cwd: ensemble.machine(1),
-    });
+    const { stdout, stderr } = await runMeerkat(
+      ['member', 'step-down', '--to', to],
+      ensemble.onMachine(1),
+    );
     assert.match(stdout, /leads now|leads already|have elected/, stderr);
     await until('all members serve', async () => {
       return /All 3 members serve/.test(
-        (await runMeerkat(['status'], { cwd: ensemble.machine(1) })).stdout,
+        (await runMeerkat(['status'], ensemble.onMachine(1))).stdout,
       );
     });
   }
@@ -100,10 +105,7 @@ test('a user is confined to its subtree, and one command removes it', async () =
   await until('its connection is closed', () => billing.state.status !== 'connected');
   const asBilling = ['--client-configuration', join(ensemble.user('billing'), 'client.properties')];
   assert.match((await runMeerkat(['sessions', ...asBilling])).stderr, /A rule blocks/);
-  assert.match(
-    await meerkat(ensemble.machine(1), 'rules'),
-    /CN=billing +block.*All members enforce/s,
-  );
+  assert.match(await onMember(1, 'rules'), /CN=billing +block.*All members enforce/s);
   assert.match(await refusal('user', 'add', 'billing'), /its earlier certificate would work again/);
 });
 
@@ -116,12 +118,9 @@ test('a member is added in two runs, votes, and is removed', async (t) => {
   const server = new RunningProgram(['server', 'zoo.cfg'], ensemble.machine(4));
   t.after(() => server.close());
   assert.match((await member('add', host)).stdout, /Member 4 \(127.0.0.1\) is a voter/);
-  assert.match(await meerkat(ensemble.machine(4), 'shell', 'config'), /^server.4=.*participant/m);
+  assert.match(await onMember(4, 'shell', 'config'), /^server.4=.*participant/m);
   assert.match((await member('remove', '4')).stdout, /Member 4 \(127.0.0.1\) is removed/);
-  assert.doesNotMatch(
-    await meerkat(ensemble.machine(1), 'shell', 'config', '-c'),
-    RegExp(`${ports[0]}`),
-  );
+  assert.doesNotMatch(await onMember(1, 'shell', 'config', '-c'), RegExp(`${ports[0]}`));
   const unknown = await member('remove', '44');
   assert.deepEqual([unknown.code, unknown.stdout], [1, '']);
 });
@@ -139,5 +138,5 @@ test('init writes observers, a name and a store, which can also be added later',
   const refusal = async (...args: string[]) => (await runMeerkat(args, { cwd: elsewhere })).stderr;
   assert.match(await refusal('init', 'tiers', ...layout, '--backup', '/b'), /never overwritten/);
   assert.match(await refusal('init', '--backup', 'store'), /Expected an absolute path/);
-  assert.match(await refusal('member', 'remove', '1'), /cluster is no folder of meerkat init/);
+  assert.match(await refusal('member', 'remove', '1'), /none is named. Pass --folder/);
 });

@@ -53,5 +53,5 @@ test('the table has each command that connects', async () => {
   );
 });
 
-test('with two sources, each command acts on the first ensemble or names both', (t) =>
+test('with two sources, each command acts on the first ensemble or is refused', (t) =>
   testPairs(t, lines));

@@ -76,7 +76,7 @@ async function assertHidden(ensemble: InitEnsemble): Promise<void> {
 /** Runs each abuse until `top` names the user and both applications have made progress. */
 async function abuse(ensemble: InitEnsemble, untilProgress: () => Promise<unknown>): Promise<void> {
   const meerkat = async (...args: string[]): Promise<string> =>
-    (await runMeerkat(args, { cwd: ensemble.machine(1) })).stdout;
+    (await runMeerkat(args, ensemble.onMachine(1))).stdout;
   const abuser = new Abuser(ensemble.clientPort(2), ensemble.tlsOf('noisy'), '/apps/noisy');
   await abuser.prepare();
   for (const [name, each] of Object.entries(abuser.abuses)) {

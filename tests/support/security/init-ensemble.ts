@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ZooKeeper } from '@meerkat/client';
+import type { ProgramOptions } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
@@ -67,6 +68,12 @@ export class InitEnsemble {
   /** The working directory of a member. */
   machine(id: number): string {
     return join(this.#root, `machine-${id}`);
+  }
+
+  /** The options of a command on a member, with the addresses and the identity of its tools. */
+  onMachine(id: number): ProgramOptions {
+    const cwd = this.machine(id);
+    return { cwd, env: { MEERKAT_CLIENT_CONFIGURATION: join(cwd, 'client.properties') } };
   }
 
   /** The directory of a user. */

@@ -270,7 +270,7 @@ function unknownOutcome(origin: string, reason: string): AdminError {
   return new AdminError({
     code: 'OPERATIONTIMEOUT',
     message: `The admin server at ${origin} has not answered the request: ${reason}.`,
-    hint: 'It may have taken effect. Check with meerkat status before you try again.',
+    hint: 'It may have taken effect. Check with `meerkat status` before you try again.',
   });
 }
 

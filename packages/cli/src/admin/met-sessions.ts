@@ -1,4 +1,5 @@
 import { type RuleBody, type Session, SessionList } from '@meerkat/api';
+import { completeCommands } from '../base/command-line.ts';
 import { cliLimits } from '../base/limits.ts';
 import { joinBlocks } from '../base/terminal/prose.ts';
 import type { Display } from '../base/terminal/table.ts';
@@ -37,6 +38,6 @@ export function metSessionLines(sessions: readonly Session[], display: Display):
     .slice(0, cliLimits.listedSessionsMax);
   return joinBlocks(
     [...sessionTable(shown, display), ...omittedLines(sessions.length - shown.length, display)],
-    ['To see the ephemerals and locks of one: meerkat sessions <id>'],
+    [completeCommands('To see the ephemerals and locks of one: `meerkat sessions <id>`')],
   );
 }

@@ -1,4 +1,5 @@
 import { changeFields, closingLine } from '../base/change.ts';
+import { completeCommands } from '../base/command-line.ts';
 import { printJson, runOperation } from '../base/run-operation.ts';
 import { printable } from '../base/terminal/printable.ts';
 import { type Display, displayOf } from '../base/terminal/table.ts';
@@ -49,7 +50,8 @@ export const printChange: Printer = (options, ask) =>
 /** Prints an `AdminError` to stderr and sets an `ExitStatus`. Throws other errors. */
 export function printFailure(error: unknown, options: AdminOptions): void {
   if (!(error instanceof AdminError)) throw error;
-  const { code, message, advice: hint } = error;
+  const { code, message } = error;
+  const hint = completeCommands(error.advice);
   const lines = options.json ? jsonLines({ code, message, hint }) : [message, hint].map(printable);
   console.error(lines.join('\n'));
   process.exitCode = code === 'UNKNOWNSESSION' ? ExitStatus.no : ExitStatus.noAnswer;

@@ -8,6 +8,7 @@ import {
   SignInState,
 } from '@meerkat/api';
 import { clusterLevel, laxMemberText, ruleText } from '@meerkat/api/text';
+import { commandLine } from '../base/command-line.ts';
 import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
 import { type AdminClient, AdminError, type AdminTarget } from './admin-client.ts';
@@ -138,7 +139,7 @@ export async function rulesReport(client: AdminClient, change: RuleChange | null
 
 function metText(connections: number): string {
   if (connections === 0) {
-    return 'The new rule meets no connection. If its client is connected, copy the name from meerkat top.';
+    return `The new rule meets no connection. If its client is connected, copy the name from \`${commandLine(['top'])}\`.`;
   }
   return `The new rule meets ${connections} ${connections === 1 ? 'connection' : 'connections'}.`;
 }

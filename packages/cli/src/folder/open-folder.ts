@@ -4,8 +4,7 @@ import { type Change, runChange } from '../base/change.ts';
 import { parseHosts } from '../base/dial.ts';
 import { ExitCode } from '../base/exit-codes.ts';
 import { checkClientAddresses } from '../lookup/find-admin.ts';
-import { findTarget, noFolderText } from '../lookup/find-target.ts';
-import { defaultFolder } from '../lookup/target-options.ts';
+import { findTarget } from '../lookup/find-target.ts';
 import { EnsembleRecord, unrecordedText } from './ensemble-record.ts';
 import type { FolderOptions } from './folder-options.ts';
 import { InitError, reasonOf } from './init-error.ts';
@@ -36,17 +35,28 @@ export async function changeFolder(
   }
 }
 
-/** @throws InitError if there is no such folder; CliError if the options are wrong */
+/** @throws CliError if the options are wrong; Error if there is no such folder */
 export async function openFolder(options: FolderOptions): Promise<InitFolder> {
   try {
     if (options.server !== undefined) parseHosts(options.server);
   } catch (error) {
     throw new CliError(reasonOf(error), ExitCode.usage);
   }
-  const target = await findTarget(options, 'folder');
-  if (target.folder === undefined) throw new InitError(noFolderText(defaultFolder));
-  if (options.url !== undefined) await checkClientAddresses(target, 'folder', options.url);
-  return new InitFolder(target.folder, options);
+  const { folder, url } = options;
+  if (folder === undefined) {
+    throw new CliError(
+      'Cannot change the ensemble folder: none is named. Pass --folder. An ensemble without a folder gets one from meerkat adopt',
+      ExitCode.usage,
+    );
+  }
+  // The members of a folder are never those of an admin server, so `--url` is only compared.
+  const target = await findTarget({ ...options, url: undefined }, 'folder');
+  if (url !== undefined) await checkClientAddresses(target, 'folder', url);
+  // `updateFolder` refuses addresses that have no member of the folder.
+  const { source } = target;
+  const isOfFile = source?.file !== undefined && source.file === options.clientConfiguration;
+  const server = isOfFile ? source.server?.replace(/\/.*/, '') : options.server;
+  return new InitFolder(folder, { ...options, server });
 }
 
 /**

@@ -8,9 +8,8 @@
 
 import { existsSync } from 'node:fs';
 import type { ZooKeeper } from '@meerkat/client';
-import { shellWord } from '@meerkat/protocol';
 import type { Change } from '../base/change.ts';
-import { commandName } from '../base/invocation.ts';
+import { commandLine } from '../base/command-line.ts';
 import type { StoredManifest } from './ensemble-record.ts';
 import type { InitFolder } from './init-folder.ts';
 import { type Manifest, revisionOf, subtreeOf } from './manifest.ts';
@@ -129,9 +128,9 @@ function* warnings(
     if (blocked.includes(name)) continue;
     const subtree = subtreeOf(name, manifest);
     if (!manifest.users.includes(name)) {
-      yield `Warning: CN=${name} is not among the users, but no rule blocks it. To keep it out: ${commandName} user remove ${name} --folder ${shellWord(folder.path)}`;
+      yield `Warning: CN=${name} is not among the users, but no rule blocks it. To keep it out: ${commandLine(['user', 'remove', name], { folder: folder.path })}`;
     } else if (subtree !== undefined && !confined.includes(name)) {
-      yield `Warning: no rule confines CN=${name}. To confine it: ${commandName} rules confine x509:CN=${name} ${shellWord(subtree)}`;
+      yield `Warning: no rule confines CN=${name}. To confine it: ${commandLine(['rules', 'confine', `x509:CN=${name}`, subtree], { folder: folder.path })}`;
     }
   }
 }

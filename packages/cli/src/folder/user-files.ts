@@ -72,7 +72,7 @@ ${place}Run the examples in this directory.
 Shell:
   meerkat shell -server ${shellWord(connectString)} -client-configuration client.properties
 
-  Here, or with these files in ~/.config/meerkat, the commands of meerkat need no options.
+  With these files in ~/.config/meerkat, the commands of meerkat need no options.
 
 Console:
   ${adminUrl.replaceAll(',', ' ')}

@@ -1,7 +1,7 @@
 /** Finds and reads `client.properties`: the file of Java's client, with three keys of Meerkat. */
 
-import { existsSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
 import { FileContentError, nearestKey, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, parseProperties } from '@meerkat/shell';
@@ -24,7 +24,7 @@ export function findClientFile(environment: Environment, memberFile?: string): s
   const own = XDG_CONFIG_HOME || (home && join(home, '.config'));
   const directories =
     memberFile === undefined
-      ? [isOwn(fileName) && '.', own && join(own, 'meerkat'), '/etc/meerkat', memberFolder]
+      ? [own && join(own, 'meerkat'), '/etc/meerkat', memberFolder]
       : [dirname(memberFile)];
   return directories.flatMap((each) => (each ? resolve(each, fileName) : [])).find(namesServers);
 }
@@ -113,11 +113,15 @@ function namesServers(file: string): boolean {
   }
 }
 
-/** In a directory like /tmp, another user's file could attract passwords and writes. */
-function isOwn(file: string): boolean {
-  return (
-    existsSync(file) && (process.getuid === undefined || statSync(file).uid === process.getuid())
-  );
+/**
+ * Returns the `client.properties` in the working directory, if it names servers and is not the file
+ * in use. That of another user does not count: in /tmp, it could stop every command.
+ */
+export function unusedFileHere(used: string | undefined): string | undefined {
+  const stats = statSync(fileName, { throwIfNoEntry: false });
+  if (stats === undefined || stats.uid !== (process.getuid?.() ?? stats.uid)) return undefined;
+  const isUsed = used !== undefined && realpathSync(used) === realpathSync(fileName);
+  return !isUsed && namesServers(fileName) ? fileName : undefined;
 }
 
 /** The folder in which `set-up` installs a member. */
@@ -125,7 +129,14 @@ export const memberFolder = '/var/lib/meerkat';
 
 /** Whether `meerkat init` or `meerkat adopt` has written a folder. */
 export function isEnsembleFolder(path: string): boolean {
-  return existsSync(join(path, 'ensemble.json'));
+  return path !== '' && existsSync(join(path, 'ensemble.json'));
+}
+
+/** Returns the ensemble folder that has a user's `client.properties`. */
+export function folderOfFile(file: string): string | undefined {
+  const users = resolve(realpathSync(file), '../..');
+  const folder = dirname(users);
+  return basename(users) === 'clients' && isEnsembleFolder(folder) ? folder : undefined;
 }
 
 /** Returns the file of the superuser in an ensemble folder. A lost folder has none for a while. */

@@ -5,7 +5,7 @@
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { AnySession, Cluster } from '@meerkat/api';
+import { AnySession, type Cluster } from '@meerkat/api';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { hex } from '@meerkat/shell';
 import { AdminClient, AdminError, type AdminTarget } from '../admin/admin-client.ts';
@@ -13,29 +13,18 @@ import { serves } from '../admin/members.ts';
 import { parseHosts } from '../base/dial.ts';
 import { dialPort } from '../base/dial-port.ts';
 import { cliLimits } from '../base/limits.ts';
-import { type AddressSource, itemsOf } from './address-sources.ts';
+import { itemsOf } from './address-sources.ts';
 import type { Target } from './target.ts';
+import { addressesOfMember, findMemberFile } from './this-member.ts';
 import { warnOnce } from './warn-once.ts';
 
-/** Whether another source has an address of the target, or of a member in its configuration. */
-export async function isSameEnsemble(target: Target, other: AddressSource): Promise<boolean> {
-  const { server, url } = target.source ?? {};
-  if (!server) {
-    if (await overlap(url ?? '', other.url ?? '', 8080)) return true;
-    const admin = adminOf(target, target.adminUrls());
-    const cluster = await admin.get('/cluster', Cluster).catch(() => undefined);
-    return overlap(addressesOf(cluster).join(), other.server ?? '', 2181);
-  }
-  // The command does not use the admin servers of a later source.
-  if (!other.server) return true;
-  if (await overlap(server, other.server, 2181)) return true;
-  const config = await asClient(target, server, async (zk) =>
-    Buffer.from((await zk.getConfig()).data ?? []).toString(),
-  );
-  const lines = (config ?? '').matchAll(/^server\.\d+=(\[.*?]|[^:]+)[^;\n]*(?:;(?:.*:)?(\d+))?/gm);
-  // A line without a client port stands for all ports of its host, unless that is this machine.
-  const members = [...lines].map(([, host, port = '0']) => `${host}:${port}`);
-  return overlap(members.join(), other.server, 2181);
+/** Returns the zoo.cfg of the member on this machine, if it is one of the target's ensemble. */
+export async function localMemberOf(target: Target): Promise<string | undefined> {
+  if (target.memberFile !== undefined) return target.memberFile;
+  const file = findMemberFile();
+  if (file === undefined || target.source === undefined) return file;
+  const own = await addressesOfMember(file);
+  return (await overlap(own.join(), target.source.server ?? '', 2181)) ? file : undefined;
 }
 
 /**
@@ -149,6 +138,7 @@ async function asClient<T>(
   return answer;
 }
 
+/** Whether two lists with commas have an address in common, under whichever host name. */
 async function overlap(first: string, second: string, defaultPort: number): Promise<boolean> {
   const [a, b] = [first, second].map((list) =>
     itemsOf(list.replace(/\w+:\/\/|\/[^,]*/g, '').toLowerCase()),
@@ -156,13 +146,13 @@ async function overlap(first: string, second: string, defaultPort: number): Prom
   const pairs = a.flatMap((one) => {
     const port = portOf(one, defaultPort);
     return b
-      .filter((other) => port === 0 || port === portOf(other, defaultPort))
-      .map((other) => ({ port, hosts: [hostOf(one), hostOf(other)] }));
+      .filter((other) => port === portOf(other, defaultPort))
+      .map((other) => [hostOf(one), hostOf(other)]);
   });
-  if (pairs.some(({ port, hosts }) => port !== 0 && hosts[0] === hosts[1])) return true;
-  const matches = pairs.map(async ({ port, hosts }) => {
+  if (pairs.some((hosts) => hosts[0] === hosts[1])) return true;
+  const matches = pairs.map(async (hosts) => {
     const [ours = [], theirs = []] = await Promise.all(hosts.map(machinesOf));
-    return ours.some((each) => theirs.includes(each) && (port !== 0 || each !== 'local'));
+    return ours.some((each) => theirs.includes(each));
   });
   return (await Promise.all(matches)).includes(true);
 }

@@ -17,8 +17,10 @@ import {
   authFileKey,
   type Environment,
   findClientFile,
+  folderOfFile,
   readClientFile,
   superuserFile,
+  unusedFileHere,
 } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import { withKafkaKeys } from './kafka-properties.ts';
@@ -41,7 +43,7 @@ export interface TargetContext {
 
 /**
  * The ensemble and the identity that options, variables and a `client.properties` name. Commands
- * get it from `findTarget`, which adds what it finds on this machine, and compares the sources.
+ * get it from `findTarget`, which adds the member on this machine.
  *
  * A source that only seems to have addresses, such as a misspelt variable, ends the search with an
  * error. The identity is that of the file, together with `MEERKAT_AUTH`. That is no option, because
@@ -52,10 +54,10 @@ export class Target {
   readonly file: string | undefined;
   /** In their order. Those without addresses may have a mistake. */
   readonly sources: AddressSource[];
-  /** The ensemble folder of this ensemble. `findTarget` sets it. */
-  folder: string | undefined;
-  /** The zoo.cfg of the member on this machine, if it is one of this ensemble. The same applies. */
+  /** The zoo.cfg of the member on this machine, if it names the ensemble. `findTarget` sets it. */
   memberFile: string | undefined;
+  readonly #namedFolder: string | undefined;
+  readonly #searchesFile: boolean;
   readonly #environment: Environment;
   readonly #properties: ReadonlyMap<string, string>;
   readonly #inFile: AddressSource;
@@ -69,7 +71,11 @@ export class Target {
     const hasFlags = flags.has('zookeeper.client.secure');
     const ofFolder = folder === undefined ? undefined : superuserFile(folder);
     const named = clientConfiguration ?? ofFolder;
-    this.file = named ?? (hasFlags ? undefined : findClientFile(environment, memberFile));
+    // The identity of a folder is never that of a variable or a default file.
+    const needsFile = named === undefined && folder === undefined && !hasFlags;
+    this.file = needsFile ? findClientFile(environment, memberFile) : named;
+    this.#searchesFile = needsFile && environment.MEERKAT_CLIENT_CONFIGURATION === undefined;
+    this.#namedFolder = folder;
     const { file = '' } = this;
     const configured = this.file === undefined ? new Map() : readClientFile(file);
     // As in Java, the file has precedence over the flags.
@@ -77,7 +83,7 @@ export class Target {
     checkUnknownProperties(this.#properties).forEach(warnOnce);
     this.#environment = environment;
     this.#isFileEmpty = file !== '' && configured.size === 0;
-    const isExported = named === undefined && Boolean(environment.MEERKAT_CLIENT_CONFIGURATION);
+    const isExported = needsFile && Boolean(environment.MEERKAT_CLIENT_CONFIGURATION);
     const rank = named !== undefined ? 'option' : isExported ? 'variable' : 'found';
     const name = isExported ? `MEERKAT_CLIENT_CONFIGURATION=${file}` : file;
     const inFolder = { rank: 'option', name: `the folder ${folder}` } as const;
@@ -99,6 +105,33 @@ export class Target {
   /** The source that names the ensemble: the first one with addresses. */
   get source(): AddressSource | undefined {
     return this.sources.find(({ server, url }) => server || url);
+  }
+
+  /** The ensemble folder that an option names, or else the one whose file names the ensemble. */
+  get folder(): string | undefined {
+    const file = this.source?.file;
+    return this.#namedFolder ?? (file && folderOfFile(file));
+  }
+
+  /** The variables without which the same options would name another ensemble. */
+  get variables(): Environment {
+    if (this.source?.rank === 'option') return {};
+    const { MEERKAT_SERVER, MEERKAT_ADMIN_URL, MEERKAT_CLIENT_CONFIGURATION } = this.#environment;
+    return { MEERKAT_SERVER, MEERKAT_ADMIN_URL, MEERKAT_CLIENT_CONFIGURATION };
+  }
+
+  /**
+   * Refuses the defaults beside a `client.properties`. The working directory is no source, but a
+   * user there may mean that file, and the command would reach another ensemble.
+   */
+  refuseFileHere(): void {
+    if (!this.#searchesFile || (this.source?.rank ?? 'found') !== 'found') return;
+    const here = unusedFileHere(this.file);
+    if (here === undefined) return;
+    throw new CliError(
+      `Cannot tell which ensemble is meant: ${here} in the working directory has addresses, but counts only if it is named. Pass --client-configuration ${here}, or name another ensemble.`,
+      invalidInvocation,
+    );
   }
 
   /** The client addresses, with commas; undefined if nothing names some. */

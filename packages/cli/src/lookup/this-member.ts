@@ -54,36 +54,41 @@ export function filesOr(given: string[]): string[] {
 }
 
 /**
- * Returns the member as a source of addresses. There is none if another server has the default
- * client port, and it has no addresses if one has the default admin port: commands without
- * addresses have always gone there.
+ * Returns the member as a source of addresses; null if its zoo.cfg is unusable.
  *
- * @param usesAdminPort false for a command on a folder, which only compares the addresses
+ * @throws CliError if another server has the default port, which a user may mean just as well
  */
-export async function sourceOfMember(
-  file: string,
-  hasTls: boolean,
-  usesAdminPort: boolean,
-): Promise<AddressSource | null> {
+export async function sourceOfMember(file: string, hasTls: boolean): Promise<AddressSource | null> {
   const config = await readUsable(file);
   if (config === undefined) return null;
   const { listener, admin } = config;
-  const own = [listener.port, listener.secure?.port, admin.port ?? 8080];
-  if (!own.includes(2181) && (await isListening(2181))) return null;
-  const source = { rank: 'found', name: `the member on this machine, ${file}` } as const;
-  if (usesAdminPort && !own.includes(8080) && (await isListening(8080))) return source;
+  if (![listener.port, listener.secure?.port].includes(2181) && (await isListening(2181))) {
+    throw new CliError(
+      `Cannot tell which ensemble is meant: this machine has the member of ${file}, and another server on port 2181. Name one with --server.`,
+      invalidInvocation,
+    );
+  }
   const { bracketed } = await import('@meerkat/engine');
   const { adminAddressOf, hostOr } = await import('../machine/own-address.ts');
   const { host, port } = (hasTls ? listener.secure : null) ?? listener;
   return {
-    ...source,
+    rank: 'found',
+    name: `the member on this machine, ${file}`,
     server: port === null ? undefined : `${bracketed(hostOr(host, 'localhost'))}:${port}`,
     url: `${admin.forceHttps ? 'https' : 'http'}://${adminAddressOf(admin)}`,
   };
 }
 
+/** Returns the client ports of the member, as addresses of this machine. */
+export async function addressesOfMember(file: string): Promise<string[]> {
+  const { listener } = (await readUsable(file)) ?? {};
+  return [listener?.port, listener?.secure?.port].flatMap((port) =>
+    port ? `127.0.0.1:${port}` : [],
+  );
+}
+
 /** Whether a program on this machine has the port. */
-export async function isListening(port: number): Promise<boolean> {
+async function isListening(port: number): Promise<boolean> {
   return (await dialPort({ host: '127.0.0.1', port }, memberChangeLimits.localDialMs)) === null;
 }
 

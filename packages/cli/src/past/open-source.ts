@@ -9,16 +9,17 @@ import { isStore, namedSource, openLine } from './open-repository.ts';
 /**
  * Opens the value of `--source`.
  *
+ * @param keyFile default: `MEERKAT_KEY_FILE`
  * @throws ArchiveError when there is none, or it does not exist
  */
-export async function openSource(place: string | undefined): Promise<Source> {
+export async function openSource(place: string | undefined, keyFile?: string): Promise<Source> {
   if (!place) {
     throw new ArchiveError(
       'No source is given. Pass --source with a backup store, a zoo.cfg or a data directory, ' +
         'or set MEERKAT_STORE.',
     );
   }
-  if (isStore(place)) return namedSource(await openLine(place));
+  if (isStore(place)) return namedSource(await openLine(place, keyFile));
   return folderSource(new NodeDisk(), dataFolders(place));
 }
 

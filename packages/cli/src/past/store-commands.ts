@@ -1,8 +1,6 @@
 /** Returns commands that read a source, with the key of an encrypted store. */
 import { resolve } from 'node:path';
-import { shellWord } from '@meerkat/protocol';
 import { commandLine, type OptionValues } from '../base/command-line.ts';
-import type { TargetOptions } from '../lookup/target-options.ts';
 
 /** @param keyFile null for a store without encryption; default: `MEERKAT_KEY_FILE` */
 export function storeCommand(
@@ -10,27 +8,26 @@ export function storeCommand(
   options: OptionValues,
   keyFile: string | null = process.env.MEERKAT_KEY_FILE ?? null,
 ): string {
-  const command = commandLine(words, options);
-  return keyFile ? `MEERKAT_KEY_FILE=${shellWord(resolve(keyFile))} ${command}` : command;
+  return commandLine(words, options, keyFile ? { MEERKAT_KEY_FILE: resolve(keyFile) } : {});
 }
 
-/** The options that name the past: a source, or else an ensemble. */
-export type PastPlace = TargetOptions & { readonly source?: string; readonly store?: string };
+/** The options that say where a command reads the past. Without them, it asks the ensemble. */
+export interface PastPlace {
+  readonly source?: string | undefined;
+  readonly store?: string | undefined;
+  readonly keyFile?: string | undefined;
+  /** The admin server to ask. */
+  readonly url?: string | undefined;
+}
 
 /** Returns the command that lists the changes of a znode in the same source. */
-export function historyCommand(path: string, options: PastPlace): string {
-  return pastCommand(['history', path], options);
+export function historyCommand(path: string, place: PastPlace): string {
+  return pastCommand(['history', path], place);
 }
 
 /** Returns a command that reads the same source. */
-export function pastCommand(words: readonly string[], options: PastPlace): string {
-  const { source, store } = options;
-  if (!source && !store) return commandLine(words, addressOptions(options));
-  return storeCommand(words, { source, store: store !== source && store });
-}
-
-/** Returns the options with which another command reaches the same ensemble. */
-export function addressOptions(options: TargetOptions): OptionValues {
-  const { server, url, clientConfiguration, folder } = options;
-  return { server, url, folder, 'client-configuration': clientConfiguration };
+export function pastCommand(words: readonly string[], place: PastPlace): string {
+  const { source, store, keyFile, url } = place;
+  if (!source && !store) return commandLine(words, { url });
+  return storeCommand(words, { source, store: store !== source && store }, keyFile);
 }

@@ -52,7 +52,7 @@ Examples:
 
 const memberHelp = 'a zoo.cfg or a data directory; default: the member on this machine';
 const storeHelp =
-  'Without --store, the store is that of the member on this machine, or of the ensemble folder.';
+  'Without --store, the store is that of the ensemble: from its folder, or its member on this machine.';
 
 /** The options of a verb before `withStore` has found the store. */
 type Given<Options> = Omit<Options, 'store'> & StoreOptions;
@@ -142,8 +142,13 @@ async function onMember(
 ): Promise<void> {
   const { memberBeside, memberFileOr } = await import('../../lookup/this-member.ts');
   const { Target } = await import('../../lookup/target.ts');
+  const defaultMember = (): string => {
+    const target = new Target({});
+    target.refuseFileHere();
+    return memberFileOr(undefined, memberBeside(target.source?.file));
+  };
   await runOperation(options, async () => {
-    await run(argument ?? memberFileOr(undefined, memberBeside(new Target({}).source?.file)));
+    await run(argument ?? defaultMember());
     return Number(process.exitCode ?? 0);
   });
 }

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
+import { CliError } from '@meerkat/shell';
 import { runChange } from '../../base/change.ts';
+import { ExitCode } from '../../base/exit-codes.ts';
 import { storeAdvice } from '../../folder/advice.ts';
 import { changeSettings } from '../../folder/change-ensemble.ts';
 import type { FolderOptions } from '../../folder/folder-options.ts';
-import { InitError } from '../../folder/init-error.ts';
 import type { InitFolder } from '../../folder/init-folder.ts';
 import { changeFolder, openFolder, refresh } from '../../folder/open-folder.ts';
 import { memberResults } from '../../folder/results.ts';
@@ -41,15 +42,12 @@ export function enableBackup(store: string, options: FolderOptions): Promise<voi
 }
 
 /** The backup is no reason to adopt an ensemble. */
-async function folderFor(store: string, options: FolderOptions): Promise<InitFolder> {
-  try {
-    return await openFolder(options);
-  } catch (error) {
-    if (!(error instanceof InitError)) throw error;
-    throw new InitError(
-      `Cannot turn the backup on: there is no ensemble folder here. Name it with --folder; without one, add the line ${settingOf(key, store).text} to the zoo.cfg of each member, and run \`meerkat restart\` there`,
-    );
-  }
+function folderFor(store: string, options: FolderOptions): Promise<InitFolder> {
+  if (options.folder !== undefined) return openFolder(options);
+  throw new CliError(
+    `Cannot turn the backup on: no ensemble folder is named. Pass --folder; without one, add the line ${settingOf(key, store).text} to the zoo.cfg of each member, and run \`meerkat restart\` there`,
+    ExitCode.usage,
+  );
 }
 
 /** A dry run has not written the directory of a member that another operator has added. */

@@ -8,7 +8,7 @@ These commands need the folder of meerkat init. In an adopted ensemble, you keep
 certificates yourself. meerkat status warns before they expire. See docs/guides/security.md.
 
 Examples:
-  meerkat certificates renew --dry-run
+  meerkat certificates renew --folder cluster --dry-run
 `;
 
 const renewHelp = `
@@ -25,7 +25,7 @@ trust both authorities, to use the new ones, and to forget the old ones. Each ru
 meerkat set-up has given all members their files. Between the runs, give each user its files.
 
 Examples:
-  meerkat certificates replace-authorities --dry-run    shows the next step
+  meerkat certificates replace-authorities --folder cluster --dry-run    shows the next step
 `;
 
 /** `meerkat certificates`: maintains the certificates of an ensemble of `meerkat init`. */

@@ -4,6 +4,7 @@ import type { Cluster } from '@meerkat/api';
 import { completeReplicaConfig } from '@meerkat/engine';
 import type { Zxid } from '@meerkat/protocol';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
+import { completeCommands } from '../../base/command-line.ts';
 import { parseHosts } from '../../base/dial.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { findTarget } from '../../lookup/find-target.ts';
@@ -46,7 +47,8 @@ export async function runDoctor(
 ): Promise<number> {
   let status = 0;
   for (const [check, run] of Object.entries(await prepareChecks(target, options))) {
-    for (const { level, measured, remedy } of await findingsOf(run)) {
+    for (const { level, measured, remedy: advice } of await findingsOf(run)) {
+      const remedy = advice && completeCommands(advice);
       status = Math.max(status, exitStatuses[level]);
       const line = `${level.padEnd(10)}${check.padEnd(15)}${measured}`;
       if (options.json) printJson({ check, level, measured, remedy });

@@ -12,7 +12,7 @@ The data is kept, and the same command uses it again. For an ensemble on several
 see docs/guides/production.md.
 
 A folder of meerkat init runs with its certificates, users and number of members; --members and
---observers do not apply. Its data is kept in the subdirectory local.
+--observers do not apply. This trial is an ensemble folder of its own, in the subdirectory local.
 
 Each member uses three ports, counted from --port; the client ports are first (2181, 2182, 2183).
 The consoles get the first free ports from 8080.

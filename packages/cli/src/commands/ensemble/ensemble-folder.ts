@@ -19,7 +19,7 @@ export function checkEnsembleFolder(options: EnsembleOptions): void {
   const entries = statSync(folder, { throwIfNoEntry: false })?.isDirectory()
     ? readdirSync(folder)
     : [];
-  const voters = entries.filter((name) => /^\d+$/.test(name) && isVoter(folder, name)).length;
+  const voters = entries.filter((name) => /^(zk)?\d+$/.test(name) && isVoter(folder, name)).length;
   if (voters > 0 && voters !== members) {
     throw new EnsembleFolderError(
       `Cannot start ${members} members in ${folder}: it has the data of an ensemble with ${voters} members. Use --members ${voters} or another --folder`,
@@ -43,7 +43,9 @@ export function writeEnsemble(plan: EnsemblePlan): void {
 function isVoter(folder: string, name: string): boolean {
   try {
     const configuration = readText(join(folder, name, 'zoo.cfg'));
-    return new RegExp(`^server\\.${name}=.*:participant(;|$)`, 'm').test(configuration);
+    return new RegExp(`^server\\.${name.replace('zk', '')}=.*:participant(;|$)`, 'm').test(
+      configuration,
+    );
   } catch {
     return false;
   }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { escapeValue } from '@meerkat/server/offline';
+import type { Member } from '../../folder/manifest.ts';
 import { securitySettings } from '../../folder/member-files.ts';
 
 /** The size and place of a local ensemble. */
@@ -10,14 +11,16 @@ export interface EnsembleOptions {
   readonly observers: number;
   /** Directory with one subdirectory per member, for configuration and data. */
   readonly folder: string;
-  /** For each member, the directory with its certificates. Default: no TLS. */
-  readonly storeDirectories?: readonly string[];
+  /** Whether it is the trial of an ensemble folder, whose members have certificates. */
+  readonly isTrial?: boolean;
 }
 
 /** The files, ports and configuration of one member. */
 export interface MemberPlan {
   /** The server id in `myid`, from 1. */
   readonly id: number;
+  /** Its entry in the manifest of a trial. */
+  readonly member: Member;
   readonly role: 'participant' | 'observer';
   readonly directory: string;
   readonly dataDirectory: string;
@@ -53,28 +56,37 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
     id <= options.members ? 'participant' : 'observer';
   const portOf = (use: number, id: number): number => ports[use * count + id - 1] ?? 0;
   // The consoles ask the other members at these addresses.
-  const isSecure = options.storeDirectories !== undefined;
+  const isSecure = options.isTrial === true;
   const clientOf = (id: number): string => `${isSecure ? ';;' : ';'}${host}:${portOf(0, id)}`;
   const servers = ids.map(
     (id) => `server.${id}=${host}:${portOf(1, id)}:${portOf(2, id)}:${roleOf(id)}${clientOf(id)}`,
   );
   const members = ids.map((id): MemberPlan => {
-    const directory = join(options.folder, String(id));
+    const directory = join(options.folder, `${isSecure ? 'zk' : ''}${id}`);
     const dataDirectory = join(directory, 'data');
     const clientPort = portOf(0, id);
-    const stores = options.storeDirectories?.[id - 1];
-    const portKey = stores === undefined ? 'clientPort' : 'secureClientPort';
+    const portKey = isSecure ? 'secureClientPort' : 'clientPort';
     const settings = [
       `${portKey}=${clientPort}`,
       `${portKey}Address=${host}`,
       `admin.serverPort=${portOf(3, id)}`,
       ...servers,
-      ...(stores === undefined
-        ? ['admin.writes=open']
-        : ['admin.openTo=certificates', ...securitySettings(stores)]),
+      ...(isSecure
+        ? ['admin.openTo=certificates', ...securitySettings(directory)]
+        : ['admin.writes=open']),
     ];
     return {
       id,
+      member: {
+        id,
+        host,
+        clientPort,
+        quorumPort: portOf(1, id),
+        electionPort: portOf(2, id),
+        adminPort: portOf(3, id),
+        otherNames: [],
+        ...(roleOf(id) === 'observer' && { isObserver: true }),
+      },
       role: roleOf(id),
       directory,
       dataDirectory,

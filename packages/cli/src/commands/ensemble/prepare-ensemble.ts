@@ -2,9 +2,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectOptions } from '@meerkat/client';
 import { shellWord } from '@meerkat/protocol';
-import { commandName } from '../../base/invocation.ts';
+import { commandLine } from '../../base/command-line.ts';
 import { type Addresses, clientProperties } from '../../folder/client-properties.ts';
-import { InitFolder, writePrivateFile } from '../../folder/init-folder.ts';
+import { InitError } from '../../folder/init-error.ts';
+import { writePrivateFile } from '../../folder/init-folder.ts';
 import { subtreeOf, superuser } from '../../folder/manifest.ts';
 import { writeFirstDatabase } from '../../folder/root-acl.ts';
 import { userStores } from '../../folder/user-files.ts';
@@ -17,6 +18,7 @@ import {
   portsPerMember,
 } from './ensemble-plan.ts';
 import { findPorts, nextFreePorts } from './ports.ts';
+import { renameMembers, trialOf, writeTrial } from './trial-folder.ts';
 
 /** A local ensemble whose files are written. */
 export interface PreparedEnsemble {
@@ -28,15 +30,15 @@ export interface PreparedEnsemble {
   /** The `client.properties` with the addresses of all members and their admin servers. */
   readonly clientFile: string;
   readonly consoleAdvice?: string;
-  /** The commands that cannot use `clientFile`. */
-  readonly fileAdvice?: string;
+  /** Names the folder of a trial. */
+  readonly folderAdvice?: string;
 }
 
 /**
  * Chooses the ports of a local ensemble and writes its files.
  *
- * A folder of `meerkat init` determines the members and their certificates. The data is then kept
- * in its directory `local`, so that the members' directories can still be copied to their machines.
+ * A folder of `meerkat init` determines the members, and gets a trial. So the members' directories
+ * can still be copied to their machines.
  *
  * @param port the first port; 0 chooses free ports
  * @throws PortInUseError, EnsembleFolderError, InitError, or the error of the file system
@@ -45,33 +47,44 @@ export async function prepareEnsemble(
   options: EnsembleOptions,
   port: number,
 ): Promise<PreparedEnsemble> {
-  const folder = new InitFolder(options.folder);
-  if (!folder.hasManifest) return withPlainClientFile(await writeMembers(options, port));
-  const manifest = await folder.readManifest();
-  const voters = manifest.members.filter(({ isObserver }) => !isObserver);
-  const observers = manifest.members.filter(({ isObserver }) => isObserver);
-  const storeDirectories = [...voters, ...observers].map(({ id }) => folder.member(id));
-  const local = join(folder.path, 'local');
+  const folders = trialOf(options.folder);
+  if (folders === null) return withPlainClientFile(await writeMembers(options, port));
+  const { real, trial } = folders;
+  const { members } = await real.readManifest();
+  if (members[0]?.adopted) {
+    throw new InitError(
+      `Cannot try ${real.path}: its ensemble was adopted, so the folder has no certificates. Use another --folder`,
+    );
+  }
+  const voters = members.filter(({ isObserver }) => !isObserver);
+  const observers = members.filter(({ isObserver }) => isObserver);
+  await renameMembers(trial, members.length);
   const prepared = await writeMembers(
-    { members: voters.length, observers: observers.length, folder: local, storeDirectories },
+    { members: voters.length, observers: observers.length, folder: trial.path, isTrial: true },
     port,
   );
+  const manifest = await writeTrial(folders, [...voters, ...observers], prepared.plan);
   const dataDirectories = prepared.plan.members.map(({ dataDirectory }) => dataDirectory);
   if (!dataDirectories.some((directory) => existsSync(join(directory, 'version-2')))) {
-    await writeFirstDatabase(folder, manifest, dataDirectories);
+    await writeFirstDatabase(trial, manifest, dataDirectories);
   }
   const user = manifest.users.find((name) => subtreeOf(name, manifest) === undefined) ?? superuser;
-  const file = join(local, 'client.properties');
-  const stores = userStores(`../clients/${user}/`);
+  const file = join(trial.path, 'client.properties');
+  const stores = userStores(`clients/${user}/`);
   await writePrivateFile(file, clientProperties(addressesOf(prepared.plan), stores));
   return {
     ...prepared,
     clientFile: file,
-    client: { tls: folder.superuserTls },
-    shellCommand: `${prepared.shellCommand} -client-configuration ${shellWord(file)}`,
-    consoleAdvice: `the browser needs a certificate: see ${folder.user(user, 'connect.txt')}`,
-    fileAdvice:
-      'with that variable, commands that change the folder and its real members refuse to run',
+    client: { tls: trial.superuserTls },
+    shellCommand: commandLine([
+      'shell',
+      '-server',
+      prepared.plan.connectString,
+      '-client-configuration',
+      file,
+    ]),
+    consoleAdvice: `the browser needs a certificate: see ${trial.user(user, 'connect.txt')}`,
+    folderAdvice: `as its superuser, and to change its users: --folder ${shellWord(trial.path)}`,
   };
 }
 
@@ -82,7 +95,7 @@ async function writeMembers(options: EnsembleOptions, port: number): Promise<Mem
   const count = options.members + options.observers;
   const plan = planEnsemble(options, await choosePorts(port, count));
   writeEnsemble(plan);
-  const shellCommand = `${commandName} shell -server ${plan.connectString}`;
+  const shellCommand = commandLine(['shell', '-server', plan.connectString]);
   return { options, plan, client: {}, shellCommand };
 }
 

@@ -91,7 +91,7 @@ class RunningEnsemble {
   /** Prints the connect string once a client can use the ensemble. */
   async #announce(): Promise<void> {
     this.#isAnnounced = true;
-    const { plan, client, shellCommand, clientFile, consoleAdvice, fileAdvice } = this.#ensemble;
+    const { plan, client, shellCommand, clientFile, consoleAdvice, folderAdvice } = this.#ensemble;
     const { connectString } = plan;
     try {
       const zk = await connect(connectString, {
@@ -111,7 +111,7 @@ class RunningEnsemble {
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
     if (consoleAdvice !== undefined) print(consoleAdvice);
     print(`for all commands: export MEERKAT_CLIENT_CONFIGURATION=${shellWord(clientFile)}`);
-    if (fileAdvice !== undefined) print(fileAdvice);
+    if (folderAdvice !== undefined) print(folderAdvice);
     print(`to connect, run: ${shellCommand}`);
   }
 

@@ -1,5 +1,6 @@
 import { type Fold, foldRoot } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
+import { completeCommands } from '../../base/command-line.ts';
 
 /** Finds the start of the printed deletions of the session that has last deleted many znodes. */
 export class DeletionNote {
@@ -20,7 +21,9 @@ export class DeletionNote {
     if (this.#newest === undefined || this.#lines < 2) return undefined;
     return (
       `The session that has deleted in ${foldRoot(this.#newest)} has several of these lines. ` +
-      `To take all of them back, run meerkat undo subtree with --before ${formatZxid(this.#firstZxid)}.`
+      completeCommands(
+        `To take all of them back, run \`meerkat undo subtree <path> --before ${formatZxid(this.#firstZxid)}\`.`,
+      )
     );
   }
 }

@@ -35,7 +35,7 @@ ${exitHelp}
 
 Examples:
   meerkat member add zk4.example --folder cluster
-  meerkat member add zk5.example --observer --dry-run
+  meerkat member add zk5.example --observer --folder cluster --dry-run
 `;
 
 const removeHelp = `
@@ -43,8 +43,8 @@ Refuses a removal after which the voters that serve would be no quorum. Afterwar
 ${exitHelp}
 
 Examples:
-  meerkat member remove zk4.example --dry-run
-  meerkat member remove zk4.example
+  meerkat member remove zk4.example --folder cluster --dry-run
+  meerkat member remove zk4.example --folder cluster
 `;
 
 const replaceHelp = `
@@ -53,8 +53,8 @@ The set-up writes myid into the empty dataDir. Copy no data there: the leader se
 ${exitHelp}
 
 Examples:
-  meerkat member replace zk1.example    a new disk, or a new machine with the same name
-  meerkat member replace zk1.example zk6.example --dry-run    a machine with another name
+  meerkat member replace zk1.example --folder cluster    a new disk or machine with the same name
+  meerkat member replace zk1.example zk6.example --folder cluster --dry-run    with another name
 `;
 
 function memberName(text: string): MemberName {

@@ -63,7 +63,7 @@ async function plannedStepDown({ client, cluster }: Members, to?: string): Promi
     throw refusal('this server is standalone', 'Only an ensemble has a leader to change.');
   const leader = find('leader');
   if (leader === undefined)
-    throw refusal('there is no leader', 'Try again when meerkat status shows one.');
+    throw refusal('there is no leader', 'Try again when `meerkat status` shows one.');
   const wanted = successorOf(cluster, to);
   const hasChange = wanted !== leader;
   if (hasChange && find('follower') === undefined)

@@ -47,7 +47,7 @@ export function runningEnsemble(folder: InitFolder, change: Change): RunningEnse
       .catch((error: unknown) => {
         if (error instanceof InitError) throw error;
         throw new Error(
-          `Cannot read the members from the ensemble: ${unrecordedText(error)}.\nCheck that ${folder.path} is the folder of this ensemble, and that meerkat status shows a leader`,
+          `Cannot read the members from the ensemble: ${unrecordedText(error)}.\nCheck that ${folder.path} is the folder of this ensemble, and that \`meerkat status\` shows a leader`,
         );
       });
   };
@@ -125,7 +125,7 @@ async function askAny(folder: InitFolder, urls: readonly string[]): Promise<Memb
     return await Promise.any(urls.map(ask));
   } catch (error) {
     throw new Error(
-      `Cannot tell which members serve. ${reasonOf(error)} Check meerkat status, and that this machine reaches the admin ports`,
+      `Cannot tell which members serve. ${reasonOf(error)} Check \`meerkat status\`, and that this machine reaches the admin ports`,
     );
   } finally {
     rest.abort();

@@ -4,10 +4,11 @@ import { type ConnectOptions, open } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import { FileContentError, readLines } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
-import { commandLine } from '../../base/command-line.ts';
+import { commandLine, nameEnsemble } from '../../base/command-line.ts';
 import { outputFailed } from '../../base/output.ts';
 import { displayOf } from '../../base/terminal/table.ts';
 import { findTarget } from '../../lookup/find-target.ts';
+import type { TargetOptions } from '../../lookup/target-options.ts';
 import { Cluster } from './friendly/base/cluster.ts';
 import { additionalCommands } from './friendly/command-table.ts';
 import { friendlyDialect } from './friendly/friendly-dialect.ts';
@@ -78,6 +79,7 @@ async function start(options: StartOptions): Promise<number> {
   const ports: ShellPorts = {
     platform: nodePlatform,
     open: (target) => {
+      nameEnsemble({ options: namingOf(options, target) });
       const opened = open(target, client);
       wasConnected = false;
       opened.onState(({ status }) => {
@@ -114,6 +116,13 @@ async function start(options: StartOptions): Promise<number> {
   return shell.exitCode;
 }
 
+/** After `connect` to other servers, the commands in messages must lead to those. */
+function namingOf(options: StartOptions, connectString: string): TargetOptions {
+  const [named] = options.lookup;
+  if (connectString === options.connectString) return { ...named, url: options.adminUrl };
+  return { server: connectString, clientConfiguration: options.connection.file };
+}
+
 /** Explains an option of the shell that follows the command. No script for zkCli has one there. */
 function misplacedOption(error: string, { words, isZkCli }: StartOptions): string | undefined {
   const word = /Unrecognized option: (--[\w-]+)/.exec(error)?.[1] ?? '';
@@ -129,19 +138,22 @@ function misplacedOption(error: string, { words, isZkCli }: StartOptions): strin
 /** A port with TLS closes the connection of a plain client without a word. */
 function withTlsHint(error: string, { tls }: ConnectOptions, file: string | undefined): string {
   if (tls !== undefined && file !== undefined && error.includes('ConnectionLoss')) {
-    return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''. ${ruleHint}\n`;
+    return `${error}The shell uses TLS, as ${file} says. For a plain port, name another file, or none with MEERKAT_CLIENT_CONFIGURATION=''. ${ruleHint()}\n`;
   }
   if (tls !== undefined || !closedByServer.test(error)) return error;
-  return `${error}If that port needs TLS, pass -client-configuration with your client.properties. ${ruleHint}\n`;
+  return `${error}If that port needs TLS, pass -client-configuration with your client.properties. ${ruleHint()}\n`;
 }
 
 /** A server that has accepted the shell before has no other kind of port. */
 function withRuleHint(error: string): string {
-  return closedByServer.test(error) ? `${error}${ruleHint}\n` : error;
+  return closedByServer.test(error) ? `${error}${ruleHint()}\n` : error;
 }
 
 const closedByServer = /\(.*(closed the connection|ECONNRESET)\)/;
-const ruleHint = 'If the member serves, a rule may block this client: see meerkat rules.';
+
+function ruleHint(): string {
+  return `If the member serves, a rule may block this client: see \`${commandLine(['rules'])}\`.`;
+}
 
 /** A single command that zkCli lacks works without a terminal too: `export /app | gzip`. */
 function usesFriendlyDialect({ isZkCli, words }: StartOptions, isAtTerminal: boolean): boolean {

@@ -10,7 +10,6 @@ import { askHistory } from '../../past/history/ask-history.ts';
 import { historyLine } from '../../past/history/change-lines.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
 import { PastMembers, zxidOf } from '../../past/past-client.ts';
-import { addressOptions } from '../../past/store-commands.ts';
 import { PlanFolder } from '../../past/subtree/plan-folder.ts';
 import { conflictLines, printPlan, printResult } from '../../past/subtree/plan-output.ts';
 import { refuseChroot } from '../../past/subtree/run-plan.ts';
@@ -46,7 +45,7 @@ export async function askUndo(
   const server = members.urls.toSorted().join();
   const folder = new PlanFolder({ ...options, server }, subjectText(subject));
   if (typeof subject === 'string' && !options.json) await printChange(members, selection);
-  refuse(conflictLines(preview.conflicts), conflictAdvice(preview, options));
+  refuse(conflictLines(preview.conflicts), conflictAdvice(preview));
   const shown = options.apply ? folder.readShown() : null;
   if (shown !== null && shown.hashes.get('/') !== digest) {
     refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
@@ -57,12 +56,7 @@ export async function askUndo(
   // Without an address, `history` would read the store of the variable, which lags behind.
   const needsUrl =
     process.env.MEERKAT_STORE && !(options.server ?? options.clientConfiguration ?? options.folder);
-  const place = {
-    server: options.server,
-    url: options.url ?? (needsUrl ? client.url : undefined),
-    clientConfiguration: options.clientConfiguration,
-    folder: options.folder,
-  };
+  const place = { url: options.url ?? (needsUrl ? client.url : undefined) };
   const undone = { ...selection, subject, firstZxid, lastZxid, place };
   printPlan(plan, output, { splitDeletion: splitOf(preview), undone });
   if (!options.apply) {
@@ -72,11 +66,11 @@ export async function askUndo(
   }
   folder.remove();
   if (plan.parts === 0) return undefined;
-  const { written, writer } = await write(client, { ...selection, ...flags, digest }, options);
+  const { written, writer } = await write(client, { ...selection, ...flags, digest });
   const [from = '', to = from] = [written[0], written.at(-1)];
   // Other sessions may have written between the parts.
   const back = { from, to, ...(written.length > 1 && { session: writer }) };
-  printResult(plan, written.map(zxidOf), output, undoCommandLine(back, options));
+  printResult(plan, written.map(zxidOf), output, undoCommandLine(back));
   return undefined;
 }
 
@@ -132,7 +126,6 @@ async function printChange(
 async function write(
   client: AdminClient,
   body: UndoBody & UndoReport['selection'],
-  options: AskedUndoOptions,
 ): Promise<UndoReport> {
   try {
     const report = await client.post('/undo', UndoReport, { ...body, apply: true });
@@ -142,25 +135,25 @@ async function write(
     if (!(error instanceof AdminError) || error.code !== 'OPERATIONTIMEOUT') throw error;
     // A path could now stand for the undo itself.
     throw new ArchiveError(
-      `${error.message}\nSome or all of it may be written. To list the missing parts: ${undoCommandLine(body, options)}`,
+      `${error.message}\nSome or all of it may be written. To list the missing parts: ${undoCommandLine(body)}`,
     );
   }
 }
 
-function conflictAdvice({ conflicts: [first] }: UndoReport, options: AskedUndoOptions): string {
+function conflictAdvice({ conflicts: [first] }: UndoReport): string {
   const path = first?.path ?? '/';
   if (first?.reason.includes('parent')) {
-    const undo = commandLine(['undo', parentOf(path)], addressOptions(options));
+    const undo = commandLine(['undo', parentOf(path)]);
     return `If the parent was deleted too, \`${undo}\` brings it back.`;
   }
-  const history = commandLine(['history', path], addressOptions(options));
+  const history = commandLine(['history', path]);
   return `\`${history}\` shows the later changes. Undo them first, or undo the zxids with a smaller --path.`;
 }
 
-function undoCommandLine(selection: UndoReport['selection'], options: AskedUndoOptions): string {
+function undoCommandLine(selection: UndoReport['selection']): string {
   const { from, to, path, session } = selection;
   const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
-  return commandLine(words, { path, session, ...addressOptions(options) });
+  return commandLine(words, { path, session });
 }
 
 function splitOf({ splitDeletion: split }: UndoReport) {

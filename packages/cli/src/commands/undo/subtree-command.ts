@@ -16,7 +16,7 @@ import {
 } from '../../past/subtree/subtree-options.ts';
 
 const help = `
-On a member, the default source is its own files. Elsewhere, name the backup store with --source.
+The default source is the member on this machine, or else the store of the ensemble folder.
 ${pointHelp}
 
 Examples:
@@ -38,9 +38,13 @@ export function subtreeCommand(): Command {
         command.error('error: name the point in time with --at or --before');
       if (options.url !== undefined && options.server === undefined)
         command.error('error: this command writes as a client; name the members with --server');
-      return runOperation(options, async () =>
-        (await import('../../past/subtree/run-subtree.ts')).undoSubtree({ ...options, path }),
-      );
+      const isSourceTyped = command.getOptionValueSource('source') === 'cli';
+      return runOperation(options, async () => {
+        const { defaultSource } = await import('./default-source.ts');
+        const { undoSubtree } = await import('../../past/subtree/run-subtree.ts');
+        const found = options.source ? {} : await defaultSource(options);
+        return undoSubtree({ ...options, ...found, isSourceTyped, path });
+      });
     });
   for (const option of subtreeOptions()) command.addOption(option);
   return withExitCodes(withApplyOptions(command));

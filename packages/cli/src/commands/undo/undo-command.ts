@@ -8,12 +8,11 @@ import {
   withApplyOptions,
   zxidArgument,
 } from '../../base/arguments.ts';
-import { commandLine } from '../../base/command-line.ts';
 import { withOneFailureCode } from '../../base/exit-codes.ts';
 import { runOperation } from '../../base/run-operation.ts';
 import { withVerbs } from '../../base/verbs.ts';
 import { withTargetOptions } from '../../lookup/target-options.ts';
-import { addressOptions, storeCommand } from '../../past/store-commands.ts';
+import { storeCommand } from '../../past/store-commands.ts';
 import type { UndoOptions, UndoSubject } from '../../past/subtree/subtree-options.ts';
 import { subtreeCommand, writingOptions } from './subtree-command.ts';
 
@@ -54,12 +53,13 @@ export function undoCommand(): Command {
           if (source === undefined) return 0;
         }
         const { undo } = await import('../../past/subtree/run-subtree.ts');
-        return undo(subject, { ...options, ...(source && { source }) });
+        const isSourceTyped = command.getOptionValueSource('source') === 'cli';
+        return undo(subject, { ...options, isSourceTyped, ...(source && { source }) });
       };
       return runOperation(options, () =>
         run().catch((error: unknown) => {
-          if (error instanceof Error && typeof subject === 'string')
-            error.message = withAddresses(error.message, subject, options, isAsked);
+          if (error instanceof Error && typeof subject === 'string' && !isAsked)
+            error.message = withSource(error.message, subject, options);
           throw error;
         }),
       );
@@ -68,13 +68,10 @@ export function undoCommand(): Command {
   return withVerbs(withApplyOptions(command), subtreeCommand());
 }
 
-/** Completes the undo that a refusal advises. Its author does not know the addresses. */
-function withAddresses(text: string, path: string, options: UndoOptions, isAsked: boolean): string {
-  const [{ source }, values] = [options, { path, ...addressOptions(options) }];
+/** Completes the undo that a refusal advises. Its author does not know the source. */
+function withSource(text: string, path: string, { source }: UndoOptions): string {
   return text.replace(/(?<=`)meerkat undo (0x\w+) --path .*(?=`)/, (_, zxid: string) =>
-    isAsked
-      ? commandLine(['undo', zxid], values)
-      : storeCommand(['undo', zxid], { ...values, source }),
+    storeCommand(['undo', zxid], { path, source }),
   );
 }
 

@@ -99,7 +99,7 @@ async function addUsers(
       `Added CN=${name} to the ACL of /${place}. Next: see ${folder.user(name, 'connect.txt')}`,
     );
   }
-  if (added.subtrees !== undefined) change.print(rulesAdvice(folder));
+  if (added.subtrees !== undefined) change.print(rulesAdvice());
 }
 
 /**
@@ -134,7 +134,7 @@ async function removeUser(folder: InitFolder, change: Change, name: string): Pro
   await publish(folder, change);
   change.print(`Blocked CN=${name}, and took it out of the ACL of /. Its znodes stay.`);
   change.print(`Delete ${folder.user(name)}. Keep the rule until its certificates have expired.`);
-  change.print(rulesAdvice(folder));
+  change.print(rulesAdvice());
 }
 
 async function inEnsemble<T>(
@@ -170,7 +170,6 @@ function entryText(name: string, users: Users): string {
   return `CN=${name} to the ACL of /${subtree === undefined ? '' : `, confined to ${subtree}`}`;
 }
 
-function rulesAdvice(folder: InitFolder): string {
-  const file = folder.user(superuser, 'client.properties');
-  return `See whether all members enforce it: ${commandLine(['rules'], { 'client-configuration': file })}`;
+function rulesAdvice(): string {
+  return `See whether all members enforce it: ${commandLine(['rules'])}`;
 }

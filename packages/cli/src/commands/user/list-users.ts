@@ -1,6 +1,7 @@
 import { NoAuthError } from '@meerkat/client';
 import { explained } from '../../admin/admin-client.ts';
 import { Members } from '../../admin/members.ts';
+import { commandLine } from '../../base/command-line.ts';
 import { printJson, printLine, runOperation } from '../../base/run-operation.ts';
 import { type Column, displayOf, tableLines } from '../../base/terminal/table.ts';
 import { EnsembleRecord } from '../../folder/ensemble-record.ts';
@@ -39,7 +40,7 @@ export function listUsers(options: FolderOptions): Promise<void> {
       console.log(tableLines(columns, users, displayOf(process.stdout)).join('\n'));
     else {
       printLine(
-        'This ensemble has no users of meerkat user add. To see the identities of its clients, run meerkat sessions.',
+        `This ensemble has no users of meerkat user add. To see the identities of its clients, run \`${commandLine(['sessions'])}\`.`,
       );
     }
   });

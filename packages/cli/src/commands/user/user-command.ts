@@ -18,7 +18,7 @@ Admits the users to the running ensemble, and writes their files into clients in
 folder. That needs the directory authority there. A user that exists stays as it is.
 
 Examples:
-  meerkat user add reports
+  meerkat user add reports --folder cluster
   meerkat user add billing=/billing --folder cluster    may use only this subtree
 `;
 
@@ -27,8 +27,8 @@ Blocks the user at once, which closes its connections, and takes it out of the A
 stay. Keep the rule that blocks it until its certificates have expired.
 
 Examples:
-  meerkat user remove billing --dry-run
-  meerkat user remove billing
+  meerkat user remove billing --folder cluster --dry-run
+  meerkat user remove billing --folder cluster
 `;
 
 const listHelp = `

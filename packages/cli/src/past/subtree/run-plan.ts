@@ -15,7 +15,7 @@ import {
   refuse,
   reportOf,
 } from '@meerkat/archive';
-import { ConnectionLossError, connect } from '@meerkat/client';
+import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
 import type { Zxid } from '@meerkat/protocol';
 import { NoAnswerError } from '../../base/exit-codes.ts';
 import { cliLimits } from '../../base/limits.ts';
@@ -32,6 +32,7 @@ import { undoHint } from './undo-hint.ts';
 /** Makes the plan of a command. `shownZxid` is the target of the plan that `--apply` refers to. */
 export type Planner = (
   tree: LiveTree,
+  client: ZooKeeper,
   shownZxid: Zxid | undefined,
 ) => Promise<PlannedPast & { plan: EditPlan }>;
 
@@ -106,7 +107,7 @@ async function runInFolder(
       show: (plan) => printPlan(reportOf(plan), options),
     };
     const { plan, zxids } = await (journal === null
-      ? begin(run, planner)
+      ? begin(run, client, planner)
       : finishRun(run, journal));
     if (zxids.length > 0) {
       const undo = journal === null ? await undoHint(zxids, client.sessionId, options) : null;
@@ -124,10 +125,10 @@ interface Run extends PlanRun {
 }
 
 /** Runs a new plan, unless it differs from the one that was shown. */
-async function begin(run: Run, planner: Planner): Promise<RunResult> {
+async function begin(run: Run, client: ZooKeeper, planner: Planner): Promise<RunResult> {
   const { options, folder, tree } = run;
   const shown = options.apply ? folder.readShown() : null;
-  const { plan, ...past } = await planner(tree, shownTarget(shown));
+  const { plan, ...past } = await planner(tree, client, shownTarget(shown));
   if (shown !== null) {
     const time = timeText(shown.timeMs);
     refuse(

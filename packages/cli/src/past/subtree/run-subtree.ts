@@ -14,12 +14,10 @@ import {
 import { printLine } from '../../base/run-operation.ts';
 import { checkClientAddresses } from '../../lookup/find-admin.ts';
 import { findTarget } from '../../lookup/find-target.ts';
-import { openSource } from '../open-source.ts';
-import { findOwnSource } from '../own-files.ts';
+import type { Target } from '../../lookup/target.ts';
 import { pointOf } from '../points.ts';
 import { splitOf } from '../split-deletion.ts';
 import { historyCommand } from '../store-commands.ts';
-import { refusingUnverified } from '../unverified.ts';
 import { runPlan } from './run-plan.ts';
 import type {
   RestoreSubtreeOptions,
@@ -27,14 +25,15 @@ import type {
   UndoSubject,
   WritingOptions,
 } from './subtree-options.ts';
+import { openWritingSource } from './writing-source.ts';
 
 /** `meerkat undo subtree`: returns the exit status. */
 export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number> {
-  const place = given.source || (await findOwnSource(given));
-  const options = { ...(await withServer(given)), ...(place && { source: place }) };
+  const ensemble = await findEnsemble(given);
+  const options = withServer(given, ensemble);
   const { path } = options;
-  return runPlan(options, path, async (tree, shownZxid) => {
-    const source = refusingUnverified(await openSource(options.source), options);
+  return runPlan(options, path, async (tree, client, shownZxid) => {
+    const source = await openWritingSource(options, ensemble, client, path);
     const target = await resolvePoint(
       source,
       shownZxid === undefined ? pointOf(options) : { kind: 'zxid', zxid: shownZxid },
@@ -54,9 +53,11 @@ export async function undoSubtree(given: RestoreSubtreeOptions): Promise<number>
 
 /** `meerkat undo` with a source: returns the exit status. */
 export async function undo(subject: UndoSubject, given: UndoOptions): Promise<number> {
-  const options = await withServer(given);
-  return runPlan(options, subjectText(subject), async (tree) => {
-    const source = refusingUnverified(await openSource(options.source), options);
+  const ensemble = await findEnsemble(given);
+  const options = withServer(given, ensemble);
+  return runPlan(options, subjectText(subject), async (tree, client) => {
+    const root = typeof subject === 'string' ? subject : (options.path ?? '/');
+    const source = await openWritingSource(options, ensemble, client, root);
     const request =
       typeof subject === 'string'
         ? await latestChange(source, await LogSearch.open(source), subject)
@@ -75,12 +76,16 @@ export async function undo(subject: UndoSubject, given: UndoOptions): Promise<nu
   });
 }
 
+async function findEnsemble(options: WritingOptions): Promise<Target> {
+  const target = await findTarget(options, 'change');
+  await checkClientAddresses(target, 'change');
+  return target;
+}
+
 /**
  * Adds the client addresses. The credential of a default file goes only where that file is named.
  */
-async function withServer<Options extends WritingOptions>(options: Options): Promise<Options> {
-  const target = await findTarget(options, 'change');
-  await checkClientAddresses(target, 'change');
+function withServer<Options extends WritingOptions>(options: Options, target: Target): Options {
   const { server = 'localhost:2181', source, auth, file } = target;
   const needsFile = source?.file !== undefined && auth !== undefined;
   return { ...options, server, ...(needsFile && { clientConfiguration: file }) };

@@ -8,6 +8,10 @@ import type { UnverifiedOptions } from '../unverified.ts';
 export interface WritingOptions extends TargetOptions, UnverifiedOptions {
   readonly server: string;
   readonly source?: string;
+  /** Whether the command line has the source. */
+  readonly isSourceTyped?: boolean;
+  /** The key of a store that the ensemble folder names. */
+  readonly keyFile?: string;
   readonly apply?: boolean;
   readonly dryRun?: boolean;
   readonly json?: boolean;

@@ -19,25 +19,17 @@ export async function undoHint(
 ): Promise<string> {
   const [firstZxid, lastZxid] = [zxids[0] as Zxid, zxids.at(-1) as Zxid];
   const session = `0x${BigInt.asUintN(64, sessionId).toString(16)}`;
-  let source: string | undefined;
-  for (const place of new Set([options.source, 'zoo.cfg'])) {
-    if (!place || isStore(place)) continue;
-    // The run is written, so unreadable files are no reason to fail.
-    if (await hasLogged(place, lastZxid, session).catch(() => false)) source = place;
-    if (source !== undefined) break;
-  }
-  const exported = options.folder === undefined && process.env.MEERKAT_CLIENT_CONFIGURATION;
+  const { source } = options;
+  // The run is written, so unreadable files are no reason to fail.
+  const hasRun =
+    source && !isStore(source) && (await hasLogged(source, lastZxid, session).catch(() => false));
   return commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
     // Other sessions may have written between the parts.
     session: zxids.length > 1 && session,
-    server: options.server,
-    url: source === undefined && options.url,
-    folder: options.folder,
-    'client-configuration': options.clientConfiguration ?? exported,
     'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
     journal: options.journal,
     'unverified-is-fine': options.unverifiedIsFine,
-    source,
+    source: hasRun && source,
   });
 }
 

@@ -232,7 +232,7 @@ export function isSuperuser({ ids }: Visitor): boolean {
 }
 
 function blocked(): ApiError {
-  const hint = 'A superuser can see and remove it with meerkat rules.';
+  const hint = 'A superuser can see and remove it with `meerkat rules`.';
   return new ApiError('FORBIDDEN', 'A rule blocks your address or your user.', hint);
 }
 

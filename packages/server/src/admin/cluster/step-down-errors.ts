@@ -14,7 +14,7 @@ type Cause = HandoverRefusal | 'standalone' | 'noLeader' | 'unsupported' | 'unre
 export function stepDownError(cause: Cause, leader = '', wanted?: string): ApiError {
   const refused = (reason: string, hint: string): ApiError =>
     new ApiError('NOHANDOVER', `Cannot step down: ${reason}.`, hint);
-  const seeStatus = 'See who leads with meerkat status before you try again.';
+  const seeStatus = 'See who leads with `meerkat status` before you try again.';
   const upgrade = 'Upgrade that member first. Or restart the leader, which causes an election.';
   switch (cause) {
     case 'standalone':
@@ -23,7 +23,7 @@ export function stepDownError(cause: Cause, leader = '', wanted?: string): ApiEr
       return new ApiError(
         'NOTSERVING',
         'Cannot step down: this member has no leader.',
-        'Ask another member, or try again when meerkat status shows a leader.',
+        'Ask another member, or try again when `meerkat status` shows a leader.',
       );
     case 'notLeader':
       return refused(`${leader} is already giving up its leadership, or has lost it`, seeStatus);
@@ -39,14 +39,14 @@ export function stepDownError(cause: Cause, leader = '', wanted?: string): ApiEr
     case 'noQuorum':
       return refused(
         `the voters that are in sync with ${leader} are no quorum`,
-        'Start the missing voters, and try again when meerkat status shows them as followers.',
+        'Start the missing voters, and try again when `meerkat status` shows them as followers.',
       );
     case 'noSuccessor':
       return refused(
         wanted === undefined
           ? `no voter with a weight above 0 follows ${leader}`
           : `${wanted} does not follow ${leader}, or has the weight 0`,
-        'A successor has to be a voter that meerkat status shows as a follower. Start or name one.',
+        'A successor has to be a voter that `meerkat status` shows as a follower. Start or name one.',
       );
     case 'unreachable':
       return new ApiError(

@@ -17,7 +17,7 @@ export async function committedPoint(
   past: PastThread,
   log: CommittedLog,
   point: Point,
-  hint: string = 'Choose a later time, ask another member, or run "meerkat history show" with a backup as --source.',
+  hint: string = 'Choose a later time, ask another member, or run `meerkat history show` with a backup as --source.',
 ): Promise<CommittedPoint> {
   const head = await log.settledHead();
   const wanted =

@@ -114,12 +114,12 @@ const failures = {
   missing: [
     'TOOOLD',
     'the snapshots and logs of this member do not have it',
-    'Choose a later time, or run "meerkat history show" with a backup as --source.',
+    'Choose a later time, or run `meerkat history show` with a backup as --source.',
   ],
   tooLarge: [
     'TOOLARGE',
     'the children of the znode need too much memory',
-    'Run "meerkat history show" with --source.',
+    'Run `meerkat history show` with --source.',
   ],
   disk: ['NOTSERVING', 'a file was purged meanwhile, or is unreadable', 'Try again.'],
   stopped: [

@@ -142,12 +142,12 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
   if (!(error instanceof ArchiveError)) return error;
   const { message } = error;
   if (error instanceof NoChangeError) {
-    const hint = 'Check the path. "meerkat history -r" lists the changes below it, and creations.';
+    const hint = 'Check the path. `meerkat history -r` lists the changes below it, and creations.';
     return new ApiError('NOTFOUND', `Cannot undo: ${message}`, hint);
   }
   if (error instanceof IncompleteSourceError) return new ApiError('TOOOLD', message, storeHint);
   if (error instanceof SubtreeTooLargeError) {
-    const hint = 'Run "meerkat undo" with --source, and a zoo.cfg or a backup store.';
+    const hint = 'Run `meerkat undo` with --source, and a zoo.cfg or a backup store.';
     return new ApiError('TOOLARGE', 'This undo needs more memory than a server grants.', hint);
   }
   if (!(error instanceof RefusedPartError))

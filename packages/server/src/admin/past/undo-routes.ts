@@ -122,7 +122,7 @@ export class UndoRoutes {
   async #requireCommitted(range: Exclude<UndoJob['subject'], string>, reach: Reach): Promise<void> {
     if (range.lastZxid > reach.throughZxid) {
       const message = `Cannot undo: the transactions end at ${formatZxid(reach.throughZxid)}.`;
-      throw new ApiError('NOTFOUND', message, 'Take the zxid from "meerkat history".');
+      throw new ApiError('NOTFOUND', message, 'Take the zxid from `meerkat history`.');
     }
     const point = { kind: 'zxid', zxid: asZxid(range.firstZxid - 1) } as const;
     await committedPoint(this.#parts.past, this.#parts.log, point, this.#storeHint());

@@ -34,7 +34,7 @@ export class RuleAnswers {
       throw new ApiError(
         'BADARGUMENTS',
         `Cannot set the rule: the client is ${JSON.stringify(client)}, expected a scheme of this ensemble before a colon: ${[...schemes.keys()].join(', ')}.`,
-        'Name the client as meerkat top does, as in ip:10.0.3.7 or x509:CN=orders.',
+        'Name the client as `meerkat top` does, as in ip:10.0.3.7 or x509:CN=orders.',
       );
     }
     if (scheme.superusers?.some((id) => userName({ scheme: name, id }) === user)) {

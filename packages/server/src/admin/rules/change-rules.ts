@@ -34,7 +34,7 @@ export async function editRules(
     const stored = await zk.getData(rulesPath).catch(ignoring(NoNodeError));
     const { rules, problem } = parseRules(stored ? (stored.data ?? noData) : formatRules([]));
     if (problem !== null) {
-      const hint = `Correct or delete ${rulesPath} with meerkat shell, as a superuser.`;
+      const hint = `Correct or delete ${rulesPath} with \`meerkat shell\`, as a superuser.`;
       throw new ApiError('BADARGUMENTS', `Cannot change the stored rules: ${problem}.`, hint);
     }
     const current = rules.filter(

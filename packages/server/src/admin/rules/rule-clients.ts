@@ -44,7 +44,7 @@ function looseName(user: string): string {
   return user.toLowerCase().replaceAll(' ', '').split(/[:,]/).sort().join();
 }
 
-const copyHint = 'Copy the name from meerkat sessions --by user.';
+const copyHint = 'Copy the name from `meerkat sessions --by user`.';
 
 /* The results of `formatX500Name`. */
 const keyword = '(?:CN|C|L|ST|STREET|O|OU|UID|DC)';

@@ -23,7 +23,7 @@ export function checkHealth(cluster: Cluster | string): Finding[] {
   return [summary, ...healthFindings(cluster, 'en')].map((finding) => ({
     level: finding.level,
     measured: printable(finding.text.replace(/\.$/, '')),
-    remedy: finding.level === 'ok' ? null : printable(finding.remedy ?? 'See meerkat status.'),
+    remedy: finding.level === 'ok' ? null : printable(finding.remedy ?? 'See `meerkat status`.'),
   }));
 }
 

@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
-import { commandName } from '../../../base/invocation.ts';
 import { operatingSettings, toolWords } from '../../../folder/member-files.ts';
 import { findClientFile } from '../../../lookup/client-file.ts';
 import { type Finding, warning } from './finding.ts';
@@ -33,7 +32,7 @@ export function checkSetUp({ file, maskedText, memberSecurity, words }: ServerCo
     findings.push(
       warning(
         'the tools have no identity beside the zoo.cfg',
-        `Run \`${commandName} certificates renew\`, and copy the member's .pem files and client.properties.`,
+        "Run `meerkat certificates renew --folder <folder>`, and copy the member's .pem files and client.properties.",
       ),
     );
   }

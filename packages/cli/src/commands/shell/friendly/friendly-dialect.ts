@@ -1,5 +1,4 @@
 import { type ConnectionState, isFinal, type WatchEventType } from '@meerkat/client';
-import { shellWord } from '@meerkat/protocol';
 import {
   CliError,
   type Dialect,
@@ -7,7 +6,7 @@ import {
   type ShellCommand,
   UsageError,
 } from '@meerkat/shell';
-import { commandName } from '../../../base/invocation.ts';
+import { commandLine } from '../../../base/command-line.ts';
 import { printable } from '../../../base/terminal/printable.ts';
 import { badge } from './base/badge.ts';
 import { printableText } from './base/data-text.ts';
@@ -70,7 +69,7 @@ function check([name, first]: readonly string[], line: string | undefined): void
   }
   if (name === 'history' && first !== undefined) {
     throw new CliError(
-      `history lists the typed commands. For the changes of a znode, run: ${commandName} history ${shellWord(first)}`,
+      `history lists the typed commands. For the changes of a znode, run: ${commandLine(['history', first])}`,
     );
   }
 }

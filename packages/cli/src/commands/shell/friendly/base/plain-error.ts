@@ -1,6 +1,8 @@
 import { ErrorCode, ZooKeeperError } from '@meerkat/client';
 import { errorText, parentOf } from '@meerkat/protocol';
 import { CliError, reasonOf, type ShellCommand, UsageError } from '@meerkat/shell';
+import { commandLine } from '../../../../base/command-line.ts';
+import { shellLine } from './shell-line.ts';
 
 /** Says in plain words why a command has failed, and what to do. */
 export function plainError(error: unknown, command?: ShellCommand): string {
@@ -13,7 +15,7 @@ export function plainError(error: unknown, command?: ShellCommand): string {
   }
   if (cause.code === ErrorCode.connectionLoss) {
     const reason = cause.cause instanceof Error ? ` (${reasonOf(cause.cause)})` : '';
-    return `No server answers${reason}. Check the address, that the ensemble has a leader, and that your user is not removed or expired: see meerkat user list.`;
+    return `No server answers${reason}. Check the address, that the ensemble has a leader, and that your user is not removed or expired: see \`${commandLine(['user', 'list'])}\`.`;
   }
   const explain = explanations[cause.code];
   return explain === undefined || cause.path === null
@@ -25,10 +27,12 @@ const explanations: Readonly<Record<number, (path: string, command?: string) => 
   [ErrorCode.noNode]: (path, command) =>
     command === 'create'
       ? `The parent ${parentOf(path)} does not exist. Create it too with: create -p`
-      : `${path} does not exist. See its siblings with: ls ${parentOf(path)}`,
+      : `${path} does not exist. See its siblings with: ${shellLine('ls', parentOf(path))}`,
   [ErrorCode.nodeExists]: (path) => `${path} exists already. Change it with set or edit.`,
-  [ErrorCode.notEmpty]: (path) => `${path} has children. Delete them too with: deleteall ${path}`,
-  [ErrorCode.badVersion]: (path) => `${path} has another version. See it with: get -s ${path}`,
+  [ErrorCode.notEmpty]: (path) =>
+    `${path} has children. Delete them too with: ${shellLine('deleteall', path)}`,
+  [ErrorCode.badVersion]: (path) =>
+    `${path} has another version. See it with: ${shellLine('get -s', path)}`,
   [ErrorCode.noAuth]: (path, command) =>
     command === 'reconfig'
       ? 'A reconfiguration needs a superuser. Sign in as one, or get one with: meerkat adopt'

@@ -6,6 +6,7 @@ import { CliError, type CommandContext, checkPath, noOptions } from '@meerkat/sh
 import { clientTree, operationOf } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals, type Subtree } from '../base/load-subtree.ts';
+import { shellLine } from '../base/shell-line.ts';
 import { storeSubtree, writeFailureText } from '../base/store-subtree.ts';
 
 export const cpCommand: FriendlyCommand = {
@@ -45,7 +46,7 @@ export const mvCommand: FriendlyCommand = {
     const subtree = await loadSubtree(context, from, source);
     if (subtree.counts.ephemerals > 0) {
       throw new CliError(
-        `Cannot move ${from}: ephemeral znodes belong to their sessions. See them with: find -e ${from}`,
+        `Cannot move ${from}: ephemeral znodes belong to their sessions. See them with: ${shellLine('find -e', from)}`,
       );
     }
     const { unchanged } = await storeSubtree(target, to, subtree.znodes);

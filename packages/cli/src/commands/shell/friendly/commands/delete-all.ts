@@ -1,7 +1,6 @@
 import { counted } from '@meerkat/api/text';
-import { shellWord } from '@meerkat/protocol';
 import { deleteAllCommand, deleteSubtree } from '@meerkat/shell';
-import { commandName } from '../../../../base/invocation.ts';
+import { commandLine } from '../../../../base/command-line.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 
 /** Says what it has deleted, also after a failure. It asks nothing, since scripts run it too. */
@@ -13,13 +12,13 @@ export const countingDeleteAllCommand: FriendlyCommand = {
     const wholePath = [chroot, path].filter((part) => part !== '/').join('') || '/';
     let deleted = 0;
     // While the znode itself exists, its path does not stand for the deletion.
-    let advice = `To undo this, take its zxids from: ${commandName} history -r ${shellWord(wholePath)} --only delete`;
+    let advice = `To undo this, take its zxids from: ${commandLine(['history', '-r', wholePath], { only: 'delete' })}`;
     try {
       const failure = await deleteSubtree(parsed, context, (count) => {
         deleted += count;
       });
       if (failure !== null) throw failure;
-      advice = `To undo this: ${commandName} undo ${shellWord(wholePath)}`;
+      advice = `To undo this: ${commandLine(['undo', wholePath])}`;
     } finally {
       if (deleted > 0) context.err(`Deleted ${counted(deleted, 'znode')}. ${advice}`);
     }

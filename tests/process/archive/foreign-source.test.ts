@@ -1,0 +1,144 @@
+/* `undo` writes only the history of its own ensemble, unless the user has typed both. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { connect, type ZooKeeper } from '@meerkat/client';
+import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
+import { temporaryDirectory } from '../../harness/paths.ts';
+import { peerTest } from '../../harness/peers.ts';
+import { freePort } from '../../harness/ports.ts';
+import { peersOf, ServerProcess, type Target } from '../../harness/server-process.ts';
+
+interface Side {
+  readonly server: ServerProcess;
+  readonly zk: ZooKeeper;
+  readonly store: string;
+}
+
+const subtree = ['undo', 'subtree', '/app', '--at', 'latest', '--apply'];
+
+for (const target of ['meerkat', 'java'] as const) {
+  peerTest(`the source of another server is refused on ${target}`, peersOf([target]), async (t) => {
+    // Both have the same paths and zxids.
+    const [production, staging] = [await startSide(t, target), await startSide(t, 'meerkat')];
+    for (const [side, value] of [
+      [production, 'production'],
+      [staging, 'staging'],
+    ] as const) {
+      await side.zk.create('/app/db', 'first', { parents: 'persistent' });
+      await side.zk.setData('/app/db', value);
+      await backUp(side);
+    }
+    const { mzxid } = (await staging.zk.getData('/app/db')).stat;
+    const server = production.server.connectString;
+    const byZxid = ['undo', `0x${mzxid.toString(16)}`, '--apply'];
+    for (const [args, env] of [
+      [[...subtree, '--server', server], { MEERKAT_STORE: staging.store }],
+      [[...byZxid, '--server', server], { MEERKAT_STORE: staging.store }],
+      [subtree, { MEERKAT_STORE: staging.store, MEERKAT_SERVER: server }],
+      [[...subtree, '--source', staging.store], { MEERKAT_SERVER: server }],
+      [[...subtree, '--source', join(staging.store, '000001')], { MEERKAT_SERVER: server }],
+      [
+        ['undo', '/app/db', '--apply', '--source', staging.server.configPath],
+        { MEERKAT_SERVER: server },
+      ],
+    ] as const) {
+      assert.match(await refused(args, env), /it has another history of \/app/);
+      assert.equal(await valueOf(production), 'production');
+    }
+
+    await run([...subtree, '--server', server, '--source', staging.store], {});
+    assert.equal(await valueOf(production), 'staging');
+  });
+
+  peerTest(`its own source is taken on a busy ${target}`, peersOf([target]), async (t) => {
+    const side = await startSide(t, target);
+    const { zk, server, store } = side;
+    await zk.create('/app/db', 'good', { parents: 'persistent' });
+    await zk.create('/busy');
+    await zk.create('/private', '', { acl: [{ scheme: 'ip', id: '10.0.0.9', perms: 31 }] });
+    await backUp(side);
+    const stop = new AbortController();
+    const writer = (async () => {
+      while (!stop.signal.aborted) {
+        await zk.setData('/busy', 'x');
+        await zk.delete(await zk.create('/busy/job-', '', { mode: 'ephemeralSequential' }));
+      }
+    })();
+    try {
+      const env = { MEERKAT_SERVER: server.connectString };
+      await zk.deleteTree('/app');
+      const output = await run(subtree, { ...env, MEERKAT_STORE: store });
+      assert.ok(output.includes(`Source: ${store}.`), output);
+      assert.equal(await valueOf(side), 'good');
+
+      await zk.setData('/app/db', 'bad');
+      await run(['undo', '/app/db', '--apply', '--source', server.configPath], env);
+      assert.equal(await valueOf(side), 'good');
+    } finally {
+      stop.abort();
+      await writer;
+    }
+  });
+}
+
+test('a clone and its original do not take the source of each other', async (t) => {
+  const original = await startSide(t, 'meerkat');
+  await original.zk.create('/app/db', 'production', { parents: 'persistent' });
+  await backUp(original);
+  const server = new ServerProcess(await freePort(), { target: 'meerkat' });
+  const restore = ['restore', server.configPath, '--source', original.store, '--at', 'latest'];
+  await runMeerkatOk([...restore, '--clone', '--apply']);
+  await server.restart();
+  const clone = await sideOf(t, server);
+  await clone.zk.setData('/app/db', 'staging');
+  await backUp(clone);
+  await original.zk.create('/app/later');
+  await backUp(original);
+  const into = (side: Side, from: Side): Promise<string> =>
+    refused(subtree, { MEERKAT_SERVER: side.server.connectString, MEERKAT_STORE: from.store });
+
+  assert.match(await into(original, clone), /Cannot use .* for the ensemble at /);
+  assert.match(await into(clone, original), /Cannot use .* for the ensemble at /);
+  assert.deepEqual([await valueOf(original), await valueOf(clone)], ['production', 'staging']);
+});
+
+test('a source that has no znode in common with the ensemble is refused', async (t) => {
+  const [empty, staging] = [await startSide(t, 'meerkat'), await startSide(t, 'meerkat')];
+  await staging.zk.create('/app');
+  const env = { MEERKAT_SERVER: empty.server.connectString };
+  await refused([...subtree, '--source', staging.server.configPath], env);
+  assert.equal(await empty.zk.exists('/app'), null);
+});
+
+async function startSide(t: TestContext, target: Target): Promise<Side> {
+  return sideOf(t, await ServerProcess.start({ target }));
+}
+
+async function sideOf(t: TestContext, server: ServerProcess): Promise<Side> {
+  const zk = await connect(server.connectString);
+  t.after(() => zk.close());
+  t.after(() => server.stop());
+  return { server, zk, store: temporaryDirectory('store') };
+}
+
+async function backUp({ server, store }: Side): Promise<void> {
+  await runMeerkatOk(['backup', 'now', server.configPath, '--store', store]);
+}
+
+async function valueOf({ zk }: Side): Promise<string | null> {
+  return (await zk.getData('/app/db')).text;
+}
+
+async function run(args: readonly string[], env: Record<string, string>): Promise<string> {
+  const journal = ['--journal', temporaryDirectory('journal')];
+  return (await runMeerkatOk([...args, ...journal], { env })).stderr;
+}
+
+async function refused(args: readonly string[], env: Record<string, string>): Promise<string> {
+  const journal = ['--journal', temporaryDirectory('journal')];
+  const { code, stderr } = await runMeerkat([...args, ...journal], { env });
+  assert.equal(code, 1, `${args.join(' ')}\n${stderr}`);
+  assert.match(stderr, /type both --source and/);
+  return stderr;
+}
