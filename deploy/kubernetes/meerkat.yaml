@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat-9475a0a0ed
+  name: meerkat-9bb56e45f5
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -59,13 +59,13 @@ data:
   start.sh: |
     export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
     exec /docker-entrypoint.sh zkServer.sh start-foreground
-  # Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
+  # Waits up to three minutes for the permit to stop.
   # A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
   before-stop.sh: |
     served=$SECONDS
     until curl -fsS --max-time 10 http://127.0.0.1:8080/health/safe-to-stop && {
-      answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
-      [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
+      answer=$(curl -fsS --max-time 10 http://127.0.0.1:8080/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}')
+      [[ $answer == *'"safe":true'* ]]
     }; do
       curl -fsS --max-time 10 http://127.0.0.1:8080/health/ready &>/dev/null
       # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.
@@ -194,7 +194,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat-9475a0a0ed } }
+        - { name: conf, configMap: { name: meerkat-9bb56e45f5 } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

@@ -44,24 +44,20 @@ condaTest('the pods get the account, variables, volumes and containers', [], asy
   assert.doesNotMatch(existing, /kind: ServiceAccount|backup\.store/);
 });
 
-condaTest(
-  'the former values of the backup become keys of zoo.cfg, and prune nothing',
-  [],
-  async () => {
-    const keysWith = async (options: string) =>
-      (await output(`helm template ${chart} ${options}`)).match(/(?<=^ +backup\.)\w+=.*/gm);
-    const secure = '--values tests/release/image/testdata/secure-values.yaml';
-    assert.deepEqual(await keysWith(secure), [
-      'awaitStore=true',
-      'interval=1s',
-      'keep=forever',
-      'keyFile=/secrets/backup.key',
-      'store=/backup/zk',
-    ]);
-    const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.awaitStore=false'";
-    assert.deepEqual(await keysWith(own), ['awaitStore=false', 'keep=7d', 'store=/b']);
-  },
-);
+condaTest('the values of the backup become keys of zoo.cfg, and prune nothing', [], async () => {
+  const keysWith = async (options: string) =>
+    (await output(`helm template ${chart} ${options}`)).match(/(?<=^ +backup\.)\w+=.*/gm);
+  const secure = '--values tests/release/image/testdata/secure-values.yaml';
+  assert.deepEqual(await keysWith(secure), [
+    'awaitStore=true',
+    'interval=1s',
+    'keep=forever',
+    'keyFile=/secrets/backup.key',
+    'store=/backup/zk',
+  ]);
+  const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.awaitStore=false'";
+  assert.deepEqual(await keysWith(own), ['awaitStore=false', 'keep=7d', 'store=/b']);
+});
 
 condaTest('names and labels can be set, but not those of the selector', [], async () => {
   const labels = "podLabels.team=data,'podLabels.app\\.kubernetes\\.io/name=other'";
@@ -168,6 +164,7 @@ condaTest('the chart refuses values that cannot work', [], async () => {
     'config.clientPort=true': /clientPort/,
     'config.admin\\\\.needClientAuth=true': /Cannot set config.admin.needClientAuth/,
     'backup.store=backups': /backup\/store/,
+    'backup.options[0]=--interval=5s': /'options' not allowed/,
     'fullnameOverride=Zk': /fullnameOverride/,
   })) {
     await assert.rejects(output(`helm template ${chart} --set ${value}`), message);

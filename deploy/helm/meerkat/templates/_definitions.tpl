@@ -66,12 +66,10 @@ client-tls: {{ . }}
 {{/* The keys of zoo.cfg for the section backup, as YAML. */}}
 {{- define "meerkat.backupKeys" -}}
 {{- if (.Values.backup).store }}
-{{- $options := .Values.backup.options | default list | join " " }}
 backup.store: {{ quote .Values.backup.store }}
 backup.awaitStore: true
 backup.keyFile: {{ quote .Values.backup.keyFile }}
 backup.keep: {{ .Values.backup.keep | default "forever" | quote }}
-backup.interval: {{ regexFind `--interval[ =]\S+` $options | replace "=" " " | trimPrefix "--interval " | quote }}
 {{- end }}
 {{- end -}}
 

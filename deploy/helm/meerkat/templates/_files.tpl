@@ -14,13 +14,13 @@ zoo.cfg: |
 start.sh: |
   export ZOO_MY_ID=$((${HOSTNAME##*-} + ${1:-1}))
   exec /docker-entrypoint.sh {{ if .Values.stopped }}sleep infinity{{ else }}zkServer.sh start-foreground{{ end }}
-# Waits up to three minutes for the permit to stop. An image of 0.4.0 answers only the probe.
+# Waits up to three minutes for the permit to stop.
 # A member that is down or not ready for ten seconds is in no quorum, and stops without the permit.
 before-stop.sh: |
   served=$SECONDS
   until {{ $askMember }}/health/safe-to-stop && {
-    answer=$({{ $askMember }}/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}' 2>&1)
-    [[ $answer == *'"safe":true'* || $answer == *'error: 40'[14]* ]]
+    answer=$({{ $askMember }}/api/v1/cluster/restart-permit -H 'Content-Type: application/json' -d '{}')
+    [[ $answer == *'"safe":true'* ]]
   }; do
     {{ $askMember }}/health/ready &>/dev/null
     # With 28, curl has had no answer in time. The member may be busy, and still in the quorum.

@@ -13,8 +13,6 @@ existingSecret: stores
 backup:
   store: s3://backups/zk
   keyFile: /secrets/backup.key
-  clientConfiguration: /secrets/client.properties
-  options: [--spool-mb, '500']
 serviceAccount:
   create: true
   annotations: { eks.amazonaws.com/role-arn: 'arn:aws:iam::111122223333:role/backup' }

@@ -11,10 +11,9 @@ config:
   admin.openTo: certificates
   initLimit: 30
   syncLimit: 30
+  backup.interval: 1s
 backup:
   store: /backup/zk
   keyFile: /secrets/backup.key
-  clientConfiguration: /secrets/client.properties
-  options: [--interval, 1s]
 extraVolumes: [{ name: backup, persistentVolumeClaim: { claimName: backup } }]
 extraVolumeMounts: [{ name: backup, mountPath: /backup }]
