@@ -30,6 +30,7 @@ export class Member implements TestMember {
   readonly #options: MemberOptions;
   #process: MemberProcess | null = null;
   #state: TestMemberState = 'killed';
+  #isStopping = false;
 
   constructor(options: MemberOptions) {
     this.#options = options;
@@ -57,6 +58,11 @@ export class Member implements TestMember {
   /** Whether there is a process that accepts connections, running or paused. */
   get isUp(): boolean {
     return this.#state === 'running' || this.#state === 'paused';
+  }
+
+  /** Whether `restart` waits for the end of the last process. */
+  get isStopping(): boolean {
+    return this.#isStopping;
   }
 
   /** The replica; null while the member is not running. */
@@ -119,7 +125,10 @@ export class Member implements TestMember {
     if (this.#state === 'running' && process !== null) {
       this.#process = null;
       this.#state = 'killed';
-      await process.stop();
+      this.#isStopping = true;
+      await process.stop().finally(() => {
+        this.#isStopping = false;
+      });
     } else {
       await this.kill();
     }

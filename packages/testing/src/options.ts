@@ -1,13 +1,12 @@
 import type { ClientOptions } from '@meerkat/client';
 import {
-  applyReplicaSettings,
   defaultEnsembleConfig,
   defaultReplicaConfig,
   type EnsembleConfig,
   parseQuorumConfig,
   type ReplicaConfig,
-  type ReplicaSettings,
 } from '@meerkat/engine';
+import { Secret } from '@meerkat/protocol';
 import { testLimits } from './limits.ts';
 import { peerHostOf } from './member.ts';
 
@@ -40,15 +39,30 @@ export interface TestEnsembleOptions {
   /** The maximum session timeout, ms. Default 60,000, or 20 ticks if that is more. */
   readonly maxSessionTimeoutMs?: number;
   /**
-   * Time for which members keep their connections without a leader, ms; a server has 2000.
-   * Default 0: as in ZooKeeper, an election disconnects all clients.
+   * Time for which members keep their connections without a leader, ms. Default 2000. With 0,
+   * an election disconnects all clients, as in ZooKeeper.
    */
   readonly electionHoldMs?: number;
   /**
    * Other settings of the members, by their names in the engine. By default TTL znodes are enabled,
    * `initLimit` is 2 ticks, and `syncLimit` is 5.
    */
-  readonly config?: ReplicaSettings;
+  readonly config?: MemberSettings;
+}
+
+/** The settings of a member, of which any may be missing. */
+interface MemberSettings
+  extends Partial<Omit<ReplicaConfig, 'digestAuth' | 'ensemble' | 'limits'>> {
+  readonly digestAuth?: Omit<ReplicaConfig['digestAuth'], 'superDigest'> & {
+    readonly superDigest: Secret | string | null;
+  };
+  /** A single member is a standalone server, unless this has `myId` and `members`. */
+  readonly ensemble?: EnsembleSettings | null;
+  readonly limits?: Partial<ReplicaConfig['limits']>;
+}
+
+interface EnsembleSettings extends Partial<Omit<EnsembleConfig, 'election'>> {
+  readonly election?: Partial<EnsembleConfig['election']>;
 }
 
 /** Options of `TestEnsemble.client`: those of `connect`. */
@@ -106,15 +120,37 @@ export function configOf(
       limits: { ...defaultReplicaConfig.limits, quotaUnits: 0 },
     }),
   };
-  const config = applyReplicaSettings(base, options.config ?? {});
-  // Tests stop the leader to disconnect their clients. `config.ensemble` has a server's defaults.
-  const electionHoldMs = options.electionHoldMs ?? options.config?.ensemble?.electionHoldMs ?? 0;
+  const { config: settings = {}, electionHoldMs } = options;
+  const { digestAuth = base.digestAuth } = settings;
+  const { superDigest } = digestAuth;
+  const ensemble = changeEnsemble(base.ensemble, settings.ensemble);
   return {
-    ...config,
-    ensemble: config.ensemble && { ...config.ensemble, electionHoldMs },
+    ...base,
+    ...settings,
+    digestAuth: {
+      ...digestAuth,
+      superDigest: typeof superDigest === 'string' ? new Secret(superDigest) : superDigest,
+    },
+    ensemble: ensemble && {
+      ...ensemble,
+      electionHoldMs: electionHoldMs ?? ensemble.electionHoldMs,
+    },
+    limits: { ...base.limits, ...settings.limits },
     dataDir: dataDirectory,
     dataLogDir: dataDirectory,
   };
+}
+
+/** Applies `config.ensemble` to the kit's own settings, which are null for a single member. */
+function changeEnsemble(
+  own: EnsembleConfig | null,
+  settings: EnsembleSettings | null = {},
+): EnsembleConfig | null {
+  const { myId, members } = { ...own, ...settings };
+  if (settings === null || myId === undefined || members === undefined) return null;
+  const base = own ?? defaultEnsembleConfig;
+  const election = { ...base.election, ...settings.election };
+  return { ...base, ...settings, myId, members, election };
 }
 
 function ensembleOf(memberIndex: number, addresses: readonly string[]): EnsembleConfig {
@@ -127,8 +163,6 @@ function ensembleOf(memberIndex: number, addresses: readonly string[]): Ensemble
     members: parseQuorumConfig(lines.join('\n')),
     // Messages take no time here: a member without a reply after two ticks has asked the wrong one.
     initLimitTicks: 2,
-    // Tests count on ZooKeeper's time in which a leader that is cut off keeps its followers.
-    leaderTimeoutMs: 0,
     // All votes arrive at once, so there is no better one to wait for.
     election: { ...defaultEnsembleConfig.election, finalizeWaitMs: 10 },
   };

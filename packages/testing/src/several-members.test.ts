@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
-import { parseQuorumConfig } from '@meerkat/engine';
 import { TestEnsemble, type TestEnsembleOptions } from './index.ts';
-import { configOf } from './options.ts';
 
 /** Starts an ensemble that is closed after the test. */
 async function start(t: TestContext, options: TestEnsembleOptions): Promise<TestEnsemble> {
@@ -148,8 +146,9 @@ test('sessions of all members can be listed, expired and kept alive', async (t) 
 });
 
 for (const [options, isKept] of [
-  [{}, false],
-  [{ electionHoldMs: 2000 }, true],
+  [{}, true],
+  [{ electionHoldMs: 0 }, false],
+  [{ config: { ensemble: { electionHoldMs: 0 } } }, false],
 ] as const) {
   for (const clock of ['real', 'manual'] as const) {
     test(`with ${JSON.stringify(options)} an election ${isKept ? 'keeps' : 'closes'} connections, clock ${clock}`, async (t) => {
@@ -169,10 +168,30 @@ for (const [options, isKept] of [
   }
 }
 
-test("settings of an ensemble do not bring a server's hold with them", () => {
-  const ensemble = { myId: 1, members: parseQuorumConfig('server.1=a:2888:3888') };
-  const config = configOf({ config: { ensemble } }, 0, ['127.0.0.1:1'], '/data');
-  assert.equal(config.ensemble?.electionHoldMs, 0);
+for (const [options, isReplaced] of [
+  [{}, true],
+  [{ config: { ensemble: { leaderTimeoutMs: 0 } } }, false],
+] as const) {
+  test(`with ${JSON.stringify(options)} a paused leader is ${isReplaced ? '' : 'not '}replaced before syncLimit`, async (t) => {
+    const ensemble = await start(t, { members: 3, clock: 'manual', ...options });
+    await ensemble.advanceTime(5000);
+    const leader = await ensemble.leader();
+    ensemble.pause(leader);
+    await ensemble.advanceTime(5000);
+    const others = ensemble.members.filter((member) => member !== leader);
+    assert.equal(
+      others.some(({ role }) => role === 'leader'),
+      isReplaced,
+    );
+  });
+}
+
+test('a leader that is cut off can be restarted under a manual clock', async (t) => {
+  const ensemble = await start(t, { members: 3, clock: 'manual' });
+  const leader = await ensemble.leader();
+  ensemble.partition([[leader], ensemble.members.filter((member) => member !== leader)]);
+  await ensemble.restart(leader);
+  assert.deepEqual([leader.state, leader.role], ['running', null]);
 });
 
 test('a negative hold is refused', async () => {

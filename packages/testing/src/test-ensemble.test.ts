@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import {
+  AuthFailedError,
   ConnectionLossError,
   connect,
   isFinal,
@@ -350,4 +352,14 @@ test('close closes all clients and rejects later calls', async () => {
   await assert.rejects(ensemble.restart(), /the ensemble is closed/);
   await assert.rejects(ensemble.advanceTime(1), /the ensemble is closed/);
   assert.throws(() => ensemble.pause(0), /the ensemble is closed/);
+});
+
+test('config takes superDigest as a string, and single limits', async (t) => {
+  const superDigest = `super:${createHash('sha1').update('super:secret').digest('base64')}`;
+  const digestAuth = { enabled: true, algorithm: 'SHA1', superDigest };
+  const ensemble = await start(t, { config: { digestAuth, limits: { authIdBytesMax: 100 } } });
+  const zk = await ensemble.client();
+  await zk.addAuth('digest', 'super:secret');
+  assert.ok((await zk.whoAmI()).some(({ scheme }) => scheme === 'super'));
+  await assert.rejects(zk.addAuth('digest', `${'a'.repeat(100)}:b`), AuthFailedError);
 });

@@ -245,7 +245,8 @@ export class TestEnsemble implements AsyncDisposable {
    * it serves clients again, use `ready`.
    */
   async restart(member?: number | TestMember): Promise<void> {
-    await this.#findMember(member, 'restart').restart();
+    const found = this.#findMember(member, 'restart');
+    await Promise.all([found.restart(), this.#letStop(found)]);
   }
 
   /** Closes all client connections to a member. Clients reconnect and keep their sessions. */
@@ -328,6 +329,13 @@ export class TestEnsemble implements AsyncDisposable {
     if (this.#members.length === 1) return;
     if (![...this.#clients].some(({ state }) => state.status === 'disconnected')) return;
     await this.#time.advance(2 * retryDelayMs, () => this.#links.pingForExternalClients());
+  }
+
+  /** Moves a manual clock while a member that stops waits for the others. */
+  async #letStop(member: Member): Promise<void> {
+    if (this.#isRealTime || this.#members.length === 1) return;
+    await this.#time.advance(0, () => this.#links.pingForExternalClients());
+    await this.#skipTimeUntil(() => !member.isStopping);
   }
 
   /** Skips time in small steps until the condition holds. */

@@ -14,7 +14,7 @@ export interface TestServerOptions {
   /** In ms. */
   readonly tickTime: number;
   /** In ms. */
-  readonly electionHold: number;
+  readonly electionHold?: number;
   readonly sessionTimeout?: { readonly minMs: number; readonly maxMs: number };
   /** The client port of the first member; 0 chooses free ones. */
   readonly port: number;
@@ -66,7 +66,7 @@ function ensembleOf(options: TestServerOptions): TestEnsembleOptions & HookOptio
     storage,
     clock,
     tickTimeMs: config.replica.tickTimeMs,
-    electionHoldMs: options.electionHold,
+    ...(options.electionHold !== undefined && { electionHoldMs: options.electionHold }),
     ...(sessionTimeout && {
       minSessionTimeoutMs: sessionTimeout.minMs,
       maxSessionTimeoutMs: sessionTimeout.maxMs,

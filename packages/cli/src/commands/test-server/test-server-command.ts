@@ -56,9 +56,8 @@ export function testServerCommand(): Command {
     )
     .option(
       '--election-hold <ms>',
-      'electionHoldMs; with 0, an election disconnects all clients',
+      'electionHoldMs; with 0, an election disconnects all clients (default: 2000)',
       integer(0),
-      0,
     )
     .option('--control-port <port>', 'HTTP port; 0 chooses a free one', integer(0), 0)
     .option('--parent <pid>', 'also exit when this process exits', integer(1))
