@@ -241,7 +241,6 @@ function defaults(directory: string): ServerConfig {
 function expectedOf(known: KnownSetting, theirs: string, hasDefault: boolean): string {
   const number = Number(theirs);
   if (theirs === 'refused' || theirs === 'fails') return hasDefault ? 'default' : 'refused';
-  if (theirs === known.ownDefaultFor) return 'default';
   if (Number.isNaN(number)) return theirs;
   const isOutside = number < (known.min ?? number) || number > (known.max ?? number);
   if (isOutside) return hasDefault ? 'default' : 'refused';

@@ -357,8 +357,8 @@ export class ZooKeeper implements AsyncDisposable {
    * Reads several znodes in one request. Each read succeeds or fails independently (servers from
    * 3.6 on).
    *
-   * @throws BadArgumentsError above a limit of the server. By default, ZooKeeper 3.10 allows 1,000
-   * reads and 64 MiB.
+   * @throws BadArgumentsError above a limit of the server. By default, Meerkat and ZooKeeper 3.10
+   * allow 1,000 reads and 64 MiB.
    */
   multiRead(
     operations: readonly multis.MultiReadOperation[],

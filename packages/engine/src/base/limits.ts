@@ -36,7 +36,8 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
   readonly keeperFrameBytesMax?: number;
   /**
    * Memory for Keeper's multiReads and lists of all connections, with their answers, bytes. It
-   * replaces `responseBytesMax` for them. Above it, one fails. Not in ZooKeeper.
+   * replaces `responseBytesMax` and the two limits of a multiRead for them, because ClickHouse
+   * does not split its reads. Above it, one fails. Not in ZooKeeper.
    */
   readonly keeperReadBytesMax?: number;
   /**
@@ -215,9 +216,8 @@ export const defaultLimits: Limits &
   extraBytesMax: 0xfffff,
   outstandingRequestsMax: 1000,
   responseBytesMax: 64 * 1024 * 1024,
-  // ZooKeeper's defaults would refuse requests that programs for earlier releases may send.
-  multiReadOperationsMax: 0,
-  multiReadBytesMax: 0,
+  multiReadOperationsMax: 1000,
+  multiReadBytesMax: 64 * 1024 * 1024,
   // Half a million reads with the paths of a replicated table.
   keeperFrameBytesMax: 64 * 1024 * 1024,
   keeperReadBytesMax: 512 * 1024 * 1024,

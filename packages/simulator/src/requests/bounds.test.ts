@@ -89,15 +89,16 @@ test('a multiRead that asks for more than a client may get is an error at once',
   assert.equal(client.call(...exists('/large')).err, ErrorCode.ok);
 });
 
-test('a multiRead has at most multiRead.maxOps reads, and any number without that key', () => {
+test('a multiRead has at most multiRead.maxOps reads, by default 1,000, and with 0 any number', () => {
   const errorOf = (server: InProcessServer, length: number): number => {
     const reads = Array.from({ length }, () => getData('/'));
     return ScriptedClient.open(server).call(...multi(reads, OpCode.multiRead)).err;
   };
-  const limited = new InProcessServer({ limits: { multiReadOperationsMax: 5 } }).start();
-  assert.equal(errorOf(limited, 5), ErrorCode.ok);
-  assert.equal(errorOf(limited, 6), ErrorCode.badArguments);
-  assert.equal(errorOf(new InProcessServer().start(), 5000), ErrorCode.ok);
+  const limited = new InProcessServer().start();
+  assert.equal(errorOf(limited, 1000), ErrorCode.ok);
+  assert.equal(errorOf(limited, 1001), ErrorCode.badArguments);
+  const unlimited = new InProcessServer({ limits: { multiReadOperationsMax: 0 } }).start();
+  assert.equal(errorOf(unlimited, 5000), ErrorCode.ok);
 });
 
 test('multiRead.maxResponseBytes counts data in bytes, and names in characters plus four', () => {

@@ -170,10 +170,7 @@ test("only a connection that has read the flags gets Keeper's multiRead, with wa
 });
 
 test('reads that are too large are refused, and the connection stays', () => {
-  const { server, errorOf, add } = start({
-    keeperReadBytesMax: 9_000_000,
-    multiReadOperationsMax: 101,
-  });
+  const { server, errorOf, add } = start({ keeperReadBytesMax: 9_000_000 });
   add('/a', ...children('/a', 10_000));
   errorOf(getData(flagsPath));
   const repeated = (count: number, read: Operation) =>
@@ -181,10 +178,19 @@ test('reads that are too large are refused, and the connection stays', () => {
   assert.equal(repeated(12, list('/a', { withStats: true })), badArguments);
   assert.match(server.notices.at(-1)?.detail ?? '', /needs more than 9000000 bytes/);
   assert.equal(repeated(50, listRecursive('/a')), badArguments);
-  assert.equal(repeated(102, exists('/')), badArguments);
   assert.equal(repeated(101, list('/a', { filter: 2 })), badArguments);
   assert.match(server.notices.at(-1)?.detail ?? '', /lists more than 1000000 znodes/);
   assert.equal(repeated(100, list('/a', { filter: 2 })), ok);
+});
+
+test("the keys multiRead.* limit only ZooKeeper's form of a multiRead", () => {
+  const { errorOf, add } = start({ multiReadBytesMax: 1000 });
+  add('/a', ...children('/a', 200));
+  const many = multi(new Array<Operation>(10_000).fill(getData('/')), OpCode.multiRead);
+  const long = multi([getChildren('/a')], OpCode.multiRead);
+  assert.deepEqual([errorOf(many), errorOf(long)], [badArguments, badArguments]);
+  errorOf(getData(flagsPath));
+  assert.deepEqual([errorOf(many), errorOf(long)], [ok, ok]);
 });
 
 test('checkNotExists fails for a znode with its version, or with any', () => {

@@ -15,8 +15,6 @@ export interface KnownSetting {
   readonly min?: number;
   /** Maximum value, with the same treatment of higher ones. */
   readonly max?: number;
-  /** Java's default, if Meerkat has another one. */
-  readonly ownDefaultFor?: string;
 }
 
 /** The maximum delay of a timer, ms. */
@@ -64,12 +62,10 @@ export const propertySettings: Readonly<Record<string, KnownSetting>> = {
   'multiRead.maxOps': {
     of: (c) => c.replica.limits.multiReadOperationsMax,
     meaning: atLeast(0),
-    ownDefaultFor: '1000',
   },
   'multiRead.maxResponseBytes': {
     of: (c) => c.replica.limits.multiReadBytesMax,
     meaning: atLeast(0),
-    ownDefaultFor: '67108864',
   },
   largeRequestThreshold: { of: (c) => c.replica.largeRequestThresholdBytes },
   largeRequestMaxBytes: { of: (c) => c.replica.largeRequestBytesMax },

@@ -6,7 +6,7 @@ import {
   OpCode,
   writeMultiHeader,
 } from '@meerkat/protocol';
-import { defaultLimits, keeperLimits } from '../../base/limits.ts';
+import { keeperLimits } from '../../base/limits.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { AnswerParts } from './answer-parts.ts';
@@ -67,7 +67,6 @@ export class KeeperRead implements ListHost {
    */
   decode(unitsMax: number): boolean {
     const index = this.#index;
-    const { multiReadOperationsMax: countMax = 0 } = this.state.limits;
     try {
       for (const end = this.units + unitsMax; !index.isComplete && !this.isComplete; ) {
         if (this.units >= end) return false;
@@ -76,9 +75,6 @@ export class KeeperRead implements ListHost {
     } catch (cause) {
       if (!(cause instanceof JuteError)) throw cause;
       this.#fail(ErrorCode.marshallingError, cause.message);
-    }
-    if (countMax > 0 && index.count > countMax) {
-      this.refuse(`it has ${index.count} reads, more than multiRead.maxOps`);
     }
     return true;
   }
@@ -201,15 +197,13 @@ export class KeeperRead implements ListHost {
   /** Counts a step that has written `bytes`, and checks the limits. */
   #account(result: AnswerParts, bytes: number, units: number): void {
     const { limits } = this.state;
-    const { multiReadBytesMax = 0, keeperReadBytesMax = defaultLimits.keeperReadBytesMax } = limits;
+    const { keeperReadBytesMax } = limits;
     this.units += units + bytes / unitBytes;
     result.cut(limits.keeperSliceUnits * unitBytes);
     if (this.listedZnodes > keeperLimits.listedZnodesMax) {
       this.refuse(`it lists more than ${keeperLimits.listedZnodesMax} znodes`);
     } else if (this.bytes > keeperReadBytesMax) {
       this.refuse(`it needs more than ${keeperReadBytesMax} bytes with its answer`);
-    } else if (this.#isMulti && multiReadBytesMax > 0 && this.answer.length > multiReadBytesMax) {
-      this.refuse('its answer is longer than multiRead.maxResponseBytes');
     }
   }
 }

@@ -42,15 +42,15 @@ export const requestKeys: readonly ConfigurationKey[] = [
   supported(
     'multiRead.maxOps',
     atLeast(0, orDefault(decodedInteger({ unit: 'reads' }))),
-    '0',
-    'a multiRead with more reads fails with BADARGUMENTS; 0 means no limit. ZooKeeper has the default 1000',
+    '1000',
+    "a multiRead with more reads fails with BADARGUMENTS; 0 means no limit. [Keeper's form](clickhouse.md#large-requests) has other limits",
     'server.replica.limits.multiReadOperationsMax',
   ),
   supported(
     'multiRead.maxResponseBytes',
     atLeast(0, orDefault(decodedInteger({ ...long, unit: 'bytes' }))),
-    '0',
-    'a multiRead whose data and names are longer fails with BADARGUMENTS; 0 leaves only `maxResponseBytes`. ZooKeeper has the default 67108864',
+    '67108864',
+    'a multiRead whose data and names are longer fails with BADARGUMENTS; 0 leaves only `maxResponseBytes`',
     'server.replica.limits.multiReadBytesMax',
   ),
   supported(
