@@ -82,7 +82,6 @@ export type {
   ClientHooks,
   DialEnd,
   WatchEventDelivery,
-  WatchEventTold,
 } from './requests/hooks.ts';
 export type { RequestOptions } from './requests/request.ts';
 export type { SaslCredential } from './sasl/mechanism.ts';
@@ -91,7 +90,6 @@ export type { SessionTicket } from './session/handshake.ts';
 export {
   type WatchChange,
   type WatchGap,
-  type WatchNews,
   type WatchSource,
   WatchStream,
   type WatchStreamEvent,

@@ -20,12 +20,6 @@ export { memoryLimits } from './base/memory-limits.ts';
 export { type ProcessLimits, sessionBytesOf } from './base/memory-shares.ts';
 export * from './base/ports.ts';
 export * from './base/replica-config.ts';
-export {
-  applyReplicaSettings,
-  completeReplicaConfig,
-  type DeclaredReplicaConfig,
-  type ReplicaSettings,
-} from './base/replica-settings.ts';
 export type * from './base/role-end-reason.ts';
 export { ServerCounters } from './base/server-counters.ts';
 export { LatencySummary, Summary, stepStartMs } from './base/summary.ts';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
 import { test } from 'node:test';
-import { readConfigurationArguments, startServer } from './published.ts';
+import { readConfigurationArguments, silentLog, startServer } from './published.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 test('a program starts a server without a log of its own', async (t) => {
@@ -9,6 +11,22 @@ test('a program starts a server without a log of its own', async (t) => {
   const server = await startServer(config);
   await server.close();
   assert.equal(await server.consoleUrl, null);
+});
+
+test("a program's log without warnRateLimited gets those warnings by warn", async (t) => {
+  const keys = {
+    clientPortAddress: '127.0.0.1',
+    'admin.enableServer': 'false',
+    'nio.sessionlessCnxnTimeout': '1',
+  };
+  const { config } = readConfigurationArguments(['0', temporaryDirectory(t)], {}, keys);
+  const { warnRateLimited: _, ...log } = silentLog;
+  const warn = t.mock.fn();
+  const server = await startServer(config, { ...log, warn });
+  t.after(() => server.close());
+  warn.mock.resetCalls();
+  await once(createConnection(server.port, '127.0.0.1').resume(), 'close');
+  assert.match(JSON.stringify(warn.mock.calls.map((call) => call.arguments)), /handshake/);
 });
 
 test('startServer() says how to get a configuration if it is given something else', async () => {

@@ -3,18 +3,18 @@
  *
  * @module
  */
-export { ConfigurationError } from './configuration/settings/configuration-error.ts';
-export { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
+
 export {
-  createLog,
   type LoadedConfiguration,
-  type Log,
   readConfigurationArguments,
   readConfigurationFile,
-  type ServerConfig,
-  silentLog,
-  startServer,
-} from './embedding.ts';
+} from './configuration/read-configuration.ts';
+export { ConfigurationError } from './configuration/settings/configuration-error.ts';
+export type { ServerConfig } from './configuration/settings/server-config.ts';
+export { DirectoryLockedError } from './directory-lock/data-directory-lock.ts';
+export { type Log, startServer } from './embedding.ts';
 export { ExitCode } from './exit-codes.ts';
+export { createLog } from './logging/create-log.ts';
+export { silentLog } from './logging/log.ts';
 export { runServer } from './run-server.ts';
 export type { RunningServer } from './running-server.ts';

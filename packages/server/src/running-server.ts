@@ -19,6 +19,4 @@ export interface RunningServer {
   readonly restored: Promise<'restored'>;
   /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
   close(): Promise<void>;
-  /** @deprecated Use `close`. */
-  stop(): Promise<void>;
 }

@@ -132,7 +132,7 @@ export class Server implements RunningServer {
     this.#security = security;
     this.#audit = audit;
     this.#locks = locks;
-    this.#process = new ProcessMemory(config.memoryLimitBytes ?? null);
+    this.#process = new ProcessMemory(config.memoryLimitBytes);
     const { connectionThrottle, dataLogDir } = config.replica;
     this.#authors = config.recordsAuthors
       ? new AuthorLog(dataLogDir, this.#clock, log, (id) => publicName(this.replica.state, id))
@@ -254,11 +254,6 @@ export class Server implements RunningServer {
     return this.#closed;
   }
 
-  /** @deprecated Use `close`. */
-  stop(): Promise<void> {
-    return this.close();
-  }
-
   #stopServing(): Promise<void> {
     this.#stopped ??= new Promise<void>((resolve) => {
       this.#setUp(false);
@@ -324,7 +319,7 @@ export class Server implements RunningServer {
 
   #createLossAcceptor(inquirer: Inquirer): LossAcceptor | null {
     const { member } = this.replica;
-    if (member === null || this.#config.acceptsLoss !== true) return null;
+    if (member === null || !this.#config.acceptsLoss) return null;
     return new LossAcceptor(member, inquirer, this.#clock, this.#log);
   }
 
@@ -504,7 +499,7 @@ function* memberMetrics(
 ): Generator<[string, number]> {
   if (config.replica.ensemble === null) return;
   yield ['meerkat_plain_peer_links', network.plainLinkCount];
-  if (config.acceptsLoss === true) yield ['meerkat_accepts_loss', 1];
+  if (config.acceptsLoss) yield ['meerkat_accepts_loss', 1];
   const sasl = security?.sasl ?? null;
   if (sasl !== null) yield ['meerkat_quorum_sasl_reload_failed', Number(sasl.hasReloadFailed())];
 }

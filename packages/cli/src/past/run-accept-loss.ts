@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ArchiveError } from '@meerkat/archive';
 import {
   type AcceptedTree,
-  completeReplicaConfig,
   lossMarkerPath,
   lossText,
   needsSalvage,
@@ -50,7 +49,7 @@ export async function runAcceptLoss(
   const { config } = isDirectory
     ? readConfigurationArguments(['0', file], process.env)
     : readBesideFile(path);
-  const replica = completeReplicaConfig(config.replica);
+  const { replica } = config;
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
   const effect = isDiscard ? describeDiscard(replica) : describeAcceptance(replica, isRunning);

@@ -4,8 +4,6 @@ import { ErrorCode, errorTable } from '@meerkat/protocol';
 export interface ZooKeeperErrorDetails {
   /** The failed action, as in "get the data of". */
   readonly action?: string;
-  /** @deprecated Use `action`. */
-  readonly doing?: string;
   /** The path as the caller gave it. */
   readonly path?: string;
   /** Replaces the meaning of the code in the error table. */
@@ -392,7 +390,7 @@ function formatMessage(code: number, details: ZooKeeperErrorDetails): string {
     details.neverSent === true ? 'the request was not sent' : lowerFirst(row?.meaning ?? '');
   const meaning = details.meaning ?? known;
   const reason = row === undefined ? `code ${code}` : `${row.name}, ${meaning}`;
-  const action = details.action ?? details.doing;
+  const { action } = details;
   if (action === undefined) return reason;
   return `Cannot ${action}${details.path === undefined ? '' : ` ${details.path}`}: ${reason}`;
 }

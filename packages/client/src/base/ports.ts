@@ -61,11 +61,8 @@ export interface Stream {
 
 /** Looks up names. */
 export interface Resolver {
-  /**
-   * Looks up all addresses of a name, IPv4 and IPv6, and calls back once in a later event. Without
-   * it, the transport gets the name.
-   */
-  resolveHost?(name: string, callback: HostCallback): void;
+  /** Looks up all addresses of a name, IPv4 and IPv6, and calls back once in a later event. */
+  resolveHost(name: string, callback: HostCallback): void;
   /** Looks up the SRV records of a name and calls back once in a later event. */
   resolveSrv(name: string, callback: SrvCallback): void;
 }

@@ -7,7 +7,7 @@ import { kerberos } from './kerberos.ts';
 import { SocketStream } from './socket-stream.ts';
 
 interface NodePorts extends ClientPorts {
-  readonly resolver: Required<Resolver>;
+  readonly resolver: Resolver;
 }
 
 /** The client's ports on Node: TCP, monotonic time, random numbers, Kerberos and DNS. */

@@ -28,7 +28,6 @@ export type {
   ConfigValues,
 } from './config/config-keys.ts';
 export type { StandardIssue, StandardResult, StandardSchema } from './config/validate-value.ts';
-export * from './deprecated.ts';
 export {
   type BindOptions,
   type BoundName,

@@ -126,6 +126,3 @@ export class HookRunner {
 const operationNames: ReadonlyMap<number, string> = new Map(
   Object.entries(OpCode).map(([name, code]) => [code, name]),
 );
-
-/** @deprecated Use `WatchEventDelivery`. */
-export type WatchEventTold = WatchEventDelivery;

@@ -29,7 +29,7 @@ export class AddressLookup {
    */
   resolve(server: HostPort, callback: AddressCallback): void {
     const { resolver } = this.#ports;
-    if (resolver?.resolveHost === undefined || isAddress(server.host)) {
+    if (resolver === undefined || isAddress(server.host)) {
       callback(null, [server]);
       return;
     }

@@ -77,7 +77,6 @@ const workCalls = {
   tryTake: nothing,
   work: nothing,
   putItems: () => ['', ['x']],
-  putAt: () => ['', ['x']],
 };
 
 const electionPath = '/taken/latch';
@@ -391,8 +390,7 @@ export const results: Readonly<Record<string, Surface>> = {
       await queue.put('x');
       return queue.take();
     },
-    // giveBack is deprecated.
-    calls: { done: nothing, release: nothing, giveBack: nothing, '[asyncDispose]': nothing },
+    calls: { done: nothing, release: nothing, '[asyncDispose]': nothing },
   },
 };
 
@@ -403,7 +401,6 @@ export const functions: Readonly<Record<string, Arguments>> = {
   createParents: ({ zk, own }) => [zk, `${own}/a/b`],
   createProtected: ({ zk, own }) => [zk, `${own}/job-`],
   deleteGuaranteed: ({ zk, own }) => [zk, own],
-  deleteSurely: ({ zk, own }) => [zk, own],
   serviceNames: ({ zk, own }) => [zk, own],
 };
 

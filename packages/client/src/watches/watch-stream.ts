@@ -109,7 +109,6 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #result: { error: Error | null } | null = null;
   #closing: Promise<void> | null = null;
   #isDisconnected = false;
-  #hasGapSource = false;
   readonly #subscriptions: (() => void)[] = [];
 
   constructor(source: WatchSource, path: string, options: WatchStreamOptions, lagMax: number) {
@@ -121,14 +120,9 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   }
 
   /** Sets the watch. Called once, by `ZooKeeper.watch`. */
-  start(gaps: GapSource, options: RequestOptions): Promise<this>;
-  /** @deprecated Use `ZooKeeper.watch`. This form reports a gap after each reconnect. */
-  start(options: RequestOptions): Promise<this>;
-  async start(first: GapSource | RequestOptions, second: RequestOptions = {}): Promise<this> {
-    const [gaps, options] = 'onGap' in first ? [first, second] : [null, first];
-    this.#hasGapSource = gaps !== null;
+  async start(gaps: GapSource, options: RequestOptions): Promise<this> {
     this.#subscriptions.push(this.#source.onState((state) => this.#onState(state)));
-    if (gaps !== null && !isOneShot(this.mode))
+    if (!isOneShot(this.mode))
       this.#subscriptions.push(gaps.onGap(() => this.#pushGap('reconnected')));
     try {
       await this.#setWatch(options);
@@ -223,7 +217,6 @@ export class WatchStream implements AsyncIterableIterator<WatchStreamEvent>, Asy
   #onReconnected(): void {
     this.#isDisconnected = false;
     if (!this.#source.rearmsWatches) void this.#resetWatch(true);
-    else if (!this.#hasGapSource && !isOneShot(this.mode)) this.#pushGap('reconnected');
   }
 
   /**
@@ -339,6 +332,3 @@ const watchTypesByMode = {
 function isOneShot(mode: WatchStreamMode): boolean {
   return mode === 'data' || mode === 'children';
 }
-
-/** @deprecated Use `WatchStreamEvent`. */
-export type WatchNews = WatchStreamEvent;

@@ -86,8 +86,6 @@ export class ValidationError extends Error {
 export interface CodecErrorDetails {
   /** Default: `decode` if there is `data`, else `encode`. */
   readonly action?: 'encode' | 'decode';
-  /** @deprecated Use `action`. */
-  readonly doing?: 'encode' | 'decode';
   readonly path: string;
   /** The bytes that could not be decoded; undefined when encoding failed. */
   readonly data?: Uint8Array | null;
@@ -111,7 +109,7 @@ export class CodecError extends Error {
 
   constructor(details: CodecErrorDetails) {
     const { path, data, cause } = details;
-    const action = details.action ?? details.doing ?? (data === undefined ? 'encode' : 'decode');
+    const action = details.action ?? (data === undefined ? 'encode' : 'decode');
     const reason = errorText(cause);
     // The value itself may be a secret.
     const size = action === 'encode' ? '' : ` (${sizeOf(data)})`;
@@ -120,11 +118,6 @@ export class CodecError extends Error {
     this.path = path;
     this.data = data;
     this.issues = cause instanceof ValidationError ? cause.issues : [];
-  }
-
-  /** @deprecated Use `action`. */
-  get doing(): 'encode' | 'decode' {
-    return this.action;
   }
 }
 

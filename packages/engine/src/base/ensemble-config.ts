@@ -66,18 +66,16 @@ export interface EnsembleConfig {
   readonly redialDelayMs: number;
   /**
    * Time for which a member without a leader keeps its connections, ms. 0 closes them at once, and
-   * gives ZooKeeper's behaviour at a stop as well. `electionHoldMs`. Absent means 0.
+   * gives ZooKeeper's behaviour at a stop as well. `electionHoldMs`.
    */
-  readonly electionHoldMs?: number;
+  readonly electionHoldMs: number;
   /**
    * Silence of this member as the leader after which a quorum of its followers elects another, ms.
-   * With 0, they wait for `syncLimit`. `leaderTimeoutMs`. Absent means 0.
+   * With 0, they wait for `syncLimit`. `leaderTimeoutMs`.
    */
-  readonly leaderTimeoutMs?: number;
-  /**
-   * A leader hands over to a healthy follower with a higher one. `leaderPriority`. Absent means 0.
-   */
-  readonly leaderPriority?: number;
+  readonly leaderTimeoutMs: number;
+  /** A leader hands over to a healthy follower with a higher one. `leaderPriority`. */
+  readonly leaderPriority: number;
   /** Whether to listen for other members on every interface. `quorumListenOnAllIPs`. */
   readonly listenOnAllIps: boolean;
   readonly election: ElectionConfig;
@@ -91,17 +89,17 @@ export interface EnsembleConfig {
    * `enableEagerACLCheck`.
    */
   readonly eagerAclCheck: boolean;
-  /** Whether each read of a client waits for a round with a quorum. Default: false. */
-  readonly linearizableReads?: boolean;
-  /** Whether a follower commits before its leader's COMMIT (`EarlyCommits`). Default: false. */
-  readonly earlyCommits?: boolean;
+  /** Whether each read of a client waits for a round with a quorum. */
+  readonly linearizableReads: boolean;
+  /** Whether a follower commits before its leader's COMMIT (`EarlyCommits`). */
+  readonly earlyCommits: boolean;
   /** Whether the leader serves clients. `leaderServes`. */
   readonly leaderServes: boolean;
   /**
    * Whether a leader sends a snapshot to a Java follower whose log may have a gap.
-   * `repairJavaFollowers`. Default: true.
+   * `repairJavaFollowers`.
    */
-  readonly repairJavaFollowers?: boolean;
+  readonly repairJavaFollowers: boolean;
   /**
    * Number of committed transactions that are kept in memory for learners that reconnect.
    * `commitLogCount`.

@@ -23,23 +23,23 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
   /** Size of the answer to a read, bytes. `maxResponseBytes`. Not in ZooKeeper. */
   readonly responseBytesMax: number;
   /** Number of reads in a multiRead; 0 for no limit. `multiRead.maxOps`. */
-  readonly multiReadOperationsMax?: number;
+  readonly multiReadOperationsMax: number;
   /**
    * Size of the data and names in the answer to a multiRead, bytes; 0 for no limit.
    * `multiRead.maxResponseBytes`.
    */
-  readonly multiReadBytesMax?: number;
+  readonly multiReadBytesMax: number;
   /**
    * Size of a frame of a client that has asked for Keeper's features, bytes, unless `frameBytesMax`
    * is larger. Above `frameBytesMax`, only a multiRead succeeds. Not in ZooKeeper.
    */
-  readonly keeperFrameBytesMax?: number;
+  readonly keeperFrameBytesMax: number;
   /**
    * Memory for Keeper's multiReads and lists of all connections, with their answers, bytes. It
    * replaces `responseBytesMax` and the two limits of a multiRead for them, because ClickHouse
    * does not split its reads. Above it, one fails. Not in ZooKeeper.
    */
-  readonly keeperReadBytesMax?: number;
+  readonly keeperReadBytesMax: number;
   /**
    * Size of the replies that wait for a client, bytes. A client that reads too slowly is cut. Not
    * in ZooKeeper.
@@ -80,8 +80,6 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
   readonly authIdsMax: number;
   /** Total length of its ids, bytes. Not in ZooKeeper. */
   readonly authIdBytesMax: number;
-  /** @deprecated Use `authIdBytesMax`, which this replaces if a program sets it. */
-  readonly authIdCharactersMax?: number;
   /**
    * Number of connections with the same identity; 0 for no limit. `maxClientCnxnsPerId`. Not in
    * ZooKeeper.
@@ -96,7 +94,7 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * Number of ephemeral znodes of a session, which its end deletes in one step; 0 for no limit.
    * `maxEphemeralsPerSession`. Not in ZooKeeper.
    */
-  readonly sessionEphemeralsMax?: number;
+  readonly sessionEphemeralsMax: number;
   /** Size of a log group, bytes. Not in ZooKeeper. */
   readonly logGroupBytesMax: number;
   /**
@@ -127,9 +125,9 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * The quota is multiplied by the pause between light requests in ms, up to this factor. Not in
    * ZooKeeper.
    */
-  readonly quotaGrowthMax?: number;
+  readonly quotaGrowthMax: number;
   /** Size of the pending writes that a member's clients may always have (`WriteWindow`), bytes. */
-  readonly writeWindowBytesMin?: number;
+  readonly writeWindowBytesMin: number;
   /** Cost above which a request is long: all clients notice it. Not in ZooKeeper. */
   readonly longRequestUnits: number;
   /** Time for which an address can save its budget for long requests, ms. Not in ZooKeeper. */
@@ -167,9 +165,9 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    * Size of the files that a leader's history has replaced and that are kept, bytes.
    * `setAsideLimitInKb`. Not in ZooKeeper.
    */
-  readonly setAsideBytesMax?: number;
+  readonly setAsideBytesMax: number;
   /** Number of directories with such files. Not in ZooKeeper. */
-  readonly setAsideMax?: number;
+  readonly setAsideMax: number;
   /** Size of a slice of a snapshot, bytes. Not in ZooKeeper. */
   readonly snapshotSliceBytes: number;
 }
@@ -198,19 +196,7 @@ export const defaultTreeCapacity: TreeCapacity = {
 };
 
 /** The defaults. `packages/server` replaces them with values from zoo.cfg. */
-export const defaultLimits: Limits &
-  Required<
-    Pick<
-      Limits,
-      | 'setAsideBytesMax'
-      | 'setAsideMax'
-      | 'keeperFrameBytesMax'
-      | 'keeperReadBytesMax'
-      | 'quotaGrowthMax'
-      | 'writeWindowBytesMin'
-      | 'sessionEphemeralsMax'
-    >
-  > = {
+export const defaultLimits: Limits = {
   ...defaultThresholds,
   frameBytesMax: 0xfffff,
   extraBytesMax: 0xfffff,
@@ -306,8 +292,6 @@ export const fairServiceLimits = {
   debtMsMax: 30_000,
   /** Number of searches for a ping in the backlog of a connection, per session timeout. */
   pingSearchesPerTimeout: 16,
-  /** @deprecated The default of `Limits.backlogBytesMax`. */
-  backlogBytesMax: 131_072,
 } as const;
 
 /** The limits of the rules for users and addresses. */
@@ -391,13 +375,13 @@ export interface EnsembleLimits {
    */
   readonly helloBytesMax: number;
   /** Interval in which a member without a leader logs why, and looks for a decision, ms. */
-  readonly waitCheckMs?: number;
+  readonly waitCheckMs: number;
   /** Time after which it first reports its wait, ms. The interval then doubles. */
-  readonly waitReportMsMin?: number;
+  readonly waitReportMsMin: number;
   /** The longest interval between these reports, ms. */
-  readonly waitReportMsMax?: number;
+  readonly waitReportMsMax: number;
   /** Number of epochs for which a member records how far its logs reach. */
-  readonly recordedEpochsMax?: number;
+  readonly recordedEpochsMax: number;
   /**
    * Size of a leader's uncommitted proposals, bytes. Above it, writes fail with THROTTLEDOP. Less
    * than `learnerBytesMax`, so that writes of clients cannot disconnect a quorum.
@@ -441,7 +425,7 @@ export interface EnsembleLimits {
    * reports progress has its share until it has caught up, but at most half of the history that it
    * was sent.
    */
-  readonly catchUpBytesMax?: number;
+  readonly catchUpBytesMax: number;
   /** Size of the committed transactions in memory, bytes (`commitLogCount` of them). */
   readonly recentBytesMax: number;
   /** Size of the logs that are always sent instead of a snapshot, bytes. */
@@ -467,36 +451,36 @@ export interface EnsembleLimits {
   /** The last epoch: zxids are exact up to 2^53. ZooKeeper counts up to 2^31. */
   readonly epochMax: number;
   /** Time that a leader waits for the logs of Java followers before it ends their links, ms. */
-  readonly followerWaitMsMax?: number;
+  readonly followerWaitMsMax: number;
   /** Time that a leader waits for its successor, ms. Then the members elect one. */
-  readonly handoverMsMax?: number;
+  readonly handoverMsMax: number;
   /** Time that a stopping member waits for the answers to the writes of its clients, ms. */
-  readonly stopWaitMsMax?: number;
+  readonly stopWaitMsMax: number;
   /** A leader that commits this much stays, however long its writes wait (`leader-watch.ts`). */
-  readonly busyBytesPerSecondMin?: number;
+  readonly busyBytesPerSecondMin: number;
   /** A shorter session timeout counts as this long for a lease, which limits its rounds, ms. */
-  readonly leaseTimeoutMsMin?: number;
+  readonly leaseTimeoutMsMin: number;
   /** Size of the sessions in one report for a lease, at 12 bytes each. */
-  readonly leaseReportBytesMax?: number;
+  readonly leaseReportBytesMax: number;
   /** The short timeout of a member that joins a leader, ms (`join-timeout.ts`). */
-  readonly joinSilenceMs?: number;
+  readonly joinSilenceMs: number;
   /** Grace period in which a failed leader lets the others elect, ms (`backoff.ts`). */
-  readonly standBackMs?: number;
+  readonly standBackMs: number;
   /** Time for which a follower with a higher priority has to keep up before it leads, ms. */
-  readonly preferredAfterMs?: number;
+  readonly preferredAfterMs: number;
   /** Size of the transactions that wait for a member's disk, bytes. Above it, its role ends. */
-  readonly unloggedBytesMax?: number;
+  readonly unloggedBytesMax: number;
   /**
    * Number of handshakes that wait for the next leader. Further ones are refused. Each may be
    * followed by `backlogBytesMax`, like a held connection.
    */
-  readonly heldHandshakesMax?: number;
+  readonly heldHandshakesMax: number;
   /** Size of the ConnectRequest of such a handshake, bytes. Clients send 45. */
-  readonly heldHandshakeBytesMax?: number;
+  readonly heldHandshakeBytesMax: number;
 }
 
 /** The defaults. */
-export const defaultEnsembleLimits: Required<EnsembleLimits> = {
+export const defaultEnsembleLimits: EnsembleLimits = {
   learnersMax: 1000,
   namelessLearnersMax: 100,
   helloBytesMax: 4096,

@@ -185,8 +185,8 @@ export interface ReplicaConfig {
   readonly readOnlyModeEnabled: boolean;
   /** Whether persistent watches that are set again get their missed events. `watchReplay`. */
   readonly watchReplay: boolean;
-  /** Whether to offer the operations of ClickHouse Keeper. Default: false. `keeperExtensions`. */
-  readonly keeperExtensions?: boolean;
+  /** Whether to offer the operations of ClickHouse Keeper. `keeperExtensions`. */
+  readonly keeperExtensions: boolean;
   readonly digestAuth: DigestAuthConfig;
   readonly access: AccessConfig;
   readonly container: ContainerConfig;

@@ -1,5 +1,5 @@
 import { Budget } from '../base/budget.ts';
-import { defaultLimits, fairServiceLimits, type Limits } from '../base/limits.ts';
+import { fairServiceLimits, type Limits } from '../base/limits.ts';
 import { type ClientConnection, ConnectionPhase } from './client-connection.ts';
 import type { TurnBudget } from './turn-budget.ts';
 import { WriteWindow } from './write-window.ts';
@@ -48,7 +48,7 @@ export class FairService {
     this.#clock = clock;
     this.#turn = turn;
     this.#quota = limits.quotaUnits;
-    this.#growthMax = limits.quotaGrowthMax ?? defaultLimits.quotaGrowthMax;
+    this.#growthMax = limits.quotaGrowthMax;
     this.#window = new WriteWindow(limits, clock);
     this.#onOverQuota = onOverQuota;
   }

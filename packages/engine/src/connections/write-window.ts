@@ -1,4 +1,4 @@
-import { defaultLimits, fairServiceLimits, type Limits } from '../base/limits.ts';
+import { fairServiceLimits, type Limits } from '../base/limits.ts';
 import type { ClientConnection } from './client-connection.ts';
 
 /**
@@ -26,7 +26,7 @@ export class WriteWindow {
   #idleMs = Infinity;
 
   constructor(limits: Limits, clock: { readonly nowMs: number }) {
-    this.#bytesMin = limits.writeWindowBytesMin ?? defaultLimits.writeWindowBytesMin;
+    this.#bytesMin = limits.writeWindowBytesMin;
     this.#clock = clock;
   }
 

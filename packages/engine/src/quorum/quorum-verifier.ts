@@ -25,8 +25,6 @@ export type MemberIds = Pick<ReadonlySet<number>, 'has'>;
 export interface Oracle {
   /** Returns whether this member may run alone: the first character of the file is `1`. */
   isChosen(): boolean;
-  /** @deprecated Use `isChosen`. */
-  isGranted?(): boolean;
 }
 
 /**

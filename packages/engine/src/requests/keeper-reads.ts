@@ -1,5 +1,5 @@
 import { ErrorCode, JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
-import { defaultLimits, keeperLimits } from '../base/limits.ts';
+import { keeperLimits } from '../base/limits.ts';
 import type { ClientConnection } from '../connections/client-connection.ts';
 import { type ClientRequest, requestHeaderBytes } from '../connections/client-request.ts';
 import { largestOfHeaviestAddress } from '../connections/heaviest-address.ts';
@@ -44,7 +44,7 @@ export class KeeperReads {
   /** Whether a request with the record at `reader` is answered here. */
   handles({ speaksKeeper }: ClientConnection, type: OpCode, reader: JuteReader): boolean {
     if (type === OpCode.multiRead) return speaksKeeper;
-    if (type < OpCode.filteredList || this.#state.config.keeperExtensions !== true) return false;
+    if (type < OpCode.filteredList || !this.#state.config.keeperExtensions) return false;
     if (type === OpCode.filteredList) return !isUnfiltered(reader);
     return type === OpCode.listWithStatsAndData || type === OpCode.listRecursive;
   }
@@ -276,7 +276,7 @@ export class KeeperReads {
 
   /** Fails the largest requests of the address that uses the most memory. */
   #limitMemory(): void {
-    const { keeperReadBytesMax = defaultLimits.keeperReadBytesMax } = this.#state.limits;
+    const { keeperReadBytesMax } = this.#state.limits;
     const bytesMax = Math.min(keeperReadBytesMax, this.#state.memory.queueBytesMax);
     while (this.#bytes > bytesMax) {
       const stored = [...this.#stored.values()].flatMap((entries) => [...entries.values()]);

@@ -73,7 +73,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   }
 
   #isForPipeline(request: ClientRequest): boolean {
-    if (isKeeperWrite(request.type)) return this.#state.config.keeperExtensions === true;
+    if (isKeeperWrite(request.type)) return this.#state.config.keeperExtensions;
     if (request.type !== OpCode.sync) return isWrite(request.type);
     return this.pipeline.preparesSyncs && !this.isLinearizable(request);
   }
@@ -82,7 +82,7 @@ export class RequestDispatcher implements WaitingHost, RequestOrder {
   isLinearizable({ type, reader, start, hasHeader }: ClientRequest): boolean {
     const { ensemble } = this.#state.config;
     if (ensemble === null || !hasHeader) return false;
-    if (type !== OpCode.sync) return ensemble.linearizableReads === true && readsTree(type);
+    if (type !== OpCode.sync) return ensemble.linearizableReads && readsTree(type);
     return isLinearizableSync(reader.bytes, start + requestHeaderBytes, reader.end);
   }
 

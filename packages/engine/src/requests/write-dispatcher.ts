@@ -113,7 +113,7 @@ export class WriteDispatcher {
     if (ensemble === null || !ensemble.eagerAclCheck || this.#order.pipeline.isReadOnly)
       return false;
     // This member's tree may be behind, and a refusal would show that.
-    if (ensemble.linearizableReads === true) return false;
+    if (ensemble.linearizableReads) return false;
     if (connection.pendingWrites > 0 || connection.deferredCount > 0) return false;
     const error = eagerRefusal(this.#state, connection, request.type, request.reader);
     if (error === ErrorCode.ok) return false;

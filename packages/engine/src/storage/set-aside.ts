@@ -3,7 +3,7 @@
  * to a numbered directory beside the `version-2` that they come from, where no server reads them.
  */
 import type { Zxid } from '@meerkat/protocol';
-import { defaultLimits, type Limits } from '../base/limits.ts';
+import type { Limits } from '../base/limits.ts';
 import type { Disk, DiskChanger } from '../base/ports.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { listLogs, logFileName, versionDirectory } from './files/file-names.ts';
@@ -129,7 +129,7 @@ export function trimSetAside(
   limits: Limits,
   changer: DiskChanger = disk,
 ): SetAsideFiles[] {
-  const { setAsideMax, setAsideBytesMax } = { ...defaultLimits, ...limits };
+  const { setAsideMax, setAsideBytesMax } = limits;
   const all = listSetAside(disk, parents);
   const older = (kind: SetAsideKind): SetAsideFiles[] =>
     all.filter((each) => each.kind === kind).slice(0, -1);

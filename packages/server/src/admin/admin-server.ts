@@ -201,7 +201,7 @@ export class AdminServer {
   }
 
   #settings(): AdminSettings {
-    const { admin, replica, memoryLimitBytes = null } = this.#context.config;
+    const { admin, replica, memoryLimitBytes } = this.#context.config;
     return {
       ...admin.options,
       ports: this.#ports,

@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path';
 import type { LineOrigin } from '@meerkat/archive';
-import { type DeclaredReplicaConfig, formatMember } from '@meerkat/engine';
+import { formatMember, type ReplicaConfig } from '@meerkat/engine';
 import type { BackupConfig } from '../configuration/settings/backup-config.ts';
 import type { ServerConfig } from '../configuration/settings/server-config.ts';
 
@@ -61,7 +61,7 @@ export interface JoinedStore {
 export type LineEnsemble = Pick<LineOrigin, 'ensembleName' | 'members'>;
 
 /** Returns those facts of a configuration. */
-export function lineEnsembleOf({ ensemble, access }: DeclaredReplicaConfig): LineEnsemble {
+export function lineEnsembleOf({ ensemble, access }: ReplicaConfig): LineEnsemble {
   const members = [...(ensemble?.members.members.values() ?? [])];
   return {
     ensembleName: access.ensembleNames?.[0] ?? null,

@@ -43,7 +43,7 @@ export class FirstData {
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
     if (justChecked.delete(dataDir)) return null;
-    const firstData = new FirstData(parts, store, awaitsStore === true || isFirstData);
+    const firstData = new FirstData(parts, store, awaitsStore || isFirstData);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;

@@ -330,7 +330,7 @@ function finishConfiguration(
   const extraBytes = Math.max(extraBytesMin, valueOr(draft.maxBufferExtraBytes, frameBytesMax));
   replica.limits.extraBytesMax = Math.min(extraBytes, int32Max - frameBytesMax);
   // A single reply of the maximum length must not make its client a slow one.
-  const { responseBytesMax, unsentBytesMax, keeperReadBytesMax = 0 } = replica.limits;
+  const { responseBytesMax, unsentBytesMax, keeperReadBytesMax } = replica.limits;
   replica.limits.unsentBytesMax = Math.max(unsentBytesMax, 2 * responseBytesMax);
   replica.limits.keeperReadBytesMax = Math.max(keeperReadBytesMax, responseBytesMax);
   return server;

@@ -130,9 +130,4 @@ class OracleFile implements Oracle {
       return false;
     }
   }
-
-  /** @deprecated Use `isChosen`. */
-  isGranted(): boolean {
-    return this.isChosen();
-  }
 }

@@ -36,21 +36,12 @@ const legacyFileName = 'meerkat.lock';
 /** Pause between attempts to take the abstract name or the flock. */
 const retryMs = 20;
 
-interface NamedOwner extends Partial<LockOwner> {
-  readonly pid: number;
-  /** @deprecated Has no effect. */
-  readonly started?: string;
-  /** @deprecated Has no effect. */
-  readonly boot?: string;
-}
-
 /** Another server uses the directory. */
 export class DirectoryLockedError extends Error {
   override readonly name: string = 'DirectoryLockedError';
 
-  constructor(directory: string, owner: NamedOwner | null) {
-    const where =
-      owner?.host === undefined || owner.host === hostname() ? '' : ` on host ${owner.host}`;
+  constructor(directory: string, owner: LockOwner | null) {
+    const where = owner === null || owner.host === hostname() ? '' : ` on host ${owner.host}`;
     const other =
       owner === null ? 'another server' : `the server with process id ${owner.pid}${where}`;
     super(

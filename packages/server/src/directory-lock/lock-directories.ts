@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { DeclaredReplicaConfig } from '@meerkat/engine';
+import type { ReplicaConfig } from '@meerkat/engine';
 import { toDiskError } from '../ports/disk-error.ts';
 import { createDirectories } from '../ports/make-directories.ts';
 import { DataDirectoryLock, DirectoryLockedError, type LockEvents } from './data-directory-lock.ts';
@@ -12,7 +12,7 @@ import { DataDirectoryLock, DirectoryLockedError, type LockEvents } from './data
  * @throws DiskError when a directory cannot be created or written to
  */
 export async function lockDataDirectories(
-  { dataDir, dataLogDir, snapshot }: DeclaredReplicaConfig,
+  { dataDir, dataLogDir, snapshot }: ReplicaConfig,
   events: LockEvents,
 ): Promise<readonly DataDirectoryLock[]> {
   const locks: DataDirectoryLock[] = [];

@@ -19,7 +19,7 @@ export const overdueSync: Word = ({ view, syncOverdueMs }) => {
 
 /** The line of `mntr` about `acceptLossAutomatically`, for a member that does not serve. */
 export const lossSetting: Word = ({ view, config }) =>
-  config.acceptsLoss === true && !view.serving ? 'zk_meerkat_accepts_loss\t1\n' : '';
+  config.acceptsLoss && !view.serving ? 'zk_meerkat_accepts_loss\t1\n' : '';
 
 /** The lines of `notes`. Texts are in Base64, because readers search the whole report for words. */
 export const notes: Word = (context) =>

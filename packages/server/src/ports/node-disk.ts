@@ -22,12 +22,6 @@ import { PlainWritableFile } from './plain-writable-file.ts';
 import { openReadableFile } from './readable-files.ts';
 import { replaceTogether } from './small-files.ts';
 
-interface FileOptions extends Partial<CreateOptions> {
-  readonly replace: boolean;
-  /** @deprecated Use `compression`. */
-  readonly packing?: CreateOptions['compression'];
-}
-
 /** The file system, through `node:fs`. */
 export class NodeDisk implements Disk {
   readonly #onRead: (bytes: number) => void;
@@ -201,8 +195,8 @@ export class NodeDisk implements Disk {
     };
   }
 
-  create(path: string, options: FileOptions): WritableFile {
-    const compression = options.compression ?? options.packing ?? 'none';
+  create(path: string, options: CreateOptions): WritableFile {
+    const { compression } = options;
     const flags = options.replace ? 'w' : 'wx';
     const file = this.#attempt(path, 'create', () => fs.openSync(path, flags, fileModes.file));
     const plain = new PlainWritableFile(path, file);

@@ -138,11 +138,6 @@ export class NodePeerNetwork implements PeerNetwork {
     return refusal;
   }
 
-  /** @deprecated Use `checkPeer`. */
-  checkClaim(id: PeerStreamId, expected: ExpectedServer): string | null {
-    return this.checkPeer(id, expected);
-  }
-
   send(id: PeerStreamId, bytes: Uint8Array, start: number, end: number): boolean {
     const stream = this.#streams.get(id);
     if (stream === undefined || stream.isClosed || stream.socket.destroyed) return true;

@@ -107,7 +107,7 @@ export class OperatorSteps {
   #setPriority(member: EnsembleMember, leaderPriority: number): void {
     const { ensemble } = member.config;
     if (ensemble === null || member.isJava) return;
-    if (leaderPriority === (ensemble.leaderPriority ?? 0)) return;
+    if (leaderPriority === ensemble.leaderPriority) return;
     this.#world.crash(member, 'kill');
     const limits = { ...ensemble.limits, preferredAfterMs: this.#world.tickTimeMs };
     member.config = { ...member.config, ensemble: { ...ensemble, leaderPriority, limits } };

@@ -215,7 +215,7 @@ function drawSettings(random: SeededRandom): EnsembleSettings {
     clients: 1,
     latencyMs: [1, 1 + random.below(3)],
     diskLatencyMs: random.below(3) / 4,
-    electionHoldMs: defaultEnsembleConfig.electionHoldMs ?? 0,
+    electionHoldMs: defaultEnsembleConfig.electionHoldMs,
     rare: { ensemble: { initLimitTicks: 10, syncLimitTicks: pick(random, [5, 5, 5, 10]) } },
   };
 }

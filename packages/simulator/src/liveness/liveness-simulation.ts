@@ -511,7 +511,7 @@ function drawSettings(random: SeededRandom): EnsembleSettings {
     diskLatencyMs: random.below(3) / 4,
     separateLogs,
     onlyLogsGetSlow: separateLogs,
-    electionHoldMs: defaultEnsembleConfig.electionHoldMs ?? 0,
+    electionHoldMs: defaultEnsembleConfig.electionHoldMs,
     rare: { ensemble: { initLimitTicks, syncLimitTicks } },
   };
 }

@@ -111,7 +111,7 @@ export function drawSpares(random: SeededRandom, voters: number): number {
 /** Draws `electionHoldMs`: none, the default, or a time that often ends within an election. */
 export function drawHoldMs(random: SeededRandom): number {
   if (random.percent(40)) return 0;
-  return random.percent(70) ? (defaultEnsembleConfig.electionHoldMs ?? 0) : 1 + random.below(600);
+  return random.percent(70) ? defaultEnsembleConfig.electionHoldMs : 1 + random.below(600);
 }
 
 /** Draws `earlyCommits` from a random sequence of its own, for every kind of simulation. */

@@ -7,7 +7,7 @@ export const javaMutants: readonly Mutant[] = [
     fault: 'a leader believes the zxid that a Java follower reports',
     detectedBy: { violation: 'a disk that lost nothing is trusted' },
     file: 'engine/replication/learner-master/java-logs.js',
-    find: 'ensemble.repairJavaFollowers === false',
+    find: '!ensemble.repairJavaFollowers',
     replace: 'true',
   },
   {

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Cluster } from '@meerkat/api';
-import { completeReplicaConfig } from '@meerkat/engine';
 import type { Zxid } from '@meerkat/protocol';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { completeCommands } from '../../base/command-line.ts';
@@ -100,7 +99,7 @@ function allChecks(
 ): Record<string, Check> {
   const { members, own } = survey;
   const config = local?.config ?? null;
-  const replica = config && completeReplicaConfig(config.replica);
+  const replica = config?.replica ?? null;
   const configPath = resolve(config?.file ?? '');
   const files =
     replica &&

@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ArchiveError, StoppedMember } from '@meerkat/archive';
-import { completeReplicaConfig } from '@meerkat/engine';
 import {
   lockDataDirectories,
   moveMembersToDynamicFile,
@@ -16,7 +15,7 @@ export function localMember(file: string, { replica }: ServerConfig): StoppedMem
   const useDynamicFile = (version: number): void =>
     moveMembersToDynamicFile(file, `${resolve(file)}.dynamic.${version.toString(16)}`, []);
   const ports = { disk: new NodeDisk(), clock: new NodeClock(), random: new NodeRandom() };
-  return new StoppedMember({ ...ports, useDynamicFile }, completeReplicaConfig(replica));
+  return new StoppedMember({ ...ports, useDynamicFile }, replica);
 }
 
 /** Runs an action while no Meerkat server and no other restore can use the member's files. */

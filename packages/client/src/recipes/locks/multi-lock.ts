@@ -8,8 +8,6 @@ import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/wait
 export interface MultiLease extends AsyncDisposable {
   /** One lease per lock, in the given order. */
   readonly leases: readonly Lease[];
-  /** @deprecated Use `leases`. */
-  readonly holds: readonly Lease[];
   /** The fencing tokens, in the given order. */
   readonly tokens: readonly bigint[];
   /** Aborts when the first of the leases is lost. */
@@ -77,10 +75,6 @@ class LeaseGroup implements MultiLease {
       else addAbortListener(lost, onLost);
       addAbortListener(this.#released.signal, () => removeAbortListener(lost, onLost));
     }
-  }
-
-  get holds(): readonly Lease[] {
-    return this.leases;
   }
 
   get tokens(): readonly bigint[] {

@@ -49,8 +49,6 @@ export interface Work extends AsyncDisposable {
    * `lockPath`.
    */
   release(): Promise<void>;
-  /** @deprecated Use `release`. */
-  giveBack(): Promise<void>;
 }
 
 /** The consumer side of all work queues. */
@@ -116,11 +114,6 @@ export abstract class WorkSource {
   /** Adds items in one znode. `order` goes between `queue-` and the sequence number. */
   protected async putItems(order: string, items: readonly Data[]): Promise<void> {
     await this.#nodes.put(itemName + order, encodeItems(items));
-  }
-
-  /** @deprecated Use `putItems`. */
-  protected putAt(order: string, items: readonly Data[]): Promise<void> {
-    return this.putItems(order, items);
   }
 
   /** An item that cannot be decoded stays locked by this session, or it would stop every worker. */
@@ -289,11 +282,6 @@ class TakenWork implements Work {
   release(): Promise<void> {
     this.#finishing ??= this.#nodes.unlock(this.#item.lock);
     return this.#finishing;
-  }
-
-  /** @deprecated Use `release`. */
-  giveBack(): Promise<void> {
-    return this.release();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

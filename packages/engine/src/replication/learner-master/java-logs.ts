@@ -61,7 +61,7 @@ export class JavaLogs {
 
   #mayHaveGap({ isJava, type, sid, peerLastZxid }: LearnerHandler): boolean {
     const { ensemble, view, epochs, state } = this.#context;
-    if (ensemble.repairJavaFollowers === false || !isJava || peerLastZxid <= 0) return false;
+    if (!ensemble.repairJavaFollowers || !isJava || peerLastZxid <= 0) return false;
     // An uncommitted proposal of this leader reaches the tree only from the log, behind all others.
     const isOfEpoch =
       epochOf(peerLastZxid) === epochs.currentEpoch && counterOf(peerLastZxid) !== 0;

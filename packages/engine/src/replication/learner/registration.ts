@@ -9,7 +9,7 @@ import { type AckEpoch, type LearnerInfo, zabVersion } from '../wire/sync-packet
 /** Returns FOLLOWERINFO or OBSERVERINFO. */
 export function learnerInfoOf(context: MemberContext, isObserver: boolean): LearnerInfo {
   const { ensemble, epochs, view, state, backoff, config, trust } = context;
-  const takesKeeperWrites = config.keeperExtensions === true;
+  const takesKeeperWrites = config.keeperExtensions;
   return {
     sid: ensemble.myId,
     type: isObserver ? 'observer' : 'participant',
@@ -25,10 +25,10 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
         takesKeeperWrites,
         renewsLease: true,
         leavesEarly: true,
-        commitsEarly: ensemble.earlyCommits === true,
+        commitsEarly: ensemble.earlyCommits,
         answersEarly: true,
       },
-      priority: ensemble.leaderPriority ?? 0,
+      priority: ensemble.leaderPriority,
       neededZxid: backoff.isActive ? backoff.neededZxid(context.lastZxid) : undefined,
     },
   };

@@ -18,7 +18,7 @@ export type MemberTimer = (typeof memberTimers)[number];
 export interface MemberServices {
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;
-  readonly limits: Required<EnsembleLimits>;
+  readonly limits: EnsembleLimits;
   readonly timeouts: Timeouts;
   readonly clock: Clock;
   readonly runningClock: RunningClock;

@@ -39,13 +39,13 @@ export type Timeouts = Readonly<Record<`${SessionTime | PeerTime | KeyTime}Ms`, 
 export function timeoutsOf(
   { tickTimeMs: tickMs, minSessionTimeoutMs }: ReplicaConfig,
   ensemble: EnsembleConfig,
-  limits: Required<EnsembleLimits>,
+  limits: EnsembleLimits,
 ): Timeouts {
   const pingMs = tickMs / 2;
   const syncLimitMs = ensemble.syncLimitTicks * tickMs;
   const reportedSessionMs = Math.min(minSessionTimeoutMs, 4 * pingMs);
   const leasedSessionMs = Math.max(reportedSessionMs, limits.leaseTimeoutMsMin);
-  const wantedMs = Math.max(ensemble.leaderTimeoutMs ?? 0, limits.leaseTimeoutMsMin);
+  const wantedMs = Math.max(ensemble.leaderTimeoutMs, limits.leaseTimeoutMsMin);
   const leaderMs = ensemble.leaderTimeoutMs ? Math.min(wantedMs, syncLimitMs) : 0;
   const roundMs = Math.ceil(
     Math.min(pingMs, leasedSessionMs / 4, roundShare * leaderMs || Infinity),

@@ -78,7 +78,7 @@ export class ElectionHold implements HandshakeHolder, TimerListener {
 
   /** The longest hold, ms. With 0, members behave like ZooKeeper's. */
   get limitMs(): number {
-    return this.#context.ensemble.electionHoldMs ?? 0;
+    return this.#context.ensemble.electionHoldMs;
   }
 
   /** Applies transactions during a hold; null at other times. */

@@ -44,7 +44,7 @@ export class KeeperMembers {
   hearLearner({ sid, addition }: Learner, learners: readonly Learner[]): boolean {
     const { config, view } = this.#context;
     const isAble = addition?.capabilities.takesKeeperWrites === true;
-    if (config.keeperExtensions !== true || isAble === this.#ids.has(sid)) return false;
+    if (!config.keeperExtensions || isAble === this.#ids.has(sid)) return false;
     const others = [...this.#ids].filter(
       (id) => id !== sid && (view.member(id) !== null || learners.some((each) => each.sid === id)),
     );

@@ -1,6 +1,6 @@
 import { assert, asZxid, epochOf, type Zxid } from '@meerkat/protocol';
 import type { EnsembleConfig } from '../../base/ensemble-config.ts';
-import { defaultEnsembleLimits, type EnsembleLimits } from '../../base/limits.ts';
+import type { EnsembleLimits } from '../../base/limits.ts';
 import {
   type Clock,
   type Disk,
@@ -62,7 +62,7 @@ export class MemberContext implements MemberServices {
   readonly config: ReplicaConfig;
   readonly ensemble: EnsembleConfig;
   /** The limits of `ensemble`, with the defaults of those that it leaves out. */
-  readonly limits: Required<EnsembleLimits>;
+  readonly limits: EnsembleLimits;
   readonly timeouts: Timeouts;
   readonly clock: Clock;
   readonly runningClock: RunningClock;
@@ -98,7 +98,7 @@ export class MemberContext implements MemberServices {
     this.member = member;
     this.config = state.config;
     this.ensemble = ensemble;
-    this.limits = { ...defaultEnsembleLimits, ...ensemble.limits };
+    this.limits = ensemble.limits;
     this.timeouts = timeoutsOf(this.config, ensemble, this.limits);
     this.clock = ports.clock;
     this.runningClock = new RunningClock(ports.clock, this.timeouts.roundMs);
@@ -118,7 +118,7 @@ export class MemberContext implements MemberServices {
       this.config.limits.recentBlockBytes,
     );
     this.trust = new Trust(this);
-    this.preference = new Preference(ensemble.leaderPriority ?? 0, this.limits.preferredAfterMs);
+    this.preference = new Preference(ensemble.leaderPriority, this.limits.preferredAfterMs);
     this.packetLimits = {
       dataBytesMax: limits.frameBytesMax + limits.extraBytesMax,
       authIdsMax: ensemble.limits.forwardedIdsMax,

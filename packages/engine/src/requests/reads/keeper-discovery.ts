@@ -1,6 +1,5 @@
 /** Answers the znodes from which ClickHouse learns what this member offers. */
 import { ErrorCode, type JuteReader, type JuteWriter, utf8 } from '@meerkat/protocol';
-import { defaultLimits } from '../../base/limits.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import { type KeeperZnode, keeperZnodeAt } from '../../transactions/keeper-znodes.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
@@ -17,7 +16,7 @@ export function keeperGetData(
   const znode = readKeeperZnode(reader);
   if (znode === null) return getData(state, connection, reader, reply);
   if (znode !== 'max_request_size') {
-    const { frameBytesMax, keeperFrameBytesMax = defaultLimits.keeperFrameBytesMax } = state.limits;
+    const { frameBytesMax, keeperFrameBytesMax } = state.limits;
     connection.speaksKeeper = true;
     // A request has run, so the client has a session and the identity that is required.
     connection.frames.frameBytesMax = Math.max(frameBytesMax, keeperFrameBytesMax);

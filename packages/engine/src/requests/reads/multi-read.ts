@@ -13,7 +13,7 @@ export function multiRead(
   reader: JuteReader,
   reply: JuteWriter,
 ): ErrorCode {
-  const { multiReadOperationsMax: countMax = 0, multiReadBytesMax: bytesMax = 0 } = state.limits;
+  const { multiReadOperationsMax: countMax, multiReadBytesMax: bytesMax } = state.limits;
   const replyStart = reply.length;
   let contentBytes = 0;
   // The rest of a refused request is still decoded: a malformed one is MARSHALLINGERROR.

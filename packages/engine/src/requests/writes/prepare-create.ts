@@ -48,10 +48,7 @@ export function prepareCreate(context: WriteContext, type: OpCode, counterMin?: 
   request.setName(context.reader, parent.createCounter);
   if (checkPath(name.bytes, name.start, name.end) !== 0) return ErrorCode.badArguments;
   // If stored, it would reach servers that do not offer what it announces.
-  if (
-    config.keeperExtensions === true &&
-    keeperZnodeAt(name.bytes, name.start, name.end) !== null
-  ) {
+  if (config.keeperExtensions && keeperZnodeAt(name.bytes, name.start, name.end) !== null) {
     return ErrorCode.badArguments;
   }
   request.hash = continueHash(parentHash, name.bytes, name.start + slash - path.start, name.end);

@@ -32,7 +32,7 @@ import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
  */
 export function prepareMulti(context: WriteContext): ErrorCode {
   const { reader, writer, state } = context;
-  const hasKeeper = state.config.keeperExtensions === true;
+  const hasKeeper = state.config.keeperExtensions;
   const count = countOperations(reader, state.limits.multiOperationsMax, hasKeeper);
   const countAt = writer.reserve(4);
   let keeper: KeeperOperations | null = null;

@@ -187,7 +187,7 @@ export class BackupAnswers {
   async #copy({ directory, ended: { signal } }: Run, source: CopySource): Promise<DataFile> {
     const config = { ...this.#context.config.replica, ensemble: null };
     const workerData: CopyJob = { config, source, directory };
-    const memory = new SecondTree(this.#context.config.memoryLimitBytes ?? null);
+    const memory = new SecondTree(this.#context.config.memoryLimitBytes);
     if (source.kind === 'own') memory.check(this.#context.replica.state.tree.dataBytes);
     const thread = new TaskThread('#copy-worker', memory, { workerData });
     return await thread.receive<DataFile>(signal).finally(() => thread.stop());

@@ -11,7 +11,7 @@ export interface BackupConfig {
   /** The period that a prune keeps restorable, ms; null for no pruning. `backup.keep`. */
   readonly keepMs: number | null;
   /** Whether an empty server waits while its store cannot be read. `backup.awaitStore`. */
-  readonly awaitsStore?: boolean;
+  readonly awaitsStore: boolean;
 }
 
 /** There is no backup by default. */

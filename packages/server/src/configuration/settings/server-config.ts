@@ -27,10 +27,10 @@ export interface ServerConfig {
   readonly backup: BackupConfig;
   /** Whether the authors of transactions are recorded. `history.authors`. */
   readonly recordsAuthors: boolean;
-  /** Whether a member ends a wait by itself. `acceptLossAutomatically`. Default: false. */
-  readonly acceptsLoss?: boolean;
-  /** `memoryLimit`; Infinity for none. Default: null, which is the limit of the kernel. */
-  readonly memoryLimitBytes?: number | null;
+  /** Whether a member ends a wait by itself. `acceptLossAutomatically`. */
+  readonly acceptsLoss: boolean;
+  /** `memoryLimit`; Infinity for none, null for the limit of the kernel. */
+  readonly memoryLimitBytes: number | null;
   readonly admin: AdminConfig;
 }
 
@@ -58,8 +58,6 @@ export interface ClientPortConfig {
   readonly maxCnxns: number;
   /** Time limit for the handshake, ms. `nio.sessionlessCnxnTimeout`. */
   readonly handshakeTimeoutMs: number;
-  /** @deprecated Use `handshakeTimeoutMs`, which this replaces if a program sets it. */
-  readonly handshakeMs?: number;
   /** `clientTcpKeepAlive`. */
   readonly tcpKeepAlive: boolean;
 }
