@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { test } from 'node:test';
-import { readConfigurationArguments, silentLog, startServer } from './published.ts';
+import { type Log, readConfigurationArguments, silentLog, startServer } from './published.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 
 test('a program starts a server without a log of its own', async (t) => {
@@ -20,13 +20,13 @@ test("a program's log without warnRateLimited gets those warnings by warn", asyn
     'nio.sessionlessCnxnTimeout': '1',
   };
   const { config } = readConfigurationArguments(['0', temporaryDirectory(t)], {}, keys);
-  const { warnRateLimited: _, ...log } = silentLog;
-  const warn = t.mock.fn();
-  const server = await startServer(config, { ...log, warn });
+  const warnings: string[] = [];
+  const log: Log = { ...silentLog, warn: (...line) => warnings.push(JSON.stringify(line)) };
+  delete log.warnRateLimited;
+  const server = await startServer(config, log);
   t.after(() => server.close());
-  warn.mock.resetCalls();
   await once(createConnection(server.port, '127.0.0.1').resume(), 'close');
-  assert.match(JSON.stringify(warn.mock.calls.map((call) => call.arguments)), /handshake/);
+  assert.match(warnings.join(), /handshake/);
 });
 
 test('startServer() says how to get a configuration if it is given something else', async () => {

@@ -76,7 +76,7 @@ export type HoldEndReason =
   | 'epoch'
   /** The election has put another configuration in force. */
   | 'configuration'
-  /** The lost leader did not log moves: it ran ZooKeeper, an earlier release, or without a hold. */
+  /** The lost leader did not log moves: it ran ZooKeeper, or without a hold. */
   | 'leader'
   /** The session has ended or moved, its client has left, or its replies exceeded a limit. */
   | 'session'

@@ -156,8 +156,8 @@ function replaced(newMembers: string, options: ReconfigOptions): QuorumConfig {
       'The new configuration has one voter and observers, which needs standaloneEnabled=false',
     );
   }
-  // Java checks only joining members. Its votes, and those of 0.3.0, do not name their sender, so
-  // such a server at the address of another voter would vote for it.
+  // Java checks only joining members. Its votes do not name their sender, so such a server
+  // at the address of another voter would vote for it.
   const members = [...config.members.values()];
   const owners = new Map<string, QuorumMember>();
   for (const observer of members.filter(({ type }) => type === 'observer')) {

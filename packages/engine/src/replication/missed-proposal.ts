@@ -18,7 +18,7 @@ export function proposalFor({ leader }: Candidate, context: MemberContext): stri
   // Those who have missed a proposal without a quorum must remain free to elect without it.
   const takers = view.voters.filter((sid) => {
     const { isPresent, runs } = voters.get(sid);
-    // ZooKeeper and 0.3.0 take no proposal.
+    // ZooKeeper takes no proposal.
     return sid === ensemble.myId || (isPresent && runs === 'meerkat');
   });
   return trust.admit(takers) === 'refused' ? undefined : formatQuorumConfig(lastSeen.config);

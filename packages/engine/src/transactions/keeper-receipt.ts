@@ -6,7 +6,7 @@
  * receipt = check of "/", version 0, [int operation code, int number of its changes, its reply]
  * ```
  *
- * ZooKeeper and earlier releases read a check, which has no effect, and not the bytes in brackets.
+ * ZooKeeper reads a check, which has no effect, and not the bytes in brackets.
  * The member of the client answers from these alone, so it keeps no state for the request, and the
  * answer is the same when a held write turns up in the history of another leader.
  */

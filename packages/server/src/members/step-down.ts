@@ -31,7 +31,7 @@ export function stepDown(member: Member | null, log: Log, order: StepDownOrder):
   return 'begun';
 }
 
-/** Encodes an order like a question to the admin thread, so that earlier releases decline it. */
+/** Encodes an order like a question to the admin thread. */
 export function stepDownQuestion(order: StepDownOrder): string {
   return JSON.stringify(['stepDown', order]);
 }

@@ -127,7 +127,7 @@ for (const [name, place] of Object.entries(places)) {
 test('a client is disconnected first also if the leader reads no sessions in the reports', () => {
   const link = new SlowLink(places['a follower'], 20_000);
   const { touchedSessions } = link.slow.replica?.intake ?? assert.fail();
-  // 0.4.0 takes sessions only from the answers to PINGs, and none comes during the burst.
+  // The leader then has sessions only from the answers to PINGs, and none comes during the burst.
   touchedSessions.take = () => {};
   link.burst(80_000);
   link.run(70_000);

@@ -17,7 +17,7 @@ export type HandoverRefusal =
   | 'notLeader'
   /** A reconfiguration is pending. */
   | 'membersChanging'
-  /** A follower runs ZooKeeper, or a release without handovers. */
+  /** A follower runs ZooKeeper. */
   | 'olderFollower'
   /** The remaining voters are no quorum. */
   | 'noQuorum'
@@ -55,7 +55,7 @@ export class Handover {
     const { view, ensemble } = this.#context;
     const followers = this.#followers();
     if (view.lastSeen !== null) return 'membersChanging';
-    if (followers.some((link) => !takesHandover(link))) return 'olderFollower';
+    if (followers.some(({ addition }) => addition === null)) return 'olderFollower';
     if (this.#candidates().length === 0) return 'noSuccessor';
     const voters = followers.map(({ sid }) => sid).concat(this.#isStaying ? ensemble.myId : []);
     return view.isQuorum(voters) ? null : 'noQuorum';
@@ -114,12 +114,8 @@ export class Handover {
     assert(this.successor === null, 'a leader names one successor', successor);
     this.successor = successor;
     for (const link of this.#master.learners) {
-      if (link.stage !== LearnerStage.serving || !takesHandover(link)) continue;
+      if (link.stage !== LearnerStage.serving || link.addition === null) continue;
       link.sendAway(successor);
     }
   }
-}
-
-function takesHandover({ addition }: LearnerHandler): boolean {
-  return addition?.capabilities.takesHandover === true;
 }

@@ -299,10 +299,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // The claims are checked when the quorum is counted, by all that is known then.
       const mayCount = link.claim !== null || link.peerLastZxid !== -1;
       if (mayCount && isFirstAcceptance(link, currentEpoch, this.epoch, view)) {
-        this.#agreement.addAcceptance(
-          link.sid,
-          link.addition?.capabilities.confirmsEpoch ? link : null,
-        );
+        this.#agreement.addAcceptance(link.sid, link.addition === null ? null : link);
       }
     }
     if (this.#state.kind === 'promise') this.#synchroniseWhenAccepted();

@@ -36,7 +36,7 @@ export class LeaseGrants implements TimerListener {
     this.#context.clock.cancelTimer(this.#timer);
   }
 
-  /** Counts the next round of PINGs too, because ZooKeeper and earlier releases answer no other. */
+  /** Counts the next round of PINGs too, because ZooKeeper answers no other. */
   countPings(): void {
     const { clock, lease } = this.#context;
     const sentMs = clock.monotonicMs();
@@ -77,7 +77,7 @@ export class LeaseGrants implements TimerListener {
     const isMixed = [...voters.all].some(
       ([sid, { runs }]) => view.member(sid) && runs === 'zookeeper',
     );
-    return !isMixed && learners.every(({ addition }) => addition?.capabilities.leavesEarly);
+    return !isMixed && learners.every(({ addition }) => addition !== null);
   }
 
   #onReport(link: LearnerHandler, { origin, roundMs, sentMs, sessions }: LeaseReport): void {
@@ -105,9 +105,10 @@ export class LeaseGrants implements TimerListener {
     for (const link of this.#master.learners) {
       if (!link.isFollowing) continue;
       // The PINGs of a voter without a lease wait behind a burst, so any of its bytes have to do.
-      const roundMs = link.addition?.capabilities.renewsLease
-        ? (link.contact.reporters.get(0)?.roundMs ?? -1)
-        : Math.min(link.contact.heardMs, this.#master.leases.round.roundMs);
+      const roundMs =
+        link.addition !== null
+          ? (link.contact.reporters.get(0)?.roundMs ?? -1)
+          : Math.min(link.contact.heardMs, this.#master.leases.round.roundMs);
       answered.set(link.sid, roundMs);
     }
     return agreedNumber(answered, view);

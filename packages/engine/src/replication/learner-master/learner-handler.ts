@@ -327,9 +327,8 @@ export class LearnerHandler implements PacketReceiver {
 
   /** Answers a revalidation, or reports or confirms a move, unless it has left. */
   sendRevalidation(revalidation: Revalidation): void {
-    // Any other learner would take a confirmation for the answer, and run requests too early.
-    const takesIt = this.addition?.capabilities.answersEarly === true;
-    if (revalidation.result === 'confirmed' && !takesIt) return;
+    // ZooKeeper would take a confirmation for the answer, and run requests too early.
+    if (revalidation.result === 'confirmed' && this.addition === null) return;
     if (this.#stage === LearnerStage.serving) writeRevalidation(this.outbox, revalidation);
   }
 
@@ -468,6 +467,12 @@ export class LearnerHandler implements PacketReceiver {
     if (protocolVersion < zabVersion) {
       this.#info = { ...unknownLearner, sid };
       return this.#drop(`its protocol version ${protocolVersion} is not supported`);
+    }
+    if (info.isOutdated) {
+      this.#info = { ...unknownLearner, sid };
+      return this.#drop(
+        'it runs Meerkat before 0.7.0, which cannot follow this release. Upgrade it',
+      );
     }
     this.#info = info;
     this.#advance(LearnerStage.epoch);

@@ -221,7 +221,6 @@ export class LearnerMaster implements PeerStreamEvents {
     const capabilities = {
       keeperMembers: keeperMembers.announced,
       logsMoves: hold.areMovesLogged,
-      takesProgress: true,
       leaseKey: this.leases.offer(learner),
     };
     const isPadded = configText !== null && joinTimeout.isPadding;

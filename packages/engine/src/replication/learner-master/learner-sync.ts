@@ -200,8 +200,7 @@ export class LearnerSync {
    */
   #hasLedIdleEpoch({ addition, peerLastZxid }: LearnerHandler): boolean {
     const { hold, recent } = this.#context;
-    const takesHandover = addition?.capabilities.takesHandover === true;
-    if (hold.limitMs === 0 || !takesHandover || !recent.hasCommitted) return false;
+    if (hold.limitMs === 0 || addition === null || !recent.hasCommitted) return false;
     return counterOf(peerLastZxid) === 0 && peerLastZxid > recent.zxidOf(recent.committedEnd - 1);
   }
 

@@ -26,7 +26,7 @@ export class LeaseStreams {
 
   /** Returns the key for a learner's second stream; undefined when it gets no lease. */
   offer({ stream, addition }: LearnerHandler): number | undefined {
-    if (this.onReport === null || addition?.capabilities.renewsLease !== true) return undefined;
+    if (this.onReport === null || addition === null) return undefined;
     if (!this.#offered.has(stream)) this.#offered.set(stream, null);
     return stream;
   }

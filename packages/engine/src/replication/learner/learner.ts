@@ -314,14 +314,16 @@ export class Learner
   #onHistory(packet: ReceivedPacket): void {
     const data = dataReader(packet);
     const addition = readLeaderAddition(data);
-    if (addition === null) return this.refuse(packet);
+    if (addition === null) {
+      throw new JuteError('its claim cannot be read. If it runs Meerkat before 0.7.0, upgrade it');
+    }
     const { claim, capabilities } = addition;
     this.#takeover.identity = claim;
     this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
     this.#context.hold.areMovesLogged = capabilities.logsMoves;
     // An observer's claim may come from a follower of ZooKeeper, but then no moves are logged.
     this.#forwardedWrites.doesLeaderConfirmSyncs = !this.#isObserver || capabilities.logsMoves;
-    this.#reports.isAllowed = capabilities.takesProgress;
+    this.#reports.isAllowed = true;
     this.#broadcast.needsEachAck = false;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;
     const [target, key] = [this.#connector.targetOf(this.#stream), capabilities.leaseKey];

@@ -6,8 +6,7 @@
  * Those limits also bound how late a client learns that its session has ended. So a learner that
  * reports while it serves also sends a sync. Until that is answered, the end of a session may be
  * waiting behind the data. After `syncLimit`, the learner is *far behind*, and keeps no clients
- * until a sync is answered in time. That covers what a lease does not: paused clients, and leaders
- * that run 0.4.0.
+ * until a sync is answered in time. That covers what a lease does not: paused clients.
  */
 import { assert } from '@meerkat/protocol';
 import { dependsOnLeader } from '../liveness/session-lease.ts';

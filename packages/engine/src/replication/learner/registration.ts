@@ -19,15 +19,7 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
     schemes: schemeList(state),
     addition: {
       claim: trust.claim,
-      capabilities: {
-        takesHandover: true,
-        confirmsEpoch: true,
-        takesKeeperWrites,
-        renewsLease: true,
-        leavesEarly: true,
-        commitsEarly: ensemble.earlyCommits,
-        answersEarly: true,
-      },
+      capabilities: { takesKeeperWrites, commitsEarly: ensemble.earlyCommits },
       priority: ensemble.leaderPriority,
       neededZxid: backoff.isActive ? backoff.neededZxid(context.lastZxid) : undefined,
     },

@@ -20,7 +20,7 @@
  * the clock before it sends anything to a client (`check`).
  *
  * A leader has answered the handshake of each connection, so its lease starts no earlier than the
- * connection. A learner has no lease if its master runs ZooKeeper or an earlier release.
+ * connection. A learner has no lease if its master runs ZooKeeper.
  */
 import { assert } from '@meerkat/protocol';
 import type { TimerListener } from '../../base/ports.ts';

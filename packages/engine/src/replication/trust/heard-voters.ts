@@ -10,13 +10,7 @@ import type { Clock } from '../../base/ports.ts';
 import { type Notification, PeerState } from '../../election/index.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
 import type { LearnerAddition } from '../wire/additions.ts';
-import {
-  claimIn,
-  type HistoryClaim,
-  type Program,
-  parseClaimFields,
-  programOf,
-} from '../wire/history-claim.ts';
+import { claimIn, type HistoryClaim, parseClaimFields } from '../wire/history-claim.ts';
 import { emptyClaim } from './claims.ts';
 import { areForeign } from './lineage.ts';
 import { mayHaveMoreWrites } from './other-lists.ts';
@@ -27,6 +21,9 @@ export interface HeardVote extends Notification {
   readonly number: number;
   readonly heardMs: number;
 }
+
+/** The program of a member. */
+type Program = 'zookeeper' | 'meerkat';
 
 export interface HeardVoter extends Heard {
   /** The program that has sent its last vote; null before the first. Also known of observers. */
@@ -123,7 +120,7 @@ export class HeardVoters {
     const isOurs = claim !== null && !areForeign(trust.claim, claim);
     const leader = !isLooking ? vote.leader : isOurs ? null : last.leader;
     this.#update(sid, {
-      runs: senderOf(vote, made),
+      runs: senderOf(vote),
       vote,
       hasNewDisk: last.hasNewDisk || (isLooking && isEmpty),
       ...this.#evidenceOf(sid, { claim, leader, list }),
@@ -136,7 +133,7 @@ export class HeardVoters {
     if (view.member(sid) === null) return;
     const fields = parseClaimFields(vote.claimText);
     const claim = claimIn(fields);
-    this.#update(sid, { runs: senderOf(vote, claim) });
+    this.#update(sid, { runs: senderOf(vote) });
     if (!trust.isFormerVoter(sid)) return;
     if (vote.state === PeerState.looking && typeof fields.lastZxid === 'number') {
       this.hearFormerVoter(sid, claim, fields.lastZxid);
@@ -201,9 +198,9 @@ export class HeardVoters {
   }
 }
 
-/** Returns the program that has sent a vote. A claim that cannot be read is a later release's. */
-function senderOf({ claimText }: Notification, claim: HistoryClaim | null): Program {
-  return claim === null && claimText !== undefined ? 'meerkat' : programOf(claim);
+/** Returns the program that has sent a vote. A claim that cannot be read is another release's. */
+function senderOf({ claimText }: Notification): Program {
+  return claimText === undefined ? 'zookeeper' : 'meerkat';
 }
 
 const unknown: HeardVoter = { ...unheard, runs: null, vote: null, hasNewDisk: false };

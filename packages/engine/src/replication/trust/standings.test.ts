@@ -174,7 +174,6 @@ test('row 1.9: any other voter counts, and may lead', () => {
   assert.equal(row(ours, { 2: ours }), kept);
   assert.equal(row(ours, { 2: { ...withoutId, files: 'marked' } }), kept);
   assert.equal(row({ ...ours, keepers: [1, 3] }, { 2: withoutId }), kept);
-  assert.equal(row(ours, { 2: { ...olderCopy, ownEpoch: null } }), kept);
 });
 
 test('row 1.10: a lost voter completes a quorum whose intact voters meet every quorum', () => {
@@ -200,7 +199,6 @@ test('row 2.2: a lost voter counts for a fork once a voter with data accepts the
   const accepting = { ...ours, acceptsLoss: true };
   assert.equal(row(accepting, { 2: emptyClaim }), 'lost true false forks');
   assert.equal(row(accepting, { 2: ours }), 'kept true true forks');
-  assert.equal(row({ ...accepting, ownEpoch: null }, { 2: ours }), 'kept true true continues');
   assert.equal(ownVote(standings(emptyClaim, { 2: accepting })), 'empty');
   assert.equal(admit(standings(ours, { 2: emptyClaim, 3: accepting }), [1, 2]), 'refused');
 });

@@ -101,11 +101,11 @@
  *       connected (`epoch-agreement.ts`)
  * ```
  *
- * # Beside ZooKeeper and earlier releases
+ * # Beside ZooKeeper
  *
- * Skip this if all disks have only been used by Meerkat 0.4.0 and later. ZooKeeper sends no claim
- * and stores no id. Data is *marked* if it has a final id, and also if its member has served from
- * it at its present address.
+ * These rules also cover the files of Meerkat before 0.4.0. ZooKeeper sends no claim and stores no
+ * id. Data is *marked* if it has a final id, and also if its member has served from it at its
+ * present address.
  *
  * ```text
  *  7.1  A voter without a claim is kept. It is never unlisted, and lets no voter count by 1.10.
@@ -114,10 +114,9 @@
  *       another id.
  *  7.4  A voter that has not joined a final id is unproven with unmarked data of a later epoch.
  *  7.5  A vote for a history that a quorum has run without does not count (`foreign-voters.ts`).
- *  7.6  A loss that 0.3.0 has accepted is a fork only if rule 1 fails: it also accepts by itself.
- *  7.7  An id is provisional again once this member serves while a keeper is empty by 7.2, and
+ *  7.6  An id is provisional again once this member serves while a keeper is empty by 7.2, and
  *       no quorum of the keepers runs Meerkat.
- *  7.8  ZooKeeper and 0.3.0 cannot be asked for 6.2, and count without an answer.
+ *  7.7  ZooKeeper cannot be asked for 6.2, and counts without an answer.
  * ```
  */
 import { assert } from '@meerkat/protocol';
@@ -130,7 +129,7 @@ import {
 } from '../../election/index.ts';
 import type { QuorumVerifier } from '../../quorum/quorum-verifier.ts';
 import type { QuorumView } from '../../quorum/quorum-view.ts';
-import { type HistoryClaim, programOf } from '../wire/history-claim.ts';
+import type { HistoryClaim } from '../wire/history-claim.ts';
 import { areForeign, hasStrayed, supersedes } from './lineage.ts';
 import { listOf, mayReplace, type OtherLists, otherListsOf } from './other-lists.ts';
 
@@ -403,12 +402,11 @@ function takesPart({ isPresent, claim }: Standing): boolean {
  */
 function waiverOf(rows: readonly Standing[], view: QuorumView, lists: OtherLists): Admission {
   assert(!rows.some((row) => row.isForeign && row.mayLead), 'no foreign voter waives rule 1');
-  const accepting = rows.filter(({ claim, mayLead }) => mayLead && claim?.acceptsLoss);
-  // An operator may know of a loss that no voter shows. See 7.6 for 0.3.0.
-  if (accepting.some(({ claim }) => programOf(claim) === 'meerkat')) return 'forks';
+  // An operator may know of a loss that no voter shows.
+  if (rows.some(({ claim, mayLead }) => mayLead && claim?.acceptsLoss)) return 'forks';
   const isComplete = view.meetsEveryQuorum(intactOf(rows), [...lists.stored, ...lists.shown]);
   if (isComplete && mayReplace(lists, new Set(rows.map(({ sid }) => sid)))) return 'continues';
-  return accepting.length > 0 ? 'forks' : 'refused';
+  return 'refused';
 }
 
 /** Whether this member takes the vote of a voter that looks for a leader. */
@@ -469,7 +467,7 @@ function hasRunAlone({ marks, epoch }: HistoryClaim, witnesses: readonly History
   if (epoch === 0 || at !== epoch) return false;
   return witnesses.some((each) => {
     const isJustRestored = each.id === null && each.formerId !== null;
-    const hasRun = !isJustRestored && (each.ownEpoch ?? each.epoch) >= epoch;
+    const hasRun = !isJustRestored && each.ownEpoch >= epoch;
     return hasRun && !each.marks.some(([, its]) => its === tag);
   });
 }

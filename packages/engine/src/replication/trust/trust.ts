@@ -307,7 +307,7 @@ export class Trust {
   }
 
   /**
-   * Applies row 7.7. Call it only while this member serves, because the voter then gets its
+   * Applies row 7.6. Call it only while this member serves, because the voter then gets its
    * history. While a quorum keeps the id, it needs no data without the id, which may be foreign.
    */
   #recordNewDisks(): void {

@@ -3,24 +3,20 @@
  * JSON object with the claim, so a member that does not know a field ignores it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
-import { claimIn, type HistoryClaim, readClaimFields, writeClaimFields } from './history-claim.ts';
+import {
+  type ClaimFields,
+  claimIn,
+  type HistoryClaim,
+  readClaimFields,
+  writeClaimFields,
+} from './history-claim.ts';
 
-/** The extensions of ZooKeeper's protocol that a learner supports. */
+/** The extensions of ZooKeeper's protocol that depend on a learner's keys. */
 export interface LearnerCapabilities {
-  /** It understands the packet of a handover. */
-  readonly takesHandover: boolean;
-  /** It answers the packet that asks whether it still holds the new epoch. */
-  readonly confirmsEpoch: boolean;
   /** It would prepare Keeper's writes as a leader. */
   readonly takesKeeperWrites: boolean;
-  /** It opens a second stream for a lease (`SessionLease`). */
-  readonly renewsLease: boolean;
-  /** It leaves a silent leader together with a quorum (`LearnerWatch`). */
-  readonly leavesEarly: boolean;
   /** It takes offers of early commits (`EarlyCommits`). */
   readonly commitsEarly: boolean;
-  /** It answers a handshake when the move is confirmed, before its commit (`SessionOpening`). */
-  readonly answersEarly: boolean;
 }
 
 /** The extensions that a leader supports. */
@@ -29,8 +25,6 @@ export interface LeaderCapabilities {
   readonly keeperMembers: readonly number[] | undefined;
   /** It logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves: boolean;
-  /** It understands the packet that reports progress. */
-  readonly takesProgress: boolean;
   /** The key with which this learner opens its second stream; absent if it gets no lease. */
   readonly leaseKey: number | undefined;
 }
@@ -51,6 +45,18 @@ export interface LeaderAddition {
   readonly capabilities: LeaderCapabilities;
 }
 
+/** The extensions that every learner with a claim has. A leader of 0.7.0 asks for each of them. */
+const learnerExtensions = {
+  takesHandover: true,
+  confirmsEpoch: true,
+  renewsLease: true,
+  leavesEarly: true,
+  answersEarly: true,
+} as const;
+
+/** The extensions that every leader with a claim has. A learner of 0.7.0 asks for it. */
+const leaderExtensions = { takesProgress: true } as const;
+
 /** Leaves out the fields that are empty, false or 0. */
 export function writeLearnerAddition(
   writer: JuteWriter,
@@ -59,6 +65,7 @@ export function writeLearnerAddition(
 ): void {
   const fields = {
     ...claim,
+    ...learnerExtensions,
     ...Object.fromEntries(Object.entries(capabilities).filter(([, isSet]) => isSet)),
     ...(priority > 0 && { priority }),
     neededZxid,
@@ -66,37 +73,46 @@ export function writeLearnerAddition(
   writeClaimFields(writer, fields, isPadded);
 }
 
-/** Returns null unless the rest of the packet starts with a valid claim. */
-export function readLearnerAddition(reader: JuteReader): LearnerAddition | null {
-  const fields = readClaimFields(reader);
+/**
+ * Whether a learner runs Meerkat before 0.7.0, the release that has added `answersEarly`. It would
+ * misread packets, so it is refused.
+ */
+export function isOutdatedLearner(fields: ClaimFields): boolean {
+  return Object.keys(fields).length > 0 && fields.answersEarly !== true;
+}
+
+/** Returns null unless the fields have a valid claim. */
+export function learnerAdditionIn(fields: ClaimFields): LearnerAddition | null {
   const claim = claimIn(fields);
   if (claim === null) return null;
   const { priority, neededZxid } = fields;
   return {
     claim,
     capabilities: {
-      takesHandover: fields.takesHandover === true,
-      confirmsEpoch: fields.confirmsEpoch === true,
       takesKeeperWrites: fields.takesKeeperWrites === true,
-      renewsLease: fields.renewsLease === true,
-      leavesEarly: fields.leavesEarly === true,
       commitsEarly: fields.commitsEarly === true,
-      answersEarly: fields.answersEarly === true,
     },
     priority: typeof priority === 'number' ? priority : 0,
     neededZxid: typeof neededZxid === 'number' ? neededZxid : undefined,
   };
 }
 
+export function writeLeaderAddition(
+  writer: JuteWriter,
+  { claim, capabilities }: LeaderAddition,
+  isPadded: boolean,
+): void {
+  writeClaimFields(writer, { ...claim, ...leaderExtensions, ...capabilities }, isPadded);
+}
+
 /** Returns null unless the packet starts with a valid claim. */
 export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
   const fields = readClaimFields(reader);
   const claim = claimIn(fields);
-  const { keeperMembers: ids, logsMoves, takesProgress, leaseKey } = fields;
+  const { keeperMembers: ids, logsMoves, leaseKey } = fields;
   const capabilities = {
     keeperMembers: Array.isArray(ids) ? ids.filter(Number.isInteger) : undefined,
     logsMoves: logsMoves === true,
-    takesProgress: takesProgress === true,
     leaseKey: Number.isSafeInteger(leaseKey) ? Number(leaseKey) : undefined,
   };
   return claim && { claim, capabilities };

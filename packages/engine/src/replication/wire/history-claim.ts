@@ -1,6 +1,6 @@
 /**
  * The claim of a member about its files, as JSON at the end of its votes and of its FOLLOWERINFO or
- * OBSERVERINFO. ZooKeeper and releases before 0.3.0 neither read nor send it.
+ * OBSERVERINFO. ZooKeeper neither reads nor sends it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
 import { type HistoryIdentity, identityIn, parseFields } from '../../storage/files/history-id.ts';
@@ -13,23 +13,14 @@ export interface HistoryClaim extends HistoryIdentity {
   readonly files: 'empty' | 'none' | 'unmarked' | 'marked';
   /** The last epoch of the files. */
   readonly epoch: number;
-  /** The last epoch that this very member has entered with them; 0 for none. Null from 0.3.0. */
-  readonly ownEpoch: number | null;
+  /** The last epoch that this very member has entered with them; 0 for none. */
+  readonly ownEpoch: number;
   /** Whether an operator has decided that the ensemble may continue from this member's data. */
   readonly acceptsLoss: boolean;
 }
 
-/** The program of a member. Releases before 0.3.0 count as ZooKeeper, since they add no claim. */
-export type Program = 'zookeeper' | 'meerkat-0.3.0' | 'meerkat';
-
 /** The JSON object of a claim, which has not been validated. */
-type ClaimFields = Readonly<Record<string, unknown>>;
-
-/** Returns the program that has made a claim, or none. */
-export function programOf(claim: HistoryClaim | null): Program {
-  if (claim === null) return 'zookeeper';
-  return claim.ownEpoch === null ? 'meerkat-0.3.0' : 'meerkat';
-}
+export type ClaimFields = Readonly<Record<string, unknown>>;
 
 /** Parses the claim of a vote. Returns no fields when it has none, or it is no JSON object. */
 export function parseClaimFields(text: string | undefined): ClaimFields {
@@ -41,13 +32,9 @@ export function claimIn(fields: ClaimFields): HistoryClaim | null {
   const identity = identityIn(fields);
   const { epoch, ownEpoch, acceptsLoss } = fields;
   const files = fileKinds.find((kind) => kind === fields.files);
-  if (identity === null || files === undefined || typeof epoch !== 'number') return null;
-  return Object.assign(identity, {
-    files,
-    epoch,
-    ownEpoch: typeof ownEpoch === 'number' ? ownEpoch : null,
-    acceptsLoss: acceptsLoss === true,
-  });
+  if (identity === null || files === undefined) return null;
+  if (typeof epoch !== 'number' || typeof ownEpoch !== 'number') return null;
+  return Object.assign(identity, { files, epoch, ownEpoch, acceptsLoss: acceptsLoss === true });
 }
 
 /**

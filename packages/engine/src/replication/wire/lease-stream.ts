@@ -70,7 +70,7 @@ export class LeaseStream implements PacketReceiver {
   sendRound({ roundMs, shortestTimeoutMs, leaderTimeoutMs }: LeaseRound): void {
     this.#send(PacketType.leaseRound, roundMs, (writer) => {
       writer.writeInt(shortestTimeoutMs);
-      // 0.5.0 reads here whether the round is late.
+      // An unused field, which 0.7.0 expects.
       writer.writeBoolean(false);
       writer.writeInt(leaderTimeoutMs);
     });
@@ -109,8 +109,8 @@ export class LeaseStream implements PacketReceiver {
     const data = dataReader(packet);
     if (type === PacketType.leaseRound) {
       const shortestTimeoutMs = data.readInt();
-      data.readBoolean(); // Only 0.5.0 uses this field, and its rounds end here.
-      const leaderTimeoutMs = data.remaining < 4 ? 0 : data.readInt();
+      data.readBoolean(); // The unused field.
+      const leaderTimeoutMs = data.readInt();
       this.#listener.onRound?.({ roundMs: zxid, shortestTimeoutMs, leaderTimeoutMs });
     }
     if (type === PacketType.leaseGrant) this.#listener.onGrant?.(data.readLongAsDouble(), zxid);

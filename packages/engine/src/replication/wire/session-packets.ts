@@ -89,7 +89,7 @@ export function readRevalidate(packet: ReceivedPacket): SessionReport | null {
  * lives.
  *
  * `confirmed` precedes an answer that waits for a commit: the session lives, and a leader with a
- * quorum has moved it to the learner. Only a learner with `answersEarly` gets it.
+ * quorum has moved it to the learner. A learner that runs ZooKeeper does not get it.
  */
 export type RevalidationResult = 'lives' | 'expired' | 'moved' | 'confirmed';
 

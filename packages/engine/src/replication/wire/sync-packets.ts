@@ -14,12 +14,14 @@ import {
 import type { LearnerType } from '../../quorum/member.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import {
+  isOutdatedLearner,
   type LeaderAddition,
   type LearnerAddition,
-  readLearnerAddition,
+  learnerAdditionIn,
+  writeLeaderAddition,
   writeLearnerAddition,
 } from './additions.ts';
-import { writeClaimFields } from './history-claim.ts';
+import { readClaimFields } from './history-claim.ts';
 import { PacketType } from './packet-types.ts';
 import { beginPacket, dataReader, endPacket, type ReceivedPacket } from './quorum-packet.ts';
 import { readSchemeList, writeSchemeList } from './scheme-list.ts';
@@ -42,6 +44,11 @@ export interface LearnerInfo {
   readonly addition: LearnerAddition | null;
 }
 
+interface ReceivedLearnerInfo extends LearnerInfo {
+  /** See `isOutdatedLearner`. */
+  readonly isOutdated: boolean;
+}
+
 export function writeLearnerInfo(writer: JuteWriter, info: LearnerInfo, isPadded = false): void {
   const type = info.type === 'observer' ? PacketType.observerInfo : PacketType.followerInfo;
   const packet = beginPacket(writer, type, makeZxid(info.acceptedEpoch, 0));
@@ -54,18 +61,19 @@ export function writeLearnerInfo(writer: JuteWriter, info: LearnerInfo, isPadded
 }
 
 /** Returns null for a learner before ZooKeeper 3.4, which sends no protocol version. */
-export function readLearnerInfo(packet: ReceivedPacket): LearnerInfo | null {
+export function readLearnerInfo(packet: ReceivedPacket): ReceivedLearnerInfo | null {
   const data = dataReader(packet);
   if (data.remaining < 12) return null;
-  return {
+  const info = {
     type: packet.type === PacketType.observerInfo ? 'observer' : 'participant',
     acceptedEpoch: Math.floor(packet.zxid / 2 ** 32),
     sid: data.readLongAsDouble(),
     protocolVersion: data.readInt(),
     configVersion: data.remaining >= 8 ? data.readLongAsDouble() : 0,
     schemes: readSchemeList(data),
-    addition: readLearnerAddition(data),
-  };
+  } as const;
+  const fields = readClaimFields(data);
+  return { ...info, addition: learnerAdditionIn(fields), isOutdated: isOutdatedLearner(fields) };
 }
 
 /** A learner reads only the zxid. */
@@ -100,12 +108,12 @@ export function readAckEpoch(packet: ReceivedPacket): AckEpoch | null {
 /** Writes CLAIM. It is read by `readLeaderAddition`, then `readConfigAfterClaim`. */
 export function writeLeaderClaim(
   writer: JuteWriter,
-  { claim, capabilities }: LeaderAddition,
+  addition: LeaderAddition,
   configText: string | null,
   isPadded = false,
 ): void {
   const packet = beginPacket(writer, PacketType.claim, 0);
-  writeClaimFields(writer, { ...claim, ...capabilities }, isPadded);
+  writeLeaderAddition(writer, addition, isPadded);
   if (configText !== null) writer.writeString(configText);
   endPacket(writer, packet, null);
 }

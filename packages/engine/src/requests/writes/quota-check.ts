@@ -92,7 +92,7 @@ export function exceedsCapacity(
  * Whether a session with `count` ephemeral znodes has as many as its end may delete in one step.
  */
 export function exceedsEphemerals(state: ReplicaState, count: number): boolean {
-  const { sessionEphemeralsMax: countMax = 0 } = state.limits;
+  const { sessionEphemeralsMax: countMax } = state.limits;
   if (countMax === 0 || count < countMax) return false;
   state.onWriteRefused(
     `a session has ${countMax} ephemerals, the limit of maxEphemeralsPerSession`,
