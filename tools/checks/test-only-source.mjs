@@ -15,8 +15,6 @@ const exempt = [
   /^_(read|write|final|destroy)$/,
   // They show private state to the tests of invariants, and decide nothing.
   /^(containerCount|ttlCount|blockBytesFor)$/,
-  // Programs that embed a server call it.
-  /^configurationOfArguments$/,
 ];
 const declaration =
   /^export (?:async )?(?:function\*?|class|const) (\w+)|^ {2}(?:static |async |get |override )*(\w+)\(.*(?:\{\}?|\()$/gm;
