@@ -154,7 +154,10 @@ export class Journey {
     await this.machines.run(3, 'systemctl stop meerkat');
     this.copy(1, 1);
     await this.assertRefused(1, 'meerkat set-up zk1 --wait 1', /Cannot restart member 1 safely/);
-    assert.match(await this.try(operator, 'meerkat member remove 2'), /First start.*member 3/);
+    assert.match(
+      await this.try(operator, 'meerkat member remove 2 --folder cluster'),
+      /First start.*member 3/,
+    );
     await this.setUpMachine(3);
     for (const id of [1, 2])
       await repeat(id, /Changed settings: syncLimit\..*has restarted/s, true);
