@@ -20,9 +20,8 @@ export function checkMisreadPaths(file: PropertiesFile, properties: readonly Pro
   return [...last].flatMap(([key, { value, line }]) => {
     const path = javaTrim(value);
     if (findKey(key)?.type !== 'path' || existsSync(path)) return [];
-    const cause = causeOf(lines[line - 1] ?? '', path);
-    if (cause === null) return [];
-    const problem = `${key} is read as ${path}, which does not exist; ${cause}`;
+    const problem = problemOf(key, lines[line - 1] ?? '', path);
+    if (problem === null) return [];
     if (key !== 'dataDir' && !(key === 'dataLogDir' && hasData(dataDir)))
       return [`${file.path}:${line}: ${problem}`];
     throw new ConfigurationError(
@@ -32,12 +31,22 @@ export function checkMisreadPaths(file: PropertiesFile, properties: readonly Pro
   });
 }
 
+function problemOf(key: string, line: string, path: string): string | null {
+  const unescaped = line.replaceAll('\\\\', '');
+  // The next line is a part of this path, and may have a password.
+  if (/\\\r?$/.test(unescaped))
+    return `the path of ${key} does not exist; a backslash at the end joins the next line to it, so remove that`;
+  const cause = causeOf(unescaped, path);
+  return cause && `${key} is read as ${path}, which does not exist; ${cause}`;
+}
+
+/** @param line without its escaped backslashes */
 function causeOf(line: string, path: string): string | null {
-  if (/["'\p{Pi}\p{Pf}]$|\s#/u.test(path))
+  if (/["'\p{Pi}\p{Pf}]$|\s[#;]/u.test(path))
     return 'quotes and a comment are part of a value, so remove them';
   if (/(?! )[\p{Z}\p{Cf}]/u.test(path)) return 'it has an invisible character, so type it again';
-  if (/\\[^u:= ]/.test(line.replaceAll('\\\\', '')))
-    return 'a backslash begins an escape, so write / or \\\\';
+  if (path.includes('\ufffd')) return 'an editor has replaced one of its letters, so type it again';
+  if (/\\[^u:= ]/.test(line)) return 'a backslash begins an escape, so write / or \\\\';
   const twin = ['NFC', 'NFD'].find((form) => existsSync(path.normalize(form)));
   return twin === undefined
     ? null

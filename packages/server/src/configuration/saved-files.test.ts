@@ -107,11 +107,16 @@ test('the refusal of a path in Latin-1 or GBK offers the line that keeps its dir
 test('a new dataDir that is probably not the one that was meant is refused with the cause', (t) => {
   const start = (path: string): [string, string] =>
     dataDirOf(saved(t, { 'zoo.cfg': `${relative}dataDir=${path}\n`, 'é/myid': '1', 'a #/b': '' }));
-  for (const path of ['"data"', '\u201cdata\u201d', 'data # mine'])
+  for (const path of ['"data"', '\u201cdata\u201d', 'data # mine', 'data ; mine'])
     assert.throws(() => start(path), /:3: Cannot start: .* quotes and a comment/);
   for (const path of ['data\u00a0', '\u00a0data', 'da\u200bta'])
     assert.throws(() => start(path), /an invisible character/);
   assert.throws(() => start('zk\\data'), /read as .*zkdata, .* a backslash begins an escape/);
+  assert.throws(() => start('d\ufffdta'), /an editor has replaced/);
+  for (const end of ['\n', '\r\n']) {
+    const refusal = /^(?!.*secret).*a backslash at the end joins the next line/s;
+    assert.throws(() => start(`data\\${end}ssl.keyStore.password=secret`), refusal);
+  }
   // The file systems of macOS do not tell the forms apart.
   if (process.platform === 'linux') assert.throws(() => start('e\u0301'), /Unicode form NFC/);
   for (const path of ['zk\\\\data', 'a#1', '\\u00e4', 'a #']) assert.equal(start(path)[1], '');
