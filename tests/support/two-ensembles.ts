@@ -159,6 +159,19 @@ export async function testTakenAdminPort(t: TestContext): Promise<void> {
     assert.equal(await b.state(), before);
   });
 
+  await t.test('the file of a later source is not used for a silent admin server', async () => {
+    const before = await b.state();
+    for (const line of ['shell create /x', 'shell ls /', 'undo subtree / --at latest --apply']) {
+      const { code, stderr } = await run(line, (each) => {
+        sources['default file']?.(each, b);
+        sources['./client.properties']?.(each, a);
+        Object.assign(each.env, { MEERKAT_ADMIN_URL: stopped, MEERKAT_STORE: a.configPath });
+      });
+      assert.ok(code !== 0 && stderr.includes(`Cannot reach http://${stopped}`), stderr);
+    }
+    assert.equal(await b.state(), before);
+  });
+
   await t.test('a further admin server of A answers instead', async () => {
     const { stdout, text } = await runWith('status', a.server, `${b.url},${a.url}`);
     assert.ok(stdout.includes(`:${a.ports[0]}`) && !stdout.includes(`:${b.ports[0]}`), text);

@@ -1,5 +1,6 @@
 /* `undo` writes only the history of its own ensemble, unless the user has typed both. */
 import assert from 'node:assert/strict';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
@@ -29,6 +30,8 @@ for (const target of ['meerkat', 'java'] as const) {
       await side.zk.setData('/app/db', value);
       await backUp(side);
     }
+    // A source that is ahead of the ensemble needs no comparison.
+    for (let count = 0; count < 10; count++) await production.zk.setData('/', '');
     const { mzxid } = (await staging.zk.getData('/app/db')).stat;
     const server = production.server.connectString;
     const byZxid = ['undo', `0x${mzxid.toString(16)}`, '--apply'];
@@ -43,7 +46,7 @@ for (const target of ['meerkat', 'java'] as const) {
         { MEERKAT_SERVER: server },
       ],
     ] as const) {
-      assert.match(await refused(args, env), /it has another history of \/app/);
+      assert.match(await refused(args, env), /it has another history of \//);
       assert.equal(await valueOf(production), 'production');
     }
 
@@ -98,16 +101,49 @@ test('a clone and its original do not take the source of each other', async (t) 
   const into = (side: Side, from: Side): Promise<string> =>
     refused(subtree, { MEERKAT_SERVER: side.server.connectString, MEERKAT_STORE: from.store });
 
-  assert.match(await into(original, clone), /Cannot use .* for the ensemble at /);
-  assert.match(await into(clone, original), /Cannot use .* for the ensemble at /);
+  assert.match(await into(original, clone), /it has transactions that the ensemble lacks/);
+  assert.match(await into(clone, original), /it has another history of \/app/);
   assert.deepEqual([await valueOf(original), await valueOf(clone)], ['production', 'staging']);
+});
+
+test('a copy of the files that has gone on is refused, also beside the client file', async (t) => {
+  const original = await startSide(t, 'meerkat');
+  await original.zk.create('/app/db', 'production', { parents: 'persistent' });
+  const server = new ServerProcess(await freePort(), { target: 'meerkat' });
+  const files = ({ dataDirectory }: ServerProcess): string => join(dataDirectory, 'version-2');
+  cpSync(files(original.server), files(server), { recursive: true });
+  await server.restart();
+  const copy = await sideOf(t, server);
+  for (let count = 0; count < 20; count++) await copy.zk.setData('/app/db', 'copy');
+  const file = join(server.directory, 'client.properties');
+  writeFileSync(file, `meerkat.server=${original.server.connectString}\n`);
+
+  for (const source of [{ MEERKAT_STORE: server.configPath }, {}]) {
+    const env = { MEERKAT_CLIENT_CONFIGURATION: file, ...source };
+    assert.match(await refused(subtree, env), /it has transactions that the ensemble lacks/);
+  }
+  assert.equal(await valueOf(original), 'production');
+});
+
+test('its own source is taken after the deletion of all data', async (t) => {
+  const side = await startSide(t, 'meerkat');
+  const env = { MEERKAT_SERVER: side.server.connectString };
+  await side.zk.create('/app/db', 'good', { parents: 'persistent' });
+  for (const source of [side.server.configPath, side.store]) {
+    await side.zk.deleteTree('/app');
+    await backUp(side);
+    await run(['undo', '/app', '--apply', '--source', source], env);
+    assert.equal(await valueOf(side), 'good');
+  }
 });
 
 test('a source that has no znode in common with the ensemble is refused', async (t) => {
   const [empty, staging] = [await startSide(t, 'meerkat'), await startSide(t, 'meerkat')];
   await staging.zk.create('/app');
   const env = { MEERKAT_SERVER: empty.server.connectString };
-  await refused([...subtree, '--source', staging.server.configPath], env);
+  for (let count = 0; count < 5; count++) await empty.zk.delete(await empty.zk.create('/new'));
+  const args = [...subtree, '--source', staging.server.configPath];
+  assert.match(await refused(args, env), /the ensemble has no znode from the time of its end/);
   assert.equal(await empty.zk.exists('/app'), null);
 });
 

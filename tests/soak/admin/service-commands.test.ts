@@ -88,10 +88,15 @@ peerTest(
     assert.equal(await setUp(1), false);
 
     // The admin servers listen only on their own machines.
-    const { members } = (await json(operator, 'member list')) as { members: { state: string }[] };
+    const { members } = (await json(operator, 'member list -f cluster')) as {
+      members: { state: string }[];
+    };
     assert.deepEqual(members.map(({ state }) => state).sort(), ['follower', 'follower', 'leader']);
-    assert.match(String((await json(operator, 'user remove a', 1)).error), /rules block/);
-    await json(operator, 'backup enable /mnt/backup/zk');
+    assert.match(
+      String((await json(operator, 'user remove a -f cluster', 1)).error),
+      /rules block/,
+    );
+    await json(operator, 'backup enable /mnt/backup/zk -f cluster');
     assert.equal(await setUp(1), true);
     await runExamples('set-up');
     assert.equal((await json(2, 'restart')).changed, true);

@@ -152,7 +152,7 @@ export class Migration extends Journey {
   async loseAndRestore(onEmpty = async () => {}): Promise<void> {
     const ids = [2, 3, 4];
     assert.match(
-      await this.try(operator, 'meerkat member add zk5.example --wait 0'),
+      await this.try(operator, 'meerkat member add zk5.example --wait 0 --folder cluster'),
       /not caught up/,
     );
     const lines = async () => (await this.run(2, 'meerkat shell config')).match(/^server.*/gm);
@@ -170,7 +170,10 @@ export class Migration extends Journey {
     await Promise.all(ids.map((id) => this.follow(id, 'All disks are lost')));
     await this.checkWrites(2);
     assert.deepEqual(await lines(), before);
-    assert.match(await this.join('meerkat member add zk5.example', 5), /Member 5 .* is a voter/);
+    assert.match(
+      await this.join('meerkat member add zk5.example --folder cluster', 5),
+      /Member 5 .* is a voter/,
+    );
   }
 
   /** Waits until members answer `srvr` like this. */

@@ -46,7 +46,7 @@ export function busyClientText(cost: Cost, language: Language): string {
   const [requests, bytes] = [countText(cost.requestsPerSecond), bytesText(cost.bytesPerSecond)];
   const cause = ['requests', 'bytes'].includes(cost.cause) ? '' : causeText(cost, language);
   return {
-    en: `${cost.name} is a heavy client: ${requests} requests/s, ${bytes}/s${cause && `, ${cause}`}. If others suffer, see meerkat top and meerkat rules.`,
+    en: `${cost.name} is a heavy client: ${requests} requests/s, ${bytes}/s${cause && `, ${cause}`}. If others suffer, see \`meerkat top\` and \`meerkat rules\`.`,
     zh: `${cost.name} 是高负载客户端：每秒 ${requests} 个请求，${bytes}/s${cause && `，${cause}`}。如影响其他客户端，请使用 meerkat top 和 meerkat rules。`,
   }[language];
 }

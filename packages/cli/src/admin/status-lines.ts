@@ -12,6 +12,7 @@ import {
   quotaText,
   summaryText,
 } from '@meerkat/api/text';
+import { completeCommands } from '../base/command-line.ts';
 import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
 import type { Tone } from '../base/terminal/style.ts';
 import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
@@ -67,7 +68,9 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
       ...(backup ? proseLines(backup.explanation, display, backupTone) : []),
       ...(quota ? proseLines(quotaText(quota, 'en'), display) : []),
       ...findings,
-      ...heavyClients.flatMap((cost) => proseLines(busyClientText(cost, 'en'), display, 'yellow')),
+      ...heavyClients.flatMap((cost) =>
+        proseLines(completeCommands(busyClientText(cost, 'en')), display, 'yellow'),
+      ),
       ...[loss, curator].flatMap((text) =>
         text === null ? [] : proseLines(text, display, tones.warning),
       ),

@@ -18,7 +18,7 @@ export const cliLimits = {
   adminAnswerBytesMax: 67_108_864,
   /** Time in which a restore or undo must reach a server. */
   connectTimeoutMs: 15_000,
-  /** The last of the doubling pauses in which a restore waits for a member to log its writes. */
+  /** The last of the doubling pauses in which undo waits for a write to be logged or committed. */
   undoSourcePauseMsMax: 800,
   /** Znodes near the root, and last changed ones, by which undo compares its source. */
   comparedZnodesMax: 200,

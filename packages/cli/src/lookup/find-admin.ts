@@ -63,7 +63,8 @@ export async function servingClient(
 
 /**
  * Checks the client addresses of a command that has named its admin servers. They may be the
- * default, or come from a later source. A change that nothing else directs needs an answer.
+ * default, or come from a later source, and then count only if the admin servers confirm them. So
+ * does the default for a change.
  *
  * @param url the value of `--url`, for a command whose target does not depend on it
  * @throws Error
@@ -75,11 +76,12 @@ export async function checkClientAddresses(target: Target, use: Use, url?: strin
   if (url === undefined && !isMixed) return;
   const urls = url === undefined ? target.adminUrls() : target.origins(url);
   const isUnnamed = !target.server || (source?.rank === 'found' && source.file === undefined);
+  const isOfLaterSource = !isUnnamed && !source?.server;
   await adminOf(target, urls, memberCheck(target, 'typed', isRead))
     .get('/cluster', Cluster)
     .catch((error: unknown) => {
       const isOther = error instanceof AdminError && error.code === 'OTHERENSEMBLE';
-      if (isOther || (isUnnamed && !isRead)) throw explained(error);
+      if (isOther || isOfLaterSource || (isUnnamed && !isRead)) throw explained(error);
     });
 }
 

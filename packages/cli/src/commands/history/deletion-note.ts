@@ -1,6 +1,6 @@
 import { type Fold, foldRoot } from '@meerkat/archive';
 import { formatZxid } from '@meerkat/protocol';
-import { completeCommands } from '../../base/command-line.ts';
+import { pastCommand } from '../../past/store-commands.ts';
 
 /** Finds the start of the printed deletions of the session that has last deleted many znodes. */
 export class DeletionNote {
@@ -16,14 +16,18 @@ export class DeletionNote {
     this.#lines++;
   }
 
-  /** Undefined unless the session has several lines. */
-  get text(): string | undefined {
+  /**
+   * Returns undefined unless the session has several lines.
+   *
+   * @param root the subtree whose history was printed
+   * @param source undefined if the members were asked
+   */
+  text(root: string, source?: string): string | undefined {
     if (this.#newest === undefined || this.#lines < 2) return undefined;
+    const words = ['undo', 'subtree', root, '--before', formatZxid(this.#firstZxid)];
     return (
       `The session that has deleted in ${foldRoot(this.#newest)} has several of these lines. ` +
-      completeCommands(
-        `To take all of them back, run \`meerkat undo subtree <path> --before ${formatZxid(this.#firstZxid)}\`.`,
-      )
+      `To take all of them back, run \`${pastCommand(words, { source })}\`.`
     );
   }
 }

@@ -58,7 +58,8 @@ export async function printHistory(path: string, options: ChangesOptions): Promi
     if (options.recursive && 'first' in change) note.add(change);
     return [historyLine(change, options.full)];
   });
-  if (note.text !== undefined) printNote(note.text);
+  const text = note.text(path, options.asksMembers ? undefined : options.source);
+  if (text !== undefined) printNote(text);
 }
 
 /** Runs `meerkat history diff`. */

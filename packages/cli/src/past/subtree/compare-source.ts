@@ -5,9 +5,12 @@
  * the state that the source has for that zxid. This needs only the client protocol, so it holds for
  * ZooKeeper too. It tells a clone from its original by a change that only the source has.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   ArchiveError,
   decodeTransaction,
+  type LogRecord,
+  lastRecordThrough,
   type PastZnode,
   readRecords,
   resolvePoint,
@@ -15,7 +18,7 @@ import {
   subtreeAt,
 } from '@meerkat/archive';
 import { NoAuthError, NoNodeError, type Stat, type ZooKeeper } from '@meerkat/client';
-import { asZxid, childPath, parentOf, type Zxid } from '@meerkat/protocol';
+import { childPath, parentOf, type Zxid } from '@meerkat/protocol';
 import { cliLimits } from '../../base/limits.ts';
 
 /**
@@ -28,11 +31,10 @@ export async function doubtAbout(
   client: ZooKeeper,
   path: string,
 ): Promise<string | null> {
-  const end = await resolvePoint(source, { kind: 'latest' });
-  await client.sync('/');
-  // The log of a member also has transactions that are not committed yet.
-  const zxid = asZxid(Math.min(end.zxid, Number(client.lastZxid)));
   try {
+    if (await hasSession(source, client)) return null;
+    const { zxid } = await resolvePoint(source, { kind: 'latest' });
+    if (!(await hasReached(client, zxid))) return 'it has transactions that the ensemble lacks';
     const sample = [...(await upperPaths(client)), path, ...(await changedPaths(source, zxid))];
     const paths = new Set(sample.flatMap((each) => (each === '/' ? each : [each, parentOf(each)])));
     // A member writes this znode anew at each start.
@@ -47,10 +49,30 @@ export async function doubtAbout(
     const other = results.find(({ result }) => result === 'other');
     if (other !== undefined) return `it has another history of ${other.path}`;
     const isSame = results.some(({ result }) => result === 'same');
-    return isSame ? null : 'they have no znode in common';
+    return isSame
+      ? null
+      : 'the ensemble has no znode from the time of its end, as just after the deletion of all data';
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
     return `they cannot be compared (${error.message})`;
+  }
+}
+
+/** The files of a running member have logged the session of this very command. */
+async function hasSession(source: Source, { sessionId }: ZooKeeper): Promise<boolean> {
+  const isOwn = ({ bytes, start }: LogRecord): boolean =>
+    new DataView(bytes.buffer, bytes.byteOffset + start).getBigInt64(0) === sessionId;
+  const newest = (await source.logs()).slice(-1);
+  return (await lastRecordThrough(newest, Number.POSITIVE_INFINITY, isOwn)) !== null;
+}
+
+/** The log of a member has a transaction a moment before that is committed. */
+async function hasReached(client: ZooKeeper, zxid: Zxid): Promise<boolean> {
+  for (let pauseMs = 50; ; pauseMs *= 2) {
+    await client.sync('/');
+    if (client.lastZxid >= zxid) return true;
+    if (pauseMs > cliLimits.undoSourcePauseMsMax) return false;
+    await delay(pauseMs);
   }
 }
 
@@ -64,7 +86,9 @@ function compare(now: Stat, past: PastZnode | undefined, zxid: Zxid): 'same' | '
     (now.mzxid > zxid || (Number(now.mzxid) === past.mzxid && now.mtimeMs === past.mtime)) &&
     (now.pzxid > zxid || Number(now.pzxid) === past.pzxid);
   if (!isSame) return 'other';
-  return now.czxid > 0 ? 'same' : null;
+  // The root has no time of creation, but shows the deletion of its last child.
+  const isRootSame = past.path === '/' && now.pzxid > 0 && now.pzxid <= zxid;
+  return now.czxid > 0 || isRootSame ? 'same' : null;
 }
 
 /** The znodes near the root are the oldest ones, so a source that lags behind has them too. */

@@ -25,7 +25,7 @@ export async function openWritingSource(
   const source = await openSource(place, keyFile);
   if (!isSourceTyped) printNote(`Source: ${place}.`);
   const areBothTyped = isSourceTyped && target.source?.rank === 'option';
-  if (!areBothTyped && place !== target.memberFile) {
+  if (!areBothTyped) {
     // After a restore, only the newest timeline of a store agrees with its ensemble.
     const { address, number } = splitPlace(place);
     const newest = number !== null && isStore(place) ? await openSource(address, keyFile) : source;
