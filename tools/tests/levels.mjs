@@ -14,7 +14,6 @@ export const processFolders = [
  */
 export const quickProcessFiles = filesIn('tests/process', [
   'promises/surface',
-  'promises/aliases',
   'promises/later-formats',
   'promises/old-commands',
   'promises/old-programs',
