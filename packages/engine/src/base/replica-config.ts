@@ -147,7 +147,10 @@ export interface ReplicaConfig {
   readonly serverId: number;
   /** The directory whose `version-2` contains snapshots and epoch files. `dataDir`. */
   readonly dataDir: string;
-  /** The directory whose `version-2` contains the logs. Default: `dataDir`. `dataLogDir`. */
+  /**
+   * The directory whose `version-2` contains the logs. Default: `dataDir`. `dataLogDir`. If both
+   * are one directory, they are the same text.
+   */
   readonly dataLogDir: string;
   /** The zoo.cfg, or the data directory of a server without one, for commands in messages. */
   readonly configPath?: string;

@@ -1,4 +1,5 @@
 import type { Property } from '@meerkat/engine';
+import { isSameDirectory } from '../base/same-directory.ts';
 import { finishClientAddresses } from './client-addresses.ts';
 import { type Defaults, systemPropertiesOf, withDefaults } from './defaults.ts';
 import { withPathsInUse } from './garbled-paths.ts';
@@ -309,7 +310,9 @@ function finishConfiguration(
   finishClientAddresses(draft, { file, line: 0 });
   replica.access.x509Enabled ||= server.clientTls.keyStore.location !== null;
   replica.dataDir = draft.dataDir;
-  replica.dataLogDir = draft.dataLogDir ?? draft.dataDir;
+  // One directory gets one spelling, so all other code compares the two paths as texts.
+  const logDir = draft.dataLogDir ?? draft.dataDir;
+  replica.dataLogDir = isSameDirectory(logDir, draft.dataDir) ? draft.dataDir : logDir;
   const { tickTimeMs } = replica;
   replica.minSessionTimeoutMs = valueOr(draft.minSessionTimeoutMs, 2 * tickTimeMs);
   replica.maxSessionTimeoutMs = valueOr(draft.maxSessionTimeoutMs, 20 * tickTimeMs);

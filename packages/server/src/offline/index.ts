@@ -1,5 +1,7 @@
 // For commands that read a server's files. Loads much less code than the whole package.
+
 export { hiddenFromCurator } from '../base/curator-addresses.ts';
+export { isSameDirectory } from '../base/same-directory.ts';
 export { findKey } from '../configuration/key-table.ts';
 export { readPropertiesFile } from '../configuration/properties-file.ts';
 export {

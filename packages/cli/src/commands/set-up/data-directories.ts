@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isSameDirectory } from '@meerkat/server/offline';
 import { type Setting, valuesOf } from '../../folder/settings-file.ts';
 
 /** Whether a `dataDir` or `dataLogDir` has any file of a server. */
@@ -18,12 +19,13 @@ export function databaseFiles(directory: string): string[] {
   return existsSync(path) ? readdirSync(path) : [];
 }
 
-/** The `dataDir`, and the `dataLogDir` or else the same again. */
+/** The `dataDir`, and the `dataLogDir` if it is another directory, or else the same again. */
 export function directoriesOf(
   base: string,
   settings: readonly Setting[],
 ): [data: string, logs: string] {
   const values = valuesOf(settings);
-  const data = values.get('dataDir') || 'data';
-  return [resolve(base, data), resolve(base, values.get('dataLogDir') || data)];
+  const data = resolve(base, values.get('dataDir') || 'data');
+  const logs = resolve(base, values.get('dataLogDir') || data);
+  return [data, isSameDirectory(logs, data) ? data : logs];
 }

@@ -344,6 +344,15 @@ test('the first log goes to dataLogDir, which cannot change without its logs', a
   await assert.rejects(machine.setUp(), /it changes dataLogDir/);
 });
 
+test('a link to the data directory is a dataLogDir that needs no move of the logs', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.setUp();
+  fs.symlinkSync('data', machine.path('link'));
+  fs.appendFileSync(machine.folder.member(1, 'zoo.cfg'), 'dataLogDir=link\n');
+  assert.deepEqual(await machine.setUp(), ['dataLogDir']);
+  assert.deepEqual(fs.readdirSync(machine.path('data/version-2')), ['log.1', 'snapshot.0']);
+});
+
 test('the unit is that of the Debian package, with any path as one word', () => {
   const file = new URL('../../../../../deploy/systemd/meerkat.service', import.meta.url);
   const withoutComments = (text: string): string => text.replace(/^#.*\n/gm, '');

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { formatMember, parseMember, type QuorumMember, readCurrentEpoch } from '@meerkat/engine';
-import { NodeDisk } from '@meerkat/server/offline';
+import { isSameDirectory, NodeDisk } from '@meerkat/server/offline';
 import { plainKey } from '../../folder/access-settings.ts';
 import { certificatesIn } from '../../folder/certificates.ts';
 import {
@@ -43,9 +43,10 @@ export class PresentMember {
     [this.dataDirectory, this.logDirectory] = directoriesOf(home, source.settings);
     const isElsewhere = file !== this.path('zoo.cfg') && existsSync(file);
     const [data] = isElsewhere ? directoriesOf(dirname(file), readSettingsInForce(service)) : [];
-    const isOther = data !== undefined && data !== this.dataDirectory && hasDatabase(data);
+    const isSame = data !== undefined && isSameDirectory(data, this.dataDirectory);
+    const isOther = data !== undefined && !isSame && hasDatabase(data);
     this.otherServer = isOther ? file : null;
-    const isAdopted = data === this.dataDirectory && !source.files.has('members-ca.pem');
+    const isAdopted = isSame && !source.files.has('members-ca.pem');
     // The other options stay in force, whatever zoo.cfg the service reads.
     const adopted = [...options].filter(
       ([key]) => source.base?.values[plainKey(key)] !== undefined,

@@ -1,6 +1,7 @@
 /** Each function says why a directory must not replace the files of a machine; null if it may. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isSameDirectory } from '@meerkat/server/offline';
 import { valuesOf } from '../../folder/settings-file.ts';
 import { differingKeys, recordedValues } from '../../folder/settings-record.ts';
 import { listenOnAllKey, wildcardRemedy } from '../../folder/wildcard-hosts.ts';
@@ -50,10 +51,10 @@ function refusalOfUpdate(present: PresentMember, source: MemberDirectory): strin
     return `${present.settingsName} has values of its own for ${edited.join(', ')}. Put them into ${join(path, 'zoo.cfg')} and the ensemble folder, or delete these lines`;
   }
   const [data, logs] = directoriesOf(present.home, installed);
-  if (data !== present.dataDirectory && hasDatabase(data)) {
+  if (!isSameDirectory(data, present.dataDirectory) && hasDatabase(data)) {
     return `it changes dataDir, and the data is in ${data}. Correct its zoo.cfg`;
   }
-  if (logs === present.logDirectory || !hasLogs(logs)) return null;
+  if (isSameDirectory(logs, present.logDirectory) || !hasLogs(logs)) return null;
   return `it changes dataLogDir, and the logs are in ${logs}. Run systemctl stop meerkat, and move log.* and a copy of historyId from version-2 there to version-2 in ${present.logDirectory}`;
 }
 

@@ -32,7 +32,7 @@ export const basicKeys: readonly ConfigurationKey[] = [
     'dataLogDir',
     path,
     null,
-    'directory for transaction logs; the default is `dataDir`',
+    'directory for transaction logs; the default is `dataDir`, for which any other path to that directory also stands',
     'dataLogDir',
   ),
   supported(
