@@ -1,4 +1,5 @@
 import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { storedItemBytesMax } from './base/limits.ts';
 import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
@@ -103,8 +104,8 @@ export class OfflineDatabase {
 
   /** @throws Error when the file is no valid snapshot */
   load(file: DataFile): LoadedSnapshot {
-    const { frameBytesMax, extraBytesMax } = this.#state.limits;
-    const loaded = readSnapshot(this.#disk, file, this.#database, frameBytesMax + extraBytesMax);
+    const itemBytesMax = storedItemBytesMax(this.#state.limits);
+    const loaded = readSnapshot(this.#disk, file, this.#database, itemBytesMax);
     if ('reason' in loaded) throw new Error(`${loaded.reason} (offset ${loaded.offset})`);
     return loaded;
   }

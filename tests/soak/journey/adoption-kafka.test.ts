@@ -47,7 +47,7 @@ async function refuseOtherUser(journey: Migration): Promise<void> {
   await journey.run(1, `rm ${dropIn}`);
 }
 
-/** A member without the option `jute.maxbuffer` could not load it. */
+/** A member without the option `jute.maxbuffer` would refuse it. */
 async function createLargeZnode(journey: Migration): Promise<void> {
   const line = 'printf "create /large %03000000d\\n" 0';
   await journey.run(1, `${line} | meerkat shell --bare -Djute.maxbuffer=4000000`);

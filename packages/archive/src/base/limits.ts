@@ -1,7 +1,5 @@
 /** The limits of backups, restores and history. */
 export const archiveLimits = {
-  /** Length of a path or value in a snapshot. The writer's `jute.maxbuffer` is not known. */
-  itemBytesMax: 268_435_456,
   /** Size of a compressed log file after decompression, which takes place in memory. */
   unpackedLogBytesMax: 2_147_483_647,
   /** Size and distance of the samples of a log's zeros, from 8 MB behind its last record on. */

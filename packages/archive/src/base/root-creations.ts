@@ -1,6 +1,11 @@
-import { type DataFile, type LogSource, readSnapshot, type SnapshotTarget } from '@meerkat/engine';
+import {
+  type DataFile,
+  type LogSource,
+  readSnapshot,
+  type SnapshotTarget,
+  storedLimits,
+} from '@meerkat/engine';
 import { JuteReader, readStatPersisted } from '@meerkat/protocol';
-import { archiveLimits } from './limits.ts';
 import { readAclList, readPath } from './transaction.ts';
 
 /** The children that were ever created below the root. Their number never falls in one history. */
@@ -37,6 +42,6 @@ export function readRootCreations(disk: LogSource, file: DataFile): RootCreation
     },
     finishLoad() {},
   };
-  const loaded = readSnapshot(disk, file, target, archiveLimits.itemBytesMax);
+  const loaded = readSnapshot(disk, file, target, storedLimits.itemBytesMax);
   return 'reason' in loaded ? null : { count: root.cversion, zxids, lastChangeZxid: root.pzxid };
 }

@@ -1,5 +1,4 @@
-import { readSnapshot } from '@meerkat/engine';
-import { archiveLimits } from '../base/limits.ts';
+import { readSnapshot, storedLimits } from '@meerkat/engine';
 import type { PastZnode } from '../base/znode.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
 import type { SourceSnapshot } from '../source/source.ts';
@@ -23,12 +22,7 @@ export async function searchSnapshots<Fact>(
       if (fact !== undefined) facts.set(znode.path, fact);
     };
     const target = new SnapshotDecoder({ onZnode }, paths.root);
-    const result = readSnapshot(
-      await snapshot.open(),
-      snapshot,
-      target,
-      archiveLimits.itemBytesMax,
-    );
+    const result = readSnapshot(await snapshot.open(), snapshot, target, storedLimits.itemBytesMax);
     if (!('reason' in result)) return facts;
   }
   return new Map();

@@ -5,6 +5,7 @@ import {
   type LogSource,
   readSnapshot,
   type SnapshotTarget,
+  storedLimits,
 } from '@meerkat/engine';
 import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
@@ -108,7 +109,7 @@ export function readSnapshotFile(
       close: () => readable.close(),
     };
   };
-  return readSnapshot({ openForReading }, file, target, archiveLimits.itemBytesMax);
+  return readSnapshot({ openForReading }, file, target, storedLimits.itemBytesMax);
 }
 
 /**

@@ -11,7 +11,7 @@ export interface Limits extends Thresholds, Partial<TreeCapacity> {
    */
   readonly frameBytesMax: number;
   /**
-   * Added to `frameBytesMax` for data from disk and from other members, bytes.
+   * Added to `frameBytesMax` for a new transaction and for a packet to another member, bytes.
    * `jute.maxbuffer.extrasize`.
    */
   readonly extraBytesMax: number;
@@ -247,6 +247,23 @@ export const defaultLimits: Limits = {
   snapshotSliceBytes: 256 * 1024,
 };
 
+/**
+ * The limits for data that some server has accepted. They do not depend on `jute.maxbuffer`, which
+ * may have been higher on that server.
+ */
+export const storedLimits = {
+  /** Size of a path, a value or a transaction, bytes. It bounds the cost of a damaged length. */
+  itemBytesMax: 268_435_456,
+} as const;
+
+/** Returns `storedLimits.itemBytesMax`, or more for a server that accepts longer requests. */
+export function storedItemBytesMax({
+  frameBytesMax,
+  extraBytesMax,
+}: Pick<Limits, 'frameBytesMax' | 'extraBytesMax'>): number {
+  return Math.max(storedLimits.itemBytesMax, frameBytesMax + extraBytesMax);
+}
+
 /** The size of a transaction is at most that of its request times `factor`, plus `extraBytes`. */
 export const amplificationLimits = { factor: 16, extraBytes: 65_536 } as const;
 
@@ -393,8 +410,9 @@ export interface EnsembleLimits {
    */
   readonly uncommittedBytesMax: number;
   /**
-   * Size of a leader's packet, bytes. Leaders of this version send shorter ones, but Java's log
-   * transactions that their own learners refuse.
+   * Size of a leader's packet, bytes, unless this member's own transactions may be longer. The
+   * leader may have a higher `jute.maxbuffer`, and Java's leaders log transactions that their own
+   * learners refuse.
    */
   readonly proposalBytesMax: number;
   /** Time for receiving a leader's snapshot, ms. */
@@ -490,7 +508,7 @@ export const defaultEnsembleLimits: EnsembleLimits = {
   recordedEpochsMax: 64,
   outstandingBytesMax: 128 * 1024 * 1024,
   uncommittedBytesMax: 512 * 1024 * 1024,
-  proposalBytesMax: 64 * 1024 * 1024,
+  proposalBytesMax: storedLimits.itemBytesMax,
   snapshotStreamMsMax: 60 * 60 * 1000,
   snapshotStreamBytesMax: 64 * 1024 * 1024 * 1024,
   waitingAnswersMax: 1_000_000,

@@ -1,4 +1,5 @@
 import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { storedItemBytesMax } from '../base/limits.ts';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { Thresholds } from '../base/thresholds.ts';
@@ -64,7 +65,7 @@ export interface RecoveryOptions {
   readonly trustEmpty: boolean;
   /** `serializeLastProcessedZxid.enabled`, for the first snapshot of a new database. */
   readonly withLastZxid: boolean;
-  /** Limit for a string or data in a snapshot, bytes: `jute.maxbuffer` and its extra size. */
+  /** Limit for a string or data in a snapshot, bytes. See `storedItemBytesMax`. */
   readonly itemBytesMax: number;
   /** `Limits.logGroupBytesMax`. */
   readonly groupBytesMax: number;
@@ -83,7 +84,7 @@ export function recoveryOptionsOf(config: ReplicaConfig): RecoveryOptions {
     dbAutocreate: config.snapshot.dbAutocreate,
     trustEmpty: config.snapshot.trustEmpty,
     withLastZxid: config.snapshot.serializeLastProcessedZxid,
-    itemBytesMax: config.limits.frameBytesMax + config.limits.extraBytesMax,
+    itemBytesMax: storedItemBytesMax(config.limits),
     groupBytesMax: config.limits.logGroupBytesMax,
     sync: config.txnLog.forceSync,
     limits: config.limits,

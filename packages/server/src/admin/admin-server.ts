@@ -1,3 +1,4 @@
+import { storedItemBytesMax } from '@meerkat/engine';
 import { isLoopback } from '../base/loopback.ts';
 import { fullVersion } from '../four-letter-words/version.ts';
 import { hasFormerRecord, permitIn } from '../members/ensemble-znodes.ts';
@@ -211,7 +212,7 @@ export class AdminServer {
       dataDir: replica.dataDir,
       dataLogDir: replica.dataLogDir,
       frameBytesMax: replica.limits.frameBytesMax,
-      recordBytesMax: replica.limits.frameBytesMax + replica.limits.extraBytesMax,
+      recordBytesMax: storedItemBytesMax(replica.limits),
       memoryLimitBytes,
       health: this.health.memory,
       sample: this.monitor.shared.memory,

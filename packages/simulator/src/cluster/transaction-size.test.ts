@@ -10,6 +10,7 @@ import {
   ephemeral,
   exists,
   getChildren,
+  getData,
   multi,
   type Operation,
   setAcl,
@@ -158,6 +159,39 @@ test('a learner is sent a snapshot when the log has a transaction too long for i
     cluster.open(cluster.leader).call(...create('/after'));
     cluster.advance(1000);
     assert.equal(stateOf(cluster).digests.size, 1);
+  }
+});
+
+test('a member with a lower jute.maxbuffer takes a long value from its files and from its leader', () => {
+  // The late member gets a DIFF if the leader can send the transaction, and otherwise a snapshot.
+  for (const lowered of ['the late member', 'all members']) {
+    const cluster = new ScriptedCluster().start();
+    const late = cluster.first('following');
+    const client = cluster.open(cluster.leader);
+    client.call(...create('/before'));
+    cluster.advance(100);
+    late.crash('power');
+    assert.equal(client.call(...create('/long', { data: new Uint8Array(20_000) })).err, 0);
+    cluster.advance(100);
+    for (const member of cluster.members) {
+      if (member !== late) member.crash('power');
+      if (member === late || lowered === 'all members')
+        member.config = { ...member.config, ...small };
+    }
+    cluster.start(...cluster.members.filter((each) => each !== late).map(({ id }) => id));
+    for (const source of ['its leader', 'its files']) {
+      late.start();
+      cluster.until(() => late.role === 'following');
+      assert.equal(
+        cluster
+          .open(late)
+          .call(...getData('/long'))
+          .body.readInt(),
+        20_000,
+        source,
+      );
+      late.crash('power');
+    }
   }
 });
 

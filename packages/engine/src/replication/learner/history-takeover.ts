@@ -14,6 +14,7 @@
  *   files again.
  */
 import { assert, asZxid, counterOf, type Zxid } from '@meerkat/protocol';
+import { storedItemBytesMax } from '../../base/limits.ts';
 import type { TimerListener } from '../../base/ports.ts';
 import type { RoleEndReason } from '../../base/role-end-reason.ts';
 import { type HistoryIdentity, identityOf, noIdentity } from '../../storage/files/history-id.ts';
@@ -278,8 +279,8 @@ export class HistoryTakeover implements TimerListener {
 
   #receive(announced: Announced): void {
     const { database, config, clock, limits, storage } = this.#context;
-    const { frameBytesMax, extraBytesMax, snapshotPartialStepBytes: stepBytes } = config.limits;
-    const [{ zxid }, itemBytesMax] = [announced, frameBytesMax + extraBytesMax];
+    const stepBytes = config.limits.snapshotPartialStepBytes;
+    const [{ zxid }, itemBytesMax] = [announced, storedItemBytesMax(config.limits)];
     this.#isMemoryStale = true;
     const snapshot = new SnapshotReceiver(database, zxid, itemBytesMax, limits, stepBytes);
     const file = new ReceivedSnapshot(zxid, database, (bytes) => {

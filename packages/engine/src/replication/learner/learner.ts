@@ -113,8 +113,9 @@ export class Learner
     this.#context = context;
     this.#leader = leader;
     this.#isObserver = isObserver;
-    const dataBytesMax = context.ensemble.limits.proposalBytesMax;
-    this.#reader = new PacketReader({ ...context.packetLimits, dataBytesMax }, this);
+    const { packetLimits, ensemble } = context;
+    const dataBytesMax = Math.max(ensemble.limits.proposalBytesMax, packetLimits.dataBytesMax);
+    this.#reader = new PacketReader({ ...packetLimits, dataBytesMax }, this);
     this.#forwardedWrites = new ForwardedWrites(this.#outbox, context);
     this.#takeover = new HistoryTakeover(context, this);
     this.#membership = new LearnerMembership(context, leader);

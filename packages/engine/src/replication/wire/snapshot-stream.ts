@@ -129,7 +129,7 @@ export class SnapshotReceiver {
    *
    * @param zxid the zxid of the SNAP packet: the last transaction that the snapshot contains
    *   completely
-   * @param itemBytesMax limit for a string or data: `jute.maxbuffer` and its extra size
+   * @param itemBytesMax limit for a string or data; see `storedItemBytesMax`
    * @param limits limits for the size and duration of the snapshot
    */
   constructor(

@@ -216,7 +216,8 @@ const slash = 0x2f;
 
 function checkedLength(length: number, itemBytesMax: number): number {
   if (length >= -1 && length <= itemBytesMax) return Math.max(0, length);
-  throw new JuteError(`A string or buffer has the length ${length}`);
+  const rule = length < 0 ? '' : `, and more than ${itemBytesMax} need as high a jute.maxbuffer`;
+  throw new JuteError(`A string or buffer has the length ${length}${rule}`);
 }
 
 function readInt(bytes: Uint8Array, at: number): number {

@@ -44,7 +44,7 @@ export interface SnapshotDamage {
  * optional and not announced. Each ends with a checksum of everything before it, so a wrong guess
  * is noticed. After an error the target is incomplete and has to be reset.
  *
- * @param itemBytesMax limit for a string or data: `jute.maxbuffer` and its extra size
+ * @param itemBytesMax limit for a string or data; see `storedItemBytesMax`
  */
 export function readSnapshot(
   disk: Pick<Disk, 'openForReading'>,

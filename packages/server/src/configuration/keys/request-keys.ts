@@ -18,14 +18,14 @@ export const requestKeys: readonly ConfigurationKey[] = [
     'jute.maxbuffer',
     orDefault(decodedInteger({ min: 1, unit: 'bytes' })),
     '1048575',
-    'maximum length of a request',
+    'maximum length of a request; data that a server has stored loads with any value',
     'server.replica.limits.frameBytesMax',
   ),
   supported(
     'jute.maxbuffer.extrasize',
     orDefault(decodedInteger({ unit: 'bytes' })),
     null,
-    'added to `jute.maxbuffer` for data that is read from disk, at least 1024; the default is `jute.maxbuffer`',
+    'added to `jute.maxbuffer` for the transaction of a request, at least 1024; the default is `jute.maxbuffer`',
     (draft, value, warn) => {
       // -1 stands for the default.
       if (value < 1024 && value !== -1) warn(`is ${value}, expected at least 1024; 1024 is used`);
