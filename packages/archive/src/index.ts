@@ -51,6 +51,7 @@ export * from './source/subtree.ts';
 export * from './store/chain.ts';
 export * from './store/checked-store.ts';
 export * from './store/chunks.ts';
+export * from './store/default-prune.ts';
 export * from './store/documents.ts';
 export * from './store/drill-journal.ts';
 export * from './store/line.ts';

@@ -72,6 +72,8 @@ export const backupLimits = {
   drillTurnMs: 180_000,
   /** Number of entries in `drills/` that a prune leaves, so that a slow member reuses no key. */
   drillEntriesKept: 100,
+  /** A store of up to this age at the first drill of a server gets the default period. */
+  newStoreMs: 86_400_000,
 } as const;
 
 /** The limits of the stores in a folder and in S3. */

@@ -77,6 +77,13 @@ export interface DrillEntry {
   readonly last: DrillResult | null;
 }
 
+/** The content of `pruning.json`. */
+export interface PruneRecord {
+  readonly format: 1;
+  /** Whether a server without `backup.keep` prunes the store. */
+  readonly byDefault: boolean;
+}
+
 /** A test for each field of a document. */
 export type Shape<T> = { readonly [Field in keyof T]-?: FieldTest };
 
@@ -150,6 +157,12 @@ export const drillResultShape: Shape<DrillResult> = {
   line: natural,
   endedMs: natural,
   problem: field.orNull(text),
+};
+
+/** The fields of `PruneRecord`. */
+export const pruneRecordShape: Shape<PruneRecord> = {
+  format: field.oneOf(1),
+  byDefault: field.flag,
 };
 
 /** The fields of `DrillEntry`. */

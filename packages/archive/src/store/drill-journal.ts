@@ -23,6 +23,11 @@ export class DrillJournal {
     return last?.line === lineNumber ? last : null;
   }
 
+  /** Returns the time of the last turn; null if there was none. Only servers take turns. */
+  async lastTurnMs(): Promise<number | null> {
+    return (await this.#read((await this.#keys()).at(-1))).turnMs || null;
+  }
+
   /** Stores the result of a drill. */
   async record(last: DrillResult): Promise<void> {
     await this.#change((entry) => ({ ...entry, last }));

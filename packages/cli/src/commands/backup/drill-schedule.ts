@@ -2,6 +2,7 @@ import {
   type ArchivedMember,
   ArchiveError,
   ageLimitMs,
+  allowsDefaultPrune,
   backupLimits,
   DrillJournal,
   type DrillResult,
@@ -56,12 +57,15 @@ export class DrillSchedule {
     const repository = await this.#ports.openRepository();
     const line = (await repository.currentLine())?.number;
     if (line === undefined || (repository.settings.onlyFrom ?? member.id) !== member.id) return;
+    const { keepMs, isKeepSet = false } = this.#job;
+    const byDefault = await allowsDefaultPrune(repository, isKeepSet ? null : keepMs, Date.now());
     const journal = new DrillJournal(repository.objects);
     const isDue = (last: DrillResult | null) => this.#isDue(last?.line === line ? last : null);
     if (!(await journal.takeTurn(member.id, Date.now(), isDue))) return;
     this.#dueRounds = 0;
     await this.#duringTurn(journal, async (signal) => {
-      if (await this.#drill(journal, line, shortage, signal)) await this.#prune(repository);
+      if (await this.#drill(journal, line, shortage, signal))
+        await this.#prune(repository, isKeepSet || byDefault);
     });
   }
 
@@ -130,9 +134,10 @@ export class DrillSchedule {
     return failure === null;
   }
 
-  async #prune(repository: Repository): Promise<void> {
+  async #prune(repository: Repository, hasPeriod: boolean): Promise<void> {
     const { server } = this.#ports;
     if (this.#job.keepMs === null) return;
+    if (!hasPeriod) return server.log('warn', noPeriodText);
     try {
       const sinceMs = await server.ask('keptSinceMs');
       if (sinceMs === null)
@@ -147,6 +152,10 @@ export class DrillSchedule {
     }
   }
 }
+
+const noPeriodText =
+  'the backup is not pruned, and keeps growing, because the default period does not apply to an inherited store. ' +
+  'Set backup.keep on all members: to a period such as 35d, which removes the older backups, or to forever';
 
 /** The rounds for which a member leaves a drill to the others. Without memory, it records that. */
 const patienceRounds = { learner: 0, leader: 6, shortOfMemory: 12 };

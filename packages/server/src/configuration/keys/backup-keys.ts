@@ -48,9 +48,12 @@ export const backupKeys: readonly ConfigurationKey[] = [
   supported(
     'backup.keep',
     orWord('forever', duration('1s', '36500d')),
-    '35d',
-    'period that stays restorable; older backups are removed after each restore test; only in Meerkat',
-    'server.backup.keepMs',
+    null,
+    'period that stays restorable; older backups are removed after each restore test; the default is `35d`, except for an [inherited store](backup.md#an-inherited-store); only in Meerkat',
+    ({ server: { backup } }, keepMs) => {
+      backup.keepMs = keepMs;
+      backup.isKeepSet = true;
+    },
   ),
   supported(
     'backup.awaitStore',

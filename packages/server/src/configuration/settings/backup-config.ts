@@ -10,6 +10,8 @@ export interface BackupConfig {
   readonly drillIntervalMs: number | null;
   /** The period that a prune keeps restorable, ms; null for no pruning. `backup.keep`. */
   readonly keepMs: number | null;
+  /** Whether `backup.keep` is set. Its default does not apply to every store. */
+  readonly isKeepSet?: boolean;
   /** Whether an empty server waits while its store cannot be read. `backup.awaitStore`. */
   readonly awaitsStore: boolean;
 }
