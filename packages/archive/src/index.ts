@@ -64,6 +64,7 @@ export * from './store/segment.ts';
 export * from './store/store-errors.ts';
 export * from './store/stored-authors.ts';
 export * from './store/verify-line.ts';
+export * from './store/writers.ts';
 export * from './subtree/check-plan.ts';
 export * from './subtree/client-live-tree.ts';
 export type { Content, Edit } from './subtree/edit.ts';

@@ -92,7 +92,10 @@ peerTest(
       await t.test(
         'the drill names an object with a flipped byte, and a restore touches nothing',
         async () => {
-          const objects = [...contentOf(store)].filter(([, bytes]) => bytes.length > 0);
+          // The records of the archivers are no part of a backup; see trial-restore.test.ts.
+          const objects = [...contentOf(store)].filter(
+            ([path, bytes]) => bytes.length > 0 && !path.includes('/writers/'),
+          );
           assert.ok(objects.length >= 6);
           for (const [path, bytes] of objects) {
             writeFileSync(

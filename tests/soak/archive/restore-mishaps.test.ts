@@ -65,11 +65,12 @@ test('the commands do not take an earlier state of a store for the latest one', 
     await server.stop();
     await meerkat(...restoreOn(file, store, '--at', early, '--apply'));
     const [other, latest] = [newMachine(), ['--at', 'latest']];
+    const moved = [...latest, '--new-members'];
 
     await t.test('a second try does not repeat a restore that no server has run', async () => {
       const message = await refusal(...restoreOn(other, store, ...latest, '--apply'));
       assert.ok(message.includes('--as r100') && message.includes(`--source ${store}/000001`));
-      assert.match(await meerkat(...restoreOn(other, `${store}/000001`, ...latest)), /epoch 200/);
+      assert.match(await meerkat(...restoreOn(other, `${store}/000001`, ...moved)), /epoch 200/);
       await meerkat(...restoreOn(other, store, '--as', 'r100'));
     });
 
@@ -101,7 +102,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
         ]) {
           assert.match(await refusal(...command), /000002 cannot be restored/);
         }
-        const plan = await meerkat(...restoreOn(other, `${copy}/000001`, ...latest));
+        const plan = await meerkat(...restoreOn(other, `${copy}/000001`, ...moved));
         assert.match(plan, /in epoch 200/);
         // The files of this member have the end of line 1, but may lack that of line 2.
         const ownPlan = await meerkat(...restoreOn(file, `${copy}/000001`, ...latest));
@@ -110,7 +111,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
     }
 
     await t.test('a restore to the latest state can be repeated', async () => {
-      await meerkat(...restoreOn(other, store, ...latest, '--apply'));
+      await meerkat(...restoreOn(other, store, ...moved, '--apply'));
       assert.match(await meerkat(...restoreOn(other, store, ...latest, '--apply')), /epoch 300/);
     });
   }));

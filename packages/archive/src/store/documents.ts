@@ -84,6 +84,13 @@ export interface PruneRecord {
   readonly byDefault: boolean;
 }
 
+/** An entry of `writers/`: a data directory from which an archiver has written. */
+export interface Writer {
+  readonly format: 1;
+  readonly host: string;
+  readonly path: string;
+}
+
 /** A test for each field of a document. */
 export type Shape<T> = { readonly [Field in keyof T]-?: FieldTest };
 
@@ -164,6 +171,9 @@ export const pruneRecordShape: Shape<PruneRecord> = {
   format: field.oneOf(1),
   byDefault: field.flag,
 };
+
+/** The fields of `Writer`. */
+export const writerShape: Shape<Writer> = { format: field.oneOf(1), host: text, path: text };
 
 /** The fields of `DrillEntry`. */
 export const drillEntryShape: Shape<DrillEntry> = {

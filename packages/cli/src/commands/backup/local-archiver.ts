@@ -12,6 +12,7 @@ import {
   DrillJournal,
   type ObjectStore,
   Repository,
+  recordWriter,
   Spool,
   StoreError,
 } from '@meerkat/archive';
@@ -44,6 +45,7 @@ export class LocalArchiver {
   readonly #archiver: Archiver;
   #drills: Pick<BackupStatus, 'drill' | 'undrilledSinceMs'> = {};
   #rounds = 0;
+  #isRecorded = false;
 
   constructor(settings: ArchiverSettings) {
     const { dataDir, identity, member, codec } = settings;
@@ -100,7 +102,10 @@ export class LocalArchiver {
 
   async #open(): Promise<Repository> {
     const { identity, store, codec } = this.settings;
-    return requireJoined(identity, await Repository.open(store, codec));
+    const repository = requireJoined(identity, await Repository.open(store, codec));
+    if (!this.#isRecorded) await recordWriter(repository.objects, identity);
+    this.#isRecorded = true;
+    return repository;
   }
 
   async #readDrills(): Promise<void> {

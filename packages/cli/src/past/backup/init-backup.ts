@@ -12,6 +12,7 @@ import {
   type ObjectStore,
   observePhases,
   Repository,
+  recordWriter,
   requireJoinable,
   StoreError,
   shortLogsError,
@@ -184,6 +185,7 @@ export async function backUpNow(place: string, options: NowOptions): Promise<voi
   const repository = await (isNew
     ? createRepository(local, settings)
     : openJoined(local, settings));
+  await recordWriter(repository.objects, requireIdentity(local.dataDir));
   const clock = { wallMs: Date.now };
   const archiver = new Archiver({
     member,
