@@ -3,7 +3,7 @@ import { parseFields, type Replica, type TimerListener } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import { type JoinedStore, jobOf } from './backup/archiver-messages.ts';
 import { type Answering, ArchiverProcess } from './backup/archiver-process.ts';
-import { backupFigures, backupNotes } from './backup/backup-figures.ts';
+import { backupFigures, backupNotes, hasContinuousBackup } from './backup/backup-figures.ts';
 import { FirstData, type FirstDataParts } from './backup/first-data.ts';
 import { serverLimits } from './base/limits.ts';
 import { mntr } from './four-letter-words/monitor-word.ts';
@@ -76,6 +76,12 @@ export class MemberBackup implements TimerListener {
     const { words, clock } = this.#parts;
     const uptimeMs = clock.monotonicMs() - this.#watchedSinceMs;
     return backupFigures(this.#files, words.config.backup, { nowMs: clock.wallMs(), uptimeMs });
+  }
+
+  /** The end of the backup; 0 while it is unknown, and null without a continuous backup. */
+  storedZxid(): number | null {
+    if (!hasContinuousBackup(this.#files, this.#parts.words.config.backup)) return null;
+    return this.#files.status?.storedZxid ?? 0;
   }
 
   /** See `WordContext.notes`. */

@@ -65,6 +65,37 @@ test('a purge at the start and at every interval keeps the newest snapshots and 
   assert.equal(clock.pendingCount, 0);
 });
 
+test('a purge keeps the logs that the backup lacks, until they are stored or space is short', async (t) => {
+  const directory = temporaryDirectory(t);
+  for (const zxid of [0x10, 0x20, 0x30, 0x40, 0x50, 0x60, 0x70]) {
+    writeFileSync(join(directory, `snapshot.${zxid.toString(16)}`), snapshotBytes);
+    writeFileSync(join(directory, `log.${(zxid + 1).toString(16)}`), Buffer.alloc(8192, 1));
+  }
+  const oldestLog = () => readdirSync(directory).sort()[0];
+  const clock = new ManualClock();
+  const disk = new WatchedDisk();
+  const config = { ...defaultReplicaConfig.snapshot, purgeIntervalMs: 60_000 };
+  const directories = { snapshots: directory, logs: directory, dataDir: '', dataLogDir: '' };
+  const log = { path: '', fileBytes: 0, lastZxid: 0 };
+  let storedZxid = 0x25;
+  const busy = { log, isWritingSnapshot: true } as Replica;
+  const parts = { clock, disk, replica: busy, storedZxid: () => storedZxid };
+  new PurgeTask(parts, config, directories, silentLog).start();
+  await disk.untilRemoved(1);
+  assert.deepEqual([disk.removed, oldestLog()], [1, 'log.11']);
+
+  storedZxid = 0x35;
+  clock.advance(60_000);
+  await disk.untilRemoved(3);
+  assert.deepEqual([disk.removed, oldestLog()], [3, 'log.21']);
+
+  disk.freeBytes = () => 1;
+  log.fileBytes = 2 ** 40;
+  clock.advance(1000);
+  await disk.untilRemoved(7);
+  assert.equal(oldestLog(), 'log.41');
+});
+
 test('a purge waits while a leader replaces the files', () => {
   const clock = new ManualClock();
   const disk = new NodeDisk();

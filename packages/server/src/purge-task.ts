@@ -2,7 +2,8 @@ import {
   type Clock,
   type DataDirectories,
   type Disk,
-  type DiskError,
+  DiskError,
+  listSnapshots,
   Purge,
   type Replica,
   type SnapshotConfig,
@@ -13,11 +14,22 @@ import type { Log } from './logging/log.ts';
 import { dataVolumes } from './ports/data-volumes.ts';
 import { SpaceKeeper } from './space-keeper.ts';
 
+/** The parts of a server that a `PurgeTask` uses. */
+export interface PurgeParts {
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly replica: Replica;
+  /** See `MemberBackup.storedZxid`. Default: there is no backup. */
+  storedZxid?(): number | null;
+}
+
 /**
  * Deletes old snapshots and logs, with their authors and indexes, at the start and then every
  * `autopurge.purgeInterval` (`DatadirCleanupManager.java`), and earlier when space gets short.
+ * Only a lack of space removes logs that the backup still needs.
  */
 export class PurgeTask implements TimerListener {
+  readonly #parts: PurgeParts;
   readonly #clock: Clock;
   readonly #config: SnapshotConfig;
   readonly #directories: DataDirectories;
@@ -26,12 +38,8 @@ export class PurgeTask implements TimerListener {
   readonly #space: SpaceKeeper;
   #timer = 0;
 
-  constructor(
-    ports: { readonly clock: Clock; readonly disk: Disk; readonly replica: Replica },
-    config: SnapshotConfig,
-    directories: DataDirectories,
-    log: Log,
-  ) {
+  constructor(ports: PurgeParts, config: SnapshotConfig, directories: DataDirectories, log: Log) {
+    this.#parts = ports;
     this.#clock = ports.clock;
     this.#replica = ports.replica;
     this.#config = config;
@@ -72,7 +80,7 @@ export class PurgeTask implements TimerListener {
   onTimer(): void {
     // While the log is closed, the files are a mixture of two histories.
     const isReplacing = this.#replica.log === null;
-    if (!isReplacing) this.#start(this.#config.retainCount);
+    if (!isReplacing) this.#start(Math.max(this.#config.retainCount, this.#countForBackup()));
     const delayMs = isReplacing ? retryMs : this.#config.purgeIntervalMs;
     this.#timer = this.#clock.startTimer(delayMs, this, 0);
   }
@@ -80,6 +88,20 @@ export class PurgeTask implements TimerListener {
   close(): void {
     this.#clock.cancelTimer(this.#timer);
     this.#space.close();
+  }
+
+  /** The number of snapshots that a purge has to keep, so that the logs after the backup stay. */
+  #countForBackup(): number {
+    const storedZxid = this.#parts.storedZxid?.() ?? null;
+    if (storedZxid === null) return 0;
+    try {
+      const snapshots = listSnapshots(this.#parts.disk, this.#directories.snapshots);
+      return snapshots.filter(({ zxid }) => zxid > storedZxid).length + 1;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      // The purge reports a directory that cannot be read.
+      return Number.POSITIVE_INFINITY;
+    }
   }
 
   #start(retainCount: number): boolean {

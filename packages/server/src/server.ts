@@ -212,8 +212,9 @@ export class Server implements RunningServer {
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
       this.#hasStarted = true;
       const report = this.replica.start();
+      const storedZxid = () => this.#backup.storedZxid();
       this.#purge = new PurgeTask(
-        { clock: this.#clock, disk: this.#disk, replica: this.replica },
+        { clock: this.#clock, disk: this.#disk, replica: this.replica, storedZxid },
         this.#config.replica.snapshot,
         report.directories,
         this.#log,

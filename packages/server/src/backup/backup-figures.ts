@@ -1,6 +1,16 @@
 import { ageLimitMs, type BackupFiles, drillLimitMs } from '@meerkat/archive/member-files';
 import type { BackupConfig } from '../configuration/settings/backup-config.ts';
 
+/** Whether an archiver is meant to run for a member, its own or a separate one. */
+export function hasContinuousBackup(
+  { identity, status }: Pick<BackupFiles, 'identity' | 'status'>,
+  config: BackupConfig,
+): boolean {
+  // `backup now` joins a store too, but promises no further backup.
+  const hasJoined = identity !== null && (identity.isContinuous === true || status !== null);
+  return config.store !== null || hasJoined;
+}
+
 /**
  * Yields the metrics of a member's backup, whichever archiver writes its files. A member without a
  * continuous backup has none.
@@ -10,9 +20,7 @@ export function* backupFigures(
   config: BackupConfig,
   { nowMs, uptimeMs }: { nowMs: number; uptimeMs: number },
 ): Generator<[string, number]> {
-  // `backup now` joins a store too, but promises no further backup.
-  const hasJoined = identity !== null && (identity.isContinuous === true || status !== null);
-  if (config.store === null && !hasJoined) return;
+  if (!hasContinuousBackup({ identity, status }, config)) return;
   const limitMs = ageLimitMs(status?.intervalMs ?? config.intervalMs);
   // A time far in the future, after the clock was set back, proves nothing either.
   const isRecent = (timeMs?: number | null) => Math.abs(nowMs - (timeMs ?? 0)) <= limitMs;
