@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { ServerProcess } from '../../harness/server-process.ts';
+import { machineWith, withoutDefaultPorts } from '../../support/admin/service-machine.ts';
 import { EditedTree, untilLogged } from '../../support/archive/edited-tree.ts';
 import { awkwardName, paste, printed } from '../../support/archive/pasted-commands.ts';
 
@@ -17,7 +18,7 @@ async function setUp(t: TestContext) {
   const [file, key, store] = [join(folder, 'my.cfg'), join(folder, 'key'), join(folder, 'store')];
   cpSync(server.configPath, file);
   writeFileSync(key, 'ab'.repeat(32));
-  const state = { XDG_STATE_HOME: folder };
+  const state = { ...withoutDefaultPorts, XDG_STATE_HOME: folder };
   const env = { ...state, MEERKAT_KEY_FILE: key };
   return {
     server,
@@ -25,7 +26,8 @@ async function setUp(t: TestContext) {
     file,
     store,
     encrypted: ['--store', store, '--key-file', key],
-    run: async (args: string[], cwd = folder) => (await runMeerkatOk(args, { env, cwd })).stdout,
+    run: async (args: string[], machine = {}) =>
+      (await runMeerkatOk(args, { env: { ...env, ...machine }, cwd: folder })).stdout,
     errorsOf: async (args: string[]) => (await runMeerkat(args, { env, cwd: folder })).stderr,
     pasted: (command: string, cwd = folder) => paste(command, cwd, state),
   };
@@ -68,8 +70,8 @@ test('the command that takes a restore back names a source that has the restore'
   restore.push('--server', server.connectString);
   const takeBack = /To take it back: (.*)/;
 
-  const onMember = printed(await run(restore, server.directory), takeBack);
-  await pasted(`${onMember} --apply`, server.directory);
+  const onMember = printed(await run(restore, machineWith(server.configPath)), takeBack);
+  await pasted(`${onMember} --apply`);
   assert.equal(await app.zk.exists('/billing'), null);
 
   const elsewhere = await run(restore);
@@ -145,6 +147,6 @@ test('history names the earliest zxid if the deletions of a session have several
   const notes = await errorsOf(['history', '-r', '/a', '--only', 'delete', '--source', file]);
   assert.match(
     notes,
-    new RegExp(`several of these lines.* --before 0x${firstZxid.toString(16)}\\.`),
+    new RegExp(`several of these lines.* --before 0x${firstZxid.toString(16)} --source '`),
   );
 });

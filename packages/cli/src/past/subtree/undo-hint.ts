@@ -3,6 +3,7 @@ import { decodeTransaction, recordAt, zxidRangeText } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 import { commandLine } from '../../base/command-line.ts';
 import { cliLimits } from '../../base/limits.ts';
+import { findMemberFile } from '../../lookup/this-member.ts';
 import { isStore } from '../open-repository.ts';
 import { openSource } from '../open-source.ts';
 import { defaultMaxBuffer, type WritingOptions } from './subtree-options.ts';
@@ -19,17 +20,19 @@ export async function undoHint(
 ): Promise<string> {
   const [firstZxid, lastZxid] = [zxids[0] as Zxid, zxids.at(-1) as Zxid];
   const session = `0x${BigInt.asUintN(64, sessionId).toString(16)}`;
-  const { source } = options;
-  // The run is written, so unreadable files are no reason to fail.
-  const hasRun =
-    source && !isStore(source) && (await hasLogged(source, lastZxid, session).catch(() => false));
+  let source: string | undefined;
+  for (const place of new Set([options.source, findMemberFile()])) {
+    if (source !== undefined || !place || isStore(place)) continue;
+    // The run is written, so unreadable files are no reason to fail.
+    if (await hasLogged(place, lastZxid, session).catch(() => false)) source = place;
+  }
   return commandLine(['undo', zxidRangeText(firstZxid, lastZxid)], {
     // Other sessions may have written between the parts.
     session: zxids.length > 1 && session,
     'max-buffer': options.maxBuffer !== defaultMaxBuffer && String(options.maxBuffer),
     journal: options.journal,
     'unverified-is-fine': options.unverifiedIsFine,
-    source: hasRun && source,
+    source,
   });
 }
 
