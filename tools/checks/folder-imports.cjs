@@ -193,7 +193,7 @@ const layers = {
     admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
   shell: 'base commands',
   simulator: `
-    model members cluster election faults checkers clients deadlines ensemble liveness harm
+    allowances model members cluster election faults checkers clients deadlines ensemble liveness harm file-loss
     recorded regressions recipes/world recipes/scenarios recipes subtree backup series branches mutants explorer`,
 };
 

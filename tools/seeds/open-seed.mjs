@@ -28,6 +28,13 @@ async function openSeed(args) {
     console.error(`The seed player does not show ${what}. Omit --open or ${option}.`);
     return 2;
   }
+  const [unknown] = Object.entries(values).filter(([name, value]) => {
+    return value && ['files', 'strict', 'without'].includes(name);
+  });
+  if (unknown !== undefined) {
+    console.error(`The seed player has no option --${unknown[0]}. Omit it, or omit --open.`);
+    return 2;
+  }
   if (!isSeedOptions(options)) {
     console.error(
       `Cannot open a seed: the options are "${args.join(' ')}", expected --seed N, names of ` +

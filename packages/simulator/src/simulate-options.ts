@@ -17,9 +17,12 @@ export const simulateOptions = {
   harm: { type: 'boolean', default: false },
   crowd: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
+  files: { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },
   'until-failure': { type: 'boolean', default: false },
+  strict: { type: 'boolean', default: false },
+  without: { type: 'string' },
   hashes: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
 } as const;

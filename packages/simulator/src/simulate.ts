@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { errorText } from '@meerkat/protocol';
+import { withheldBy } from './allowances/withheld.ts';
 import { chosenSettings } from './ensemble/chosen-settings.ts';
 import { simulationOf } from './mutants/mutant.ts';
 import { mutantNamed } from './mutants/mutants.ts';
@@ -30,6 +31,9 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --liveness                               permanent faults outside of a healthy quorum, which has to serve in time
   --harm                                   one fault, which may cost no session, election or time needlessly
   --crowd                                  the same for more input than a member can handle, and for late timers
+  --files                                  files that another program takes away from running servers
+  --strict                                 without the allowances for known faults
+  --without ID,ID                          without these allowances of packages/simulator/src/allowances/
   --until-failure                          ends with the first that fails
   --voters N                               so many voting members; 1 is a server that is alone
   --spares N                               members that may be added; 0 where the members never change
@@ -62,17 +66,18 @@ function runWithFault(name: string): number {
 
 function chosenSimulation(): SimulationOptions {
   const { recipe, hashes } = values;
-  const flags = ['liveness', 'harm', 'crowd', 'subtree', 'backup', 'recipes'] as const;
+  const flags = ['liveness', 'harm', 'crowd', 'subtree', 'backup', 'files', 'recipes'] as const;
   const flag = flags.find((name) => values[name]);
   const kind = flag ?? (recipe === undefined ? 'ensemble' : 'recipes');
   // Refuses an unknown name once, instead of in each seed.
   if (recipe !== undefined) factoryOf(recipe);
   if (hashes && kind !== 'ensemble') {
     throw new Error(
-      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --liveness, --harm or --crowd',
+      'Cannot simulate: --hashes is only for ensembles, without recipes, backups, subtrees, --files, --liveness, --harm or --crowd',
     );
   }
-  return { kind, recipe, overrides: chosenSettings(values), tracesTraffic: hashes };
+  const withheld = withheldBy(values);
+  return { kind, recipe, overrides: chosenSettings(values), tracesTraffic: hashes, withheld };
 }
 
 /** Prints the trace of a seed. Returns the exit code. */
@@ -82,6 +87,8 @@ async function runOne(options: SimulationOptions, seed: number): Promise<number>
   simulation.trace.follow(console.log);
   try {
     const report = describeReport(await simulation.run());
+    for (const [id, count] of Object.entries(simulation.allowances.counts))
+      console.log(`allowance ${id}: ${count} x`);
     console.log(`seed ${seed} keeps all promises: ${report}; hash ${simulation.trace.hash}`);
     return 0;
   } catch (error) {

@@ -26,6 +26,7 @@ import type { ModelVersion } from './model-history.ts';
 import { ReplayChecker } from './replay-checker.ts';
 import { RestoredWatches } from './restored-watches.ts';
 import { describeRequest, readRearming, type SentRequest, treeReads } from './sent-request.ts';
+import type { Lateness } from './session-moves.ts';
 import type { SessionRecord } from './session-record.ts';
 
 /** A request without an answer yet. */
@@ -205,10 +206,10 @@ export class ConnectionChecker implements ConnectionTap {
       const { isGreedy, moves } = this.session;
       const isBehindFollower = this.#host.isBehindFollower(this.serverHost);
       const mayHaveMoved = (): boolean => this.serverHost === '' || moves.mayHaveMovedFrom(this);
-      const isLate = (zxid: number, movedZxid: number): boolean =>
-        this.serverHost !== '' && moves.isLate(this, zxid, movedZxid);
+      const lateness = (zxid: number, movedZxid: number): Lateness =>
+        this.serverHost === '' ? 'in time' : moves.lateness(this, zxid, movedZxid);
       const sentMs = nowMs;
-      const sent = { write, caller, sentMs, isGreedy, isBehindFollower, mayHaveMoved, isLate };
+      const sent = { write, caller, sentMs, isGreedy, isBehindFollower, mayHaveMoved, lateness };
       this.#host.history.noteSent(name, xid, sent);
     } else if ('end' in request) {
       this.session.isClosing = true;
@@ -333,7 +334,7 @@ export class ConnectionChecker implements ConnectionTap {
     this.#onAnswered(expected.sentMs);
     const replay = this.#replay;
     this.#replay = null;
-    if (err === 0 && replay?.isConfirmed(this.name, zxid) === true) {
+    if (err === 0 && replay?.isConfirmed(this.name, zxid, this.#host.history.allowances) === true) {
       this.#beginReplay(replay);
       return this.checkEventsUpTo(replay.throughZxid);
     }
@@ -394,7 +395,8 @@ export class ConnectionChecker implements ConnectionTap {
       this.#syncedZxid = Math.max(this.#syncedZxid, acknowledgedZxid);
       this.#host.onSynced?.(this.name, sentMs);
     }
-    if (this.session.isGreedy && boundErrors.has(err)) return;
+    const isAtLimit = this.session.isGreedy && boundErrors.has(err);
+    if (isAtLimit && history.allowances.allow('greedy-read-refused')) return;
     if (read.kind === 'keeperFlags') {
       this.#speaksKeeper = true;
       return checkKeeperFlags(reply, this.#host.hasVoterWithoutKeeper === true, what);
@@ -409,6 +411,7 @@ export class ConnectionChecker implements ConnectionTap {
       // After a crash, a member can have transactions that were never committed. The model does not
       // know them.
       if (version.zxid !== zxid && zxid % 2 ** 32 !== 0) {
+        demand(history.allowances.allow('uncommitted-read'), 'a read shows committed data', what);
         this.#caughtUp = [];
         return;
       }

@@ -15,12 +15,13 @@ export function checkEagerRefusal(
   { name, caller, seenZxid }: SessionRecord,
   { xid, write, err }: { readonly xid: number; readonly write: ModelWrite; readonly err: number },
 ): void {
-  let isRight = false;
+  const errors = new Set<number>();
   for (let at = history.indexAt(history.last.zxid); at >= history.indexAt(seenZxid); at--) {
-    const outcome = applyWrite(history.at(at).tree, write, caller, 0, 0);
-    // The permission is checked before the arguments.
-    isRight ||= outcome.err === err || outcome.err === ErrorCode.badArguments;
+    errors.add(applyWrite(history.at(at).tree, write, caller, 0, 0).err);
   }
+  const isRight =
+    errors.has(err) ||
+    (errors.has(ErrorCode.badArguments) && history.allowances.allow('permission-before-arguments'));
   const isOfAcl = err === ErrorCode.noAuth || err === ErrorCode.invalidAcl;
   demand(isOfAcl && isRight, 'only a forbidden write is refused at once', () => {
     return `${name} #${xid} ${JSON.stringify(write)} was answered ${err}`;

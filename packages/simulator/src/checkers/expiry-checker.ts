@@ -47,17 +47,24 @@ export class ExpiryChecker {
     this.#ends.set(session, { decidedMs, committedMs: nowMs });
   }
 
-  /** @throws Violation when the session had ended before the answered packet was sent */
-  onAnswered(connection: ServedConnection, sentMs: number): void {
+  /**
+   * @param isAllowed asked only if the promise is broken
+   * @throws Violation when the session had ended before the answered packet was sent
+   */
+  onAnswered(connection: ServedConnection, sentMs: number, isAllowed = (): boolean => false): void {
     const { name, session } = connection;
     const end = this.#ends.get(session.name);
     if (end === undefined || sentMs <= end.committedMs) return;
     const wasSilent = this.#heard.get(connection)?.silences.some(({ fromMs, untilMs }) => {
       return fromMs < end.decidedMs && untilMs > end.decidedMs - session.timeoutMs;
     });
-    demand(wasSilent === true, 'a client is disconnected before its session expires', () => {
-      return `${name} is answered ${sentMs - end.committedMs} ms after the end of ${session.name}`;
-    });
+    demand(
+      wasSilent === true || isAllowed(),
+      'a client is disconnected before its session expires',
+      () => {
+        return `${name} is answered ${sentMs - end.committedMs} ms after the end of ${session.name}`;
+      },
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Replica } from '@meerkat/engine';
 import { type Arrival, demand } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { SessionRecord } from './session-record.ts';
 
@@ -15,12 +16,14 @@ interface Handshake {
  */
 export class HeldHandshakes {
   readonly #members: readonly EnsembleMember[];
+  readonly #allowances: Allowances;
   /** By the hosts of member and client: the handshakes that the member may hold. */
   readonly #arrived = new Map<string, Map<string, Handshake[]>>();
   /** When each member was first seen not to serve. */
   readonly #sinceMs = new Map<EnsembleMember, number>();
 
-  constructor(members: readonly EnsembleMember[]) {
+  constructor(members: readonly EnsembleMember[], allowances: Allowances) {
+    this.#allowances = allowances;
     this.#members = members;
   }
 
@@ -49,7 +52,8 @@ export class HeldHandshakes {
       const sinceMs = this.#sinceMs.get(member) ?? nowMs;
       const isInTime = nowMs - sinceMs <= (config.ensemble?.electionHoldMs ?? 0);
       demand(
-        !isServing && (isInTime || member.wasPausedSince(sinceMs)),
+        !isServing &&
+          (isInTime || (member.wasPausedSince(sinceMs) && this.#allowances.allow('paused-hold'))),
         'a handshake waits only for the next leader',
         () => `${id} holds one ${nowMs - sinceMs} ms after its role`,
       );

@@ -1,6 +1,7 @@
 import type { MemberRole, RoleDetail } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import type { Electorate } from '../model/electorate.ts';
 import type { AgreedHistory } from './agreed-history.ts';
@@ -14,6 +15,7 @@ import type { Configurations } from './configurations.ts';
 export class LeadershipChecker {
   readonly #history: AgreedHistory;
   readonly #configurations: Configurations;
+  readonly #allowances: Allowances;
   readonly #leaders = new Map<number, number>();
   /** By epoch: the last committed transaction when it was established. */
   readonly #committedBefore = new Map<number, number>();
@@ -26,7 +28,8 @@ export class LeadershipChecker {
   /** The version of the configuration with which each member has last begun to look. */
   readonly #lookedWith = new Map<number, number>();
 
-  constructor(history: AgreedHistory, configurations: Configurations) {
+  constructor(history: AgreedHistory, configurations: Configurations, allowances: Allowances) {
+    this.#allowances = allowances;
     this.#history = history;
     this.#configurations = configurations;
   }
@@ -75,11 +78,11 @@ export class LeadershipChecker {
       this.#electors = { lastZxid, ids: new Set() };
     }
     for (const voter of voters) this.#electors.ids.add(voter);
-    const isVoter =
+    const wasVoter =
       this.#electors.ids.delete(id) ||
-      this.#configurations.isVoter(id) ||
       this.#configurations.hasJustLeft(id, this.#lookedWith.get(id));
-    demand(isVoter, 'a leader is a voter', () => {
+    if (this.#configurations.isVoter(id)) return;
+    demand(wasVoter && this.#allowances.allow('former-voter-leads'), 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
   }
@@ -95,11 +98,12 @@ export class LeadershipChecker {
     if (epoch < Math.max(...this.#leaders.keys())) return;
     this.#lastList = otherList;
     const isLossAccepted = replica?.member?.context.trust.claim.marks.at(-1)?.[0] === epoch;
-    if (otherList === before || isLossAccepted) return;
+    if (otherList === before) return;
     const told = members.filter((each) => readEpoch(each, 'currentEpoch') >= epoch);
     const ids = told.map((each) => each.id);
     demand(
-      (before ?? this.#configurations).isQuorum(ids),
+      (before ?? this.#configurations).isQuorum(ids) ||
+        (isLossAccepted && this.#allowances.allow('new-lines-after-accepted-loss')),
       'old lines elect no second leader',
       () => {
         return `${id} leads in epoch ${epoch} with new lines, which only ${ids.join()} know`;
@@ -147,7 +151,9 @@ export class LeadershipChecker {
     // An older epoch that is reported late does not contain the commits of later epochs.
     const isNewest = epoch > Math.max(0, ...this.#leaders.keys());
     demand(
-      !isNewest || last === -1 || last >= this.#history.lastZxid,
+      last === -1 ||
+        last >= this.#history.lastZxid ||
+        (!isNewest && this.#allowances.allow('late-leader-of-old-epoch')),
       'committed transactions are never lost',
       () => {
         return `${member.id} leads in epoch ${epoch} at ${formatZxid(last)}, committed is ${formatZxid(this.#history.lastZxid)}`;

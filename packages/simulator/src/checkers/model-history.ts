@@ -10,6 +10,7 @@ import {
   type TxnHeader,
 } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
+import { Allowances } from '../allowances/allowances.ts';
 import { isSameMembersText } from '../model/model-members.ts';
 import { withQuotas } from '../model/model-quotas.ts';
 import { applyReconfig, configPath, configured } from '../model/model-reconfig.ts';
@@ -28,6 +29,7 @@ import {
   statOf,
 } from '../model/model-tree.ts';
 import type { KnownTransaction } from './agreed-history.ts';
+import type { Lateness } from './session-moves.ts';
 
 /** The state after one committed transaction, worked out by the model. */
 export interface ModelVersion {
@@ -66,8 +68,8 @@ export interface SentWrite {
   readonly isBehindFollower: boolean;
   /** Whether its session may have moved from the member that it was sent to. */
   readonly mayHaveMoved: () => boolean;
-  /** Whether its client has reconnected too early for this commit (`SessionMoves.isLate`). */
-  readonly isLate?: (zxid: number, movedZxid: number) => boolean;
+  /** How far its client has reconnected before this commit (`SessionMoves.lateness`). */
+  readonly lateness?: (zxid: number, movedZxid: number) => Lateness;
   /** The last committed transaction when the request was sent. */
   readonly afterZxid: number;
 }
@@ -78,6 +80,7 @@ export interface SentWrite {
  * independent of members.
  */
 export class ModelHistory {
+  readonly allowances: Allowances;
   readonly #versions: ModelVersion[] = [];
   readonly #byZxid = new Map<number, ModelVersion>();
   readonly #sent = new Map<string, Map<number, SentWrite>>();
@@ -96,7 +99,8 @@ export class ModelHistory {
   readonly #sequences = new Map<string, number>();
 
   /** @param maxNeverUsedMs how long containers wait for their first child; 0 for no limit */
-  constructor(maxNeverUsedMs = 0) {
+  constructor(maxNeverUsedMs = 0, allowances: Allowances = new Allowances()) {
+    this.allowances = allowances;
     this.#maxNeverUsedMs = maxNeverUsedMs;
     const header = {
       clientIdHi: 0,
@@ -331,7 +335,12 @@ export class ModelHistory {
       return `${formatZxid(zxid)} is of type ${header.type} by ${session} #${cxid}, which sent no such write`;
     });
     const { write, caller, sentMs } = sent;
-    if (isError && write.kind === 'reconfig' && reconfigRefusals.has(txnErr)) {
+    if (
+      isError &&
+      write.kind === 'reconfig' &&
+      reconfigRefusals.has(txnErr) &&
+      this.allowances.allow('refused-reconfig')
+    ) {
       this.#checkInProgress(txnErr, zxid, sent);
       return { ...unchanged(before, header, session), err: txnErr, write, sentMs };
     }
@@ -354,7 +363,8 @@ export class ModelHistory {
     const modelErr = isOfKeeper(write) ? 0 : outcome.err;
     // The follower forwards something that always fails in its place.
     const isRefusedByFollower = txnErr === ErrorCode.badArguments && modelErr !== txnErr;
-    if (isRefusedByFollower && sent.isBehindFollower && sent.mayHaveMoved()) {
+    const isMoved = isRefusedByFollower && sent.isBehindFollower && sent.mayHaveMoved();
+    if (isMoved && this.allowances.allow('moved-session-behind-follower')) {
       const failed = { err: txnErr, isOfMovedSession: true, write, sentMs };
       return { ...unchanged(before, header, session), ...failed };
     }
@@ -364,11 +374,7 @@ export class ModelHistory {
     });
     if (!isError) {
       this.#checkOrder(session, cxid, what);
-      demand(
-        sent.isLate?.(zxid, this.#newestMoves.get(session) ?? 0) !== true,
-        'no write happens after its client has reconnected',
-        what,
-      );
+      this.#checkInTime(sent, session, zxid, what);
       this.#checkSequence(write, outcome.body, what);
     }
     const made = isReconfig ? withTextOf(reader, outcome, what) : outcome;
@@ -383,12 +389,24 @@ export class ModelHistory {
     };
   }
 
+  #checkInTime(sent: SentWrite, session: string, zxid: number, what: () => string): void {
+    const lateness = sent.lateness?.(zxid, this.#newestMoves.get(session) ?? 0) ?? 'in time';
+    demand(
+      lateness === 'in time' || (lateness !== 'too late' && this.allowances.allow(lateness)),
+      'no write happens after its client has reconnected',
+      what,
+    );
+  }
+
   /** Whether a leader may refuse a valid write: for its size, for the load, or as unknown. */
   #mayRefuse({ write, isGreedy }: SentWrite, txnErr: number): boolean {
-    if (txnErr === ErrorCode.throttledOp) return this.mayThrottle;
+    if (txnErr === ErrorCode.throttledOp)
+      return this.mayThrottle && this.allowances.allow('throttled-write');
     if (txnErr !== ErrorCode.marshallingError) return false;
     const parts = write.kind === 'multi' ? write.parts : [write];
-    return isGreedy || (this.mayLackKeeper && parts.some(isOfKeeper));
+    if (isGreedy) return this.allowances.allow('greedy-write-refused');
+    const isUnknown = this.mayLackKeeper && parts.some(isOfKeeper);
+    return isUnknown && this.allowances.allow('keeper-write-beside-zookeeper');
   }
 
   /**

@@ -7,6 +7,7 @@ import {
 } from '@meerkat/engine';
 import { formatZxid, JuteReader } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { type DurableEnd, durableEnd, readOn } from './durable-end.ts';
 
@@ -23,28 +24,31 @@ export interface LinkListener {
  *
  * @throws Violation
  */
-export function checkVote(member: EnsembleMember, vote: Notification): void {
+export function checkVote(
+  member: EnsembleMember,
+  vote: Notification,
+  allowances: Allowances,
+): void {
   const { id, isFinal } = JSON.parse(vote.claimText || '{}') as { id?: string; isFinal?: boolean };
-  checkRemembered(member, isFinal === true ? id : undefined);
+  checkRemembered(member, allowances, isFinal === true ? id : undefined);
   // Other votes repeat what their candidate has said.
   if (vote.state !== PeerState.looking || vote.leader !== member.id || vote.zxid < 0) return;
   checkEpoch(member, 'currentEpoch', vote.peerEpoch, 'votes for itself');
   // It may pass on a configuration from another vote while it stores that.
-  if (!member.replica?.member?.context.storage.files.isBusy) checkConfiguration(member, vote.zxid);
+  const isStoring = member.replica?.member?.context.storage.files.isBusy === true;
+  checkConfiguration(member, vote.zxid, () => isStoring && allowances.allow('vote-while-storing'));
   // The start of an epoch is promised by that file alone.
   if (vote.zxid % zxidsOfEpoch === 0 && vote.zxid <= vote.peerEpoch * zxidsOfEpoch) return;
-  // Java names the zxid of its tree, here and in ACKEPOCH.
-  if (member.runsJava) return;
-  checkHistory(member, vote.zxid, 'a vote names a durable history');
+  checkHistory(member, vote.zxid, 'a vote names a durable history', allowances);
 }
 
 /**
  * Checks that a member serves only in an epoch that it has stored, with the id that it shows.
  * @throws Violation
  */
-export function checkServing(member: EnsembleMember): void {
+export function checkServing(member: EnsembleMember, allowances: Allowances): void {
   checkEpoch(member, 'currentEpoch', member.epoch, 'serves in it');
-  checkRemembered(member, member.replica?.member?.historyId ?? undefined);
+  checkRemembered(member, allowances, member.replica?.member?.historyId ?? undefined);
   checkConfiguration(member, member.epoch * zxidsOfEpoch);
 }
 
@@ -52,13 +56,15 @@ export function checkServing(member: EnsembleMember): void {
 export class LinkPromises implements LinkListener {
   readonly #learner: EnsembleMember;
   readonly #leader: EnsembleMember;
+  readonly #allowances: Allowances;
   #epoch = 0;
   #isSynced = false;
   #end: DurableEnd | undefined;
   /** The version of the learner's newest configuration when its files were last read. */
   #version = -1;
 
-  constructor(learner: EnsembleMember, leader: EnsembleMember) {
+  constructor(learner: EnsembleMember, leader: EnsembleMember, allowances: Allowances) {
+    this.#allowances = allowances;
     this.#learner = learner;
     this.#leader = leader;
   }
@@ -77,7 +83,8 @@ export class LinkPromises implements LinkListener {
     else if (!this.#isSynced) this.#checkSynced();
     const version = this.#learner.replica?.member?.context.membership.lastSeen.version ?? -1;
     if (version === this.#version || version > packet.zxid) return;
-    checkRemembered(this.#learner, this.#learner.replica?.member?.historyId ?? undefined);
+    const historyId = this.#learner.replica?.member?.historyId ?? undefined;
+    checkRemembered(this.#learner, this.#allowances, historyId);
     checkConfiguration(this.#learner, packet.zxid);
     this.#version = version;
   }
@@ -87,8 +94,13 @@ export class LinkPromises implements LinkListener {
     checkEpoch(this.#learner, 'acceptedEpoch', this.#epoch, 'accepts it');
     checkEpoch(this.#learner, 'currentEpoch', currentEpoch, 'reports it');
     checkConfiguration(this.#learner, packet.zxid);
-    if (packet.zxid % zxidsOfEpoch === 0 || this.#learner.runsJava) return;
-    checkHistory(this.#learner, packet.zxid, 'a learner reports a durable history');
+    if (packet.zxid % zxidsOfEpoch === 0) return;
+    checkHistory(
+      this.#learner,
+      packet.zxid,
+      'a learner reports a durable history',
+      this.#allowances,
+    );
   }
 
   /** The ACK of NEWLEADER promises the epoch, and the history with which it begins. */
@@ -99,7 +111,7 @@ export class LinkPromises implements LinkListener {
     const isWaiting = !isServing && replica?.member?.leaderId === this.#leader.id;
     if (!isWaiting || replica.member?.epoch !== this.#epoch) return;
     if (lastProcessedZxid % zxidsOfEpoch === 0) return;
-    checkHistory(this.#learner, lastProcessedZxid, ackRule);
+    checkHistory(this.#learner, lastProcessedZxid, ackRule, this.#allowances);
   }
 
   #checkAcknowledged(zxid: number): void {
@@ -108,14 +120,23 @@ export class LinkPromises implements LinkListener {
       const log = disk.durableContent(`${logDirectory}/${this.#end.log}`);
       if (log !== undefined) this.#end = readOn(this.#end, log);
     }
-    if ((this.#end?.zxid ?? 0) < zxid) this.#end = checkHistory(this.#learner, zxid, ackRule);
+    if ((this.#end?.zxid ?? 0) < zxid)
+      this.#end = checkHistory(this.#learner, zxid, ackRule, this.#allowances);
   }
 }
 
-function checkHistory(member: EnsembleMember, zxid: number, rule: string): DurableEnd {
+function checkHistory(
+  member: EnsembleMember,
+  zxid: number,
+  rule: string,
+  allowances: Allowances,
+): DurableEnd {
   const end = durableEnd(member, undefined);
-  // A record that was damaged later hides those behind it from this reader.
-  demand(end.zxid >= zxid || member.hasDamagedFiles, rule, () => {
+  const passes =
+    end.zxid >= zxid ||
+    (member.hasDamagedFiles && allowances.allow('damaged-record-hides-history')) ||
+    (member.runsJava && rule !== ackRule && allowances.allow('zookeeper-names-its-tree'));
+  demand(passes, rule, () => {
     return `${member.id} names ${formatZxid(zxid)}, and has ${formatZxid(end.zxid)} on its disk`;
   });
   return end;
@@ -129,14 +150,14 @@ function checkEpoch(member: EnsembleMember, file: string, epoch: number, deed: s
 }
 
 /** Checks that a member has stored its history id and the foreign voters. */
-function checkRemembered(member: EnsembleMember, historyId = ''): void {
+function checkRemembered(member: EnsembleMember, allowances: Allowances, historyId = ''): void {
   const context = member.replica?.member?.context;
   if (context === undefined) return;
   const { membership, trust } = context;
-  // A member with a damaged file may have read the copy beside its logs.
-  const isStored = member.hasDamagedFiles || durableText(member, 'historyId').includes(historyId);
+  const isDamaged = member.hasDamagedFiles || member.isDamaged;
+  const isStored = durableText(member, 'historyId').includes(historyId);
   demand(
-    isStored || member.isDamaged,
+    isStored || (isDamaged && allowances.allow('damaged-history-id')),
     rule,
     () => `${member.id} has not stored its id ${historyId}`,
   );
@@ -148,7 +169,11 @@ function checkRemembered(member: EnsembleMember, historyId = ''): void {
 }
 
 /** Checks that a member has stored its newest configuration, if that is part of a history. */
-function checkConfiguration(member: EnsembleMember, zxid: number): void {
+function checkConfiguration(
+  member: EnsembleMember,
+  zxid: number,
+  isAllowed = (): boolean => false,
+): void {
   const membership = member.replica?.member?.context.membership;
   if (membership === undefined || membership.lastSeen.version > zxid) return;
   const stored = member.files.read(member.disk);
@@ -157,7 +182,7 @@ function checkConfiguration(member: EnsembleMember, zxid: number): void {
     stored.members.version,
     member.files.readProposed(member.disk)?.version ?? 0,
   );
-  demand(version >= membership.lastSeen.version, rule, () => {
+  demand(version >= membership.lastSeen.version || isAllowed(), rule, () => {
     return `${member.id} has stored configuration ${formatZxid(version)}, not ${formatZxid(membership.lastSeen.version)}`;
   });
 }

@@ -1,6 +1,7 @@
 import { PacketType, type ReceivedPacket } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { lastZxidIn } from './durable-end.ts';
 import type { LinkListener } from './promise-checker.ts';
@@ -14,9 +15,11 @@ export class ReplacedFiles {
   readonly #distrusted = new Map<EnsembleMember, readonly HistoryFile[]>();
   readonly #lastBefore: (zxid: number) => number;
   readonly #onCut: CutListener;
+  readonly #allowances: Allowances;
 
   /** @param lastBefore see `LeadershipChecker.lastBefore` */
-  constructor(lastBefore: (zxid: number) => number, onCut: CutListener) {
+  constructor(lastBefore: (zxid: number) => number, onCut: CutListener, allowances: Allowances) {
+    this.#allowances = allowances;
     this.#onCut = onCut;
     this.#lastBefore = lastBefore;
   }
@@ -59,7 +62,9 @@ export class ReplacedFiles {
       const endZxid = lastZxidOf(member, path);
       // A snapshot of the start of an epoch is the state at the transaction before it.
       const isAtCut = cut.type === PacketType.trunc && this.#lastBefore(endZxid) === cut.zxid;
-      demand(endZxid <= cut.zxid || isAtCut, rule, () => {
+      if (endZxid <= cut.zxid || isAtCut) continue;
+      const mayBeDamaged = member.hasDamagedFiles && !path.includes('/snapshot.');
+      demand(mayBeDamaged && this.#allowances.allow('damaged-log-after-cut'), rule, () => {
         return `${member.id} still has ${path}, which goes beyond ${formatZxid(cut.zxid)}`;
       });
     }
@@ -90,11 +95,10 @@ function historyFiles({ disk, snapshotDirectory, logDirectory }: EnsembleMember)
   );
 }
 
-function lastZxidOf({ disk, hasDamagedFiles }: EnsembleMember, path: string): number {
+function lastZxidOf({ disk }: EnsembleMember, path: string): number {
   const [, named] = path.split('/snapshot.');
   if (named !== undefined) return Number.parseInt(named, 16);
-  // A damaged record may have any zxid.
-  return hasDamagedFiles ? 0 : lastZxidIn(disk, disk.durableContent(path) ?? new Uint8Array(0));
+  return lastZxidIn(disk, disk.durableContent(path) ?? new Uint8Array(0));
 }
 
 const rule = 'no file of a replaced history is left';

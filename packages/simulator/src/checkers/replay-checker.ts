@@ -1,5 +1,6 @@
 import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWatches } from '../model/model-watches.ts';
 
@@ -9,6 +10,8 @@ export interface ReplayReach {
   readonly appliedZxid: number;
   /** It has no reason to skip a replay that starts here or later. */
   readonly fromZxid: number;
+  /** Whether its limits are so small that it may keep too few transactions. */
+  readonly hasTightLimits: boolean;
 }
 
 /**
@@ -23,6 +26,7 @@ export class ReplayChecker {
   readonly throughZxid: number;
   readonly #request: ModelRead & { kind: 'setWatches' };
   readonly #isInReach: boolean;
+  readonly #hasTightLimits: boolean;
   #hasBegun = false;
 
   /**
@@ -35,6 +39,7 @@ export class ReplayChecker {
     this.afterZxid = Math.min(request.relativeZxid, seenZxid);
     this.throughZxid = Math.max(seenZxid, reach?.appliedZxid ?? 0);
     this.#isInReach = reach !== undefined && request.relativeZxid >= reach.fromZxid;
+    this.#hasTightLimits = reach?.hasTightLimits === true;
   }
 
   /** Sets the watches at the first sign of a replay. Returns false if it has done so before. */
@@ -51,12 +56,14 @@ export class ReplayChecker {
    * Returns whether a successful reply confirms a replay.
    * @throws Violation when it should, and does not
    */
-  isConfirmed(connection: string, zxid: number): boolean {
+  isConfirmed(connection: string, zxid: number, allowances: Allowances): boolean {
     if (zxid === replayedWatchesZxid) return true;
     const detail = (): string =>
       `${connection} was answered at ${formatZxid(zxid)} for ${formatZxid(this.afterZxid)}`;
     demand(!this.#hasBegun, 'a replay is complete or empty', detail);
-    demand(!this.#isInReach, 'missed events in reach are replayed', detail);
+    const passes =
+      !this.#isInReach || (this.#hasTightLimits && allowances.allow('no-replay-at-tight-limits'));
+    demand(passes, 'missed events in reach are replayed', detail);
     return false;
   }
 }

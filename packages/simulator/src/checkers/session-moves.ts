@@ -17,6 +17,9 @@ export interface AskingConnection {
   readonly isServed: boolean;
 }
 
+/** When a write is committed. The two cases in the middle are allowances. */
+export type Lateness = 'in time' | 'write-after-handshake' | 'write-after-lost-move' | 'too late';
+
 /**
  * Tracks the members that a client has asked to accept its session. A revalidation may reach the
  * leader late: the session then moves to that member, although another one has served the client
@@ -44,19 +47,23 @@ export class SessionMoves {
   }
 
   /**
-   * Whether a write of a connection comes too late, if it is committed now as `zxid`. It does if a
-   * later connection has been served. It also does if it was proposed after the answer to a later
-   * handshake, unless an election has lost that move.
+   * Judges a write of a connection that is committed now as `zxid`. The write is in time until a
+   * later handshake is answered. It is too late if that connection has been served, or if it was
+   * proposed after that answer, unless an election has lost the move.
    *
    * @param movedZxid the newest move of the session in the history; 0 for none
    */
-  isLate({ askedMs }: AskingConnection, zxid: number, movedZxid: number): boolean {
-    return this.#arrived.some((other) => {
-      if (other.askedMs <= askedMs) return false;
+  lateness({ askedMs }: AskingConnection, zxid: number, movedZxid: number): Lateness {
+    const later = this.#arrived.filter((other) => other.askedMs > askedMs);
+    const isTooLate = later.some((other) => {
       const hasNewLeader = epochOf(asZxid(zxid)) > epochOf(asZxid(other.askedZxid));
       const isMoveLost = hasNewLeader && movedZxid <= other.askedZxid;
       return other.isServed || (zxid > other.establishedZxid && !isMoveLost);
     });
+    if (isTooLate) return 'too late';
+    if (later.some((other) => zxid > other.establishedZxid)) return 'write-after-lost-move';
+    const isAnswered = later.some((other) => Number.isFinite(other.establishedMs));
+    return isAnswered ? 'write-after-handshake' : 'in time';
   }
 
   /**

@@ -23,7 +23,7 @@ export function compareState(member: EnsembleMember, history: ModelHistory): voi
 /**
  * Compares a replica's state with the model at the same zxid.
  * @param name the replica's name in messages
- * @param mismatchesBefore the number of tolerated digest mismatches
+ * @param mismatchesBefore the digest mismatches while it has read a damaged disk
  * @throws Violation when they differ
  */
 export function compareReplica(
@@ -36,8 +36,11 @@ export function compareReplica(
   // next one began.
   const version = history.shownAt(state.lastProcessedZxid).at(-1) as ModelVersion;
   const at = `${name} at ${formatZxid(state.lastProcessedZxid)}`;
-  const mismatches = applier.digestMismatches - mismatchesBefore;
-  demand(mismatches === 0, 'digests agree', () => {
+  const mismatches = applier.digestMismatches;
+  const passes =
+    mismatches === mismatchesBefore &&
+    (mismatches === 0 || history.allowances.allow('digest-mismatch-on-damaged-disk'));
+  demand(passes, 'digests agree', () => {
     return `${at}: ${mismatches} transactions have a digest mismatch`;
   });
   compareTrees(at, state.tree, version.tree);

@@ -1,4 +1,5 @@
 import { demand, type Route } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import type { Configurations } from './configurations.ts';
 
@@ -9,11 +10,17 @@ import type { Configurations } from './configurations.ts';
 export class SyncQuorums {
   readonly #members: readonly EnsembleMember[];
   readonly #configurations: Configurations;
+  readonly #allowances: Allowances;
   /** By leader and learner: when the newest bytes that have arrived were sent. */
   readonly #heard = new Map<string, Map<string, number>>();
   #changedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(members: readonly EnsembleMember[], configurations: Configurations) {
+  constructor(
+    members: readonly EnsembleMember[],
+    configurations: Configurations,
+    allowances: Allowances,
+  ) {
+    this.#allowances = allowances;
     this.#members = members;
     this.#configurations = configurations;
   }
@@ -32,7 +39,6 @@ export class SyncQuorums {
 
   /** @throws Violation when a sync that was sent at `sentMs` must not be answered yet */
   onAnswered(connection: string, sentMs: number): void {
-    if (sentMs <= this.#changedMs) return;
     const isConfirmed = this.#members.some((leader) => {
       const heard = this.#heard.get(leader.host);
       const ids = this.#members
@@ -42,7 +48,9 @@ export class SyncQuorums {
         each.isQuorum(ids),
       );
     });
-    demand(isConfirmed, 'a quorum confirms every sync', () => {
+    if (isConfirmed) return;
+    const isAllowed = sentMs <= this.#changedMs && this.#allowances.allow('sync-across-reconfig');
+    demand(isAllowed, 'a quorum confirms every sync', () => {
       return `${connection} is answered, but no leader has heard a quorum since ${sentMs} ms`;
     });
   }

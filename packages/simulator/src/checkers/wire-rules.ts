@@ -1,6 +1,7 @@
 import { PacketType, PeerState } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
 import { type Departure, type PeerFabric, Violation } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import { type EnsembleMember, observerMasterPort } from '../members/ensemble-member.ts';
 import { memberStream, type StreamDecoder } from '../members/member-stream.ts';
 import type { Configurations } from './configurations.ts';
@@ -17,16 +18,19 @@ export class WireRules {
   readonly syncs: SyncQuorums;
   readonly #members: ReadonlyMap<string, EnsembleMember>;
   readonly #streams = new WeakMap<object, StreamDecoder>();
+  readonly #allowances: Allowances;
   readonly #onPledge: (member: EnsembleMember, pledge: Pledge) => void;
 
   constructor(
     members: readonly EnsembleMember[],
     configurations: Configurations,
     files: ReplacedFiles,
+    allowances: Allowances,
     onPledge: (member: EnsembleMember, pledge: Pledge) => void,
   ) {
     this.files = files;
-    this.syncs = new SyncQuorums(members, configurations);
+    this.syncs = new SyncQuorums(members, configurations, allowances);
+    this.#allowances = allowances;
     this.#onPledge = onPledge;
     this.#members = new Map(members.map((member) => [member.host, member]));
   }
@@ -58,12 +62,15 @@ export class WireRules {
   }
 
   #open(port: number, dialler: EnsembleMember, acceptor: EnsembleMember): StreamDecoder {
-    const rules = [new LinkPromises(dialler, acceptor), this.files.onLink(dialler)];
+    const rules = [
+      new LinkPromises(dialler, acceptor, this.#allowances),
+      this.files.onLink(dialler),
+    ];
     let hasHistoryBegun = false;
     const decode = memberStream(port, {
       onVote: (vote, isFromDialler) => {
         const member = isFromDialler ? dialler : acceptor;
-        checkVote(member, vote);
+        checkVote(member, vote, this.#allowances);
         if (vote.state === PeerState.looking) this.#onPledge(member, 'vote');
       },
       onPacket: (packet, isFromLearner) => {

@@ -7,6 +7,7 @@ import type { HostPort } from '@meerkat/client/browser';
 import { defaultEnsembleConfig, listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { type Arrival, demand, type PeerFabricOptions, SeededRandom } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import { AgreedHistory, type KnownTransaction } from '../checkers/agreed-history.ts';
 import type { CheckerHost } from '../checkers/checker-host.ts';
 import { Configurations } from '../checkers/configurations.ts';
@@ -108,7 +109,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     super(settings, random, network);
     this.#random = random;
     this.#script = script;
-    this.history = new ModelHistory(settings.maxNeverUsedMs);
+    const { allowances } = this;
+    this.history = new ModelHistory(settings.maxNeverUsedMs, allowances);
     this.history.mayThrottle = settings.areTight;
     const { voters, observers, spares, firstId, tickTimeMs, javaIds = [] } = settings;
     this.history.mayLackKeeper = javaIds.length > 0;
@@ -121,8 +123,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       if (script.checks === 'all') this.#appendToModel(transaction);
       this.#durability.onCommitted(transaction.zxid);
     });
-    this.steadiness = new SteadinessChecker(tickTimeMs, patientLimitsOf(settings));
-    this.leadership = new LeadershipChecker(this.agreed, this.configurations);
+    this.steadiness = new SteadinessChecker(tickTimeMs, patientLimitsOf(settings), allowances);
+    this.leadership = new LeadershipChecker(this.agreed, configurations, allowances);
     this.members = Array.from({ length: voters + observers + spares }, (_, i) =>
       this.#newMember(firstId + i),
     );
@@ -131,15 +133,22 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       if (javaIds.includes(member.id)) member.java = behaveLikeJava;
     if (firstEpoch > 0 && voters > 1) for (const member of this.members) member.beginIn(firstEpoch);
     this.#recovery = new RecoveryChecker(this.history);
-    this.#durability = new DurabilityChecker(this.members, this.configurations);
+    this.#durability = new DurabilityChecker(this.members, configurations, allowances);
     this.#heard = new TouchedSessions(this.members, tickTimeMs);
     const files = new ReplacedFiles(
       (zxid) => this.leadership.lastBefore(zxid),
       (learner, keptZxid, lastZxid) => this.#checkCut(learner, keptZxid, lastZxid),
+      allowances,
     );
-    this.#wire = new WireRules(this.members, configurations, files, (member, pledge) => {
-      this.onMoment(member, pledge);
-    });
+    this.#wire = new WireRules(
+      this.members,
+      configurations,
+      files,
+      allowances,
+      (member, pledge) => {
+        this.onMoment(member, pledge);
+      },
+    );
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));
     this.deadlines = new Deadlines(this);
@@ -148,7 +157,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const patienceMs = (syncLimitTicks + 4) * tickTimeMs;
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
-    this.#handshakes = new HeldHandshakes(members);
+    this.#handshakes = new HeldHandshakes(members, allowances);
     this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
     this.#service = new ServiceChecker(members, configurations, fabric, settings);
     if (script.checks !== 'nothing') this.#beginChecks();
@@ -193,8 +202,9 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   replayReach(host: string): ReplayReach | undefined {
     const member = this.members.find((each) => each.host === host);
     if (member?.isServing !== true) return undefined;
-    const fromZxid = this.settings.areTight ? undefined : this.#roleZxids.get(member);
-    return { appliedZxid: member.lastProcessedZxid, fromZxid: fromZxid ?? Infinity };
+    const fromZxid = this.#roleZxids.get(member) ?? Infinity;
+    const hasTightLimits = this.settings.areTight;
+    return { appliedZxid: member.lastProcessedZxid, fromZxid, hasTightLimits };
   }
 
   hasLinearizableReads(host: string): boolean {
@@ -207,8 +217,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   onAnswered(connection: ServedConnection, sentMs: number): void {
-    const isExempt = connection.session.isClosing || this.#unleased.has(connection);
-    if (!isExempt) this.expiries.onAnswered(connection, sentMs);
+    if (connection.session.isClosing) return;
+    this.expiries.onAnswered(connection, sentMs, () => {
+      return this.#unleased.has(connection) && this.allowances.allow('no-lease-beside-zookeeper');
+    });
   }
 
   /** Starts a member that is down. */
@@ -325,7 +337,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       if (!client.isConnected || client.connection === null) continue;
       demand(client.underWay === 0, 'everything is answered', () => `${client.name} waits`);
       client.connection.checkAllEvents();
-      checkWatchesOf(client);
+      checkWatchesOf(client, this.allowances);
     }
     for (const member of this.members) {
       if (!this.configurations.has(member.id)) {
@@ -391,7 +403,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       },
       onSmallFile: (member) => this.onMoment(member, 'small file'),
       onDistrusted: (member, why) => {
-        if (!isUncuttable(member, why, this.history)) checkDistrust(member, why);
+        const isCut = !member.isDamaged && isUncuttable(member, why, this.history);
+        if (!isCut || !this.allowances.allow('trunc-into-snapshot')) checkDistrust(member, why);
         this.#wire.files.onDistrusted(member);
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
@@ -404,7 +417,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))
-          this.steadiness.expectLosses(this.nowMs());
+          this.steadiness.expectLosses('small-observer-master-limit', this.nowMs());
         if (this.configurations.has(id)) this.steadiness.onLost(`${id}: ${why}`, this.nowMs());
       },
       onNotice: (member, text) => this.logEvent(`${member.id}: ${text}`),
@@ -427,12 +440,14 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const { inProcess = 0 } =
         this.members.find(({ host }) => host === serverHost)?.replica?.intake ?? {};
       const { requestsInProcessMax } = this.settings;
-      if (requestsInProcessMax > 0 && inProcess >= requestsInProcessMax) return;
+      const isFull = requestsInProcessMax > 0 && inProcess >= requestsInProcessMax;
       // A leader closes its clients before it waits for Java followers, and steps down after that.
       const newestZxid = this.leader?.replica?.log?.lastZxid ?? 0;
       const isUsedUp = newestZxid % 2 ** 32 >= this.settings.epochTransactionsMax;
-      const cause = isUsedUp ? ': zxidsExhausted' : '';
-      this.steadiness.onLost(`${name} is cut off${cause}`, this.nowMs());
+      const cause = isUsedUp && !isFull ? ': zxidsExhausted' : '';
+      this.steadiness.onLost(`${name} is cut off${cause}`, this.nowMs(), () => {
+        return isFull && this.allowances.allow('full-request-throttle');
+      });
     };
     const ports = { clock, fabric, random, servers, locate };
     return new SimulatedClient(number, { ...ports, checkers: this, onConnectionLost });
@@ -531,7 +546,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const last = this.leadership.lastBefore(member.historyZxid);
       if (last !== -1) this.agreed.served(`member ${member.id}`, last);
       checkOrdersOf(member);
-      checkServing(member);
+      checkServing(member, this.allowances);
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
       if (role === 'leading') this.leadership.checkVote(member, voters);
       if (role === 'leading') this.leadership.checkList(member, this.members);
@@ -580,8 +595,11 @@ function checkDistrust({ id, isDamaged }: EnsembleMember, why: string): void {
 }
 
 /** Checks that the server has every watch that the client has registered. */
-function checkWatchesOf({ session, connection, name }: SimulatedClient): void {
-  if (session === null || connection === null || connection.watches.withheld > 0) return;
+function checkWatchesOf(
+  { session, connection, name }: SimulatedClient,
+  allowances: Allowances,
+): void {
+  if (session === null || connection === null) return;
   for (const lists of session.watches.registry.batches(1e9)) {
     for (const [list, kind] of [
       ['data', 'data'],
@@ -591,7 +609,9 @@ function checkWatchesOf({ session, connection, name }: SimulatedClient): void {
       ['persistentRecursive', 'recursive'],
     ] as const) {
       for (const path of lists[list]) {
-        demand(connection.watches.isSet(kind, path), 'no watch is lost', () => {
+        if (connection.watches.isSet(kind, path)) continue;
+        const isAllowed = connection.watches.withheld > 0 && allowances.allow('withheld-event');
+        demand(isAllowed, 'no watch is lost', () => {
           return `${name} believes that ${path} is watched (${list}), and the server does not`;
         });
       }

@@ -57,7 +57,8 @@ export class RecoveryChecker {
     // An epoch can begin with a configuration whose transaction is lost. No replay gives it to an
     // older snapshot: a member takes it from its configuration file, which the copy does not have.
     const config = this.#history.unloggedConfig(copy.snapshotZxid, zxid);
-    if (config !== null) copy.replica.state.tree.setConfig(config, zxid, 0);
+    if (config !== null && this.#history.allowances.allow('configuration-without-transaction'))
+      copy.replica.state.tree.setConfig(config, zxid, 0);
     compareReplica(copy.name, copy.replica, this.#history);
     checkMissedEvents(copy, this.#history, zxid);
     if (this.#copies++ % copiesPerCleanup === 0) checkCleanup(copy, this.#history, zxid);

@@ -1,4 +1,5 @@
 /** The cost that each kind of fault may have for the clients. All times are in ms. */
+import type { AllowanceId } from '../allowances/allowance-table.ts';
 
 /** The shortest session timeout that a promise covers. */
 export interface CoveredSessions {
@@ -17,7 +18,11 @@ export interface AllowedCost {
   readonly newLeaders: readonly [number, number];
   /** The longest time without a write at a healthy follower, besides `roundTripsMs`. */
   readonly withoutWritesMs: number;
+  /** The higher costs that pass by an allowance. */
+  readonly exceptions?: readonly CostException[];
 }
+
+export type CostException = readonly [AllowanceId, Partial<AllowedCost>];
 
 export interface Circumstances {
   /** From the start of the fault until TCP has repeated the last lost packet; can be `Infinity`. */
@@ -80,7 +85,8 @@ function replacedLeader(circumstances: Circumstances): AllowedCost {
   const isBrief = circumstances.silenceMs <= 0.7 * circumstances.tickTimeMs;
   const cost = { ...lostLeader(circumstances), leaderStaysMs: isBrief ? Infinity : 0 };
   // A leader can be heard again on one stream while TCP backs off on the other (`guarantees.md`).
-  return circumstances.silenceMs < 3200 ? { ...cost, withoutWritesMs: 3300 } : cost;
+  if (circumstances.silenceMs >= 3200) return cost;
+  return { ...cost, exceptions: [['leader-heard-on-one-stream', { withoutWritesMs: 3300 }]] };
 }
 
 /** A client leaves by itself if the answer to its ping takes more than a third of the timeout. */
@@ -105,7 +111,8 @@ export function noQuorum(circumstances: Circumstances): AllowedCost {
     keepSession: { own: kept, others: kept },
     stayConnected: { own: connected, others: connected },
     leaderStaysMs: isInTime ? Infinity : limitMs,
-    newLeaders: [0, Infinity],
+    newLeaders: [0, 1],
+    exceptions: [['elections-after-outage', { newLeaders: [0, Infinity] }]],
     withoutWritesMs: silenceMs + (isInTime ? 500 : syncLimitMs + 2000),
   };
 }
@@ -134,7 +141,7 @@ export function handoverBesideBadLink(): AllowedCost {
   return {
     ...handover(),
     keepSession: { own: longSessionMs, others: all },
-    stayConnected: { own: none, others: none },
+    exceptions: [['late-join-after-handover', { stayConnected: { own: none, others: none } }]],
   };
 }
 
@@ -171,7 +178,8 @@ export function leaderWithoutTimers(circumstances: Circumstances): AllowedCost {
     own: Math.max(idle[kind].own, sending[kind].own),
     others: Math.max(idle[kind].others, sending[kind].others),
   });
-  return { ...idle, keepSession: either('keepSession'), stayConnected: either('stayConnected') };
+  const cost = { keepSession: either('keepSession'), stayConnected: either('stayConnected') };
+  return { ...idle, exceptions: [...(idle.exceptions ?? []), ['leader-without-timers', cost]] };
 }
 
 /** The timeout of which two thirds last from the last confirmation to the end of a silence. */

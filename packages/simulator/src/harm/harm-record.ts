@@ -2,7 +2,7 @@ import { Violation } from '@meerkat/world';
 import type { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import type { LockHolder } from '../liveness/lock-holder.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import type { AllowedCost, CoveredSessions } from './allowed-costs.ts';
+import type { AllowedCost, CostException, CoveredSessions } from './allowed-costs.ts';
 
 /** A session or a connection that a client has lost. */
 interface Loss {
@@ -58,7 +58,21 @@ export class HarmRecord {
   }
 
   /** @throws Violation of the most important promise that is broken. It also names the others. */
-  check(fault: string, allowed: AllowedCost, roundTripsMs: number): void {
+  check(fault: string, promised: AllowedCost, roundTripsMs: number): void {
+    const { exceptions = [] } = promised;
+    const findingsWith = (granted: readonly CostException[]): Finding[] => {
+      const allowed = { ...promised };
+      for (const [, cost] of granted) Object.assign(allowed, cost);
+      return this.#findings(allowed, roundTripsMs);
+    };
+    demandNone(fault, findingsWith(exceptions));
+    for (const [id] of exceptions) {
+      const findings = findingsWith(exceptions.filter(([other]) => other !== id));
+      if (findings.length > 0 && !this.#world.allowances.allow(id)) demandNone(fault, findings);
+    }
+  }
+
+  #findings(allowed: AllowedCost, roundTripsMs: number): Finding[] {
     const [leastLeaders, mostLeaders] = allowed.newLeaders;
     const [stayedMs, waitedMs] = [this.#leaderStayedMs, this.#withoutWritesMs];
     const loader = this.#trees.find(({ member, lives, loadedMs }) => {
@@ -78,11 +92,17 @@ export class HarmRecord {
         allowed.stayConnected,
       ),
     };
-    const [first, ...others] = Object.entries(findings).filter(([, text]) => text !== false);
-    if (first === undefined) return;
-    const texts = [first[1], ...others.map(([rule, text]) => `${rule}: ${text}`)];
-    throw new Violation(`${first[0]} (${fault})`, texts.join('\n  '));
+    return Object.entries(findings).filter((entry): entry is Finding => entry[1] !== false);
   }
+}
+
+/** A broken promise, and how it was broken. */
+type Finding = [rule: string, text: string];
+
+function demandNone(fault: string, [first, ...others]: readonly Finding[]): void {
+  if (first === undefined) return;
+  const texts = [first[1], ...others.map(([rule, text]) => `${rule}: ${text}`)];
+  throw new Violation(`${first[0]} (${fault})`, texts.join('\n  '));
 }
 
 function loadedMsOf({ replica }: EnsembleMember): number | null {

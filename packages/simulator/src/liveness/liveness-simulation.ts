@@ -256,13 +256,11 @@ export class LivenessSimulation extends EnsembleWorld {
     if (master !== leader && !this.#isWell(master)) return false;
     // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it
     // is a quorum alone, or if their lines differ (`guarantees.md`).
-    const mayStay = leader !== undefined && (this.#isQuorum([leader]) || this.#doListsDiffer);
-    if (
-      mayStay &&
-      leader !== member &&
-      this.#faults.isForgottenSince(quorumPort, member.roleSinceMs)
-    )
-      return false;
+    const isForgotten = this.#faults.isForgottenSince(quorumPort, member.roleSinceMs);
+    if (leader !== undefined && leader !== member && isForgotten) {
+      if (this.#isQuorum([leader])) return false;
+      if (this.#doListsDiffer && this.allowances.allow('late-vote-with-other-lines')) return false;
+    }
     return fabric.reaches(member.host, master.host) && fabric.reaches(master.host, member.host);
   }
 

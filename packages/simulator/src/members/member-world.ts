@@ -7,6 +7,7 @@ import {
   type SimulatedDiskOptions,
   Trace,
 } from '@meerkat/world';
+import { Allowances } from '../allowances/allowances.ts';
 import type { ModelOracle } from '../model/electorate.ts';
 import {
   type EndOfLife,
@@ -26,6 +27,7 @@ export abstract class MemberWorld {
   readonly settings: EnsembleSettings;
   readonly fabric: PeerFabric;
   readonly oracle: ModelOracle | null;
+  readonly allowances: Allowances = new Allowances();
   abstract readonly members: readonly EnsembleMember[];
   /** Called after each event of the clock and each injected fault. It must only observe. */
   onStep: (() => void) | null = null;

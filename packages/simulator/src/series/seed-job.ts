@@ -1,14 +1,7 @@
 /** The messages between a series of seeds and its threads. */
+import type { SimulationKind } from '../allowances/allowance.ts';
+import type { AllowanceId } from '../allowances/allowance-table.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
-
-export type SimulationKind =
-  | 'ensemble'
-  | 'liveness'
-  | 'harm'
-  | 'crowd'
-  | 'backup'
-  | 'subtree'
-  | 'recipes';
 
 /** Selects a simulation. With a seed, it determines a run. */
 export interface SimulationOptions {
@@ -19,6 +12,8 @@ export interface SimulationOptions {
   readonly recipe?: string | undefined;
   /** Whether the trace of an ensemble has packets and disk operations; default false. */
   readonly tracesTraffic?: boolean;
+  /** The allowances that the checkers do not grant; none by default. */
+  readonly withheld?: readonly AllowanceId[];
 }
 
 export interface SeedJob {
@@ -51,6 +46,8 @@ export interface SeedOutcome {
   readonly seed: number;
   /** The hash of the trace, which is equal only for equal runs. */
   readonly hash: string;
+  /** How often the seed has asked for each allowance, also if it has failed. */
+  readonly allowances?: Figures;
   readonly report?: SeedReport;
   readonly failure?: SeedFailure;
 }

@@ -23,12 +23,13 @@ for (;;) {
 async function outcomeOf(job: SeedJob): Promise<SeedOutcome> {
   const simulation = createSimulation(job);
   const { trace } = simulation;
+  const allowances = simulation.allowances.counts;
   try {
     const report = await simulation.run();
-    return { seed: job.seed, hash: trace.hash, report };
+    return { seed: job.seed, hash: trace.hash, allowances, report };
   } catch (error) {
     const { name, message } = error instanceof Error ? error : new Error(String(error));
     const failure = { name, message, tail: trace.lines.slice(-tailLines) };
-    return { seed: job.seed, hash: trace.hash, failure };
+    return { seed: job.seed, hash: trace.hash, allowances, failure };
   }
 }

@@ -1,3 +1,4 @@
+import { allowanceIds, allowanceTable } from '../allowances/allowance-table.ts';
 import type { Figures, SeedOutcome, SeedReport } from './seed-job.ts';
 
 /** Summarises a series of seeds. The lines do not depend on the number of threads. */
@@ -8,8 +9,24 @@ export function summarize(outcomes: readonly SeedOutcome[]): string[] {
     ...[...seedsByRule(failed)].map(
       ([rule, seeds]) => `${seeds.length} x ${rule}: ${seeds.join(' ')}`,
     ),
+    ...describeAllowances(outcomes),
   ];
 }
+
+/** Returns a line for each allowance that a passed seed has used, with the first of these seeds. */
+function describeAllowances(outcomes: readonly SeedOutcome[]): string[] {
+  const passed = outcomes.filter(({ failure }) => failure === undefined);
+  return allowanceIds.flatMap((id) => {
+    const users = passed.filter(({ allowances }) => allowances?.[id] !== undefined);
+    if (users.length === 0) return [];
+    const count = users.reduce((sum, { allowances }) => sum + (allowances?.[id] ?? 0), 0);
+    const title = allowanceTable[id].isKnownFault ? 'known fault' : 'allowance';
+    const seeds = users.slice(0, seedsNamed).map(({ seed }) => seed);
+    return `${title} ${id}: ${count} x in ${users.length} seeds, first ${seeds.join(' ')}`;
+  });
+}
+
+const seedsNamed = 3;
 
 export function describeReport({ counts, peaks = {}, faults = {} }: SeedReport): string {
   const list = (title: string, figures: [string, number][]): string[] => {

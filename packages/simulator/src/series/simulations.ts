@@ -1,9 +1,12 @@
 /** Gives the simulations one interface. */
+
 import type { Trace } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { RestoreSimulation } from '../backup/restore-simulation.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
+import { FileLossSimulation } from '../file-loss/file-loss-simulation.ts';
 import { crowdFaults } from '../harm/crowd-faults.ts';
 import { HarmSimulation } from '../harm/harm-simulation.ts';
 import { singleFaults } from '../harm/single-faults.ts';
@@ -16,12 +19,16 @@ import type { SeedJob, SeedReport } from './seed-job.ts';
 
 export interface Simulation {
   readonly trace: Trace;
+  readonly allowances: Allowances;
   /** @throws Violation when a guarantee was broken */
   run(): Promise<SeedReport>;
 }
 
 export function createSimulation(job: SeedJob): Simulation {
-  return { ensemble, liveness, harm, crowd: harm, backup, subtree, recipes }[job.options.kind](job);
+  const kinds = { ensemble, liveness, harm, crowd: harm, backup, subtree, files, recipes };
+  const simulation = kinds[job.options.kind](job);
+  simulation.allowances.withheld = job.options.withheld ?? [];
+  return simulation;
 }
 
 function ensemble({ seed, options }: SeedJob): Simulation {
@@ -36,7 +43,7 @@ function ensemble({ seed, options }: SeedJob): Simulation {
       peaks: { 'ms until all were served': report.healedAfterMs },
     };
   };
-  return { trace: simulation.trace, run };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
 }
 
 function liveness({ seed, options }: SeedJob): Simulation {
@@ -48,7 +55,7 @@ function liveness({ seed, options }: SeedJob): Simulation {
       peaks: { '% of the promised time without a write': 100 * simulation.longestShare },
     };
   };
-  return { trace: simulation.trace, run };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
 }
 
 function harm({ seed, options }: SeedJob): Simulation {
@@ -65,7 +72,7 @@ function harm({ seed, options }: SeedJob): Simulation {
       faults: { [simulation.faultName]: 1 },
     };
   };
-  return { trace: simulation.trace, run };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
 }
 
 function backup({ seed, options }: SeedJob): Simulation {
@@ -80,7 +87,7 @@ function backup({ seed, options }: SeedJob): Simulation {
     await new RestoreSimulation(simulation, stored).run();
     return { counts };
   };
-  return { trace: simulation.trace, run };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
 }
 
 function subtree({ seed }: SeedJob): Simulation {
@@ -94,7 +101,7 @@ function subtree({ seed }: SeedJob): Simulation {
     }
     return { counts };
   };
-  return { trace: simulation.world.trace, run };
+  return { trace: simulation.world.trace, allowances: simulation.world.allowances, run };
 }
 
 function endingOf({ runs }: Attempt): string {
@@ -103,6 +110,12 @@ function endingOf({ runs }: Attempt): string {
   if (mode === 'begin') return (parts ?? 0) > 1 ? 'written in parts' : 'written at once';
   const ending = mode === 'resume' ? 'resumed' : 'rolled back';
   return result.skipped.length > 0 ? `${ending} with skipped znodes` : ending;
+}
+
+function files({ seed }: SeedJob): Simulation {
+  const simulation = new FileLossSimulation(seed);
+  const { trace, allowances } = simulation.cluster.world;
+  return { trace, allowances, run: async () => ({ counts: { writes: simulation.run() } }) };
 }
 
 function recipes({ seed, options }: SeedJob): Simulation {
@@ -119,5 +132,5 @@ function recipes({ seed, options }: SeedJob): Simulation {
       peaks: { 'ms until all were served': servedAfterMs },
     };
   };
-  return { trace: simulation.trace, run };
+  return { trace: simulation.trace, allowances: simulation.allowances, run };
 }

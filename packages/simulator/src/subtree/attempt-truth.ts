@@ -1,5 +1,6 @@
 import { formatZxid, isInSubtree, OpCode, Perms } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
 
@@ -13,13 +14,15 @@ export class AttemptTruth {
   readonly attempt: Attempt;
   readonly job: Job;
   readonly timeline: Timeline;
+  readonly allowances: Allowances;
   /** The changes of all its runs, in order. */
   readonly own: readonly Revision[];
   /** Its first trial. The plan was made before, so it knows of no later change. */
   readonly plannedZxid: number;
   readonly #runs: ReadonlyMap<string | null, Run>;
 
-  constructor(attempt: Attempt, timeline: Timeline) {
+  constructor(attempt: Attempt, timeline: Timeline, allowances: Allowances) {
+    this.allowances = allowances;
     this.attempt = attempt;
     this.job = attempt.job;
     this.timeline = timeline;
@@ -76,17 +79,18 @@ export class AttemptTruth {
   }
 
   /**
-   * Whether a path is in a part without an answer, and others have changed all existing znodes of
-   * that part. The tree then cannot show whether it was written.
+   * Whether a broken promise passes because its path is in a part without an answer, and others
+   * have changed all existing znodes of that part. The tree cannot show whether it was written.
    */
-  isUndecidable(path: string): boolean {
-    return this.attempt.runs.some(({ unanswered }) => {
+  allowsUnanswered(path: string): boolean {
+    const isUndecidable = this.attempt.runs.some(({ unanswered }) => {
       const existing = unanswered.filter(({ type }) => type !== 'create');
       return (
         existing.some((edit) => edit.path === path) &&
         existing.every((edit) => this.others(edit.path, this.attempt.startZxid).length > 0)
       );
     });
+    return isUndecidable && this.allowances.allow('unanswered-part');
   }
 
   /** @throws Violation of `rule` unless `holds` */

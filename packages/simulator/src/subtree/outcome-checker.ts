@@ -4,6 +4,8 @@ import type { Run } from './job.ts';
 import type { ZnodeState } from './timeline.ts';
 
 type Result = NonNullable<Run['result']>;
+/** Demands a rule for one znode, with the allowances that apply to that znode. */
+type Demand = (holds: boolean, rule: string) => void;
 
 /**
  * Checks the state in which an attempt has ended. Applications may change a znode at any time, so
@@ -51,16 +53,18 @@ function checkSkipped(truth: AttemptTruth, { skipped, endZxid }: Result): void {
 function checkRestored(truth: AttemptTruth, { skipped, endZxid }: Result): void {
   const { job, startZxid } = truth.attempt;
   for (const path of truth.timeline.paths) {
-    if (skipped.includes(path) || truth.isUndecidable(path)) continue;
+    if (skipped.includes(path)) continue;
+    const demand: Demand = (holds, rule) =>
+      truth.demand(holds || truth.allowsUnanswered(path), rule, path);
     for (const field of fields) {
       if (!truth.asksFor(path, field)) continue;
       const isReached = reaches(truth, path, field, truth.good(path), [startZxid, endZxid]);
-      truth.demand(isReached, 'a success means the wanted state', path);
+      demand(isReached, 'a success means the wanted state');
     }
     const isCreated = truth.own.some((own) => own.path === path && own.type === 'create');
     const isWanted = job.command === 'restore' && isInSubtree(path, job.path);
     if ((isCreated || isWanted) && truth.good(path) !== null)
-      checkNumbers(truth, path, [job.goodZxid, job.badZxid], endZxid);
+      checkNumbers(truth, path, [job.goodZxid, job.badZxid], endZxid, demand);
   }
 }
 
@@ -69,18 +73,21 @@ function checkRolledBack(truth: AttemptTruth, { skipped, endZxid }: Result): voi
   for (const step of truth.own) {
     const { path, type, before, zxid } = step;
     if (truth.isRollBack(step) || truth.isNeutral(step)) continue;
-    if (skipped.includes(path) || truth.isUndecidable(path)) continue;
+    if (skipped.includes(path)) continue;
     // The journal has the znode of the plan, which an application may have changed before the step.
-    const isAsPlanned = truth.others(path, startZxid, zxid).length === 0;
-    if (before !== null && !isAsPlanned) continue;
+    const isChanged = before !== null && truth.others(path, startZxid, zxid).length > 0;
+    const demand: Demand = (holds, rule) => {
+      if (holds || (isChanged && truth.allowances.allow('znode-changed-before-step'))) return;
+      truth.demand(truth.allowsUnanswered(path), rule, path);
+    };
     const isRestored = truth.own.some((own) => own.path === path && own.zxid > zxid);
     const written: readonly Field[] =
       type === 'delete' && isRestored ? fields : [type === 'setAcl' ? 'acl' : 'data'];
     for (const field of written) {
       const isReached = reaches(truth, path, field, before, [zxid, endZxid]);
-      truth.demand(isReached, 'a roll-back gives the state before', path);
+      demand(isReached, 'a roll-back gives the state before');
     }
-    if (type === 'delete') checkNumbers(truth, path, [startZxid, startZxid], endZxid);
+    if (type === 'delete') checkNumbers(truth, path, [startZxid, startZxid], endZxid, demand);
   }
 }
 
@@ -104,6 +111,7 @@ function checkNumbers(
   path: string,
   past: readonly [number, number],
   endZxid: number,
+  demand: Demand,
 ): void {
   const { job, startZxid } = truth.attempt;
   const { timeline } = truth;
@@ -113,7 +121,7 @@ function checkNumbers(
   // Without `raise`, the first temporary child would make the servers delete an empty container.
   if (job.isSuperuser || now.kind !== 'container') {
     const isHigh = timeline.counter(path, endZxid) >= timeline.counter(path, ...past);
-    truth.demand(isHigh, 'no sequence number is given out twice', path);
+    demand(isHigh, 'no sequence number is given out twice');
   }
   const states = timeline.states(path, ...past).filter((state) => state !== null);
   const written = truth.own.findLast((own) => own.path === path && own.type !== 'setAcl');
@@ -122,10 +130,10 @@ function checkNumbers(
     const isHigh = states.every(({ version, data }) => {
       return after.version >= version + (data === after.data ? 0 : 1);
     });
-    truth.demand(isHigh, 'no version stands for two values', path);
+    demand(isHigh, 'no version stands for two values');
   }
   if (job.acl && written?.type === 'create' && !truth.isRollBack(written) && others.length === 0) {
     const isHigh = states.every(({ aversion }) => now.aversion >= aversion);
-    truth.demand(isHigh, 'an ACL version does not go back', path);
+    demand(isHigh, 'an ACL version does not go back');
   }
 }

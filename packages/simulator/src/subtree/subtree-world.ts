@@ -65,7 +65,7 @@ export class SubtreeWorld extends RecipeWorld {
     const timeline = new Timeline(this.history.transactions());
     this.#checkTimeline(timeline);
     for (const attempt of this.attempts) {
-      const truth = new AttemptTruth(attempt, timeline);
+      const truth = new AttemptTruth(attempt, timeline, this.allowances);
       checkWrites(truth);
       checkOutcome(truth);
     }

@@ -16,8 +16,8 @@ export function checkWrites(truth: AttemptTruth): void {
     const step = `${truth.isRollBack(revision)} ${type} ${path}`;
     truth.demand(!steps.has(step), 'each step takes effect at most once', path);
     steps.add(step);
-    if (isReplacedUnseen(truth, revision)) continue;
-    truth.demand(before?.kind !== 'ephemeral', 'ephemerals are left alone', path);
+    const isLeftAlone = before?.kind !== 'ephemeral' || allowsReplaced(truth, revision);
+    truth.demand(isLeftAlone, 'ephemerals are left alone', path);
     if (truth.isRollBack(revision)) checkInverse(truth, revision);
     else checkWanted(truth, revision);
   }
@@ -34,15 +34,16 @@ function checkOverwritten(truth: AttemptTruth, revision: Revision, field: Field)
   const author = timeline
     .revisions(path, 0, zxid - 1)
     .findLast(({ type }) => type === 'create' || type === (field === 'data' ? 'set' : 'setAcl'));
-  if (author === undefined || truth.isOwn(author) || isReplacedUnseen(truth, revision)) return;
+  if (author === undefined || truth.isOwn(author)) return;
   const expected = timeline.at(path, job.command === 'undo' ? job.badZxid : truth.plannedZxid);
   // States are compared by content, and the open ACL has many authors.
   const isKnown =
     (job.command === 'restore' && author.zxid < truth.plannedZxid) ||
     before?.[field] === expected?.[field] ||
     (field === 'acl' && (truth.isNeutral(revision) || wasOwnAcl(truth, revision)));
-  const isExcused = truth.isRollBack(revision) && truth.isUndecidable(path);
-  truth.demand(isKnown || isExcused, 'no write of another client is overwritten', path);
+  if (isKnown || allowsReplaced(truth, revision)) return;
+  const isAllowed = truth.isRollBack(revision) && truth.allowsUnanswered(path);
+  truth.demand(isAllowed, 'no write of another client is overwritten', path);
 }
 
 function wasOwnAcl(truth: AttemptTruth, { path, zxid, before }: Revision): boolean {
@@ -55,21 +56,25 @@ function wasOwnAcl(truth: AttemptTruth, { path, zxid, before }: Revision): boole
  * A write can expect a version, but not a particular znode. So it cannot notice that the znode was
  * deleted and created again after the previous transaction of its session.
  */
-function isReplacedUnseen({ timeline }: AttemptTruth, revision: Revision): boolean {
+function allowsReplaced({ timeline, allowances }: AttemptTruth, revision: Revision): boolean {
   const previous = timeline.transactions.findLast(({ session, zxid }) => {
     return session === revision.session && zxid < revision.zxid;
   });
-  return revision.before !== null && revision.before.czxid > (previous?.zxid ?? Infinity);
+  const { before } = revision;
+  const isReplaced = before !== null && before.czxid > (previous?.zxid ?? Infinity);
+  return isReplaced && allowances.allow('replaced-znode');
 }
 
-function checkWanted(truth: AttemptTruth, { path, type, after }: Revision): void {
+function checkWanted(truth: AttemptTruth, revision: Revision): void {
+  const { path, type, after } = revision;
   const good = truth.good(path);
   const written = type === 'create' ? fields : fieldsOf[type];
   const isAsked = type === 'create' || written.every((field) => truth.asksFor(path, field));
   const isGood =
     written.every((field) => truth.value(path, after, field) === good?.[field]) &&
     (type !== 'create' || after?.kind === good?.kind);
-  truth.demand(isAsked && isGood, 'a command writes only the wanted state', path);
+  const isWanted = (isAsked && isGood) || allowsReplaced(truth, revision);
+  truth.demand(isWanted, 'a command writes only the wanted state', path);
 }
 
 function checkInverse(truth: AttemptTruth, revision: Revision): void {
@@ -79,11 +84,13 @@ function checkInverse(truth: AttemptTruth, revision: Revision): void {
     return own.path === path && own.type === inverse && !truth.isNeutral(own);
   });
   if (step === undefined || step === revision) {
-    truth.demand(truth.isUndecidable(path), 'a roll-back takes back only its own steps', path);
-  } else if (!isReplacedUnseen(truth, step)) {
+    const isAllowed = allowsReplaced(truth, revision) || truth.allowsUnanswered(path);
+    truth.demand(isAllowed, 'a roll-back takes back only its own steps', path);
+  } else {
     const field = type === 'setAcl' ? 'acl' : 'data';
     const isBefore = truth.value(path, after, field) === truth.value(path, step.before, field);
-    truth.demand(isBefore, 'a roll-back writes the state before', path);
+    const passes = isBefore || allowsReplaced(truth, revision) || allowsReplaced(truth, step);
+    truth.demand(passes, 'a roll-back writes the state before', path);
   }
 }
 

@@ -101,13 +101,15 @@ export class LeaseLedger {
   checkClaim(process: RecipeProcess, granted: GrantedLease, lostWhen: LostWhen): void {
     const { host } = this.#scenario;
     const { sessionTimeoutMs } = process.zk;
-    if (granted.isReleased || host.nowMs() - host.impairedMs < sessionTimeoutMs) return;
-    if (!host.truth.isDeleted(granted)) return;
+    if (granted.isReleased || !host.truth.isDeleted(granted)) return;
+    const isImpaired = host.nowMs() - host.impairedMs < sessionTimeoutMs;
+    if (isImpaired && host.allowances.allow('claim-after-fault')) return;
     const mayLearnLate = lostWhen === 'expired' && host.truth.isEndedByOperator(granted.sessionId);
     const arrivalMs = granted.deletedMs + host.conditions.distanceMs + latencyMsMax;
     const noticedMs = Math.max(arrivalMs, process.pausedUntilMs);
     const isInTime = mayLearnLate && host.nowMs() <= noticedMs + sessionTimeoutMs / 3;
-    this.#scenario.demand(isInTime, 'a lost lease is not claimed', () => {
+    const isAllowed = isInTime && host.allowances.allow('claim-after-block');
+    this.#scenario.demand(isAllowed, 'a lost lease is not claimed', () => {
       return `${granted.holder} is told that it holds ${granted.path}`;
     });
   }

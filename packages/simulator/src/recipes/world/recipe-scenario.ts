@@ -1,5 +1,6 @@
 import { type WaitOptions, WaitTimeoutError } from '@meerkat/client/recipes';
 import { demand, type SeededRandom, Violation } from '@meerkat/world';
+import type { Allowances } from '../../allowances/allowances.ts';
 import type { Conditions } from './conditions.ts';
 import type { Outstanding } from './progress-checker.ts';
 import { isForbidden, isRefusal, isSessionEnd, type RecipeProcess } from './recipe-process.ts';
@@ -21,6 +22,7 @@ export interface ScenarioHost {
   /** Counts events for the report. */
   readonly counts: Map<string, number>;
   readonly conditions: Conditions;
+  readonly allowances: Allowances;
   /** The last time at which a member was down or paused, or packets were held up. */
   readonly impairedMs: number;
   nowMs(): number;

@@ -1,0 +1,83 @@
+import { ErrorCode } from '@meerkat/protocol';
+import { demand, pick, SeededRandom } from '@meerkat/world';
+import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import type { EnsembleMember } from '../members/ensemble-member.ts';
+import { create } from '../model/operations.ts';
+import { changeFiles, drawCluster, filesOf, missingOn, restart } from './file-steps.ts';
+
+/**
+ * Draws writes, snapshots and new logs, and the files that another program takes away from running
+ * servers. No acknowledged write is lost, and each server trusts its files at its next start.
+ */
+export class FileLossSimulation {
+  readonly cluster: ScriptedCluster;
+  readonly #random: SeededRandom;
+  readonly #paths: string[] = [];
+
+  constructor(seed: number) {
+    this.#random = new SeededRandom(seed);
+    this.cluster = drawCluster(seed, this.#random);
+  }
+
+  /** Returns the number of writes. @throws Violation when a guarantee was broken */
+  run(): number {
+    const { cluster } = this;
+    for (let round = 0; round < 4; round++) {
+      this.#writeAndLoseFiles(round);
+      cluster.advance(100);
+      if (this.#random.percent(50)) stop(cluster);
+      else for (let i = 0; i < 3; i++) check(cluster);
+      restart(cluster);
+      for (const notice of cluster.takeNotices().filter((text) => text.includes('not trusted'))) {
+        const isAllowed =
+          emptiedAtEndOfEpoch.test(notice) && cluster.world.allowances.allow('false-gap');
+        demand(isAllowed, 'a disk that lost nothing is trusted', () => notice);
+      }
+      for (const member of cluster.members) {
+        const missing = missingOn(member, this.#paths);
+        demand(missing.length === 0, 'committed transactions are never lost', () => {
+          return `${member.id} lacks ${missing.join()}`;
+        });
+      }
+    }
+    return this.#paths.length;
+  }
+
+  #writeAndLoseFiles(round: number): void {
+    const [{ cluster }, random, paths] = [this, this.#random, this.#paths];
+    const client = cluster.open(pick(random, cluster.members));
+    for (let count = random.below(60); count >= 0; count--) {
+      paths.push(`/n${paths.length}`);
+      client.send(...create(paths.at(-1) ?? ''));
+      for (const member of cluster.members) {
+        changeFiles(member, random);
+        for (const path of filesOf(member)) if (random.percent(1)) loseFile(member, path, random);
+        if (random.percent(10)) member.replica?.checkFiles();
+      }
+      cluster.advance(random.below(3));
+    }
+    // This reply follows those of all earlier writes.
+    paths.push(`/round${round}`);
+    const { err } = client.call(...create(`/round${round}`));
+    demand(err === ErrorCode.ok, 'a write of a script succeeds', () => `/round${round}: ${err}`);
+  }
+}
+
+const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;
+
+function loseFile({ disk }: EnsembleMember, path: string, random: SeededRandom): void {
+  if (random.percent(70)) disk.remove(path);
+  else disk.truncate(path, 0);
+}
+
+function check(cluster: ScriptedCluster): void {
+  for (const { replica } of cluster.members) replica?.checkFiles();
+  cluster.advance(200);
+}
+
+/** Stops all servers in order, as the process does. */
+function stop(cluster: ScriptedCluster): void {
+  let count = cluster.members.length;
+  for (const { replica } of cluster.members) replica?.close(() => replica.saveTree(() => count--));
+  cluster.until(() => count === 0);
+}
