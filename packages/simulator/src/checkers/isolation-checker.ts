@@ -30,8 +30,8 @@ export class IsolationChecker {
 
   /** @throws Violation when a member has been cut off for too long and serves */
   check(nowMs: number): void {
-    if (this.#members.length === 1) return;
     for (const member of this.#members) {
+      if (this.#members.length === 1 || member.config.ensemble === null) continue;
       const isCutOff = member.isServing && !member.isPaused && !this.#isInTouch(member);
       if (!isCutOff) {
         this.#since.delete(member);

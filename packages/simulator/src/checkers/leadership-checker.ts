@@ -152,7 +152,7 @@ export class LeadershipChecker {
     const isNewest = epoch > Math.max(0, ...this.#leaders.keys());
     demand(
       last === -1 ||
-        last >= this.#history.lastZxid ||
+        last >= this.#history.lastKeptZxid ||
         (!isNewest && this.#allowances.allow('late-leader-of-old-epoch')),
       'committed transactions are never lost',
       () => {

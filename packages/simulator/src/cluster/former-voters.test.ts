@@ -6,15 +6,7 @@ import { runAlone } from '../ensemble/made-disks.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
 import { create } from '../model/operations.ts';
-import {
-  autocreate,
-  decide,
-  hasBytes,
-  served,
-  tampered,
-  waitText,
-  write,
-} from '../testing/wrong-disks.ts';
+import { autocreate, decide, hasBytes, served, waitText, write } from '../testing/wrong-disks.ts';
 
 const [first, second, all] = [
   [1, 2, 3],
@@ -166,11 +158,12 @@ test('the new voters do not elect while a quorum of the old ones serves', () => 
 });
 
 test("a standalone server warns if its data is a member's, and only then", () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   stop(cluster, first);
   const [own, ofZooKeeper, fresh] = [cluster.member(1), cluster.member(2), cluster.member(3)];
   ofZooKeeper.disk.remove(`${ofZooKeeper.snapshotDirectory}/historyId`);
   fresh.wipe();
+  for (const member of cluster.members) cluster.markForeign(member);
   for (const member of [own, ofZooKeeper, fresh, fresh]) runAlone(cluster, member);
   const warned = cluster.notices.filter((line) => /starts standalone.*same locks/.test(line));
   assert.deepEqual(

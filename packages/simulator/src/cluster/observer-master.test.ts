@@ -249,9 +249,9 @@ test('an observer learns of a new configuration and keeps serving', () => {
 });
 
 test('a voter is refused at the observer port', () => {
-  // The checkers forbid that a member refuses a packet.
   const ensemble = () => ({ observerMasterPort });
-  const cluster = new ScriptedCluster({ observers: 1, ensemble, checkers: false }).start();
+  const cluster = new ScriptedCluster({ observers: 1, ensemble }).start();
+  cluster.expectRefusal(/it is no observer/);
   const follower = cluster.first('following');
   const network = cluster.fabric.networkOf('intruder', cluster.clientClock);
   let end = '';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
-import { served, start, tampered, write } from '../testing/wrong-disks.ts';
+import { served, start, write } from '../testing/wrong-disks.ts';
 
 /** Hides fields in all that a member sends. The set can change while the member runs. */
 function hideFields(cluster: ScriptedCluster, id: number, fields: ReadonlySet<string>): void {
@@ -26,7 +26,8 @@ for (const [release, missing] of [
   ['0.3.0', ['answersEarly', 'ownEpoch']],
 ] as const) {
   test(`a leader refuses a learner of ${release}, which joins after its upgrade`, () => {
-    const cluster = new ScriptedCluster(tampered);
+    const cluster = new ScriptedCluster();
+    cluster.expectRefusal(/Meerkat before 0\.7\.0/);
     const hidden = new Set<string>(missing);
     hideFields(cluster, 1, hidden);
     write(cluster.start(2, 3), '/before');
@@ -40,7 +41,8 @@ for (const [release, missing] of [
 }
 
 test('a write that only a member of 0.3.0 still has waits for its upgrade', () => {
-  const cluster = new ScriptedCluster(tampered);
+  // The checkers demand that a quorum with its data serves.
+  const cluster = new ScriptedCluster({ checkers: false });
   const hidden = new Set<string>();
   hideFields(cluster, 1, hidden);
   write(cluster.start(), '/first');

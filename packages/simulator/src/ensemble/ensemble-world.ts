@@ -252,11 +252,16 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.logEvent(`${member.id} crashes with disk damage`);
       member.crash('power');
     }
+    this.markDamaged(member);
+    damage(member);
+    this.onDown(member);
+  }
+
+  /** Tells the checkers that a member's files may lack its data, until it next takes a role. */
+  markDamaged(member: EnsembleMember): void {
     member.isDamaged = true;
     member.hasDamagedFiles = true;
     this.leadership.onDiskLost(member);
-    damage(member);
-    this.onDown(member);
   }
 
   /**
@@ -370,7 +375,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
 
   /** A committed transaction that a learner cuts, or does not get back, must stay on a quorum. */
   #checkCut(learner: EnsembleMember, keptZxid: number, lastZxid: number): void {
-    const zxid = Math.min(learner.isDamaged ? Infinity : lastZxid, this.agreed.lastZxid);
+    const zxid = Math.min(learner.isDamaged ? Infinity : lastZxid, this.agreed.lastKeptZxid);
     if (zxid <= Math.max(0, keptZxid) || !this.agreed.has(zxid)) return;
     this.#durability.onCommitted(zxid, learner);
   }

@@ -37,8 +37,9 @@ export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
   /** Time until a member notices that another one has crashed, ms. Default: up to a second. */
   readonly resetMs?: number;
   /**
-   * False for a script that does what the checkers forbid; say in a comment what that is. The
-   * script then also has to crash a member that throws `ProcessDied` or stops itself.
+   * False for a script that does what the checkers forbid, if events such as `markDamaged` and
+   * `giveUp` cannot describe it; say in a comment what that is. The script then also has to crash
+   * a member that throws `ProcessDied` or stops itself.
    */
   readonly checkers?: boolean;
 }
@@ -80,6 +81,9 @@ export class ScriptedCluster {
   /** Called when a member has taken or left a role, or given up an attempt to join. */
   onRole: (member: EnsembleMember) => void = () => {};
   readonly #hasCheckers: boolean;
+  /** The members of `markDamaged`. */
+  readonly #marked = new Set<EnsembleMember>();
+  readonly #refusals: RegExp[] = [];
   readonly #clients: SimulatedPeerNetwork;
 
   constructor(options: ScriptedClusterOptions = {}) {
@@ -162,6 +166,34 @@ export class ScriptedCluster {
   /** Crashes a member, gives it an empty disk, and tells the checkers. */
   wipe(member: EnsembleMember): void {
     this.world.damageDisk(member, () => member.wipe());
+  }
+
+  /**
+   * Tells the checkers that the script deletes, damages or replaces files of these members. Such a
+   * member may distrust its disk until it next takes a role, and keeps a disk that it refuses.
+   */
+  markDamaged(...members: readonly EnsembleMember[]): void {
+    for (const member of members) {
+      this.world.markDamaged(member);
+      this.#marked.add(member);
+    }
+  }
+
+  /** Like `markDamaged`, for a member that has or writes transactions outside of its ensemble. */
+  markForeign(member: EnsembleMember): void {
+    this.markDamaged(member);
+    member.hasOwnWrites = true;
+  }
+
+  /** Tells the checkers that the transactions committed so far in this range may be lost. */
+  giveUp(firstZxid: number, lastZxid: number = Infinity): void {
+    assert(this.world.clients.length === 0, 'the model follows no history with a loss');
+    this.world.agreed.giveUp(firstZxid, lastZxid);
+  }
+
+  /** Tells the checkers that a member may end a link to another one for this reason. */
+  expectRefusal(reason: RegExp): void {
+    this.#refusals.push(reason);
   }
 
   /** Isolates a member from the other members. Clients can still reach it. */
@@ -281,6 +313,9 @@ export class ScriptedCluster {
         checkers?.onRole(member, role, detail);
         this.onRole(member);
       },
+      onLinkLost: (member, why) => {
+        if (!this.#refusals.some((reason) => reason.test(why))) checkers?.onLinkLost?.(member, why);
+      },
       onSessionExpired: (member, session) => {
         note(member, `${session} expires`);
         checkers?.onSessionExpired(member, session);
@@ -292,7 +327,11 @@ export class ScriptedCluster {
       onEnded: (member, why, isDataLost) => {
         this.ended.push(`${member.id}: ${why}`);
         note(member, `ends: ${why}`);
-        checkers?.onEnded(member, why, isDataLost);
+        checkers?.onEnded(
+          member,
+          why,
+          isDataLost && !(member.isDamaged && this.#marked.has(member)),
+        );
       },
     };
   }

@@ -51,7 +51,11 @@ export class FileLossSimulation {
       client.send(...create(paths.at(-1) ?? ''));
       for (const member of cluster.members) {
         changeFiles(member, random);
-        for (const path of filesOf(member)) if (random.percent(1)) loseFile(member, path, random);
+        for (const path of filesOf(member)) {
+          if (!random.percent(1)) continue;
+          cluster.markDamaged(member);
+          loseFile(member, path, random);
+        }
         if (random.percent(10)) member.replica?.checkFiles();
       }
       cluster.advance(random.below(3));

@@ -8,7 +8,6 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 
 export function drawCluster(seed: number, random: SeededRandom): ScriptedCluster {
   return new ScriptedCluster({
-    checkers: false,
     seed,
     config: { snapshot: defaultReplicaConfig.snapshot },
     voters: pick(random, [1, 3]),

@@ -21,7 +21,7 @@ import {
   setWatches,
 } from '../model/operations.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
-import { served, start, tampered } from '../testing/wrong-disks.ts';
+import { served, start } from '../testing/wrong-disks.ts';
 
 /** Three members with `/busy`, and one session that follows the leader. */
 class Run {
@@ -178,10 +178,11 @@ for (const [place, steps] of Object.entries<(run: Run) => Run>({
 }
 
 test('a full counter does not hide a lost log', () => {
-  const run = new Run(tampered).fillCounter().snapshot();
+  const run = new Run().fillCounter().snapshot();
   const { cluster } = run.send(create('/lost')).restart().send(create('/busy/a'));
   for (const member of cluster.members) member.crash('kill');
   const { disk, logDirectory, snapshotDirectory } = cluster.member(3);
+  cluster.markDamaged(cluster.member(3));
   disk.remove(`${snapshotDirectory}/historyId`);
   disk.remove(listLogs(disk, logDirectory).at(-2)?.path ?? '');
   start(cluster, 1, 2, 3);
@@ -223,12 +224,13 @@ for (const [kind, list] of [
 ] as const) {
   test(`the ${kind} of another history is refused, although its zxids fit and a counter is full`, () => {
     const [own, other] = ['/own', '/other'].map((path) => {
-      const run = new Run(tampered).fillCounter().send(create(path)).snapshot();
+      const run = new Run().fillCounter().send(create(path)).snapshot();
       for (const member of run.send(create(`${path}2`)).cluster.members) member.crash('kill');
       return run.cluster;
     }) as [ScriptedCluster, ScriptedCluster];
     const { disk, logDirectory } = own.member(3);
     const { path } = list(disk, logDirectory).at(-1) ?? assert.fail();
+    own.markForeign(own.member(3));
     disk.place(path, other.member(3).disk.contentOf(path));
     start(own, 1, 2, 3);
     assert.match(own.notices.join('\n'), /^3: history not trusted: The tree differs/m);

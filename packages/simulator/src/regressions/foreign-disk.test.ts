@@ -7,13 +7,13 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
 import { create } from '../model/operations.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
-import { has, tampered } from '../testing/wrong-disks.ts';
+import { has } from '../testing/wrong-disks.ts';
 
 const later = foreignFiles(99);
 
 /** Members 2 and 3 serve and have acknowledged `/kept`. Member 1 is down. */
 function living(options: ScriptedClusterOptions = {}): ScriptedCluster {
-  const cluster = new ScriptedCluster({ ...tampered, ...options }).start(2, 3);
+  const cluster = new ScriptedCluster({ ...options }).start(2, 3);
   const client = cluster.open(cluster.leader);
   assert.equal(client.call(...create('/kept')).err, ErrorCode.ok);
   return cluster;
@@ -30,6 +30,7 @@ test('a member with a later epoch of another ensemble cannot depose a leader tha
   const cluster = living();
   const { leader } = cluster;
   const { epoch } = leader;
+  cluster.markForeign(cluster.member(1));
   replaceFiles(cluster.member(1), later);
   cluster.member(1).start();
   cluster.advanceTicks(60);
@@ -125,12 +126,12 @@ test('the member joins with the state of the ensemble once its foreign files are
 test('a foreign observer does not join, at the leader or at a follower, and says so', () => {
   for (const observerMasterPort of [0, 2191]) {
     const cluster = new ScriptedCluster({
-      ...tampered,
       observers: 1,
       ensemble: () => ({ observerMasterPort }),
     });
     cluster.start(1, 2, 3);
     const observer = cluster.member(4);
+    cluster.markForeign(observer);
     replaceFiles(observer, later);
     observer.start();
     cluster.advanceTicks(60);
@@ -202,6 +203,8 @@ test('a disk of another ensemble is replaced where zxids and epochs do not tell 
       const client = cluster.open(cluster.leader);
       for (let i = 0; i < 5; i++) client.call(...create(`/more${i}`));
       const member = cluster.member(1);
+      cluster.markForeign(member);
+      cluster.expectRefusal(/historyDifferent/);
       replaceFiles(member, foreignFiles(0, writes));
       member.start();
       cluster.until(() => member.isServing);
@@ -234,6 +237,7 @@ test('a disk of another ensemble is replaced where it ends among transactions th
       }
       client.call(...create('/more'));
       const member = cluster.member(1);
+      cluster.markForeign(member);
       replaceFiles(member, foreignFiles(0, writes));
       member.start();
       cluster.until(() => member.isServing);

@@ -15,7 +15,6 @@ import {
   hasBytes,
   served,
   start,
-  tampered,
   waitText,
   write,
 } from '../testing/wrong-disks.ts';
@@ -25,7 +24,6 @@ import {
  */
 function twoEpochs(later = ['/second'], options: ScriptedClusterOptions = {}): ScriptedCluster {
   const cluster = new ScriptedCluster({
-    ...tampered,
     ...options,
     config: { ...autocreate, ...options.config },
   });
@@ -38,7 +36,9 @@ function twoEpochs(later = ['/second'], options: ScriptedClusterOptions = {}): S
   return cluster;
 }
 
-function removeOldestLog({ disk, logDirectory }: EnsembleMember): void {
+function removeOldestLog(cluster: ScriptedCluster, member: EnsembleMember): void {
+  const { disk, logDirectory } = member;
+  cluster.markDamaged(member);
   disk.remove(listLogs(disk, logDirectory)[0]?.path ?? '');
 }
 
@@ -51,7 +51,7 @@ test('a member whose tree contradicts its log does not vote, and takes the state
   const cluster = twoEpochs();
   const member = cluster.member(3);
   removeIds(cluster);
-  removeOldestLog(member);
+  removeOldestLog(cluster, member);
   start(cluster, 3, 2);
   assert.deepEqual(served(cluster, '/'), []);
   assert.match(waitText(cluster, 3), /differs from the digests in the log since 0x200000001/);
@@ -91,7 +91,7 @@ test('a lost log is noticed without a digest after it', () => {
     twoEpochs([]),
     twoEpochs(['/second'], { config: { digestEnabled: false } }),
   ]) {
-    removeOldestLog(cluster.member(3));
+    removeOldestLog(cluster, cluster.member(3));
     start(cluster, 1, 2, 3);
     assert.match(
       cluster.notices.join('\n'),
@@ -106,7 +106,7 @@ test('so is the log of an epoch that ZooKeeper has run, once Meerkat has served 
   removeIds(cluster);
   start(cluster, 1, 2, 3);
   cluster.member(3).crash('kill');
-  removeOldestLog(cluster.member(3));
+  removeOldestLog(cluster, cluster.member(3));
   start(cluster, 3);
   assert.match(
     cluster.notices.join('\n'),
@@ -116,19 +116,18 @@ test('so is the log of an epoch that ZooKeeper has run, once Meerkat has served 
 });
 
 test('the newest log is missed after an orderly stop', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   cluster.member(1).crash('kill');
   write(cluster, '/acknowledged');
   for (const id of [2, 3]) cluster.member(id).stop(() => {});
   cluster.advanceTicks(5);
-  removeOldestLog(cluster.member(2));
+  removeOldestLog(cluster, cluster.member(2));
   start(cluster, 1, 2);
   assert.deepEqual(served(cluster, '/'), []);
 });
 
 test('a gap after the snapshot of a leader is noticed', () => {
   const cluster = new ScriptedCluster({
-    ...tampered,
     ensemble: () => ({ snapshotSizeFactor: -1 }),
   }).start(1, 2);
   write(cluster, '/before');
@@ -138,7 +137,7 @@ test('a gap after the snapshot of a leader is noticed', () => {
     for (const member of cluster.members) member.crash('kill');
   }
   removeIds(cluster);
-  removeOldestLog(cluster.member(3));
+  removeOldestLog(cluster, cluster.member(3));
   start(cluster, 1, 2, 3);
   assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
 });
@@ -147,10 +146,11 @@ test('a snapshot of a wrong tree is found by the last record before it', () => {
   const cluster = twoEpochs();
   const member = cluster.member(3);
   removeIds(cluster);
-  removeOldestLog(member);
+  removeOldestLog(cluster, member);
   const { config } = member;
   // It runs alone on an accepted tree, and writes a snapshot, as ZooKeeper does without asking.
   member.config = { ...config, ensemble: null };
+  cluster.markForeign(member);
   decide(cluster, 3, 'accept');
   start(cluster, 3);
   member.crash('kill');
@@ -167,7 +167,7 @@ test('a snapshot of a wrong tree is found by the last record before it', () => {
 test('alone, such a server does not start, until an operator accepts its tree', () => {
   const cluster = twoEpochs();
   const member = cluster.member(1);
-  removeOldestLog(member);
+  removeOldestLog(cluster, member);
   member.config = { ...member.config, ensemble: null };
   assert.equal(member.start(), false);
   cluster.advance(1);
@@ -184,15 +184,19 @@ test('alone, such a server does not start, until an operator accepts its tree', 
 test('when no member can prove its tree, an accepted one becomes that of all', () => {
   const cluster = twoEpochs();
   removeIds(cluster);
-  for (const member of cluster.members) removeOldestLog(member);
+  for (const member of cluster.members) removeOldestLog(cluster, member);
   start(cluster, 1, 2, 3);
   assert.match(waitText(cluster, 2), /accept-loss.* here, unless another voter/);
+  cluster.giveUp(0x1_0000_0001, 0x1_0000_0002);
   decide(cluster, 2, 'accept');
   assert.deepEqual([cluster.leader.id, served(cluster, '/second')], [2, [1, 2, 3]]);
   for (const member of cluster.members) member.crash('kill');
   start(cluster, 1, 2);
   assert.deepEqual(served(cluster, '/second'), [1, 2]);
 });
+
+/** The checkers take a spoilt tree for a fault of the engine. */
+const withSpoiltTree = { checkers: false };
 
 /** Makes a running member apply its next create with another time, as a fault of memory would. */
 function spoilTree({ replica }: EnsembleMember): void {
@@ -209,7 +213,7 @@ function spoilTree({ replica }: EnsembleMember): void {
 }
 
 test('a leader whose tree contradicts its own log steps down', () => {
-  const cluster = new ScriptedCluster(tampered).start();
+  const cluster = new ScriptedCluster(withSpoiltTree).start();
   const { leader } = cluster;
   spoilTree(leader);
   cluster.open(leader).send(...create('/a'));
@@ -221,7 +225,7 @@ test('a leader whose tree contradicts its own log steps down', () => {
 });
 
 test('a follower logs its first different digest, and votes with its files instead of that tree', () => {
-  const cluster = new ScriptedCluster(tampered).start();
+  const cluster = new ScriptedCluster(withSpoiltTree).start();
   const follower = cluster.first('following');
   spoilTree(follower);
   write(cluster, '/a', '/b');
@@ -236,11 +240,12 @@ test('a follower logs its first different digest, and votes with its files inste
 
 test('a member without a database does not lead, even if the others still follow it', () => {
   for (let afterMs = 0; afterMs < 12; afterMs++) {
-    const cluster = new ScriptedCluster(tampered);
+    const cluster = new ScriptedCluster();
     for (const member of cluster.members) member.start();
     const member = cluster.member(3);
     cluster.until(() => cluster.member(1).replica?.member?.phase === 'discovery');
     member.crash('kill');
+    cluster.markDamaged(member);
     member.disk.place(`${member.logDirectory}/log.1`, Buffer.from('not a log, but long enough'));
     cluster.advance(afterMs);
     member.start();

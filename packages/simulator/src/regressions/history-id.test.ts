@@ -11,14 +11,14 @@ import {
   hasBytes,
   served,
   start,
-  tampered,
   waitText,
+  withSecondHistory,
   write,
 } from '../testing/wrong-disks.ts';
 
 /** Three members that have acknowledged `/kept`, and are down. */
 function stopped(options = {}): ScriptedCluster {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate, ...options }).start();
+  const cluster = new ScriptedCluster({ config: autocreate, ...options }).start();
   write(cluster, '/kept');
   for (const member of cluster.members) member.crash('kill');
   return cluster;
@@ -26,7 +26,7 @@ function stopped(options = {}): ScriptedCluster {
 
 /** Member 1 has missed `/acknowledged`. Member 2 had it, and is empty. All are down. */
 function staleAndEmpty(voters = 3): ScriptedCluster {
-  const cluster = new ScriptedCluster({ ...tampered, voters, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ voters, config: autocreate }).start();
   write(cluster, '/before');
   cluster.member(1).crash('kill');
   write(cluster, '/acknowledged');
@@ -117,6 +117,7 @@ test('a foreign disk wins no start of the whole ensemble, in any order, with or 
 test('a foreign disk of the same epoch keeps its files until an operator discards them', () => {
   const cluster = stopped();
   const member = cluster.member(1);
+  cluster.markDamaged(member);
   replaceFiles(member, foreignFiles(0, 9, true));
   start(cluster, 1, 2, 3);
   assert.deepEqual(served(cluster, '/'), [2, 3]);
@@ -134,7 +135,7 @@ test('a member that has met a quorum with another history does not vote', () => 
 });
 
 test('an empty majority begins another history, and the last copy stays as it is', () => {
-  const cluster = stopped();
+  const cluster = stopped(withSecondHistory);
   const files = filesOf(cluster.member(3));
   for (const id of [1, 2]) cluster.member(id).wipe();
   start(cluster, 1, 2);
@@ -171,12 +172,12 @@ test('a voter that comes back empty does not count until it is synchronised', ()
 test('neither does a voter that has lost only its logs, its snapshots, or both', () => {
   for (const lost of [/^\/logs/, /^\/data/, /\/(log|snapshot)\./]) {
     const cluster = new ScriptedCluster({
-      ...tampered,
       config: { ...autocreate, dataLogDir: '/logs' },
     }).start();
     cluster.member(1).crash('kill');
     write(cluster, '/acknowledged');
     for (const id of [2, 3]) cluster.member(id).crash('kill');
+    cluster.markDamaged(cluster.member(2));
     const { disk, logDirectory, snapshotDirectory } = cluster.member(2);
     for (const directory of [logDirectory, snapshotDirectory]) {
       const paths = disk.list(directory).map((name) => `${directory}/${name}`);
@@ -191,7 +192,6 @@ test('neither does a voter that has lost only its logs, its snapshots, or both',
 
 test('logs that were lost after ZooKeeper has run are still missed at the second start', () => {
   const cluster = new ScriptedCluster({
-    ...tampered,
     config: { ...autocreate, dataLogDir: '/logs' },
   }).start();
   cluster.member(1).crash('kill');
@@ -199,6 +199,7 @@ test('logs that were lost after ZooKeeper has run are still missed at the second
   for (const id of [2, 3]) cluster.member(id).crash('kill');
   for (const id of [2, 3]) cluster.member(id).beginIn(7);
   const member = cluster.member(2);
+  cluster.markDamaged(member);
   member.disk.removeDirectory(member.logDirectory);
   start(cluster, 2);
   member.crash('kill');
@@ -210,12 +211,12 @@ test('logs that were lost after ZooKeeper has run are still missed at the second
 
 test('no caller can write a history record beside files that are not trusted', () => {
   const cluster = new ScriptedCluster({
-    ...tampered,
     config: { ...autocreate, dataLogDir: '/logs' },
   }).start();
   write(cluster, '/acknowledged');
   for (const each of cluster.members) each.crash('kill');
   const member = cluster.member(2);
+  cluster.markDamaged(member);
   member.disk.removeDirectory(member.logDirectory);
   start(cluster, 2);
   const storage = member.replica?.member?.context.storage;
@@ -227,6 +228,7 @@ test('no caller can write a history record beside files that are not trusted', (
 test('an accepted loss ends one wait, and the lost writes are set aside when they return', () => {
   const cluster = staleAndEmpty();
   start(cluster, 1, 2);
+  cluster.giveUp(cluster.member(1).lastProcessedZxid + 1);
   decide(cluster, 1, 'accept');
   assert.deepEqual(served(cluster, '/before'), [1, 2]);
   write(cluster, '/later');
@@ -294,10 +296,12 @@ test('a damaged file historyId costs a snapshot, and one of a later format stops
   const cluster = stopped();
   const member = cluster.member(1);
   const path = `${member.snapshotDirectory}/historyId`;
+  cluster.markDamaged(member);
   member.disk.corrupt(path, 25, 0x78);
   start(cluster, 1, 2, 3);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3]);
   member.crash('kill');
+  cluster.markDamaged(member);
   member.disk.place(path, Buffer.from('{"version":2}\n5a1dc9f0\n'));
   assert.equal(member.start(), false);
   cluster.advance(1);
@@ -306,6 +310,7 @@ test('a damaged file historyId costs a snapshot, and one of a later format stops
 
 test('voters whose files historyId are all damaged wait for accept-loss, and keep the tree', () => {
   const cluster = stopped();
+  cluster.markDamaged(...cluster.members);
   for (const { disk, snapshotDirectory } of cluster.members)
     disk.corrupt(`${snapshotDirectory}/historyId`, 25, 0x78);
   start(cluster, 1, 2, 3);
@@ -316,7 +321,7 @@ test('voters whose files historyId are all damaged wait for accept-loss, and kee
 });
 
 test('a damaged file historyId costs an observer a snapshot too', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate, observers: 1 }).start();
+  const cluster = new ScriptedCluster({ config: autocreate, observers: 1 }).start();
   write(cluster, '/kept');
   const observer = cluster.member(4);
   const syncAtNextStart = () => {
@@ -327,6 +332,7 @@ test('a damaged file historyId costs an observer a snapshot too', () => {
   observer.crash('kill');
   assert.match(syncAtNextStart(), /observer 4 at \w+ gets a DIFF/);
   observer.crash('kill');
+  cluster.markDamaged(observer);
   observer.disk.corrupt(`${observer.snapshotDirectory}/historyId`, 25, 0x78);
   assert.match(syncAtNextStart(), /observer 4 at \S+ gets a SNAP/);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
@@ -372,12 +378,15 @@ test('an id that the others have lost while ZooKeeper ran yields to their new on
 test('writes that an older copy has lost are set aside, however late their member returns', () => {
   for (const laterWrites of [0, 1, 10]) {
     const ensemble = () => ({ commitLogCount: 4, snapshotSizeFactor: -1 });
-    const cluster = new ScriptedCluster({ ...tampered, config: autocreate, ensemble }).start();
+    const cluster = new ScriptedCluster({ config: autocreate, ensemble }).start();
     write(cluster, '/before');
     const copy = filesOf(cluster.member(2));
+    const copiedZxid = cluster.leader.lastProcessedZxid;
     cluster.member(1).crash('kill');
     write(cluster, '/acknowledged');
     for (const id of [2, 3]) cluster.member(id).crash('kill');
+    cluster.markDamaged(cluster.member(2));
+    cluster.giveUp(copiedZxid + 1);
     replaceFiles(cluster.member(2), copy);
     start(cluster, 1, 2);
     if (laterWrites > 0) write(cluster, ...Array.from({ length: laterWrites }, (_, i) => `/${i}`));
@@ -392,6 +401,7 @@ test('a member with the logs of one history and the snapshots of another trusts 
   const member = cluster.member(3);
   const ownId = recordOf(member)?.id;
   const record = member.disk.contentOf(`${member.logDirectory}/historyId`);
+  cluster.markDamaged(member);
   changeRecord(member, { id: 'f'.repeat(32) });
   member.disk.place(`${member.logDirectory}/historyId`, record);
   start(cluster, 3, 1);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DataFiles, filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
-import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
 import { create } from '../model/operations.ts';
@@ -13,10 +13,13 @@ import {
   hasBytes,
   served,
   start,
-  tampered,
   waitText,
+  withSecondHistory,
   write,
 } from '../testing/wrong-disks.ts';
+
+/** The checkers know no history that begins with the transactions of a standalone server. */
+const withStandaloneHistory = { checkers: false };
 
 function kill(cluster: ScriptedCluster, ...ids: number[]): void {
   for (const id of ids) cluster.member(id).crash('kill');
@@ -25,6 +28,7 @@ function kill(cluster: ScriptedCluster, ...ids: number[]): void {
 /** Runs a member that is down as a standalone server, with one session that creates znodes. */
 function runAlone(cluster: ScriptedCluster, member: EnsembleMember, ...paths: string[]): void {
   const { config } = member;
+  cluster.markForeign(member);
   member.config = { ...config, ensemble: null };
   member.start();
   cluster.advance(10);
@@ -36,14 +40,14 @@ function runAlone(cluster: ScriptedCluster, member: EnsembleMember, ...paths: st
 
 /** The files that `meerkat init` puts into each folder. 0.3.0 has left the id in them. */
 function firstData(hasId: boolean): DataFiles {
-  const cluster = new ScriptedCluster({ ...tampered, seed: 7 });
+  const cluster = new ScriptedCluster({ seed: 7 });
   runAlone(cluster, cluster.member(1), '/first');
   return new Map([...filesOf(cluster.member(1))].filter(([name]) => hasId || name !== 'historyId'));
 }
 
 /** Three members with first data and `db.autocreate=false`. All are down. */
 function initialised(files: DataFiles): ScriptedCluster {
-  const cluster = new ScriptedCluster(tampered);
+  const cluster = new ScriptedCluster(withStandaloneHistory);
   for (const member of cluster.members) replaceFiles(member, files);
   return cluster;
 }
@@ -67,12 +71,13 @@ function assertWaitForThird(cluster: ScriptedCluster, reason: RegExp): void {
 }
 
 /** Member 1 has accepted the loss of `/acknowledged`, and has written `/after` with member 2. */
-function forked(): ScriptedCluster {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+function forked(options: ScriptedClusterOptions = {}): ScriptedCluster {
+  const cluster = new ScriptedCluster({ ...options, config: autocreate }).start();
   write(cluster, '/before');
   writeWithoutFirst(cluster);
   cluster.member(2).wipe();
   start(cluster, 1, 2);
+  cluster.giveUp(cluster.member(1).lastProcessedZxid + 1);
   decide(cluster, 1, 'accept');
   write(cluster, '/after');
   kill(cluster, 1, 2);
@@ -165,13 +170,16 @@ test('a member that was absent at an accepted loss does not win against the writ
 });
 
 test('an accepted loss forks the history also if no voter shows a loss', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   write(cluster, '/before');
   const copy = filesOf(cluster.member(1));
+  const copiedZxid = cluster.leader.lastProcessedZxid;
   kill(cluster, 3);
   start(cluster);
   write(cluster, '/a', '/b', '/c');
   kill(cluster, 1, 2);
+  cluster.markDamaged(cluster.member(1));
+  cluster.giveUp(copiedZxid + 1);
   replaceFiles(cluster.member(1), copy);
   decide(cluster, 1, 'accept');
   start(cluster, 1, 3);
@@ -182,7 +190,11 @@ test('an accepted loss forks the history also if no voter shows a loss', () => {
 });
 
 test('an observer with the data of another history keeps it during a founding', () => {
-  const cluster = new ScriptedCluster({ ...tampered, observers: 1, config: autocreate });
+  const cluster = new ScriptedCluster({
+    ...withStandaloneHistory,
+    observers: 1,
+    config: autocreate,
+  });
   const files = firstData(false);
   for (const id of [1, 2, 3]) replaceFiles(cluster.member(id), files);
   runAlone(cluster, cluster.member(4), '/own');
@@ -192,7 +204,7 @@ test('an observer with the data of another history keeps it during a founding', 
 });
 
 test('after two accepted losses, neither fork erases the other', () => {
-  const cluster = forked();
+  const cluster = forked(withSecondHistory);
   cluster.member(2).wipe();
   start(cluster, 2, 3);
   decide(cluster, 3, 'accept');
@@ -207,7 +219,7 @@ test('after two accepted losses, neither fork erases the other', () => {
 });
 
 test('a member that has run as a standalone server keeps its writes, and erases no others', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   write(cluster, '/before');
   kill(cluster, 1);
   write(cluster, '/acknowledged');
@@ -223,7 +235,7 @@ test('a member that has run as a standalone server keeps its writes, and erases 
 test('nor does it erase any when a byte of its historyId is damaged, in either part or directory', () => {
   for (const config of [autocreate, { ...autocreate, dataLogDir: '/logs' }]) {
     for (const at of [0, 100, -100, -3, -1]) {
-      const cluster = new ScriptedCluster({ ...tampered, config }).start();
+      const cluster = new ScriptedCluster({ config }).start();
       const member = cluster.member(1);
       write(cluster, '/before');
       kill(cluster, 1);
@@ -241,7 +253,7 @@ test('nor does it erase any when a byte of its historyId is damaged, in either p
 });
 
 test("a standalone server does not replace the damaged historyId among a member's files", () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   const member = cluster.member(1);
   kill(cluster, 1, 2, 3);
   runAlone(cluster, member, '/alone');
@@ -256,7 +268,7 @@ test("a standalone server does not replace the damaged historyId among a member'
 });
 
 test('a run as a standalone server after a run of ZooKeeper erases no writes either', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   const member = cluster.member(1);
   const path = `${member.snapshotDirectory}/historyId`;
   const record = member.disk.contentOf(path).slice();
@@ -277,7 +289,7 @@ test('a run as a standalone server after a run of ZooKeeper erases no writes eit
 });
 
 test('a standalone run on files that only ZooKeeper has had erases no writes', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate });
+  const cluster = new ScriptedCluster({ config: autocreate });
   const member = cluster.member(1);
   member.java = behaveLikeJava;
   write(cluster.start(), '/before');
@@ -294,7 +306,7 @@ test('a standalone run on files that only ZooKeeper has had erases no writes', (
 });
 
 test('nor does it while no quorum has stored a history id', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate });
+  const cluster = new ScriptedCluster({ config: autocreate });
   for (const member of cluster.members) member.java = behaveLikeJava;
   write(cluster.start(), '/before');
   kill(cluster, 1);
@@ -310,9 +322,11 @@ test('nor does it while no quorum has stored a history id', () => {
 });
 
 test('a voter that has never joined does not win with the data of another ensemble', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start(1, 2);
+  const cluster = new ScriptedCluster({ config: autocreate }).start(1, 2);
   write(cluster, '/acknowledged');
   kill(cluster, 1, 2);
+  cluster.markForeign(cluster.member(3));
+  cluster.expectRefusal(/historyDifferent/);
   replaceFiles(cluster.member(3), foreignFiles(5, 1, false));
   start(cluster, 3, 1);
   assert.deepEqual(served(cluster, '/'), []);
@@ -336,7 +350,7 @@ test('members of ZooKeeper that were started alone by mistake form their ensembl
 });
 
 test('copies of a member that has run as a standalone server form an ensemble', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ ...withStandaloneHistory, config: autocreate }).start();
   write(cluster, '/before');
   kill(cluster, 1, 2, 3);
   runAlone(cluster, cluster.member(1), '/alone');
@@ -361,7 +375,7 @@ test('the epoch of a founding that was cut short does not make an empty voter in
 });
 
 test('a run as a standalone server does not keep the others from an election', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   kill(cluster, 3);
   start(cluster);
   write(cluster, '/kept');
@@ -372,7 +386,7 @@ test('a run as a standalone server does not keep the others from an election', (
 });
 
 test('a member is no longer outvoted when a voter of that quorum looks for a leader', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ ...withSecondHistory, config: autocreate }).start();
   write(cluster, '/kept');
   kill(cluster, 1, 2, 3);
   for (const id of [1, 2]) cluster.member(id).wipe();
@@ -409,7 +423,7 @@ test('a wait names a voter that was heard and is gone', () => {
 
 test('servers that were only tried alone form an ensemble, but not after a write', () => {
   for (const paths of [[], ['/written']]) {
-    const cluster = new ScriptedCluster({ ...tampered, config: autocreate });
+    const cluster = new ScriptedCluster({ ...withStandaloneHistory, config: autocreate });
     for (const member of cluster.members) runAlone(cluster, member, ...paths);
     start(cluster, 1, 2, 3);
     assert.deepEqual(served(cluster, '/'), paths.length === 0 ? [1, 2, 3] : []);
@@ -417,7 +431,7 @@ test('servers that were only tried alone form an ensemble, but not after a write
 });
 
 test('empty voters say that they wait for the member whose data they have heard of', () => {
-  const cluster = new ScriptedCluster({ ...tampered, voters: 5, config: autocreate });
+  const cluster = new ScriptedCluster({ voters: 5, config: autocreate });
   runAlone(cluster, cluster.member(1), '/kept');
   start(cluster, 1, 2);
   kill(cluster, 1);
@@ -426,7 +440,7 @@ test('empty voters say that they wait for the member whose data they have heard 
 });
 
 test('a server that was only tried alone does not win against one with data', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate });
+  const cluster = new ScriptedCluster({ ...withStandaloneHistory, config: autocreate });
   runAlone(cluster, cluster.member(1), '/kept');
   for (let sessions = 0; sessions < 5; sessions++) runAlone(cluster, cluster.member(2));
   start(cluster, 1, 2);

@@ -31,6 +31,8 @@ test('accept-loss keeps each transaction that it does not name, also after a res
       for (const path of older) if (random.percent(60)) damageFile(member, path, random);
     }
     const intactZxid = Math.max(...cluster.members.map(newestLogZxid));
+    cluster.markDamaged(...cluster.members);
+    cluster.giveUp(1, intactZxid - 1);
     decide(cluster, 1, 'accept');
     cluster.start();
     const missing = missingOn(cluster.member(1), [...zxids.keys()]);

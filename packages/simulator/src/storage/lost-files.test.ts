@@ -11,11 +11,11 @@ import {
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { autocreate, has, tampered, write } from '../testing/wrong-disks.ts';
+import { autocreate, has, write } from '../testing/wrong-disks.ts';
 
 /** Each server has a snapshot with `/a`, a closed log with `/b`, and an open one with `/c`. */
 function running(options: ScriptedClusterOptions): ScriptedCluster {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate, ...options }).start();
+  const cluster = new ScriptedCluster({ config: autocreate, ...options }).start();
   for (const path of ['/a', '/b', '/c']) {
     put(cluster, path);
     for (const { replica } of cluster.members) {
@@ -90,6 +90,7 @@ for (const [name, lose] of Object.entries(losses)) {
     for (const when of ['a check', 'the stop']) {
       test(`${name} on ${voters} of ${voters} servers: ${when} writes the tree again`, () => {
         const cluster = running({ voters });
+        cluster.markDamaged(...cluster.members);
         for (const member of cluster.members) lose(member);
         put(cluster, '/d');
         if (when === 'the stop') stop(cluster);
@@ -106,6 +107,7 @@ test('the new log continues the snapshot, although writes were on their way to t
     for (const afterMs of [2, 7, 12]) {
       const cluster = running({ voters, diskLatencyMs: 3 });
       const client = cluster.open(cluster.member(1));
+      cluster.markDamaged(...cluster.members);
       for (const member of cluster.members) remove(member, logs(member));
       for (let ms = 0; ms < 30; ms++) {
         client.send(...create(`/n${ms}`));
@@ -142,6 +144,7 @@ test('a standalone server whose directories are deleted keeps its tree and its h
 test('without its dataDir, a server serves on, says so, and saves its tree when that is back', () => {
   const cluster = running({ voters: 1 });
   const { disk, config, snapshotDirectory } = cluster.member(1);
+  cluster.markDamaged(cluster.member(1));
   for (const path of [snapshotDirectory, config.dataDir]) disk.removeDirectory(path);
   check(cluster);
   put(cluster, '/d');
@@ -172,6 +175,7 @@ test('a member without a quorum saves its tree once, without its proposals', () 
   cluster.isolate(leader);
   client.send(...create('/proposed'));
   cluster.advance(10);
+  cluster.markDamaged(leader);
   remove(leader, [...logs(leader), ...snapshots(leader)]);
   cluster.takeNotices();
   for (let i = 0; i < 6; i++) check(cluster, 3000);
@@ -186,6 +190,7 @@ test('a member without a quorum saves its tree once, without its proposals', () 
 test('a standalone server refuses its emptied dataLogDir until the snapshot is written', () => {
   const cluster = running({ voters: 1, separateLogs: true });
   const member = cluster.member(1);
+  cluster.markDamaged(member);
   member.disk.removeDirectory(member.logDirectory);
   member.diskFault = ({ path }) => (path.includes('unfinished-') ? 'ENOSPC' : null);
   check(cluster);
@@ -208,6 +213,7 @@ for (const when of ['a check', 'the stop']) {
     for (const other of cluster.members) if (other !== member) other.crash('kill');
     cluster.isolate(member);
     cluster.until(() => member.role === 'looking');
+    cluster.markDamaged(member);
     remove(member, logs(member));
     if (when === 'the stop') member.replica?.close(() => member.replica?.saveTree(() => {}));
     for (let i = 0; i < 3; i++) check(cluster);

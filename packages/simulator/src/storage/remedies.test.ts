@@ -17,10 +17,17 @@ import {
 import { formatZxid, utf8 } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import { type DataFiles, filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
-import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import { type EnsembleMember, ProcessDied } from '../members/ensemble-member.ts';
 import { create, ephemeral } from '../model/operations.ts';
-import { autocreate, decide, has, start, tampered, write } from '../testing/wrong-disks.ts';
+import {
+  autocreate,
+  decide,
+  has,
+  start,
+  withSecondHistory,
+  write,
+} from '../testing/wrong-disks.ts';
 
 interface Refusal {
   readonly name: string;
@@ -43,8 +50,8 @@ const all = 'abcdef';
  * snapshot.0  log.1: 1 a b  snapshot.3  log.4: c d  log.6: e f
  * ```
  */
-function stopped(voters: number): ScriptedCluster {
-  const options = { ...tampered, voters, separateLogs: true, config: autocreate };
+function stopped(voters: number, more: ScriptedClusterOptions = {}): ScriptedCluster {
+  const options = { voters, separateLogs: true, config: autocreate, ...more };
   const cluster = new ScriptedCluster(options).start();
   const client = cluster.open(cluster.member(1));
   for (const name of all) {
@@ -112,7 +119,7 @@ function place({ disk, snapshotDirectory }: EnsembleMember, name: string, text: 
 
 /** Puts the logs of another ensemble in place. */
 function mountOtherLogs(member: EnsembleMember): void {
-  const other = new ScriptedCluster({ ...tampered, separateLogs: true, seed: 2 }).start();
+  const other = new ScriptedCluster({ separateLogs: true, seed: 2 }).start();
   write(other, '/other');
   const { disk, logDirectory } = other.member(1);
   member.disk.removeDirectory(member.logDirectory);
@@ -380,11 +387,20 @@ function lossIn({ notices }: ScriptedCluster): string | undefined {
     .replaceAll(/0x(10000000)?/g, '');
 }
 
+/** Gives up the start of the session, and the znodes that are not named. */
+function giveUpAllBut(cluster: ScriptedCluster, names: string): void {
+  const sessionZxid = cluster.members.length === 1 ? 1 : 0x1_0000_0001;
+  cluster.giveUp(sessionZxid, sessionZxid);
+  for (const [index, name] of all.split('').entries())
+    if (!names.includes(name)) cluster.giveUp(sessionZxid + 1 + index, sessionZxid + 1 + index);
+}
+
 function testRefusal(voters: number, title: string, refusal: Refusal): void {
   const { spoil, repair, accepted } = refusal;
   test(`${title}: the repair that the message names brings all data back`, () => {
     const cluster = stopped(voters);
     const copies = new Map<EnsembleMember, DataFiles>();
+    cluster.markDamaged(...cluster.members);
     for (const member of cluster.members) {
       copies.set(member, filesOf(member));
       spoil(member);
@@ -403,8 +419,10 @@ function testRefusal(voters: number, title: string, refusal: Refusal): void {
   if (accepted === undefined) return;
   test(`${title}: accept-loss keeps the rest, names the loss, and is needed once`, () => {
     const cluster = stopped(voters);
+    cluster.markDamaged(...cluster.members);
     for (const member of cluster.members) spoil(member);
     refusalOf(cluster);
+    giveUpAllBut(cluster, accepted[0]);
     decide(cluster, 1, 'accept');
     assertServed(cluster.start(), accepted[0]);
     assert.equal(lossIn(cluster), (voters === 1 && refusal.lossAlone) || accepted[1]);
@@ -431,6 +449,7 @@ for (const { name, spoil, only } of damage) {
   if (only === 'standalone') continue;
   test(`${name}, on one member: it takes the data of its leader, at most after discard-data`, () => {
     const cluster = stopped(3);
+    cluster.markDamaged(cluster.member(3));
     spoil(cluster.member(3));
     if (refusalOf(cluster, [cluster.member(3)]).includes('cannot start')) {
       assert.match(cluster.notices.join(), /meerkat member discard-data/);
@@ -442,7 +461,7 @@ for (const { name, spoil, only } of damage) {
 
 test('an empty tree begins after a file initialize, or after discard-data on all members', () => {
   for (const { spoil, only } of refusals.databaseMissing) {
-    const cluster = stopped(only === 'members' ? 3 : 1);
+    const cluster = stopped(only === 'members' ? 3 : 1, withSecondHistory);
     for (const member of cluster.members) spoil(member);
     assert.match(refusalOf(cluster), only === 'members' ? /discard-data/ : /named initialize/);
     for (const { id, disk, config } of cluster.members) {
@@ -461,6 +480,8 @@ test('a rehearsal of accept-loss names the same loss as the server, and changes 
   const ports = { disk: member.disk, clock: cluster.clock, random: new SeededRandom(1) };
   const loss = lossText(new OfflineDatabase(ports, member.config).salvage());
   assert.deepEqual(filesOf(member), files);
+  cluster.markDamaged(member);
+  giveUpAllBut(cluster, 'abef');
   decide(cluster, 1, 'accept');
   assert.ok(cluster.start().notices.some((line) => line.endsWith(loss)));
   const kept = listSetAside(member.disk, member.config).flatMap((each) => each.files);
@@ -474,6 +495,8 @@ test('a crash at any step of an accepted loss loses no more than was accepted', 
     for (let operations = 1, hasCrashed = true; hasCrashed; operations++) {
       const cluster = stopped(1);
       const member = cluster.member(1);
+      cluster.markDamaged(member);
+      giveUpAllBut(cluster, accepted?.[0] ?? '');
       spoil(member);
       member.disk.place(lossMarkerPath(member.config.dataDir, 'accept'), new Uint8Array(0));
       member.crashAfter(operations, 'power');
@@ -491,6 +514,8 @@ test('a crash at any step of an accepted loss loses no more than was accepted', 
 test('a standalone server does not assign the zxid in the name of an unreadable log again', () => {
   const cluster = stopped(1);
   const member = cluster.member(1);
+  cluster.markDamaged(member);
+  giveUpAllBut(cluster, 'abcd');
   member.disk.place(log(member, 2), utf8('no log, but long enough'));
   decide(cluster, 1, 'accept');
   assert.equal(lossIn(cluster.start()), 'these transactions: 6, and any after 6');
@@ -500,6 +525,8 @@ test('salvaged files of ZooKeeper do not count as intact after a restart', () =>
   for (const absent of [['historyId'], ['historyId', 'currentEpoch', 'acceptedEpoch']]) {
     const cluster = stopped(3);
     const member = cluster.member(1);
+    cluster.markDamaged(member);
+    giveUpAllBut(cluster, 'abef');
     removeLogs(member, 1);
     replaceFiles(member, new Map([...filesOf(member)].filter(([name]) => !absent.includes(name))));
     decide(cluster, 1, 'accept');
@@ -514,6 +541,7 @@ test('salvaged files of ZooKeeper do not count as intact after a restart', () =>
 test('an automatic acceptance salvages nothing', () => {
   const cluster = stopped(3);
   const member = cluster.member(1);
+  cluster.markDamaged(member);
   removeLogs(member, 1);
   const files = filesOf(member);
   decideAutomatically(member.disk, member.config.dataDir);
@@ -524,6 +552,8 @@ test('an automatic acceptance salvages nothing', () => {
 test('an intact follower gets the salvaged tree of its leader, although their zxids are equal', () => {
   const cluster = stopped(3);
   for (const member of cluster.members) member.config = { ...member.config, digestEnabled: false };
+  cluster.markDamaged(cluster.member(3));
+  giveUpAllBut(cluster, 'abef');
   removeLogs(cluster.member(3), 1);
   decide(cluster, 3, 'accept');
   start(cluster, 3, 2);
@@ -532,7 +562,7 @@ test('an intact follower gets the salvaged tree of its leader, although their zx
 });
 
 test('an ephemeral znode whose session began in a gap does not stay forever', () => {
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   const client = cluster.open(cluster.leader);
   for (const { replica } of cluster.members) replica?.log?.requestRoll();
   client.call(...ephemeral('/a'));
@@ -541,6 +571,8 @@ test('an ephemeral znode whose session began in a gap does not stay forever', ()
     member.crash('kill');
     removeLogs(member, 0);
   }
+  cluster.markDamaged(...cluster.members);
+  cluster.giveUp(0x1_0000_0001, 0x1_0000_0001);
   start(cluster, 1, 2, 3);
   decide(cluster, 2, 'accept');
   assertServed(cluster, 'b');
@@ -549,7 +581,7 @@ test('an ephemeral znode whose session began in a gap does not stay forever', ()
 test('a backup of a standalone server starts three members after one accept-loss', () => {
   const alone = stopped(1).member(1);
   const backup = [...filesOf(alone)].filter(([name]) => ['snapshot.3', 'log.6'].includes(name));
-  const cluster = new ScriptedCluster({ ...tampered, config: autocreate });
+  const cluster = new ScriptedCluster({ ...withSecondHistory, config: autocreate });
   for (const member of cluster.members) replaceFiles(member, new Map(backup));
   assert.match(refusalOf(cluster), new RegExp(`between ${formatZxid(3)} and .*accept-loss`));
   decide(cluster, 3, 'accept');

@@ -13,11 +13,8 @@ import { create, exists } from '../model/operations.ts';
 /** ZooKeeper's default: an empty disk is a new database. */
 export const autocreate: Partial<ReplicaConfig> = { snapshot: defaultReplicaConfig.snapshot };
 
-/**
- * Turns the checkers off for a script that damages or replaces files, runs a member alone, or gives
- * up writes. They know one history, and demand that every member trusts its disk and joins.
- */
-export const tampered = { checkers: false };
+/** Turns the checkers off for a script that founds a second history. They know only one. */
+export const withSecondHistory = { checkers: false };
 
 /** Waits until all running members serve, and creates znodes. */
 export function write(cluster: ScriptedCluster, ...paths: readonly string[]): void {
