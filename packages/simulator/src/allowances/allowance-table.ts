@@ -13,6 +13,25 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     isKnownFault: true,
     searched: 'No search yet.',
   },
+  'lost-newest-log': {
+    reason:
+      'A member whose newest log was lost while it was down trusts the rest, and votes with it. ' +
+      'The seed then gives it an empty disk.',
+    isKnownFault: true,
+    searched: 'No search yet.',
+  },
+  'diff-across-lost-log': {
+    reason:
+      'A running leader that has lost the last log of an epoch sends a DIFF without its ' +
+      'transactions.',
+    isKnownFault: true,
+    searched: 'No search yet.',
+  },
+  'different-tree-served': {
+    reason: 'A follower that has logged `different tree` goes on serving that tree.',
+    isKnownFault: true,
+    searched: 'No search yet.',
+  },
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +
@@ -257,6 +276,9 @@ export const allowanceIds: readonly AllowanceId[] = Object.keys(allowanceTable) 
 
 export type AllowanceId =
   | 'false-gap'
+  | 'lost-newest-log'
+  | 'diff-across-lost-log'
+  | 'different-tree-served'
   | 'leader-without-timers'
   | 'late-join-after-handover'
   | 'late-vote-with-other-lines'

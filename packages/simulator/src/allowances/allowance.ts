@@ -24,4 +24,5 @@ export type SimulationKind =
   | 'backup'
   | 'subtree'
   | 'files'
+  | 'file-faults'
   | 'recipes';

@@ -1,3 +1,4 @@
+import { listLogs } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { demand, pick, SeededRandom } from '@meerkat/world';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
@@ -8,6 +9,7 @@ import { changeFiles, drawCluster, filesOf, missingOn, restart } from './file-st
 /**
  * Draws writes, snapshots and new logs, and the files that another program takes away from running
  * servers. No acknowledged write is lost, and each server trusts its files at its next start.
+ * In the end, a member returns to a leader that has just lost a log.
  */
 export class FileLossSimulation {
   readonly cluster: ScriptedCluster;
@@ -40,7 +42,47 @@ export class FileLossSimulation {
         });
       }
     }
+    if (cluster.members.length > 1) this.#returnAfterLoss();
     return this.#paths.length;
+  }
+
+  #returnAfterLoss(): void {
+    const [{ cluster }, random, paths] = [this, this.#random, this.#paths];
+    const absent = pick(random, cluster.members);
+    const others = cluster.others(absent);
+    cluster.crash([absent]);
+    // These settings make a leader read a DIFF from its logs.
+    for (const member of others) {
+      const ensemble = member.config.ensemble && { ...member.config.ensemble, ...diffsFromLogs };
+      member.config = { ...member.config, ensemble };
+    }
+    for (let epochs = 2 + random.below(3); epochs > 0; epochs--) {
+      cluster.crash(others);
+      const client = cluster.start(...others).open(cluster.leader);
+      for (let count = 1 + random.below(4); count > 0; count--) {
+        paths.push(`/n${paths.length}`);
+        client.call(...create(paths.at(-1) ?? ''));
+      }
+    }
+    const { leader } = cluster;
+    const closedLogs = listLogs(leader.disk, leader.logDirectory).slice(-4, -1);
+    cluster.markDamaged(leader);
+    if (closedLogs.length > 0) leader.disk.remove(pick(random, closedLogs).path);
+    // The other checkers would end the run at a gap, before the member can serve it.
+    cluster.markForeign(absent);
+    cluster.start(absent).advanceTicks(5);
+    this.#checkReturned(absent);
+  }
+
+  #checkReturned(member: EnsembleMember): void {
+    const { allowances } = this.cluster.world;
+    const missing = missingOn(member, this.#paths);
+    const describe = (): string => `${member.id} serves without ${missing.join()}`;
+    const isComplete = missing.length === 0 || allowances.allow('diff-across-lost-log');
+    demand(isComplete, 'a synchronised member has every committed transaction', describe);
+    const servesWrongTree = member.isServing && member.replica?.applier.isContradicted === true;
+    const passes = !servesWrongTree || allowances.allow('different-tree-served');
+    demand(passes, 'no member serves a tree that contradicts a digest', describe);
   }
 
   #writeAndLoseFiles(round: number): void {
@@ -67,6 +109,7 @@ export class FileLossSimulation {
   }
 }
 
+const diffsFromLogs = { commitLogCount: 2, snapshotSizeFactor: 1000 };
 const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;
 
 function loseFile({ disk }: EnsembleMember, path: string, random: SeededRandom): void {

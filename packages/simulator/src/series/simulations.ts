@@ -6,6 +6,7 @@ import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { RestoreSimulation } from '../backup/restore-simulation.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
+import { FileFaultSimulation } from '../file-loss/file-fault-simulation.ts';
 import { FileLossSimulation } from '../file-loss/file-loss-simulation.ts';
 import { crowdFaults } from '../harm/crowd-faults.ts';
 import { HarmSimulation } from '../harm/harm-simulation.ts';
@@ -25,14 +26,25 @@ export interface Simulation {
 }
 
 export function createSimulation(job: SeedJob): Simulation {
-  const kinds = { ensemble, liveness, harm, crowd: harm, backup, subtree, files, recipes };
+  const kinds = {
+    ensemble,
+    liveness,
+    harm,
+    crowd: harm,
+    backup,
+    subtree,
+    files,
+    'file-faults': ensemble,
+    recipes,
+  };
   const simulation = kinds[job.options.kind](job);
   simulation.allowances.withheld = job.options.withheld ?? [];
   return simulation;
 }
 
 function ensemble({ seed, options }: SeedJob): Simulation {
-  const simulation = new EnsembleSimulation(seed, options.overrides);
+  const Kind = options.kind === 'file-faults' ? FileFaultSimulation : EnsembleSimulation;
+  const simulation = new Kind(seed, options.overrides);
   if (options.tracesTraffic === true) traceTraffic(simulation);
   const run = async (): Promise<SeedReport> => {
     const report = simulation.run();
