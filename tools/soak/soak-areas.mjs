@@ -56,6 +56,7 @@ const seriesBudgets = {
   ELECTION_SEEDS: { seconds: 5, count: 500 },
   STORAGE_SEEDS: { seconds: 3, count: 100 },
   FILE_LOSS_SEEDS: { seconds: 5, count: 500 },
+  FILE_FAULT_SEEDS: { seconds: 40, count: 300 },
   ORDER_SEEDS: { seconds: 3, count: 150 },
   QUOTA_SEEDS: { seconds: 5, count: 200 },
   MODEL_SEEDS: { seconds: 5, count: 25 },
@@ -138,7 +139,10 @@ function releaseAreas(seed) {
       node: shippedNode,
       projects: [join(downloads, 'consumers')],
     },
-    'fixed-seeds': { parts: seriesFiles },
+    'fixed-seeds': {
+      parts: [...seriesFiles, 'series/pinned-cases.'],
+      environment: { PINNED_SEEDS: 'all' },
+    },
     model: folder('model', 1),
     explore: { program: ['packages/simulator/dist/explorer/explore.js', '--soak'] },
     mutants: {

@@ -11,26 +11,26 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'A member refuses an emptied log at the end of an epoch, although its snapshot has ' +
       'replaced that log.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { script: 'storage/lost-files' },
   },
   'lost-newest-log': {
     reason:
       'A member whose newest log was lost while it was down trusts the rest, and votes with it. ' +
       'The seed then gives it an empty disk.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'file-faults', seed: 2 },
   },
   'diff-across-lost-log': {
     reason:
       'A running leader that has lost the last log of an epoch sends a DIFF without its ' +
       'transactions.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'files', seed: 2 },
   },
   'different-tree-served': {
     reason: 'A follower that has logged `different tree` goes on serving that tree.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'files', seed: 7 },
   },
   'leader-without-timers': {
     reason:
@@ -38,14 +38,14 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. It may cost as many sessions and connections as an outage of the whole ' +
       'network.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'crowd', seed: 22 },
   },
   'late-join-after-handover': {
     reason:
       'The successor of a handover can be the member with a bad link. The former leader joins ' +
       'it late, and closes its connections.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'harm', seed: 1776 },
   },
   'late-vote-with-other-lines': {
     reason:
@@ -53,96 +53,96 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. Holders of locks avoid that follower, so the count is that of their ' +
       'detours.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    searched: '54 seeds of `--liveness` pass without it. Seed 12 makes detours.',
   },
   'replaced-znode': {
     reason:
       'A write can expect a version, but not a particular znode. So `undo` and `undo subtree` ' +
       'can overwrite a znode that another client has just replaced.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'subtree', seed: 64 },
   },
   'unanswered-part': {
     reason:
       'If others have changed all znodes of a part without an answer, `--resume` and ' +
       '`--roll-back` cannot tell whether that part was written.',
     isKnownFault: true,
-    searched: 'No search yet.',
+    pinned: { kind: 'subtree', seed: 308 },
   },
 
   // Disks
   'damaged-disk-in-quorum': {
     reason:
       'An acknowledgement still counts for a quorum after the disk behind it was lost or damaged.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 104 },
   },
   'damaged-record-hides-history': {
     reason:
       'A damaged record hides the records behind it from the checker, which then finds less ' +
       'than a member has promised.',
-    searched: 'No search yet.',
+    pinned: { kind: 'files', seed: 8 },
   },
   'damaged-history-id': {
     reason: 'A member with a damaged `historyId` may have read the copy beside its logs.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 44 },
   },
   'damaged-log-after-cut': {
     reason: 'A damaged record may have any zxid, also one beyond a TRUNC or a SNAP.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'digest-mismatch-on-damaged-disk': {
     reason:
       'A member counts digest mismatches while it reads a damaged disk. It does not serve that ' +
       'state.',
-    searched: 'No search yet.',
+    pinned: { script: 'regressions/hidden-gaps' },
   },
   'trunc-into-snapshot': {
     reason:
       'A leader sends a snapshot before it has a quorum, without the logs before it. A later ' +
       'TRUNC into that snapshot makes the learner distrust an intact disk.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'zookeeper-names-its-tree': {
     reason:
       'ZooKeeper names the zxid of its tree in a vote and in ACKEPOCH, also if its log is not ' +
       'durable that far.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 30 },
   },
 
   // Leaders and configurations
   'vote-while-storing': {
     reason:
       'A member may pass on a configuration from another vote while it stores that configuration.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 27 },
   },
   'configuration-without-transaction': {
     reason:
       'An epoch can begin with a configuration whose transaction is lost. A member reads it ' +
       'from its configuration file, which a recovered copy does not have.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'former-voter-leads': {
     reason:
       'A former voter may lead once, to activate the configuration that excludes it, or because ' +
       'it has missed that commit.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'new-lines-after-accepted-loss': {
     reason:
       'After `accept-loss`, a leader with new `server.N` lines needs no quorum of the old lines.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'late-leader-of-old-epoch': {
     reason:
       'A leader that begins to serve after the leader of a later epoch lacks the commits of ' +
       'that epoch.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'sync-across-reconfig': {
     reason:
       'A `sync` from before a change of the members may be confirmed by a quorum of the old ' +
       'members.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
 
   // Requests and watches
@@ -150,72 +150,72 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'A write of an old connection may be committed after a later handshake is answered, until ' +
       'the new connection is served.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 10 },
   },
   'write-after-lost-move': {
     reason:
       'A write of an old connection may be proposed after a later handshake is answered, if an ' +
       'election has lost the move of the session.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'refused-reconfig': {
     reason:
       'A leader refuses a valid reconfiguration while another one is in progress, or if the new ' +
       'voters have no quorum.',
-    searched: 'No search yet.',
+    pinned: { kind: 'liveness', seed: 1 },
   },
   'moved-session-behind-follower': {
     reason:
       'A follower forwards a request that always fails in the place of a write from an ' +
       'observer, if the session has moved.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'throttled-write': {
     reason: 'A leader with tight limits refuses valid writes while too many are uncommitted.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 3 },
   },
   'greedy-write-refused': {
     reason:
       'A valid write of the greedy client may exceed a size limit, which the model does not have.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 15 },
   },
   'greedy-read-refused': {
     reason:
       'The answer to a valid read of the greedy client may exceed a limit, which the model does ' +
       'not have.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'keeper-write-beside-zookeeper': {
     reason: 'A leader that runs ZooKeeper does not know the writes of ClickHouse Keeper.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 61 },
   },
   'permission-before-arguments': {
     reason:
       'With `enableEagerACLCheck`, a member may refuse a write for its permission before it ' +
       'sees the bad arguments.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 30 },
   },
   'uncommitted-read': {
     reason:
       'A member in read-only mode may show transactions that were never committed, as in ZooKeeper.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 34 },
   },
   'no-replay-at-tight-limits': {
     reason:
       'A member with tight limits may keep too few transactions to replay the missed events of ' +
       'persistent watches.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 3 },
   },
   'withheld-event': {
     reason:
       'A watch is used up by an event that an ACL withholds, so its client still believes in it.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 23 },
   },
   'znode-changed-before-step': {
     reason:
       'A roll-back writes the znode of the plan, also if another client has changed that znode ' +
       'before the step.',
-    searched: 'No search yet.',
+    pinned: { kind: 'subtree', seed: 91 },
   },
 
   // Time and availability
@@ -223,52 +223,52 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'After a short silence, a leader can be heard on one stream while TCP backs off on the ' +
       'other. Writes then pause for 3.3 s instead of 3 s.',
-    searched: 'No search yet.',
+    searched: '232 seeds of `--harm` with a paused leader.',
   },
   'elections-after-outage': {
     reason:
       'After an outage of the whole network, the streams resume at different times, so one ' +
       'election may not be enough.',
-    searched: 'No search yet.',
+    searched: '205 seeds of `--harm` with the network down.',
   },
   'paused-hold': {
     reason: 'A paused member cannot close a held handshake after `electionHoldMs`.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'no-lease-beside-zookeeper': {
     reason:
       'ZooKeeper grants no lease, so a member that depends on it may answer a client whose ' +
       'session has expired.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'full-request-throttle': {
     reason:
       '`request_throttle_max_requests` asks for one queue, in which a greedy client delays the ' +
       'others until they disconnect.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'small-observer-master-limit': {
     reason:
       'A burst of writes can exceed a small `observerMaster.sizeLimit`, which ends the link to ' +
       'an observer without any fault.',
-    searched: 'No search yet.',
+    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
   },
   'zxids-exhausted': {
     reason:
       'A leader that has used up the zxids of its epoch ends its role and its connections ' +
       'without any fault.',
-    searched: 'No search yet.',
+    pinned: { kind: 'ensemble', seed: 38 },
   },
   'claim-after-fault': {
     reason:
       'A holder that could not hear its member may claim a lost lease for one session timeout.',
-    searched: 'No search yet.',
+    searched: '129 seeds of `--recipes`.',
   },
   'claim-after-block': {
     reason:
       "With `lostWhen: 'expired'`, a holder whose session an operator has ended may claim its " +
       'lease for a third of the timeout.',
-    searched: 'No search yet.',
+    searched: '129 seeds of `--recipes`.',
   },
 };
 

@@ -5,8 +5,8 @@ export type Allowance = {
   /** Whether the allowance hides a fault of the product. `--strict` withholds these. */
   readonly isKnownFault?: true;
 } & (
-  | { readonly pinned: PinnedSeed }
-  /** The seeds that have passed without the allowance, and why it stays. */
+  | { readonly pinned: PinnedSeed | PinnedScript }
+  /** The seeds that have not needed the allowance. It stays while its reason holds. */
   | { readonly searched: string }
 );
 
@@ -14,6 +14,12 @@ export type Allowance = {
 export interface PinnedSeed {
   readonly kind: SimulationKind;
   readonly seed: number;
+}
+
+/** A test file that asserts `allowances.counts['<id>']`. */
+export interface PinnedScript {
+  /** Its path in `src`, without `.test.ts`. */
+  readonly script: string;
 }
 
 export type SimulationKind =

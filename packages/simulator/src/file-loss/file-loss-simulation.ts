@@ -4,7 +4,14 @@ import { demand, pick, SeededRandom } from '@meerkat/world';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
-import { changeFiles, drawCluster, filesOf, missingOn, restart } from './file-steps.ts';
+import {
+  changeFiles,
+  checkTrusted,
+  drawCluster,
+  filesOf,
+  missingOn,
+  restart,
+} from './file-steps.ts';
 
 /**
  * Draws writes, snapshots and new logs, and the files that another program takes away from running
@@ -30,11 +37,7 @@ export class FileLossSimulation {
       if (this.#random.percent(50)) stop(cluster);
       else for (let i = 0; i < 3; i++) check(cluster);
       restart(cluster);
-      for (const notice of cluster.takeNotices().filter((text) => text.includes('not trusted'))) {
-        const isAllowed =
-          emptiedAtEndOfEpoch.test(notice) && cluster.world.allowances.allow('false-gap');
-        demand(isAllowed, 'a disk that lost nothing is trusted', () => notice);
-      }
+      checkTrusted(cluster);
       for (const member of cluster.members) {
         const missing = missingOn(member, this.#paths);
         demand(missing.length === 0, 'committed transactions are never lost', () => {
@@ -110,7 +113,6 @@ export class FileLossSimulation {
 }
 
 const diffsFromLogs = { commitLogCount: 2, snapshotSizeFactor: 1000 };
-const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;
 
 function loseFile({ disk }: EnsembleMember, path: string, random: SeededRandom): void {
   if (random.percent(70)) disk.remove(path);

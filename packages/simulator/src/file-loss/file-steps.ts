@@ -2,7 +2,7 @@
 import { fail } from 'node:assert/strict';
 import { defaultReplicaConfig, listLogs, listSnapshots, noNode } from '@meerkat/engine';
 import { utf8 } from '@meerkat/protocol';
-import { pick, type SeededRandom } from '@meerkat/world';
+import { demand, pick, type SeededRandom } from '@meerkat/world';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
@@ -38,3 +38,14 @@ export function missingOn({ replica }: EnsembleMember, paths: readonly string[])
   const { znodes } = replica?.state.tree ?? fail();
   return paths.filter((path) => znodes.find(utf8(path), 0, path.length) === noNode);
 }
+
+/** Takes the notices of a cluster. @throws Violation if a member has distrusted its files */
+export function checkTrusted(cluster: ScriptedCluster): void {
+  for (const notice of cluster.takeNotices().filter((text) => text.includes('not trusted'))) {
+    const isAllowed =
+      emptiedAtEndOfEpoch.test(notice) && cluster.world.allowances.allow('false-gap');
+    demand(isAllowed, 'a disk that lost nothing is trusted', () => notice);
+  }
+}
+
+const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;

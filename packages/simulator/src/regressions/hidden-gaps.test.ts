@@ -84,6 +84,7 @@ test('a member with a lost log still distrusts its files when it cannot store a 
   ensemble.start();
   assert.equal(member.mismatchesOnDamagedDisk, 2 * mismatches);
   ensemble.finish();
+  assert.ok(ensemble.world.allowances.counts['digest-mismatch-on-damaged-disk']);
 });
 
 test('a lost log is noticed without a digest after it', () => {

@@ -1,4 +1,5 @@
 /** Files that another program takes away from a running server. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -9,6 +10,7 @@ import {
   readHistoryRecord,
 } from '@meerkat/engine';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
+import { checkTrusted } from '../file-loss/file-steps.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
 import { autocreate, has, write } from '../testing/wrong-disks.ts';
@@ -394,3 +396,19 @@ for (const how of ['emptied', 'deleted', 'deleted with the snapshot']) {
     assert.ok(has(cluster, late, '/e'));
   });
 }
+
+test('an emptied log at the end of an epoch is taken for a gap, and costs no write', () => {
+  const cluster = running({});
+  const member = cluster.member(1);
+  const path = openLog(member);
+  member.replica?.beginSnapshot();
+  cluster.advance(100);
+  cluster.crash(cluster.members);
+  write(cluster.start(), '/d');
+  cluster.crash([member]);
+  cluster.markDamaged(member);
+  member.disk.truncate(path, 0);
+  checkTrusted(cluster.start());
+  assert.ok(cluster.world.allowances.counts['false-gap']);
+  assert.ok(has(cluster, member, '/c'));
+});
