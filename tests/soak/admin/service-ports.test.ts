@@ -34,15 +34,27 @@ peerTest(
     await untilServing(8080);
     await run('meerkat shell -server localhost:2181 create /name other');
 
-    await t.test('the other server keeps the commands that have always gone there', async () => {
-      assert.match(await run('meerkat shell get /name'), /^other$/m);
-      assert.match(await run('meerkat status --json'), /:2181"/);
+    const valueAt = (port: number) =>
+      run(`meerkat shell -server localhost:${port} --bare get /name`);
+
+    await t.test('beside the other server, a command has to name one of them', async () => {
+      for (const line of [
+        'shell set /name x',
+        'status',
+        'undo subtree /name --at latest --apply',
+      ]) {
+        const { code, stderr } = await machines.try(1, `meerkat ${line}`);
+        assert.ok(code !== 0 && stderr.includes('another server on port 2181'), stderr);
+      }
+      assert.deepEqual([await valueAt(2181), await valueAt(2182)], ['other', 'service']);
     });
 
     await t.test('the files of the service are no source for the other server', async () => {
-      const undo = await machines.try(1, 'meerkat undo subtree /name --at latest --apply');
-      assert.match(await run('meerkat shell get /name'), /^other$/m);
-      assert.match(undo.stderr, /--source/);
+      const line = 'MEERKAT_SERVER=localhost:2181 meerkat undo subtree /name --at latest --apply';
+      assert.match((await machines.try(1, line)).stderr, /No source is given/);
+      const typed = await machines.try(1, `${line} --source /etc/meerkat/zoo.cfg`);
+      assert.match(typed.stderr, /Cannot use .* for the ensemble at localhost:2181/);
+      assert.equal(await valueAt(2181), 'other');
     });
   },
 );
