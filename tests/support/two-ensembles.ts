@@ -167,7 +167,7 @@ export async function testTakenAdminPort(t: TestContext): Promise<void> {
         sources['./client.properties']?.(each, a);
         Object.assign(each.env, { MEERKAT_ADMIN_URL: stopped, MEERKAT_STORE: a.configPath });
       });
-      assert.ok(code !== 0 && stderr.includes(`Cannot reach http://${stopped}`), stderr);
+      assert.ok(code !== 0 && stderr.includes(`admin server at http://${stopped}`), stderr);
     }
     assert.equal(await b.state(), before);
   });
