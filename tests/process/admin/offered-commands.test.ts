@@ -1,6 +1,6 @@
 /* The commands that messages offer are pasted into a shell whose variable names production. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect, type ZooKeeper } from '@meerkat/client';
@@ -89,7 +89,6 @@ test('the trial of a folder is a folder of its own', posix, async (t) => {
     return stdout;
   };
   const members = await addressWithPorts(4);
-  mkdirSync(join(cwd, 'store'));
   await succeed(`init --members ${members} --user orders --backup ${join(cwd, 'store')}`);
   const [real, trial] = [join(cwd, 'cluster'), join(cwd, 'cluster/local')];
   const manifest = readFileSync(join(real, 'ensemble.json'), 'utf8');

@@ -49,13 +49,14 @@ condaTest('the values of the backup become keys of zoo.cfg, and prune nothing', 
     (await output(`helm template ${chart} ${options}`)).match(/(?<=^ +backup\.)\w+=.*/gm);
   const secure = '--values tests/release/image/testdata/secure-values.yaml';
   assert.deepEqual(await keysWith(secure), [
+    'awaitStore=true',
     'interval=1s',
     'keep=forever',
     'keyFile=/secrets/backup.key',
     'store=/backup/zk',
   ]);
-  const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.drillInterval=never'";
-  assert.deepEqual(await keysWith(own), ['drillInterval=never', 'keep=7d', 'store=/b']);
+  const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.awaitStore=false'";
+  assert.deepEqual(await keysWith(own), ['awaitStore=false', 'keep=7d', 'store=/b']);
 });
 
 condaTest('names and labels can be set, but not those of the selector', [], async () => {

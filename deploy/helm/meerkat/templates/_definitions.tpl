@@ -67,6 +67,7 @@ client-tls: {{ . }}
 {{- define "meerkat.backupKeys" -}}
 {{- if (.Values.backup).store }}
 backup.store: {{ quote .Values.backup.store }}
+backup.awaitStore: true
 backup.keyFile: {{ quote .Values.backup.keyFile }}
 backup.keep: {{ .Values.backup.keep | default "forever" | quote }}
 {{- end }}

@@ -14,7 +14,7 @@ test('a member that restarts after a late answer of its store does not ask again
     clock: { startTimer: () => 0 },
     restart: () => restartCount++,
   } as unknown as FirstDataParts;
-  const config = { ...defaultBackupConfig, store: '/store' };
+  const config = { ...defaultBackupConfig, store: '/store', awaitsStore: true };
   const first = FirstData.of(parts, config);
   first?.onAnswer('It is slow.');
   await first?.checked;

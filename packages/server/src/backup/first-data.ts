@@ -20,17 +20,19 @@ export interface FirstDataParts {
  * history while its store has a backup. A member then has no vote, and can still join a leader. A
  * standalone server does not start. Only the archiver reads the store, because that can hang.
  *
- * A store that is missing, unreadable or slow counts as one with a backup.
+ * A store that cannot be read counts as one with a backup, for first data and with
+ * `backup.awaitStore`.
  */
 export class FirstData {
   /** Resolves when the server may load its files. Rejects with a `StorageError` if it must not. */
   readonly checked: Promise<void>;
   readonly #parts: FirstDataParts;
   readonly #store: string;
+  readonly #awaitsStore: boolean;
   #onChecked: ((refusal: StorageError | null) => void) | null = null;
 
   /** Returns null for any other files. */
-  static of(parts: FirstDataParts, { store }: BackupConfig): FirstData | null {
+  static of(parts: FirstDataParts, { store, awaitsStore }: BackupConfig): FirstData | null {
     const { dataDir, dataLogDir, ensemble } = parts.replica.config;
     const has = (name: string): boolean => existsSync(join(dataDir, name));
     const files = [dataDir, dataLogDir].flatMap(databaseFiles);
@@ -41,15 +43,16 @@ export class FirstData {
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
     if (justChecked.delete(dataDir)) return null;
-    const firstData = new FirstData(parts, store);
+    const firstData = new FirstData(parts, store, awaitsStore || isFirstData);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;
   }
 
-  private constructor(parts: FirstDataParts, store: string) {
+  private constructor(parts: FirstDataParts, store: string, awaitsStore: boolean) {
     this.#parts = parts;
     this.#store = store;
+    this.#awaitsStore = awaitsStore;
     this.checked = new Promise((resolve, reject) => {
       this.#onChecked = (refusal) => {
         this.#onChecked = null;
@@ -79,7 +82,7 @@ export class FirstData {
   }
 
   #vetoOf(hasBackup: boolean | string): StorageError | null {
-    if (hasBackup === false) return null;
+    if (hasBackup === false || (hasBackup !== true && !this.#awaitsStore)) return null;
     const isMember = this.#parts.replica.member !== null;
     const restore = isMember
       ? 'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine, or use meerkat restore without an ensemble folder. A new ensemble needs another backup.store'

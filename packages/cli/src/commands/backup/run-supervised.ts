@@ -22,7 +22,6 @@ import { DrillSchedule } from './drill-schedule.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { joinByKey } from './join-by-key.ts';
 import { LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
-import { requireMounted } from './missing-folder.ts';
 import { ServerChannel } from './server-channel.ts';
 
 /** Archives, drills and prunes for the server that has started this process, until that ends. */
@@ -187,7 +186,6 @@ async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void
 
 async function hasBackup({ store: address, keyFile }: ArchiverJob): Promise<boolean> {
   const store = await openStore(address);
-  await requireMounted(store.address);
   if (!(await hasRepository(store))) return false;
   for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
     if (await line.hasBegun()) return true;

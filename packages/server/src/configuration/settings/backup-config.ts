@@ -12,6 +12,8 @@ export interface BackupConfig {
   readonly keepMs: number | null;
   /** Whether `backup.keep` is set. Its default does not apply to every store. */
   readonly isKeepSet?: boolean;
+  /** Whether an empty server waits while its store cannot be read. `backup.awaitStore`. */
+  readonly awaitsStore: boolean;
 }
 
 /** There is no backup by default. */
@@ -21,4 +23,5 @@ export const defaultBackupConfig: BackupConfig = {
   intervalMs: 10_000,
   drillIntervalMs: 86_400_000,
   keepMs: 35 * 86_400_000,
+  awaitsStore: false,
 };
