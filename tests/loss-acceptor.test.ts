@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listLogs, parseQuorumConfig } from '@meerkat/engine';
+import { listLogs } from '@meerkat/engine';
 import { filesOf, recordOf, replaceFiles } from '#packages/simulator/dist/ensemble/data-files.js';
 import { behaveLikeJava } from '#packages/simulator/dist/members/java-member.js';
 import {
@@ -70,6 +70,7 @@ test('of damaged voters the one with the newest files accepts, but an undamaged 
     cluster.kill(1, 2);
     for (const id of damaged) {
       const { disk, logDirectory } = cluster.member(id);
+      cluster.markDamaged(cluster.member(id));
       disk.remove(listLogs(disk, logDirectory)[0]?.path ?? '');
     }
     cluster.startWithKey(1, 2, 3);
@@ -83,6 +84,7 @@ test('of damaged voters the one with the newest files accepts, but an undamaged 
 test('files that need a salvage wait for an operator, and then rank as damaged', async () => {
   const cluster = stopped(3, [1, 2]);
   const { disk, logDirectory } = cluster.member(1);
+  cluster.markDamaged(cluster.member(1));
   disk.corrupt(listLogs(disk, logDirectory)[0]?.path ?? '', 0, 1);
   cluster.member(2).wipe();
   cluster.startWithKey(1, 2);
@@ -182,12 +184,8 @@ for (const seed of [1, 2, 8]) {
       resetMs: 10,
     });
     const list = (id: number, ...ids: number[]): void => {
-      const member = cluster.member(id);
-      const { ensemble } = member.config;
-      assert.ok(ensemble);
       const lines = ids.map((each) => `server.${each}=host${each}:2888:3888`);
-      member.members = parseQuorumConfig(lines.join('\n'));
-      member.config = { ...member.config, ensemble: { ...ensemble, members: member.members } };
+      cluster.giveLines(cluster.member(id), lines.join('\n'));
     };
     for (const id of [1, 2, 3]) list(id, 1, 2, 3);
     cluster.startWithKey(1, 2, 3);

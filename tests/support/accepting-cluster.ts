@@ -2,10 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLog } from '#packages/server/dist/logging/log.js';
 import type { InquiryResult } from '#packages/server/dist/members/inquiry.js';
 import { LossAcceptor } from '#packages/server/dist/members/loss-acceptor.js';
-import {
-  ScriptedCluster,
-  type ScriptedClusterOptions,
-} from '#packages/simulator/dist/ensemble/scripted-cluster.js';
+import { ScriptedCluster } from '#packages/simulator/dist/ensemble/scripted-cluster.js';
 
 /** A simulated ensemble whose members can run the server's code of `acceptLossAutomatically`. */
 export class AcceptingCluster extends ScriptedCluster {
@@ -14,11 +11,6 @@ export class AcceptingCluster extends ScriptedCluster {
   /** Called with each of these lines. */
   onDecision: (line: string) => void = () => {};
   readonly #acceptors = new Map<number, LossAcceptor>();
-
-  constructor(options: ScriptedClusterOptions = {}) {
-    // An accepted loss gives up writes, which the checkers forbid.
-    super({ ...options, checkers: false });
-  }
 
   override onRole = ({ id }: { id: number }): void => this.#acceptors.get(id)?.onRole();
 
@@ -32,6 +24,7 @@ export class AcceptingCluster extends ScriptedCluster {
       const warn = (text: string): void => {
         if (text.includes('is set')) return;
         const line = `${id} ${text.includes('withdrawn') ? 'withdraws' : 'accepts'}`;
+        if (line.endsWith('accepts')) this.giveUp(this.member(id).lastProcessedZxid + 1);
         this.decisions.push(line);
         this.onDecision(line);
       };

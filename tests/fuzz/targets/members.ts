@@ -24,7 +24,10 @@ import {
   packet,
   zxidOf,
 } from '#packages/simulator/dist/testing/hostile-peer.js';
-import { exposedCluster } from '#packages/simulator/dist/testing/hostile-scripts.js';
+import {
+  exposedCluster,
+  withHostileLeader,
+} from '#packages/simulator/dist/testing/hostile-scripts.js';
 import { framed, joinParts, separator, splitParts } from '../inputs.ts';
 import type { Target } from '../target.ts';
 import { type RecordedPacket, recordedPackets } from './recorded-packets.ts';
@@ -100,7 +103,7 @@ const electionMs = 500;
 const requestTypeOffset = 28;
 
 function withMember(talk: (cluster: ScriptedCluster, peer: HostilePeer) => boolean): boolean {
-  const cluster = exposedCluster([2]);
+  const cluster = exposedCluster([2], withHostileLeader);
   const isAccepted = talk(cluster, new HostilePeer(cluster, 'host3'));
   cluster.advanceTicks(1);
   assert.deepEqual(cluster.ended, []);

@@ -27,8 +27,8 @@ function withoutId(member: EnsembleMember): ArchivedMember {
 
 /** Three members, and a backup of some operations in epoch 1: in its logs, or its full backup. */
 async function setUp(operations: readonly Operation[], storedIn: 'log' | 'snapshot' = 'log') {
-  // An empty start begins another history, which the checkers forbid.
-  const cluster = new ScriptedCluster({ checkers: false }).start();
+  const skipped = { history: 'An empty start begins another history.' };
+  const cluster = new ScriptedCluster({ skipped }).start();
   const { line, network, openRepository } = await scriptedBackup();
   const write = (...writes: Operation[]) => {
     const client = cluster.open(cluster.leader);

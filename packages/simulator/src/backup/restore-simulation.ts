@@ -41,8 +41,8 @@ export class RestoreSimulation {
     this.#line = backup.line;
     const config = { digestEnabled: world.settings.digests };
     const seed = world.archiveRandom.below(2 ** 32);
-    // The restored history was committed in another world, so the checkers do not know it.
-    this.#cluster = new ScriptedCluster({ config, seed, checkers: false });
+    const skipped = { history: 'The restored history was committed in another world.' };
+    this.#cluster = new ScriptedCluster({ config, seed, skipped });
   }
 
   /** @throws Violation when a guarantee was broken */

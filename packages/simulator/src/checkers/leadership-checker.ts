@@ -72,7 +72,8 @@ export class LeadershipChecker {
    * @param voters those before the initial history of its epoch was committed
    * @throws Violation when it is not a voter
    */
-  checkVote({ id, epoch, historyZxid }: EnsembleMember, voters: ReadonlySet<number>): void {
+  checkVote(member: EnsembleMember, voters: ReadonlySet<number>): void {
+    const { id, epoch, historyZxid, otherList } = member;
     const lastZxid = this.lastBefore(historyZxid);
     if (lastZxid === -1 || lastZxid !== this.#electors.lastZxid) {
       this.#electors = { lastZxid, ids: new Set() };
@@ -81,7 +82,7 @@ export class LeadershipChecker {
     const wasVoter =
       this.#electors.ids.delete(id) ||
       this.#configurations.hasJustLeft(id, this.#lookedWith.get(id));
-    if (this.#configurations.isVoter(id)) return;
+    if (otherList?.has(id) ?? this.#configurations.isVoter(id)) return;
     demand(wasVoter && this.#allowances.allow('former-voter-leads'), 'a leader is a voter', () => {
       return `${id} leads in epoch ${epoch}, voters are ${[...this.#configurations.voters].join()}`;
     });
@@ -98,7 +99,7 @@ export class LeadershipChecker {
     if (epoch < Math.max(...this.#leaders.keys())) return;
     this.#lastList = otherList;
     const isLossAccepted = replica?.member?.context.trust.claim.marks.at(-1)?.[0] === epoch;
-    if (otherList === before) return;
+    if (otherList === before || this.#leaders.size === 0) return;
     const told = members.filter((each) => readEpoch(each, 'currentEpoch') >= epoch);
     const ids = told.map((each) => each.id);
     demand(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
-import { memberConfig, quietSettings } from '../members/ensemble-settings.ts';
+import { membersText, quietSettings } from '../members/ensemble-settings.ts';
 import { create } from '../model/operations.ts';
 import { autocreate, served, write } from '../testing/wrong-disks.ts';
 
@@ -13,8 +13,7 @@ class Rollout {
   #count;
 
   constructor(count: number, leader: number, seed: number) {
-    // The checkers count quorums by a list that does not change by restarts.
-    this.cluster = new ScriptedCluster({ voters: 5, config: autocreate, seed, checkers: false });
+    this.cluster = new ScriptedCluster({ voters: 5, config: autocreate, seed });
     this.#count = count;
     const all = this.cluster.members.slice(0, count);
     for (const member of all) this.#start(member);
@@ -80,10 +79,7 @@ class Rollout {
   }
 
   #start(member: EnsembleMember): void {
-    const members = memberConfig({ ...quietSettings, voters: this.#count }, 1).ensemble?.members;
-    const { config } = member;
-    assert.ok(config.ensemble !== null && members !== undefined);
-    member.config = { ...config, ensemble: { ...config.ensemble, members } };
+    this.cluster.giveLines(member, membersText({ ...quietSettings, voters: this.#count }));
     member.start();
   }
 

@@ -1,7 +1,6 @@
 /** Voters that become observers by restarts count for their old list. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseQuorumConfig } from '@meerkat/engine';
 import { runAlone } from '../ensemble/made-disks.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
@@ -16,8 +15,7 @@ const [first, second, all] = [
 
 /** The voters `first` and the observers `second` have `/kept`. */
 function twoSites(options = {}): ScriptedCluster {
-  // The checkers count quorums by a list that does not change by restarts.
-  const settings = { checkers: false, observers: 3, electionHoldMs: 2000, resetMs: 1 };
+  const settings = { observers: 3, electionHoldMs: 2000, resetMs: 1 };
   const cluster = new ScriptedCluster({ ...settings, config: autocreate, ...options });
   write(cluster.start(), '/kept');
   return cluster;
@@ -35,10 +33,8 @@ function start(cluster: ScriptedCluster, ids: readonly number[], voters: readonl
   const lines = cluster.members.map(
     ({ id }) => `server.${id}=${memberLine(id, voters.includes(id) ? 'participant' : 'observer')}`,
   );
-  const members = parseQuorumConfig(lines.join('\n'));
   for (const member of ids.map((id) => cluster.member(id))) {
-    const { config } = member;
-    member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
+    cluster.giveLines(member, lines.join('\n'));
     member.start();
   }
   cluster.advanceTicks(2);
@@ -137,6 +133,7 @@ test('only a loss that is accepted on a new voter gives that write up', () => {
   start(cluster, all, second);
   decide(cluster, 2, 'accept');
   assert.deepEqual(served(cluster, '/'), []);
+  cluster.giveUp(cluster.member(4).lastProcessedZxid + 1);
   decide(cluster, 4, 'accept');
   assert.deepEqual(served(cluster, '/kept'), all);
 });

@@ -26,8 +26,7 @@ const slowLeader = {
   ensembleLimits: { streamPieceBytes: 20 },
 };
 
-/** The checkers limit the time of a join, and these disks need longer on purpose. */
-const unhurried = { checkers: false };
+const unhurried = { skipped: { service: 'These joins are slow on purpose.' } };
 
 /** Member 1 is down, and needs a snapshot of 100 KB. */
 function withoutFirst(options: ScriptedClusterOptions = {}): ScriptedCluster {
@@ -293,7 +292,7 @@ test('a follower may take longer than syncLimit for the writes behind its snapsh
 });
 
 test('a follower may take longer than syncLimit to log the writes behind its snapshot', () => {
-  const cluster = withoutFirst({ ...unhurried, ensembleLimits: {}, logGroupBytesMax: 1 });
+  const cluster = withoutFirst({ ensembleLimits: {}, logGroupBytesMax: 1 });
   const [client, first] = [cluster.open(cluster.leader, { timeOut: 4000 }), cluster.member(1)];
   first.diskDelayMs = 60;
   cluster.takeNotices();

@@ -1,7 +1,6 @@
 /** Changes of the `server.N` lines by more than one voter, through restarts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseQuorumConfig } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
@@ -21,8 +20,7 @@ class Change {
   constructor(old: readonly number[], leader: number, initLimitTicks = 10) {
     const ensemble = () => ({ electionHoldMs: 2000, initLimitTicks });
     const options = { voters: 7, tickTimeMs: 200, resetMs: 1, config: autocreate, ensemble };
-    // The checkers count quorums by a list that does not change by restarts.
-    this.cluster = new ScriptedCluster({ ...options, checkers: false });
+    this.cluster = new ScriptedCluster(options);
     for (const id of old) this.#start(id, old);
     this.settle();
     if (this.cluster.leader.id !== leader) this.cluster.leader.replica?.member?.stepDown(leader);
@@ -76,9 +74,7 @@ class Change {
 
   #start(id: number, list: readonly number[], weights = ''): void {
     const member = this.cluster.member(id);
-    const members = parseQuorumConfig(`${votersText(list)}\n${weights}`);
-    const { config } = member;
-    member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
+    this.cluster.giveLines(member, `${votersText(list)}\n${weights}`);
     this.#steps += ` start ${id};`;
     member.start();
   }
@@ -202,6 +198,7 @@ test('a member that waits for another list names its voters, and accept-loss end
   change.stop(2, 3);
   assert.match(waitText(cluster, 1), /waits for .*server 2.*accept-loss/);
   assert.deepEqual(served(cluster, '/'), []);
+  cluster.giveUp(cluster.member(1).lastProcessedZxid + 1);
   decide(cluster, 1, 'accept');
   change.settle();
   assert.deepEqual(served(cluster, '/0'), [1, 4]);

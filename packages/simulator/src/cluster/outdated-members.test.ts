@@ -41,8 +41,9 @@ for (const [release, missing] of [
 }
 
 test('a write that only a member of 0.3.0 still has waits for its upgrade', () => {
-  // The checkers demand that a quorum with its data serves.
-  const cluster = new ScriptedCluster({ checkers: false });
+  const skipped = { service: 'A quorum waits until its outdated member is upgraded.' };
+  const cluster = new ScriptedCluster({ skipped });
+  cluster.expectRefusal(/claim cannot be read/);
   const hidden = new Set<string>();
   hideFields(cluster, 1, hidden);
   write(cluster.start(), '/first');

@@ -36,9 +36,8 @@ test('a candidate with a slow disk gives way to a healthy quorum', () => {
 });
 
 test('a candidate with a slow disk leads if the others have lost theirs', () => {
-  const cluster = new ScriptedCluster({ resetMs: 5, dbAutocreate: true, checkers: false }).start();
+  const cluster = new ScriptedCluster({ resetMs: 5, dbAutocreate: true }).start();
   write(cluster, '/before');
-  // The checkers know no accepted loss in a script.
   for (const member of cluster.members) member.crash('kill');
   for (const id of [1, 2]) cluster.member(id).wipe();
   for (const member of cluster.members) member.start();
@@ -257,10 +256,11 @@ test('a handover finds a follower that has joined during the last write', () => 
 });
 
 test('a file that is removed before it is set aside does not end the member', () => {
-  const cluster = new ScriptedCluster({ resetMs: 5, checkers: false }).start();
+  const cluster = new ScriptedCluster({ resetMs: 5 }).start();
   const member = cluster.member(1);
   write(cluster, '/before');
   cluster.crash([member], 'kill');
+  cluster.markDamaged(member);
   const { disk, snapshotDirectory } = member;
   const snapshots = disk.list(snapshotDirectory).filter((name) => name.startsWith('snapshot.'));
   for (const name of snapshots) disk.corrupt(`${snapshotDirectory}/${name}`, 30, 0x55);

@@ -133,11 +133,8 @@ test('every parent of an ephemeral learns of the end of its session, however man
 test('a learner is sent a snapshot when the log has a transaction too long for it', () => {
   const limits = { ...defaultLimits, frameBytesMax: 4096, extraBytesMax: 1024 };
   for (const commitLogCount of [500, 2]) {
-    // The checkers forbid that a leader disconnects a learner for the size of a transaction.
-    const cluster = new ScriptedCluster({
-      ensemble: () => ({ commitLogCount }),
-      checkers: false,
-    }).start();
+    const cluster = new ScriptedCluster({ ensemble: () => ({ commitLogCount }) }).start();
+    cluster.expectRefusal(/more than learners accept/);
     const late = cluster.first('following');
     const client = cluster.open(cluster.leader);
     client.call(...create('/a'));

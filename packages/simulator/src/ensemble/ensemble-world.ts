@@ -25,6 +25,7 @@ import { ReplacedFiles } from '../checkers/replaced-files.ts';
 import type { ReplayReach } from '../checkers/replay-checker.ts';
 import { ServiceChecker } from '../checkers/service-checker.ts';
 import { SessionChecker } from '../checkers/session-checker.ts';
+import type { SkippedCheckers } from '../checkers/skipped-checkers.ts';
 import { compareState } from '../checkers/state-comparison.ts';
 import { TouchedSessions } from '../checkers/touched-sessions.ts';
 import { checkOrdersOf } from '../checkers/tree-orders.ts';
@@ -52,8 +53,9 @@ export type Moment = Pledge | 'role begun' | 'role ended' | 'adopted snapshot' |
 
 /** How a script uses a world. */
 export interface WorldScript {
-  /** With `members`, the model is left out, because it does not know what clients send. */
-  readonly checks: 'all' | 'members' | 'nothing';
+  /** False if the clients may send any bytes, which the model cannot follow. */
+  readonly hasModel: boolean;
+  readonly skipped: SkippedCheckers;
   /** Returns the receiver of a member's events, given that of the checkers. */
   eventsOf(checkers: EnsembleMemberEvents): EnsembleMemberEvents;
 }
@@ -104,7 +106,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     settings: EnsembleSettings,
     random: SeededRandom,
     network: Partial<PeerFabricOptions> = {},
-    script: WorldScript = { checks: 'all', eventsOf: (checkers) => checkers },
+    script: WorldScript = { hasModel: true, skipped: {}, eventsOf: (checkers) => checkers },
   ) {
     super(settings, random, network);
     this.#random = random;
@@ -120,8 +122,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const { configurations, history } = this;
     this.#membership = new MembershipChecker(configurations, history, text, spares > 0);
     this.agreed = new AgreedHistory((transaction) => {
-      if (script.checks === 'all') this.#appendToModel(transaction);
-      this.#durability.onCommitted(transaction.zxid);
+      if (script.hasModel) this.#appendToModel(transaction);
+      this.#check('durability', () => this.#durability.onCommitted(transaction.zxid));
     });
     this.steadiness = new SteadinessChecker(tickTimeMs, patientLimitsOf(settings), allowances);
     this.leadership = new LeadershipChecker(this.agreed, configurations, allowances);
@@ -160,7 +162,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     this.#handshakes = new HeldHandshakes(members, allowances);
     this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
     this.#service = new ServiceChecker(members, configurations, fabric, settings);
-    if (script.checks !== 'nothing') this.#beginChecks();
+    this.#beginChecks();
   }
 
   get hasLocalSessions(): boolean {
@@ -232,7 +234,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       const isTrusted = this.#shown.at(-1)?.zxid === member.lastProcessedZxid;
       for (const { zxid, bytes, before } of isTrusted ? this.#shown : [])
         this.#saw(member, zxid, bytes, before);
-      this.leadership.onRecovered(member);
+      this.#check('history', () => this.leadership.onRecovered(member));
       if (member.isServing) checkOrdersOf(member);
       // A standalone server serves the recovered state, which is durable only now.
       if (member.isServing) this.#serves(member, member.lastProcessedZxid);
@@ -366,18 +368,33 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #beginChecks(): void {
-    this.#wire.watch(this.fabric);
+    this.#check('promises', () => this.#wire.watch(this.fabric));
     this.fabric.onArrived = (arrival) => this.#arrived(arrival);
     // A member that reaches its leader only for a moment is not cut off continuously.
-    this.fabric.onFreed = () => this.#isolation.check(this.nowMs());
+    this.fabric.onFreed = () => this.#checkIsolation();
     this.#observe();
+  }
+
+  /** Runs a checker, unless the script skips it. */
+  #check(name: keyof SkippedCheckers, check: () => void): void {
+    if (this.#script.skipped[name] === undefined) check();
+  }
+
+  #checkIsolation(): void {
+    this.#check('isolation', () => this.#isolation.check(this.nowMs()));
+  }
+
+  #checkDistrust({ id, isDamaged }: EnsembleMember, why: string): void {
+    this.#check('trust', () => {
+      demand(isDamaged, 'a disk that lost nothing is trusted', () => `${id} ${why}`);
+    });
   }
 
   /** A committed transaction that a learner cuts, or does not get back, must stay on a quorum. */
   #checkCut(learner: EnsembleMember, keptZxid: number, lastZxid: number): void {
     const zxid = Math.min(learner.isDamaged ? Infinity : lastZxid, this.agreed.lastKeptZxid);
     if (zxid <= Math.max(0, keptZxid) || !this.agreed.has(zxid)) return;
-    this.#durability.onCommitted(zxid, learner);
+    this.#check('durability', () => this.#durability.onCommitted(zxid, learner));
   }
 
   #appendToModel(transaction: KnownTransaction): void {
@@ -402,14 +419,15 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#holds.onExpired(member, session, this.nowMs());
       },
       onSnapshotWritten: (member, elapsedMs) => {
-        if (this.#script.checks === 'all')
+        if (this.#script.hasModel)
           this.#recovery.onSnapshotWritten(member, this.nowMs() - elapsedMs);
         if (!member.isServing) this.onMoment(member, 'adopted snapshot');
       },
       onSmallFile: (member) => this.onMoment(member, 'small file'),
       onDistrusted: (member, why) => {
         const isCut = !member.isDamaged && isUncuttable(member, why, this.history);
-        if (!isCut || !this.allowances.allow('trunc-into-snapshot')) checkDistrust(member, why);
+        if (!isCut || !this.allowances.allow('trunc-into-snapshot'))
+          this.#checkDistrust(member, why);
         this.#wire.files.onDistrusted(member);
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
@@ -418,7 +436,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#wire.syncs.onMembersChanged(this.nowMs());
       },
       onLinkLost: ({ id, role, isDamaged }, why) => {
-        checkLinkLoss(`${id}: ${why}`, isDamaged && this.members.some(({ isJava }) => isJava));
+        const mayJoinForked = isDamaged && this.members.some(({ isJava }) => isJava);
+        this.#check('links', () => checkLinkLoss(`${id}: ${why}`, mayJoinForked));
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))
@@ -483,12 +502,12 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #observe(): void {
-    this.#isolation.check(this.nowMs());
+    this.#checkIsolation();
     this.#holds.observe(this.nowMs());
     this.#handshakes.check(this.nowMs());
     this.deadlines.check(this.nowMs());
     this.#recovery.check();
-    this.#service.check(this.nowMs());
+    this.#check('service', () => this.#service.check(this.nowMs()));
     this.clock.after(this.tickTimeMs / 2, () => this.#observe());
   }
 
@@ -521,7 +540,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #serves(member: EnsembleMember, zxid: number): void {
-    this.agreed.served(`member ${member.id}`, zxid);
+    this.#check('history', () => this.agreed.served(`member ${member.id}`, zxid));
     this.#membership.onServing(member);
     // Members put a configuration in force before or after they apply its transaction, but in the
     // same turn.
@@ -531,7 +550,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   #saw(member: EnsembleMember, zxid: number, bytes: Uint8Array, before: number): void {
-    this.agreed.seen(`member ${member.id}`, zxid, bytes, this.leadership.lastBefore(before));
+    const last = this.leadership.lastBefore(before);
+    this.#check('history', () => this.agreed.seen(`member ${member.id}`, zxid, bytes, last));
   }
 
   #roleChanged(member: EnsembleMember, role: string, detail: RoleDetail): void {
@@ -549,12 +569,16 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     if (role !== 'looking') {
       const voters = member.otherList?.ids ?? this.configurations.voters;
       const last = this.leadership.lastBefore(member.historyZxid);
-      if (last !== -1) this.agreed.served(`member ${member.id}`, last);
+      if (last !== -1)
+        this.#check('history', () => this.agreed.served(`member ${member.id}`, last));
       checkOrdersOf(member);
-      checkServing(member, this.allowances);
+      this.#check('promises', () => checkServing(member, this.allowances));
       this.#membership.onServing(member, role === 'leading' ? detail.epoch : 0);
-      if (role === 'leading') this.leadership.checkVote(member, voters);
-      if (role === 'leading') this.leadership.checkList(member, this.members);
+      this.#check('voters', () => {
+        if (role !== 'leading') return;
+        this.leadership.checkVote(member, voters);
+        this.leadership.checkList(member, this.members);
+      });
       for (const { record, stream } of this.#handshakes.onServing(member)) {
         record.moves.arrived(stream);
         this.deadlines.onHeard(record, this.nowMs());
@@ -564,7 +588,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       member.isEmpty = false;
       member.isGivenMembers = false;
     }
-    this.leadership.onRole(member, member.role, detail);
+    this.#check('history', () => this.leadership.onRole(member, member.role, detail));
     this.onMoment(member, role === 'looking' ? 'role ended' : 'role begun');
   }
 
@@ -574,7 +598,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       this.crash(member, 'kill');
       return;
     }
-    checkDistrust(member, why);
+    this.#checkDistrust(member, why);
     // An operator reads the message and gives the member an empty disk.
     member.crash('kill');
     member.wipe();
@@ -593,10 +617,6 @@ function isUncuttable(member: EnsembleMember, why: string, history: ModelHistory
     why.startsWith('Cannot cut the log') &&
     listSnapshots(member.disk, member.snapshotDirectory).some(isUncommitted)
   );
-}
-
-function checkDistrust({ id, isDamaged }: EnsembleMember, why: string): void {
-  demand(isDamaged, 'a disk that lost nothing is trusted', () => `${id} ${why}`);
 }
 
 /** Checks that the server has every watch that the client has registered. */

@@ -42,7 +42,7 @@ export function runAlone(
 
 /** Returns the data of `meerkat init`: a few transactions of a standalone server. */
 export function makeFirstFiles(isOfRelease030: boolean): DataFiles {
-  const cluster = new ScriptedCluster(bare);
+  const cluster = new ScriptedCluster({ skipped });
   runAlone(cluster, cluster.member(1), setAcl('/', openAclUnsafe));
   const files = new Map(filesOf(cluster.member(1)));
   files.delete('historyId');
@@ -55,7 +55,7 @@ export function filesAfterRunAlone(
   member: EnsembleMember,
   ...operations: readonly Operation[]
 ): DataFiles {
-  const cluster = new ScriptedCluster(bare);
+  const cluster = new ScriptedCluster({ skipped });
   const { clock, fabric } = cluster;
   const config = { ...member.config, ensemble: null, skipAcl: true };
   const options = { clock, fabric, seed: member.lives, disk: { gzip: plainGzip } };
@@ -83,8 +83,7 @@ function firstRecordOfRelease030(): Uint8Array {
   return utf8(`${line}\n${(crc32(utf8(line)) >>> 0).toString(16)}\n`);
 }
 
-/** A standalone server commits without the quorum that the checkers demand. */
-const bare = { checkers: false };
+const skipped = { durability: 'A standalone server commits without a quorum.' };
 
 const ignoredEvents: EnsembleMemberEvents = {
   onApplied: () => {},

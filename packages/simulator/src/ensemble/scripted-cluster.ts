@@ -1,4 +1,10 @@
-import type { EnsembleConfig, MemberRole, ReplicaConfig } from '@meerkat/engine';
+import {
+  type EnsembleConfig,
+  formatQuorumConfig,
+  type MemberRole,
+  parseQuorumConfig,
+  type ReplicaConfig,
+} from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import {
   demand,
@@ -12,6 +18,7 @@ import {
   SeededRandom,
   type SimulatedPeerNetwork,
 } from '@meerkat/world';
+import type { SkippedCheckers } from '../checkers/skipped-checkers.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
 import { describeReason } from '../members/describe-reason.ts';
@@ -22,6 +29,8 @@ import {
   type EnsembleMemberEvents,
 } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
+import { Electorate } from '../model/electorate.ts';
+import { readMembers } from '../model/model-members.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import { create } from '../model/plain-requests.ts';
@@ -36,12 +45,8 @@ export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
   readonly seed?: number;
   /** Time until a member notices that another one has crashed, ms. Default: up to a second. */
   readonly resetMs?: number;
-  /**
-   * False for a script that does what the checkers forbid, if events such as `markDamaged` and
-   * `giveUp` cannot describe it; say in a comment what that is. The script then also has to crash
-   * a member that throws `ProcessDied` or stops itself.
-   */
-  readonly checkers?: boolean;
+  /** Only for a script whose steps no event, such as `markDamaged` or `giveUp`, can describe. */
+  readonly skipped?: SkippedCheckers;
 }
 
 /** The options for a script whose clients the model follows, on a network with jitter. */
@@ -80,20 +85,21 @@ export class ScriptedCluster {
   readonly clientClock: ProcessClock;
   /** Called when a member has taken or left a role, or given up an attempt to join. */
   onRole: (member: EnsembleMember) => void = () => {};
-  readonly #hasCheckers: boolean;
   /** The members of `markDamaged`. */
   readonly #marked = new Set<EnsembleMember>();
   readonly #refusals: RegExp[] = [];
+  /** The lists of `giveLines`, by their text. */
+  readonly #lists = new Map<string, Electorate>();
   readonly #clients: SimulatedPeerNetwork;
 
   constructor(options: ScriptedClusterOptions = {}) {
     const settings = { ...quietSettings, systemBytesMax: 1e6, ...options };
-    const { seed = 1, resetMs, checkers = true, clients } = settings;
-    this.#hasCheckers = checkers;
+    const { seed = 1, resetMs, skipped = {}, clients } = settings;
     const network = resetMs === undefined ? {} : { resetMs };
     this.world = new EnsembleWorld(settings, new SeededRandom(seed), network, {
-      checks: checkers ? (clients > 0 ? 'all' : 'members') : 'nothing',
-      eventsOf: (checked) => this.#eventsOf(checkers ? checked : null),
+      hasModel: clients > 0,
+      skipped,
+      eventsOf: (checkers) => this.#eventsOf(checkers),
     });
     this.clock = this.world.clock;
     this.fabric = this.world.fabric;
@@ -150,10 +156,7 @@ export class ScriptedCluster {
   start(...which: readonly (EnsembleMember | number)[]): this {
     const named = which.map((each) => (typeof each === 'number' ? this.member(each) : each));
     const members = named.length === 0 ? this.belonging : named;
-    for (const member of members.filter(({ isUp }) => !isUp)) {
-      if (this.#hasCheckers) this.world.start(member);
-      else member.start();
-    }
+    for (const member of members.filter(({ isUp }) => !isUp)) this.world.start(member);
     this.untilServing(members);
     return this;
   }
@@ -191,6 +194,18 @@ export class ScriptedCluster {
     this.world.agreed.giveUp(firstZxid, lastZxid);
   }
 
+  /** Gives a member that is down these `server.N` lines, and tells the checkers. */
+  giveLines(member: EnsembleMember, text: string): void {
+    const { config } = member;
+    const members = parseQuorumConfig(text);
+    const list = this.#lists.get(text) ?? new Electorate(readMembers(formatQuorumConfig(members)));
+    if (!this.#lists.has(text)) this.world.configurations.otherLists.push(list);
+    this.#lists.set(text, list);
+    member.otherList = list;
+    member.members = members;
+    member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
+  }
+
   /** Tells the checkers that a member may end a link to another one for this reason. */
   expectRefusal(reason: RegExp): void {
     this.#refusals.push(reason);
@@ -207,7 +222,6 @@ export class ScriptedCluster {
 
   advance(ms: number): void {
     const { clock, world } = this;
-    if (!this.#hasCheckers) return clock.advance(ms);
     const untilMs = clock.monotonicMs() + ms;
     // The crash of a member interrupts the clock.
     do world.catchCrash(() => clock.advance(untilMs - clock.monotonicMs()));
@@ -302,32 +316,31 @@ export class ScriptedCluster {
   }
 
   /** Records the events of members for the script, and passes them on to the checkers. */
-  #eventsOf(checkers: EnsembleMemberEvents | null): EnsembleMemberEvents {
+  #eventsOf(checkers: EnsembleMemberEvents): EnsembleMemberEvents {
     const note = ({ id }: EnsembleMember, text: string) => this.notices.push(`${id}: ${text}`);
     return {
-      onApplied: () => {},
       ...checkers,
       onRole: (member, role, detail) => {
         this.roles.push(`${member.id} ${role}`);
         note(member, detail.reason === null ? role : `${role} ${describeReason(detail.reason)}`);
-        checkers?.onRole(member, role, detail);
+        checkers.onRole(member, role, detail);
         this.onRole(member);
       },
       onLinkLost: (member, why) => {
-        if (!this.#refusals.some((reason) => reason.test(why))) checkers?.onLinkLost?.(member, why);
+        if (!this.#refusals.some((reason) => reason.test(why))) checkers.onLinkLost?.(member, why);
       },
       onSessionExpired: (member, session) => {
         note(member, `${session} expires`);
-        checkers?.onSessionExpired(member, session);
+        checkers.onSessionExpired(member, session);
       },
       onNotice: (member, text) => {
         note(member, text);
-        checkers?.onNotice(member, text);
+        checkers.onNotice(member, text);
       },
       onEnded: (member, why, isDataLost) => {
         this.ended.push(`${member.id}: ${why}`);
         note(member, `ends: ${why}`);
-        checkers?.onEnded(
+        checkers.onEnded(
           member,
           why,
           isDataLost && !(member.isDamaged && this.#marked.has(member)),

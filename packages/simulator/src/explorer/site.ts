@@ -1,5 +1,6 @@
 /** The machines of a scenario, with their ground truth and the copies of their disks. */
-import { defaultReplicaConfig, parseQuorumConfig } from '@meerkat/engine';
+import { defaultReplicaConfig } from '@meerkat/engine';
+import type { SkippedCheckers } from '../checkers/skipped-checkers.ts';
 import { type DataFiles, replaceFiles } from '../ensemble/data-files.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { ConfigurationFiles } from '../members/configuration-files.ts';
@@ -41,6 +42,24 @@ export function newSite(setup: Setup): SavedSite {
 /** Short ticks make the waits for timeouts cheap. */
 export const tickTimeMs = 500;
 
+const judgedByOracle: SkippedCheckers = {
+  history: 'The steps found and lose histories.',
+  trust: 'The steps replace disks.',
+  service: 'Members wait for their operator.',
+};
+
+const unknownVoters: SkippedCheckers = {
+  voters: 'Only the model follows a reconfiguration.',
+  isolation: 'Only the model follows a reconfiguration.',
+};
+
+/** Throws `ProcessDied` to its caller, so that a power cut also ends the step of the operator. */
+class InterruptibleCluster extends ScriptedCluster {
+  override advance(ms: number): void {
+    this.clock.advance(ms);
+  }
+}
+
 export class Site {
   readonly setup: Setup;
   readonly cluster: ScriptedCluster;
@@ -57,15 +76,16 @@ export class Site {
     this.stepCount = stepCount;
     const isDynamic = setup.lists === 'dynamic';
     const dbAutocreate = setup.origin === 'autocreate';
-    this.cluster = new ScriptedCluster({
+    this.cluster = new InterruptibleCluster({
       voters: truth.machines.length - setup.observers,
       observers: setup.observers,
       // Histories that begin in different steps get different ids.
       seed: 2 + stepCount,
       resetMs: 1,
-      // The steps lose data on purpose, and the explorer has an oracle for that.
-      checkers: false,
+      skipped: { ...judgedByOracle, ...(isDynamic && unknownVoters) },
       tickTimeMs,
+      // Later than all transactions in the files.
+      firstWallMs: quietSettings.firstWallMs + stepCount * 1_000_000,
       config: {
         snapshot: { ...defaultReplicaConfig.snapshot, dbAutocreate },
         reconfigEnabled: isDynamic,
@@ -75,8 +95,8 @@ export class Site {
         dynamicFile: isDynamic ? new ConfigurationFiles(dataDirOf(id)).dynamicFile : null,
       }),
     });
-    // Later than all transactions in the files.
-    this.cluster.advance(stepCount * 1_000_000);
+    // A leader that runs ZooKeeper admits any history, so only a digest shows a wrong disk.
+    this.cluster.expectRefusal(/historyDifferent/);
     for (const [index, member] of this.cluster.members.entries()) {
       loadWholeDisk(member, disks?.[index] ?? new Map());
       if (disks === null && !dbAutocreate) replaceFiles(member, firstFiles(setup));
@@ -130,13 +150,11 @@ export class Site {
     if (config.ensemble === null) return;
     // See `sendsNoLogs`.
     const snapshotSizeFactor = asZooKeeper ? -1 : quietSettings.snapshotSizeFactor;
-    const ensemble = { ...config.ensemble, snapshotSizeFactor };
+    member.config = { ...config, ensemble: { ...config.ensemble, snapshotSizeFactor } };
     if (hasTwoLists(this.setup)) {
       const voters = listOf(this.setup, machineOf(this.truth, member.id).hasOtherList);
-      ensemble.members = parseQuorumConfig(votersText(voters));
-      member.members = ensemble.members;
+      this.cluster.giveLines(member, votersText(voters));
     }
-    member.config = { ...config, ensemble };
     member.java = asZooKeeper ? behaveLikeJava : null;
     member.start();
   }

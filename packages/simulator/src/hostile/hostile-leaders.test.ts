@@ -5,7 +5,12 @@ import { JuteWriter } from '@meerkat/protocol';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
 import { createTxn, HostilePeer, leaderInfo, packet, zxidOf } from '../testing/hostile-peer.ts';
-import { commit, exposedCluster, untilServing } from '../testing/hostile-scripts.ts';
+import {
+  commit,
+  exposedCluster,
+  untilServing,
+  withHostileLeader,
+} from '../testing/hostile-scripts.ts';
 
 /**
  * Three members, of which 3 is elected, but a hostile peer has taken its port for learners. Members
@@ -17,7 +22,7 @@ function replacedLeader(...greeting: readonly Uint8Array[]): {
   peer: HostilePeer;
   listener: number;
 } {
-  const cluster = exposedCluster([]);
+  const cluster = exposedCluster([], withHostileLeader);
   cluster.member(3).java = behaveLikeJava;
   const peer = new HostilePeer(cluster, 'host3');
   peer.greeting = Buffer.concat(greeting);

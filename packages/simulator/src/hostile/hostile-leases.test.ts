@@ -36,7 +36,8 @@ test('a peer that names the key of a learner, or of none, gets no lease', () => 
 });
 
 test('a peer that cannot prove to be the learner does not get its awaited stream', () => {
-  const cluster = new ScriptedCluster({ checkers: false }).start(2, 3);
+  const cluster = new ScriptedCluster().start(2, 3);
+  cluster.expectRefusal(/it has not proved its name/);
   let dials = 0;
   cluster.fabric.canProve = (host) => host !== 'intruder';
   cluster.fabric.obstacles = {
@@ -66,8 +67,8 @@ const malformed = {
 
 for (const [name, [type, bytes]] of Object.entries(malformed)) {
   test(`${name} ends the link of that learner, which then joins again`, () => {
-    // The checkers demand that members accept each other's packets.
-    const cluster = new ScriptedCluster({ checkers: false }).start();
+    const cluster = new ScriptedCluster().start();
+    cluster.expectRefusal(/malformed/i);
     cluster.roles.length = 0;
     replaceOnce(cluster, type, bytes);
     cluster.advanceTicks(3);

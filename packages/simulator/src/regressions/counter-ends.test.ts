@@ -112,9 +112,6 @@ class Run {
   }
 }
 
-/** The checkers take each wrong prediction for a fault of the engine, which it is. */
-const withWrongDigests = { checkers: false };
-
 const complaints = /treeDifferent|different tree|wrong digests|not trusted/;
 
 test('creates of every kind below a full counter succeed, without an election', async () => {
@@ -196,7 +193,8 @@ for (const [place, before] of Object.entries<(run: Run) => Run>({
   'right after a snapshot': (run) => run.snapshot(),
 })) {
   test(`wrong predictions ${place} cost elections, and no member distrusts its data`, () => {
-    const run = before(new Run(withWrongDigests));
+    const run = before(new Run());
+    run.cluster.expectRefusal(/treeDifferent/);
     const writes = [
       setData('/busy', 'x'),
       create('/a'),
@@ -212,7 +210,7 @@ for (const [place, before] of Object.entries<(run: Run) => Run>({
 }
 
 test('a restore passes the wrong prediction of a leader that goes on, as ZooKeeper does', async () => {
-  const run = new Run(withWrongDigests);
+  const run = new Run();
   Object.defineProperty(run.cluster.leader.replica?.applier, 'isContradicted', { value: false });
   await run.mispredict().send(create('/a')).send(create('/b')).checkRestore();
   assert.equal(run.cluster.leader.replica?.applier.digestMismatches, 1);

@@ -196,8 +196,7 @@ test('when no member can prove its tree, an accepted one becomes that of all', (
   assert.deepEqual(served(cluster, '/second'), [1, 2]);
 });
 
-/** The checkers take a spoilt tree for a fault of the engine. */
-const withSpoiltTree = { checkers: false };
+const withSpoiltTree = { skipped: { history: 'A member applies a changed transaction.' } };
 
 /** Makes a running member apply its next create with another time, as a fault of memory would. */
 function spoilTree({ replica }: EnsembleMember): void {
@@ -216,6 +215,7 @@ function spoilTree({ replica }: EnsembleMember): void {
 test('a leader whose tree contradicts its own log steps down', () => {
   const cluster = new ScriptedCluster(withSpoiltTree).start();
   const { leader } = cluster;
+  cluster.expectRefusal(/treeDifferent/);
   spoilTree(leader);
   cluster.open(leader).send(...create('/a'));
   cluster.advance(100);

@@ -18,8 +18,9 @@ import {
   write,
 } from '../testing/wrong-disks.ts';
 
-/** The checkers know no history that begins with the transactions of a standalone server. */
-const withStandaloneHistory = { checkers: false };
+const withStandaloneHistory = {
+  skipped: { history: 'The history begins with the transactions of one of several lone servers.' },
+};
 
 function kill(cluster: ScriptedCluster, ...ids: number[]): void {
   for (const id of ids) cluster.member(id).crash('kill');
@@ -47,7 +48,7 @@ function firstData(hasId: boolean): DataFiles {
 
 /** Three members with first data and `db.autocreate=false`. All are down. */
 function initialised(files: DataFiles): ScriptedCluster {
-  const cluster = new ScriptedCluster(withStandaloneHistory);
+  const cluster = new ScriptedCluster();
   for (const member of cluster.members) replaceFiles(member, files);
   return cluster;
 }
@@ -191,7 +192,6 @@ test('an accepted loss forks the history also if no voter shows a loss', () => {
 
 test('an observer with the data of another history keeps it during a founding', () => {
   const cluster = new ScriptedCluster({
-    ...withStandaloneHistory,
     observers: 1,
     config: autocreate,
   });
@@ -350,7 +350,7 @@ test('members of ZooKeeper that were started alone by mistake form their ensembl
 });
 
 test('copies of a member that has run as a standalone server form an ensemble', () => {
-  const cluster = new ScriptedCluster({ ...withStandaloneHistory, config: autocreate }).start();
+  const cluster = new ScriptedCluster({ config: autocreate }).start();
   write(cluster, '/before');
   kill(cluster, 1, 2, 3);
   runAlone(cluster, cluster.member(1), '/alone');

@@ -14,7 +14,7 @@ import {
   reconfig,
   withSpare,
 } from '../testing/membership-steps.ts';
-import { autocreate } from '../testing/wrong-disks.ts';
+import { autocreate, withSecondHistory } from '../testing/wrong-disks.ts';
 
 function giveLines(member: EnsembleMember, voters: readonly EnsembleMember[]): void {
   member.files.write(member.disk, `${votersText(voters.map(({ id }) => id))}\n`);
@@ -150,8 +150,7 @@ test('a removed member with new lines does not tell another history of its remov
   const ensemble = new ScriptedCluster({
     config: { ...autocreate, reconfigEnabled: true, skipAcl: true },
     ensemble: (id) => ({ dynamicFile: `/data-${id}/conf/zoo.cfg.dynamic` }),
-    // The checkers know only one history.
-    checkers: false,
+    ...withSecondHistory,
   }).start();
   const { leader, followers, members } = ensemble;
   const removal = reconfigRequest({ ...reconfig({}), leaving: `${leader.id}` });

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { forkSkippedEpochs, lossMarkerPath } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { pick, ScriptedClient, SeededRandom } from '@meerkat/world';
+import { durableEnd } from '../checkers/durable-end.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create, exists } from '../model/operations.ts';
@@ -22,7 +23,7 @@ class Fork {
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
     const voters = pick(this.#random, [3, 3, 5]);
-    this.#cluster = new ScriptedCluster({ seed, voters, tickTimeMs: 200, checkers: false }).start();
+    this.#cluster = new ScriptedCluster({ seed, voters, tickTimeMs: 200 }).start();
   }
 
   /** Returns whether an acknowledged write was given up. */
@@ -35,7 +36,8 @@ class Fork {
     const chosen = pick(random, members);
     const others = members.filter((member) => member !== chosen);
     while (others.length > (members.length + 1) / 2) others.splice(random.below(others.length), 1);
-    for (const member of others) member.wipe();
+    for (const member of others) cluster.wipe(member);
+    cluster.giveUp(durableEnd(chosen, undefined).zxid + 1);
     this.#forkEpoch = Math.max(...members.map(({ epoch }) => epoch)) + forkSkippedEpochs / 2;
     for (let steps = 0; !members.some(({ epoch }) => epoch >= this.#forkEpoch); steps++) {
       assert.ok(steps < 200, 'accept-loss ends the wait');

@@ -462,6 +462,7 @@ for (const { name, spoil, only } of damage) {
 test('an empty tree begins after a file initialize, or after discard-data on all members', () => {
   for (const { spoil, only } of refusals.databaseMissing) {
     const cluster = stopped(only === 'members' ? 3 : 1, withSecondHistory);
+    cluster.markDamaged(...cluster.members);
     for (const member of cluster.members) spoil(member);
     assert.match(refusalOf(cluster), only === 'members' ? /discard-data/ : /named initialize/);
     for (const { id, disk, config } of cluster.members) {
@@ -582,6 +583,7 @@ test('a backup of a standalone server starts three members after one accept-loss
   const alone = stopped(1).member(1);
   const backup = [...filesOf(alone)].filter(([name]) => ['snapshot.3', 'log.6'].includes(name));
   const cluster = new ScriptedCluster({ ...withSecondHistory, config: autocreate });
+  cluster.markDamaged(...cluster.members);
   for (const member of cluster.members) replaceFiles(member, new Map(backup));
   assert.match(refusalOf(cluster), new RegExp(`between ${formatZxid(3)} and .*accept-loss`));
   decide(cluster, 3, 'accept');

@@ -5,6 +5,15 @@ import { PacketType } from '@meerkat/engine';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import { ackEpoch, HostilePeer, hello, packet, zxidOf } from './hostile-peer.ts';
 
+/** For a script whose peer leads in the name of a member. */
+export const withHostileLeader: ScriptedClusterOptions = {
+  skipped: {
+    history: 'The peer invents epochs and transactions.',
+    promises: 'The peer sends any bytes from the host of a member.',
+    service: 'The peer holds the port of the leader.',
+  },
+};
+
 /**
  * Three voters on a network with jitter. Followers accept observers.
  *
@@ -19,9 +28,8 @@ export function exposedCluster(
     systemBytesMax: 100_000,
     observerMasters: true,
     evenSendSnapshots: true,
-    // The peers break the protocol, and invent transactions and acknowledgements.
-    checkers: false,
     ...options,
+    skipped: { links: 'The peers break the protocol.', ...options.skipped },
   });
   for (const id of real) cluster.member(id).start();
   return cluster;

@@ -79,8 +79,7 @@ function clusterOf({ before, after, moved }: InterruptedChange): ScriptedCluster
   const next = configOf(after, versionAfter, moved);
   return new ScriptedCluster({
     voters: before.length,
-    // The configurations are planted, so the checkers would know neither them nor their files.
-    checkers: false,
+    skipped: { promises: 'The configurations are planted, and have no files.' },
     config: { reconfigEnabled: true },
     ensemble: (id) => {
       const own = next.members.get(id);

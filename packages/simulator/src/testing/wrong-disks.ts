@@ -13,8 +13,7 @@ import { create, exists } from '../model/operations.ts';
 /** ZooKeeper's default: an empty disk is a new database. */
 export const autocreate: Partial<ReplicaConfig> = { snapshot: defaultReplicaConfig.snapshot };
 
-/** Turns the checkers off for a script that founds a second history. They know only one. */
-export const withSecondHistory = { checkers: false };
+export const withSecondHistory = { skipped: { history: 'The script founds a second history.' } };
 
 /** Waits until all running members serve, and creates znodes. */
 export function write(cluster: ScriptedCluster, ...paths: readonly string[]): void {

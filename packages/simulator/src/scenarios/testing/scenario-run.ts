@@ -1,4 +1,4 @@
-import { lossMarkerPath, noNode, parseQuorumConfig } from '@meerkat/engine';
+import { lossMarkerPath, noNode } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { ScriptedClient, type ScriptedConnection } from '@meerkat/world';
 import { replaceFiles } from '../../ensemble/data-files.ts';
@@ -25,7 +25,7 @@ export class ScenarioRun {
     const pairs = settings.map((setting) => setting.split('=') as [string, string]);
     const given = Object.fromEntries(pairs.map(([key, value]) => [key, Number(value)]));
     for (const [key] of pairs) expect(settingNames.includes(key), key, settingNames.join(', '));
-    const { oracle, linearizableReads, earlyCommits, checkers, ...rest } = given;
+    const { oracle, linearizableReads, earlyCommits, ...rest } = given;
     this.#cluster = new ScriptedCluster({
       resetMs: 1,
       dbAutocreate: true,
@@ -33,7 +33,6 @@ export class ScenarioRun {
       ...(oracle !== undefined && { chosenId: oracle }),
       linearizableReads: linearizableReads === 1,
       earlyCommits: earlyCommits === 1,
-      checkers: checkers !== 0,
     });
     this.#transcript = new Transcript(this.#cluster);
   }
@@ -69,11 +68,7 @@ export class ScenarioRun {
         const type = i === 0 ? 'participant' : 'observer';
         return part.split(',').map((id) => `server.${id}=${memberLine(Number(id), type)}`);
       });
-      const members = parseQuorumConfig(lines.join('\n'));
-      this.#each(ids, (member) => {
-        const { config } = member;
-        member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
-      });
+      this.#each(ids, (member) => this.#cluster.giveLines(member, lines.join('\n')));
     },
     'close-quorum-port': ([id]) => {
       const { host } = this.#member(id);
@@ -93,8 +88,9 @@ export class ScenarioRun {
       expect(refusal === null, `the answer ${refusal}`, 'a handover');
     },
     'accept-loss': ([id, option]) => {
-      const { disk, config } = this.#member(id);
+      const { disk, config, lastProcessedZxid } = this.#member(id);
       const decision = option === '--discard' ? 'discard' : 'accept';
+      if (decision === 'accept') this.#cluster.giveUp(lastProcessedZxid + 1);
       disk.place(lossMarkerPath(config.dataDir, decision), new Uint8Array(0));
     },
     oracle: ([id]) => {
@@ -210,7 +206,6 @@ const settingNames = [
   'electionHoldMs',
   'linearizableReads',
   'earlyCommits',
-  'checkers',
   'commitLogCount',
   'snapshotSizeFactor',
 ];
