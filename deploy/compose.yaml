@@ -11,6 +11,8 @@ x-member: &member
 x-variables: &variables
   ZOO_SERVERS: server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181
   ZOO_AUTOPURGE_PURGEINTERVAL: 24
+  # Two members that have lost their volumes wait for the third, and begin no empty tree.
+  ZOO_CFG_EXTRA: bootstrapNeedsAllVoters=true
 
 services:
   zoo1:

@@ -37,7 +37,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: meerkat-9bb56e45f5
+  name: meerkat-c9e98d740a
   labels: { app.kubernetes.io/name: meerkat, app.kubernetes.io/instance: "meerkat" }
 data:
   zoo.cfg: |
@@ -52,6 +52,8 @@ data:
     tickTime=2000
     # A pod cannot always resolve its own name when it starts.
     quorumListenOnAllIPs=true
+    # Pods that have lost their volumes wait for the others, and begin no empty tree.
+    bootstrapNeedsAllVoters=true
     server.1=meerkat-0.meerkat-peers:2888:3888
     server.2=meerkat-1.meerkat-peers:2888:3888
     server.3=meerkat-2.meerkat-peers:2888:3888
@@ -194,7 +196,7 @@ spec:
               cpu: 500m
               memory: 1Gi
       volumes:
-        - { name: conf, configMap: { name: meerkat-9bb56e45f5 } }
+        - { name: conf, configMap: { name: meerkat-c9e98d740a } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:

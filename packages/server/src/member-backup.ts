@@ -21,6 +21,17 @@ export interface BackupParts extends FirstDataParts {
   leaderId(): number | null;
 }
 
+/** The arguments of a start that concern the backup. */
+export interface BackupStart {
+  /** See `ArchiverProcess`. A program that embeds the server has none. */
+  readonly launcher?: readonly string[] | undefined;
+  /**
+   * Whether the previous server has just seen that the store has no backup. If this one asked
+   * again, a store that is always late would restart it without end.
+   */
+  readonly isStoreNew?: boolean;
+}
+
 /** Runs the archiver of `backup.store`, and watches the files of this or any other archiver. */
 export class MemberBackup implements TimerListener {
   readonly #parts: BackupParts;
@@ -35,21 +46,19 @@ export class MemberBackup implements TimerListener {
 
   /**
    * Call it before the data is loaded: the time to start a process grows with the server's memory.
-   *
-   * @param launcher see `ArchiverProcess`; null in a program that embeds the server
    */
-  async start(launcher: readonly string[] | null): Promise<void> {
+  async start({ launcher, isStoreNew }: BackupStart): Promise<void> {
     const { words, clock, log } = this.#parts;
     const { store } = words.config.backup;
     await this.#read();
     if (store === null) return;
-    if (launcher === null) {
+    if (launcher === undefined) {
       return log.warn(
         'backup.store starts no archiver in an embedded server: use the command `meerkat server`, or run `meerkat backup run` beside this one',
       );
     }
-    const firstData = FirstData.of(this.#parts, words.config.backup);
-    const answering = this.#answering(store, firstData !== null);
+    const firstData = isStoreNew ? null : FirstData.of(this.#parts, words.config.backup);
+    const answering = this.#answering(store, firstData);
     this.#process = new ArchiverProcess(launcher, answering, clock, log);
     this.#process.onStoreChecked = (hasBackup) => firstData?.onAnswer(hasBackup);
     this.#process.onTimer();
@@ -112,10 +121,11 @@ export class MemberBackup implements TimerListener {
     }
   }
 
-  #answering(store: string, hasFirstData: boolean): Answering {
+  #answering(store: string, firstData: FirstData | null): Answering {
     const { words } = this.#parts;
+    const check = { hasFirstData: firstData !== null, isFromInit: firstData?.isFromInit === true };
     return {
-      job: () => ({ ...jobOf(words.config, store), hasFirstData }),
+      job: () => ({ ...jobOf(words.config, store), ...check }),
       srvr: () => answerText(srvr, words),
       mntr: () => answerText(mntr, words),
       joinedStores: () => this.#storesOfOthers(),

@@ -83,8 +83,9 @@ export async function runServer(
     process.once('uncaughtException', (error) => exitOnError(error, log));
     allowCollections();
     const backups = new BackupCounters();
-    for (;;) {
-      const server = await startServer(config, log, backups, options.launcher);
+    const { launcher } = options;
+    for (let isStoreNew = false; ; ) {
+      const server = await startServer(config, log, backups, { launcher, isStoreNew });
       // After the start, because a changed flag invalidates the code cache of Node's modules.
       raiseHeapGrowth();
       const inlining = inlineUntilCrowded(server, config);
@@ -93,7 +94,8 @@ export async function runServer(
       const cause = await Promise.race([signal, server.failed, server.restored]);
       clearInterval(inlining);
       if (typeof cause === 'number') return cause;
-      if (cause !== 'restored') return await stop(server, cause, log);
+      if (cause !== 'restored' && cause !== 'storeIsNew') return await stop(server, cause, log);
+      isStoreNew = cause === 'storeIsNew';
       if (inlining !== undefined) resetInliningBudget();
       await server.close();
     }

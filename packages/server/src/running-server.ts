@@ -1,6 +1,9 @@
 import type { Replica } from '@meerkat/engine';
 import type { ExitCode } from './exit-codes.ts';
 
+/** A restore has replaced the files, or a late answer shows that the store has no backup. */
+export type ReloadCause = 'restored' | 'storeIsNew';
+
 /** A server that accepts clients. */
 export interface RunningServer {
   /** The client port, or the secure one if it is the only one. For 0, the system chooses it. */
@@ -12,11 +15,8 @@ export interface RunningServer {
   readonly replica: Replica;
   /** Resolves when the server has to stop because of an error; never after `close`. */
   readonly failed: Promise<ExitCode>;
-  /**
-   * Resolves when the files have to be loaded anew, as after a restore: close this server and start
-   * a new one.
-   */
-  readonly restored: Promise<'restored'>;
+  /** Resolves when the files have to be loaded anew: close this server and start a new one. */
+  readonly restored: Promise<ReloadCause>;
   /** Disconnects clients, makes the log durable and releases the data directories. Idempotent. */
   close(): Promise<void>;
 }

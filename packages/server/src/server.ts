@@ -25,7 +25,7 @@ import { NodeNetwork } from './listener/node-network.ts';
 import type { Security } from './load-security.ts';
 import type { Log } from './logging/log.ts';
 import { logProxyHeader } from './logging/security-events.ts';
-import { MemberBackup } from './member-backup.ts';
+import { type BackupStart, MemberBackup } from './member-backup.ts';
 import { certificateNotes } from './members/certificate-report.ts';
 import { Inquirer } from './members/inquirer.ts';
 import {
@@ -51,7 +51,7 @@ import { NodePeerNetwork } from './ports/node-peer-network.ts';
 import { NodeRandom } from './ports/node-random.ts';
 import { PurgeTask } from './purge-task.ts';
 import { Reconfiguration } from './reconfiguration.ts';
-import type { RunningServer } from './running-server.ts';
+import type { ReloadCause, RunningServer } from './running-server.ts';
 import { ProcessMemory } from './runtime/process-memory.ts';
 import type { MemberSecurity } from './security/members/member-security.ts';
 import { loadedCertificates } from './security/tls/tls-endpoint.ts';
@@ -108,15 +108,15 @@ export class Server implements RunningServer {
   #hasStarted = false;
   #isDirectoryLost = false;
   #resolveFailed: (code: ExitCode) => void = () => {};
-  #resolveRestored: () => void = () => {};
+  #reload: (cause: ReloadCause) => void = () => {};
   #stopped: Promise<void> | null = null;
   #closed: Promise<void> | null = null;
   readonly replica: Replica;
   readonly failed: Promise<ExitCode> = new Promise((resolve) => {
     this.#resolveFailed = resolve;
   });
-  readonly restored: Promise<'restored'> = new Promise((resolve) => {
-    this.#resolveRestored = () => resolve('restored');
+  readonly restored: Promise<ReloadCause> = new Promise((resolve) => {
+    this.#reload = resolve;
   });
 
   constructor(
@@ -186,7 +186,7 @@ export class Server implements RunningServer {
       clock: this.#clock,
       endTurn: () => this.#turn.scheduleEnd(),
       stopServing: () => this.#stopServing(),
-      restart: () => this.#resolveRestored(),
+      restart: () => this.#reload('restored'),
     });
   }
 
@@ -202,12 +202,11 @@ export class Server implements RunningServer {
     return this.#listener.portOf('secureClient');
   }
 
-  /** @param launcher see `RunServerOptions` */
-  async start(launcher: readonly string[] | null = null): Promise<void> {
+  async start(backup: BackupStart = {}): Promise<void> {
     try {
       await this.#admin?.start(this.#security.environment);
       await this.#tls?.start();
-      await this.#backup.start(launcher);
+      await this.#backup.start(backup);
       await this.#listener.listen();
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
       this.#hasStarted = true;
@@ -291,7 +290,7 @@ export class Server implements RunningServer {
   #createBackup(words: WordContext, inquirer: Inquirer): MemberBackup {
     const [replica, clock, log] = [this.replica, this.#clock, this.#log];
     const leaderId = () => this.#events.leaderId;
-    const restart = () => this.#resolveRestored();
+    const restart = () => this.#reload('storeIsNew');
     return new MemberBackup({ words, replica, inquirer, leaderId, restart, clock, log });
   }
 

@@ -4,6 +4,7 @@ import { lockDataDirectories } from './directory-lock/lock-directories.ts';
 import { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { loadSecurity, type Security } from './load-security.ts';
 import { type Log, withAudit } from './logging/log.ts';
+import type { BackupStart } from './member-backup.ts';
 import type { RunningServer } from './running-server.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { Server } from './server.ts';
@@ -12,7 +13,6 @@ import { Server } from './server.ts';
  * Starts a server in this process: locks the data directories, opens the client port and loads the
  * database. Clients that connect in the meantime wait.
  *
- * @param launcher see `RunServerOptions`
  * @throws ConfigurationError, DirectoryLockedError, StorageError, DiskError, or the system's error
  *   when the client port cannot be opened
  */
@@ -20,7 +20,7 @@ export async function startServer(
   config: ServerConfig,
   serverLog: Log,
   backups: BackupCounters = new BackupCounters(),
-  launcher: readonly string[] | null = null,
+  start: BackupStart = {},
 ): Promise<RunningServer> {
   const audit = createAuditLog(config, serverLog);
   const log = audit === null ? serverLog : withAudit(serverLog, audit);
@@ -49,7 +49,7 @@ export async function startServer(
       log,
     );
     await audit?.open();
-    await server.start(launcher);
+    await server.start(start);
     audit?.recordStart('success');
     return server;
   } catch (error) {

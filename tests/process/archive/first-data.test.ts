@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { RunningProgram } from '../../harness/running-program.ts';
+import { ServerProcess } from '../../harness/server-process.ts';
 import { until } from '../../harness/until.ts';
+import { backupKeys, writeAndStore } from '../../support/archive/supervised-backup.ts';
 
 test('first data founds an ensemble only when its store shows that it has no backup', async (t) => {
   const cwd = temporaryDirectory('first-data');
@@ -28,6 +30,7 @@ test('first data founds an ensemble only when its store shows that it has no bac
   await first.printed(/cannot tell whether its store has the backup/);
   assert.doesNotMatch(first.output, /serves clients/);
   rmSync(store);
+  mkdirSync(store);
   await first.printed(/serves clients/);
   await until('the store has a backup', async () => {
     return (await runMeerkat(['history', 'show', '/zookeeper', '--store', store])).code === 0;
@@ -43,4 +46,31 @@ test('first data founds an ensemble only when its store shows that it has no bac
     await member.close();
     assert.doesNotMatch(member.output, /serves clients/);
   }
+});
+
+test('an empty server begins no tree while the folder of its store is missing', async (t) => {
+  const volume = join(temporaryDirectory('first-data'), 'volume');
+  const store = join(volume, 'zk');
+  const config = { ...backupKeys(store), 'backup.drillInterval': 'never' };
+  const server = new ServerProcess(await freePort(), { config });
+  t.after(() => server.kill());
+  const assertRefused = async (reason: RegExp): Promise<void> => {
+    const start = server.log.length;
+    await assert.rejects(server.restart());
+    assert.match(server.log.slice(start), reason);
+  };
+  const missing = /does not begin a tree.*does not exist. Mount its volume.*create the folder/;
+  await assertRefused(missing);
+  mkdirSync(store, { recursive: true });
+  await server.restart();
+  await writeAndStore(server);
+  await server.stop();
+
+  server.wipe();
+  renameSync(volume, `${volume}.unmounted`);
+  mkdirSync(volume);
+  await assertRefused(missing);
+  // This fails if the server has created anything below the mount point.
+  renameSync(`${volume}.unmounted`, volume);
+  await assertRefused(/its store has the backup of one/);
 });

@@ -31,6 +31,14 @@ condaTest('values become lines of zoo.cfg and ports, and restart the pods', [], 
   assert.notEqual(/configMap: .*/.exec(changed)?.[0], /configMap: .*/.exec(text)?.[0]);
 });
 
+condaTest('the first election needs all voters, unless the values turn that off', [], async () => {
+  const linesWith = async (options: string) =>
+    (await output(`helm template ${chart} ${options}`)).match(/bootstrapNeedsAllVoters=.*/g);
+  assert.deepEqual(await linesWith(''), ['bootstrapNeedsAllVoters=true']);
+  const off = '--set config.bootstrapNeedsAllVoters=false';
+  assert.deepEqual(await linesWith(off), ['bootstrapNeedsAllVoters=false']);
+});
+
 condaTest('the pods get the account, variables, volumes and containers', [], async () => {
   const text = await output(`helm template zk ${chart} ${allValues}`);
   assert.match(text, /^kind: ServiceAccount\nmetadata:\n {2}name: "zk-meerkat"$/m);
@@ -49,14 +57,13 @@ condaTest('the values of the backup become keys of zoo.cfg, and prune nothing', 
     (await output(`helm template ${chart} ${options}`)).match(/(?<=^ +backup\.)\w+=.*/gm);
   const secure = '--values tests/release/image/testdata/secure-values.yaml';
   assert.deepEqual(await keysWith(secure), [
-    'awaitStore=true',
     'interval=1s',
     'keep=forever',
     'keyFile=/secrets/backup.key',
     'store=/backup/zk',
   ]);
-  const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.awaitStore=false'";
-  assert.deepEqual(await keysWith(own), ['awaitStore=false', 'keep=7d', 'store=/b']);
+  const own = "--set backup.store=/b,backup.keep=7d,'config.backup\\.drillInterval=never'";
+  assert.deepEqual(await keysWith(own), ['drillInterval=never', 'keep=7d', 'store=/b']);
 });
 
 condaTest('names and labels can be set, but not those of the selector', [], async () => {

@@ -133,6 +133,20 @@ containerTest('the members of compose.yaml keep a reconfiguration over a restart
   assert.deepEqual((await first.output(members)).match(/zoo\d/g), ['zoo1', 'zoo2']);
 });
 
+containerTest('the members of compose.yaml elect their first leader only together', async (t) => {
+  const file = readDeployFile('compose.yaml');
+  const [ZOO_SERVERS = '', ZOO_CFG_EXTRA = ''] = [/ZOO_SERVERS: (.+)/, /ZOO_CFG_EXTRA: (.+)/].map(
+    (line) => line.exec(file)?.[1],
+  );
+  const members = await createMembers(t, ['zoo1', 'zoo2', 'zoo3']);
+  for (const [index, member] of members.entries()) {
+    const variables = { ZOO_SERVERS, ZOO_CFG_EXTRA, ZOO_SYNC_LIMIT: '30' };
+    member.start({ variables: { ...variables, ZOO_MY_ID: `${index + 1}` } });
+    if (index === 1) await member.until('meerkat status 2>&1 | grep -i "new ensemble waits"');
+  }
+  for (const member of members) await member.until(status);
+});
+
 function containerTest(name: string, run: (t: TestContext) => Promise<void>): void {
   const peers = ['image-programs', 'network-namespaces', 'openssl'] as const;
   // The first test may have to build the executable.

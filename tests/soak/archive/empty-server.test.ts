@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -15,7 +15,12 @@ import { backupKeys, untilLine, writeAndStore } from '../../support/archive/supe
 function brokenStore() {
   const file = join(temporaryDirectory('store'), 'file');
   writeFileSync(file, '');
-  return { store: join(file, 'zk'), repair: () => renameSync(file, `${file}.former`) };
+  const store = join(file, 'zk');
+  const repair = (): void => {
+    renameSync(file, `${file}.former`);
+    mkdirSync(store, { recursive: true });
+  };
+  return { store, repair };
 }
 
 test('an empty standalone server does not start beside its backup, until it is restored', async (t) => {
@@ -33,14 +38,15 @@ test('an empty standalone server does not start beside its backup, until it is r
   assert.ok((await server.zxid()) > zxid);
 });
 
-test('a store that cannot be read stops an empty server only with backup.awaitStore', async (t) => {
+test('a store that cannot be read stops only a server without data', async (t) => {
   const { store, repair } = brokenStore();
-  const { server, zk } = await connectedServer(t, { config: backupKeys(store) });
+  const { server, zk } = await connectedServer(t);
   await zk.close();
   await server.stop();
+  await server.restart({ config: backupKeys(store) });
+  await server.stop();
   server.wipe();
-  const config = { ...backupKeys(store), 'backup.awaitStore': 'true' };
-  await assert.rejects(server.restart({ config }));
+  await assert.rejects(server.restart());
   assert.match(server.log, /cannot tell whether its store has the backup/);
   repair();
   await server.restart();
@@ -55,7 +61,7 @@ test('a server that awaits a store which hangs still ends on SIGTERM', async (t)
     AWS_ACCESS_KEY_ID: 'id',
     AWS_SECRET_ACCESS_KEY: 'secret',
   };
-  const config = { ...backupKeys('s3://backups/zk'), 'backup.awaitStore': 'true' };
+  const config = backupKeys('s3://backups/zk');
   const server = new ServerProcess(await freePort(), { config, environment });
   t.after(() => server.kill());
   server.start();
@@ -66,11 +72,11 @@ test('a server that awaits a store which hangs still ends on SIGTERM', async (t)
   assert.equal(server.log.match(/does not begin a tree/g)?.length, 1, server.log);
 });
 
-test('with backup.awaitStore, empty members elect a leader once they can read the store', async (t) => {
+test('empty members elect a leader once they can read the store', async (t) => {
   const { store, repair } = brokenStore();
   const ensemble = await Ensemble.of(t, {
     voters: ['meerkat', 'meerkat', 'meerkat'],
-    config: { ...backupKeys(store), 'backup.awaitStore': 'true' },
+    config: backupKeys(store),
   });
   for (const member of ensemble.members) member.start();
   for (const member of ensemble.members) await untilLine(member, /cannot tell whether its store/);

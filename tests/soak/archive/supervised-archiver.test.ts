@@ -173,7 +173,7 @@ test('old backups are pruned, but not after a drill has found damage', async (t)
 });
 
 test('a store that disappears is not created again without an operator', async (t) => {
-  const store = join(temporaryDirectory('store'), 'zk');
+  const store = temporaryDirectory('store');
   const { server, zk, configuration } = await connectedServer(t, { config: backupKeys(store) });
   await writeAndStore(server);
   await zk.close();

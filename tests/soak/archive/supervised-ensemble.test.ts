@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   appendFileSync,
   cpSync,
-  existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -82,7 +82,7 @@ function healthyStatus(url: string): Promise<string> {
 }
 
 test('one key backs up an ensemble through the loss of one disk and of all', async (t) => {
-  const store = join(temporaryDirectory('store'), 'zk');
+  const store = temporaryDirectory('store');
   const config = { ...backupKeys(store), 'backup.interval': '1s', syncLimit: 60 };
   const { ensemble, urlOf } = await startAdminEnsemble(t, { config });
   const { members } = ensemble;
@@ -225,12 +225,13 @@ test('a folder that the members do not share gets one store, and the others say 
   // The same address leads to another folder for each member.
   const config = { ...backupKeys('/proc/self/cwd/store'), syncLimit: 60 };
   const ensemble = await Ensemble.of(t, { voters, config });
+  for (const { directory } of ensemble.members) mkdirSync(join(directory, 'store'));
   await ensemble.start();
   const leader = await ensemble.leader();
   await writeAndStore(leader);
   for (const member of ensemble.without(leader)) {
     await untilLine(member, /Mount the folder, which must be the same on all members/);
-    assert.ok(!existsSync(join(member.directory, 'store')));
+    assert.deepEqual(objectsOf(join(member.directory, 'store')), []);
   }
 });
 
@@ -238,6 +239,7 @@ test('the secure ensemble needs no certificate for its encrypted backup', async 
   const folder = temporaryDirectory('store');
   const keyFile = join(folder, 'key');
   writeFileSync(keyFile, 'ab'.repeat(32));
+  mkdirSync(join(folder, 'zk'));
   const ensemble = new InitEnsemble();
   t.after(() => ensemble.close());
   await ensemble.start(

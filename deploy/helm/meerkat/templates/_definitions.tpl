@@ -67,7 +67,6 @@ client-tls: {{ . }}
 {{- define "meerkat.backupKeys" -}}
 {{- if (.Values.backup).store }}
 backup.store: {{ quote .Values.backup.store }}
-backup.awaitStore: true
 backup.keyFile: {{ quote .Values.backup.keyFile }}
 backup.keep: {{ .Values.backup.keep | default "forever" | quote }}
 {{- end }}
@@ -94,6 +93,10 @@ secureClientPort={{ . }}
 {{- if gt (int .Values.replicaCount) 1 }}
 # A pod cannot always resolve its own name when it starts.
 quorumListenOnAllIPs=true
+{{- if not (hasKey $keys "bootstrapNeedsAllVoters") }}
+# Pods that have lost their volumes wait for the others, and begin no empty tree.
+bootstrapNeedsAllVoters=true
+{{- end }}
 {{- $config := toJson .Values.config }}
 {{- $hasNameRules := regexMatch `(?i)ssl\.quorum\.(allowedNames|clientAuth":"?none|\w*hostnameVerification":"?false)` $config }}
 {{- if and (contains "ssl.quorum.keyStore" $config) (not $hasNameRules) }}

@@ -93,6 +93,8 @@ export interface EnsembleConfig {
   readonly linearizableReads: boolean;
   /** Whether a follower commits before its leader's COMMIT (`EarlyCommits`). */
   readonly earlyCommits: boolean;
+  /** Whether empty voters elect their first leader only when all of them run. */
+  readonly bootstrapNeedsAllVoters: boolean;
   /** Whether the leader serves clients. `leaderServes`. */
   readonly leaderServes: boolean;
   /**
@@ -173,6 +175,7 @@ export const defaultEnsembleConfig: Omit<EnsembleConfig, 'myId' | 'members'> = {
   eagerAclCheck: false,
   linearizableReads: false,
   earlyCommits: false,
+  bootstrapNeedsAllVoters: false,
   leaderServes: true,
   repairJavaFollowers: true,
   commitLogCount: 500,

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { defaultBackupConfig } from '../configuration/settings/backup-config.ts';
 import { FirstData, type FirstDataParts } from './first-data.ts';
 
-test('a member that restarts after a late answer of its store does not ask again', async () => {
+test('a member has no vote while its store is slow, and restarts after a late answer', async () => {
   const storage = { veto: null };
   let restartCount = 0;
   const parts = {
@@ -14,13 +14,11 @@ test('a member that restarts after a late answer of its store does not ask again
     clock: { startTimer: () => 0 },
     restart: () => restartCount++,
   } as unknown as FirstDataParts;
-  const config = { ...defaultBackupConfig, store: '/store', awaitsStore: true };
+  const config = { ...defaultBackupConfig, store: '/store' };
   const first = FirstData.of(parts, config);
   first?.onAnswer('It is slow.');
   await first?.checked;
   assert.notEqual(storage.veto, null);
   first?.onAnswer(false);
   assert.equal(restartCount, 1);
-  assert.equal(FirstData.of(parts, config), null);
-  assert.notEqual(FirstData.of(parts, config), null);
 });

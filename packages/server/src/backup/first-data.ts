@@ -8,7 +8,7 @@ import type { Log } from '../logging/log.ts';
 /** The parts of a server that `FirstData` uses. */
 export interface FirstDataParts {
   readonly replica: Pick<Replica, 'config' | 'member'>;
-  /** Asks the owner of the server to close it and to start a new one. */
+  /** Asks the owner of the server to close it, and to start a new one with `isStoreNew`. */
   restart(): void;
   /** Its timers end with the server. */
   readonly clock: Clock;
@@ -20,19 +20,19 @@ export interface FirstDataParts {
  * history while its store has a backup. A member then has no vote, and can still join a leader. A
  * standalone server does not start. Only the archiver reads the store, because that can hang.
  *
- * A store that cannot be read counts as one with a backup, for first data and with
- * `backup.awaitStore`.
+ * A store that is missing, unreadable or slow counts as one with a backup.
  */
 export class FirstData {
   /** Resolves when the server may load its files. Rejects with a `StorageError` if it must not. */
   readonly checked: Promise<void>;
+  /** Whether the server has the first data of `meerkat init`. Otherwise it is empty. */
+  readonly isFromInit: boolean;
   readonly #parts: FirstDataParts;
   readonly #store: string;
-  readonly #awaitsStore: boolean;
   #onChecked: ((refusal: StorageError | null) => void) | null = null;
 
   /** Returns null for any other files. */
-  static of(parts: FirstDataParts, { store, awaitsStore }: BackupConfig): FirstData | null {
+  static of(parts: FirstDataParts, { store }: BackupConfig): FirstData | null {
     const { dataDir, dataLogDir, ensemble } = parts.replica.config;
     const has = (name: string): boolean => existsSync(join(dataDir, name));
     const files = [dataDir, dataLogDir].flatMap(databaseFiles);
@@ -42,17 +42,16 @@ export class FirstData {
       files.every((name) => name === 'log.1' || name === 'snapshot.0') &&
       !has('backup.id');
     if (store === null || has('initialize') || (files.length > 0 && !isFirstData)) return null;
-    if (justChecked.delete(dataDir)) return null;
-    const firstData = new FirstData(parts, store, awaitsStore || isFirstData);
+    const firstData = new FirstData(parts, store, isFirstData);
     const onTimer = () => firstData.#onChecked && firstData.onAnswer(noAnswer);
     parts.clock.startTimer(serverLimits.storeCheckMs, { onTimer }, 0);
     return firstData;
   }
 
-  private constructor(parts: FirstDataParts, store: string, awaitsStore: boolean) {
+  private constructor(parts: FirstDataParts, store: string, isFromInit: boolean) {
+    this.isFromInit = isFromInit;
     this.#parts = parts;
     this.#store = store;
-    this.#awaitsStore = awaitsStore;
     this.checked = new Promise((resolve, reject) => {
       this.#onChecked = (refusal) => {
         this.#onChecked = null;
@@ -74,15 +73,12 @@ export class FirstData {
       this.#onChecked(null);
     } else if (storage.veto !== null) {
       if (veto !== null) storage.veto = veto;
-      else {
-        justChecked.add(this.#parts.replica.config.dataDir);
-        this.#parts.restart();
-      }
+      else this.#parts.restart();
     }
   }
 
   #vetoOf(hasBackup: boolean | string): StorageError | null {
-    if (hasBackup === false || (hasBackup !== true && !this.#awaitsStore)) return null;
+    if (hasBackup === false) return null;
     const isMember = this.#parts.replica.member !== null;
     const restore = isMember
       ? 'Start the members that still have their data. If all have lost it, restore the backup: run meerkat set-up <directory> --restore on each machine, or use meerkat restore without an ensemble folder. A new ensemble needs another backup.store'
@@ -98,12 +94,6 @@ export class FirstData {
     return new StorageError('foundingRefused', { file: this.#store }, fault, remedy);
   }
 }
-
-/**
- * The data directories of members that restart because their store has no backup. If the next
- * server asked again, a store that is always late would restart it without end.
- */
-const justChecked = new Set<string>();
 
 const noAnswer = 'It has not answered yet.';
 

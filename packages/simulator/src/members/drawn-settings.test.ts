@@ -8,7 +8,7 @@ import { memberConfig } from './ensemble-settings.ts';
 /** The settings of the engine that have one value in all seeds, by the reason for that. */
 const undrawn: Record<string, string> = {
   'The server acts on it, or it changes only a message or the first start':
-    'txnLog.fsyncWarningThresholdMs snapshot.retainCount snapshot.purgeIntervalMs snapshot.datadirAutocreate',
+    'txnLog.fsyncWarningThresholdMs snapshot.retainCount snapshot.purgeIntervalMs snapshot.datadirAutocreate ensemble.bootstrapNeedsAllVoters',
   'It gives up a guarantee that the checkers demand':
     'txnLog.forceSync snapshot.trustEmpty skipAcl watchReplay ensemble.repairJavaFollowers',
   'It concerns files of ZooKeeper 3.5.3, which no member writes': 'emulate353TtlNodes',

@@ -8,13 +8,14 @@ import {
   StoreError,
 } from '@meerkat/archive';
 import { readBackupFiles, requireIdentity, requireJoined } from '@meerkat/archive/member-files';
-import { openStore } from '@meerkat/archive/node';
+import { isBucket, openStore } from '@meerkat/archive/node';
 import { DiskError, versionDirectory } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import type { ArchiverJob } from '@meerkat/server/members';
 import { completeCommands } from '../../base/command-line.ts';
 import { archiverLimits } from '../../base/limits.ts';
 import { yieldMemory } from '../../base/yield-memory.ts';
+import { doubtOfStore } from '../../machine/store-folder.ts';
 import { archivedMember, lowerPriority } from '../../past/backup/local-member.ts';
 import { openIndexer } from '../../past/open-indexes.ts';
 import { hasRepository, openCodec, openRepository } from '../../past/open-repository.ts';
@@ -184,9 +185,12 @@ async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void
   }
 }
 
-async function hasBackup({ store: address, keyFile }: ArchiverJob): Promise<boolean> {
-  const store = await openStore(address);
-  if (!(await hasRepository(store))) return false;
+/** Returns the reason if it cannot tell. */
+async function hasBackup(job: ArchiverJob): Promise<boolean | string> {
+  const { keyFile, isFromInit = false } = job;
+  const store = await openStore(job.store);
+  if (!(await hasRepository(store)))
+    return isBucket(store.address) ? false : (doubtOfStore(store.address, isFromInit) ?? false);
   for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
     if (await line.hasBegun()) return true;
   }

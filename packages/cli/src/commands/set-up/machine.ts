@@ -5,6 +5,7 @@ import { errorText, shellWord } from '@meerkat/protocol';
 import { runTool } from '../../machine/run-tool.ts';
 import { confinementOf, isActive, isInside, realPathOf, remedyFor } from '../../machine/service.ts';
 import { asUser, createUser, findUser, nameOf, type User } from '../../machine/service-user.ts';
+import { doubtOfCreation } from '../../machine/store-folder.ts';
 import { type Account, home, type Service, usualAccount } from '../../machine/unit-properties.ts';
 import { unitWord } from '../../machine/unit-text.ts';
 import { createDirectory } from './create-directory.ts';
@@ -62,8 +63,11 @@ export class Machine {
     ];
   }
 
-  /** @throws Error when the service could not run, or not write to a directory */
-  async plan(): Promise<Step[]> {
+  /**
+   * @param hasJoined whether the member has the data of a running ensemble
+   * @throws Error when the service could not run, or not write to a directory
+   */
+  async plan(hasJoined: boolean): Promise<Step[]> {
     const { account } = this.#service;
     const steps: Step[] = [];
     if (findUser(this.#service) === null) {
@@ -85,8 +89,11 @@ export class Machine {
         ? getsHome && isInside(realPathOf(path), realPathOf(home))
         : planned.has(dirname(path));
       if (!isOwn) await this.#requireWritable(key, path);
-      if (!fs.existsSync(path))
+      if (!fs.existsSync(path)) {
+        const doubt = key === 'backup.store' && !isOwn && !hasJoined ? doubtOfCreation(path) : null;
+        if (doubt !== null) throw refusal(key, path, doubt);
         steps.push({ text: `Create ${path}.`, run: () => createDirectory(path, this.user) });
+      }
       planned.add(path);
     }
     return [...steps, ...unitSteps(this.#service, this.user), ...dropInSteps(this.missingLines)];

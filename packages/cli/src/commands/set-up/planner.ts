@@ -116,7 +116,7 @@ export class Planner {
   /** @throws Error when a step would fail, or do harm */
   async plan(): Promise<Plan> {
     await this.#checkAddresses();
-    const preparation = await this.#machine.plan();
+    const preparation = await this.#machine.plan(this.#installation.present.hasJoined);
     await this.#machine.requireReadable(this.#installation.newOutsideFiles);
     const outlook = await this.#compareWithEnsemble();
     await this.#checkAccess();

@@ -33,8 +33,8 @@
  * - A voter is *new* if it has not joined, and has itself entered no epoch with its files. If a
  *   voter is absent, foreign or without its data, that one may have *synchronised it unseen*.
  * - The file `initialize` in the new voter's data directory rules that out. So does the default
- *   `db.autocreate=true`, if no witness has an epoch. The first data of `meerkat init` rules out
- *   nothing, because it is kept and copied.
+ *   `db.autocreate=true`, if no witness has an epoch, except with `bootstrapNeedsAllVoters`. The
+ *   first data of `meerkat init` rules out nothing, because it is kept and copied.
  * - The *weight* of a vote says whether it counts. An *oracle* (`oraclePath`) decides for two
  *   voters, so that one of them can be a quorum.
  *
@@ -154,6 +154,8 @@ export interface Evidence {
   readonly heard: ReadonlyMap<number, Heard>;
   /** `db.autocreate`. */
   readonly dbAutocreate: boolean;
+  /** The key of that name. */
+  readonly bootstrapNeedsAllVoters?: boolean;
   /** The histories that are proved foreign, by voter (7.5). */
   readonly listed: ReadonlyMap<number, Candidate>;
   /** Whether the epoch of this member is proved foreign (3.6). */
@@ -205,10 +207,11 @@ export function standingsOf(evidence: Evidence, view: QuorumView): Standings {
     const hasForgotten = hasJoined(sid, witnesses) && filesOf(sid, claim, witnesses) !== 'kept';
     return isPresent && !isAlien(claim) && !hasForgotten;
   });
-  const isFounding = witnesses.every(({ epoch }) => epoch === 0);
+  const mayBootstrap =
+    !evidence.bootstrapNeedsAllVoters && witnesses.every(({ epoch }) => epoch === 0);
   const rowOf = (sid: number, said: Heard): Standing => {
     const { claim, leader, list, isPresent, isAhead = false } = said;
-    const isIntended = evidence.dbAutocreate ? isFounding : claim?.files === 'empty';
+    const isIntended = evidence.dbAutocreate ? mayBootstrap : claim?.files === 'empty';
     const files = isAhead ? 'ahead' : filesOf(sid, claim, witnesses, areAllHere || isIntended);
     const isForeign = isAlien(claim);
     const isIntact = !isForeign && (files === 'kept' || files === 'outside');

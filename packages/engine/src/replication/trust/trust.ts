@@ -323,6 +323,7 @@ export class Trust {
       own: this.#claims.own,
       heard: this.#member.voters.all,
       dbAutocreate: this.#member.config.snapshot.dbAutocreate,
+      bootstrapNeedsAllVoters: this.#member.ensemble.bootstrapNeedsAllVoters,
       listed: this.#foreignVoters.listed,
       isOwnEpochForeign: this.#foreignDisk.isProved,
     };

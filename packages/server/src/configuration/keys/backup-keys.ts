@@ -1,6 +1,6 @@
 import { invalidValue } from '../settings/configuration-error.ts';
 import { type ConfigurationKey, supported } from '../values/configuration-key.ts';
-import { duration, orWord, path, type Reader, strictBoolean } from '../values/readers.ts';
+import { duration, orWord, path, type Reader } from '../values/readers.ts';
 
 const store: Reader<string> = {
   type: path.type,
@@ -54,12 +54,5 @@ export const backupKeys: readonly ConfigurationKey[] = [
       backup.keepMs = keepMs;
       backup.isKeepSet = true;
     },
-  ),
-  supported(
-    'backup.awaitStore',
-    strictBoolean,
-    'false',
-    'a server without data [begins no empty tree](backup.md#an-empty-server) while its store cannot be read; only in Meerkat',
-    'server.backup.awaitsStore',
   ),
 ];

@@ -116,6 +116,13 @@ export const ensembleKeys: readonly ConfigurationKey[] = [
     'ensemble.earlyCommits',
   ),
   supported(
+    'bootstrapNeedsAllVoters',
+    strictBoolean,
+    'false',
+    'empty members elect their first leader only when all voters run, so a majority with [new disks](../internals/lost-disks.md) begins no empty tree; only in Meerkat',
+    'ensemble.bootstrapNeedsAllVoters',
+  ),
+  supported(
     'leaderPriority',
     integer({ min: 0 }),
     '0',

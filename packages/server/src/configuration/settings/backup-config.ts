@@ -12,8 +12,6 @@ export interface BackupConfig {
   readonly keepMs: number | null;
   /** Whether `backup.keep` is set. Its default does not apply to every store. */
   readonly isKeepSet?: boolean;
-  /** Whether an empty server waits while its store cannot be read. `backup.awaitStore`. */
-  readonly awaitsStore: boolean;
 }
 
 /** There is no backup by default. */
@@ -23,5 +21,4 @@ export const defaultBackupConfig: BackupConfig = {
   intervalMs: 10_000,
   drillIntervalMs: 86_400_000,
   keepMs: 35 * 86_400_000,
-  awaitsStore: false,
 };
