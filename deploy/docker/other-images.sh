@@ -67,6 +67,20 @@ refuse() {
 
 is_yes() { [[ ${1,,} =~ ^(yes|true|1)$ ]]; }
 
+# Prints the entries that match a pattern.
+matches() (
+  set +o noglob
+  shopt -s nullglob dotglob
+  # shellcheck disable=SC2206
+  local paths=("$1"/$2)
+  echo "${paths[*]}"
+)
+
+# Whether a folder is empty and has no volume, as the mount point of a former container.
+is_former_mount_point() {
+  [[ -d $1 && ! $(matches "$1" '*') ]] && ! grep -qsF " $1 " /proc/self/mounts
+}
+
 # The image has none of these folders, so one that exists is a volume.
 find_other_volumes() {
   if [[ -e $root/opt/bitnami/zookeeper/conf/zoo.cfg ]]; then
@@ -89,11 +103,24 @@ find_other_volumes() {
     return 0
   fi
   if [[ ! -d $data/version-2 ]]; then
+    [[ -d $other_data/version-2 ]] || require_new_volume "${other_data%/data}"
     data=$other_data logs=$other_logs
   elif [[ -d $other_data/version-2 && ! $data -ef $other_data ]]; then
     refuse "both $data and $other_data have data" 'Mount only the one that is right'
   elif [[ ! $data -ef $other_data ]]; then
     echo "The volume of $other_data is not used, because $data has the data. Keep $data and $logs on volumes." >&2
+  fi
+}
+
+# require_new_volume <the parent of dataDir>. Refuses a volume which shows that the data is elsewhere.
+require_new_volume() {
+  # Confluent's image declares both folders as volumes, so Docker has given it anonymous ones.
+  if is_former_mount_point "$1/data" && is_former_mount_point "$1/log"; then
+    refuse "$1/data and $1/log are empty, so the former container had its data in two other volumes" \
+      "Find them with docker inspect or docker volume ls, and mount them there. Only for a new server, remove the two folders"
+  elif [[ -d $1/version-2 ]]; then
+    refuse "$1 has the files of another server, and this one would begin empty beside them" \
+      "Set ZOO_DATA_DIR to $1, and ZOO_DATA_LOG_DIR to the folder with its transaction logs, which may be the same"
   fi
 }
 

@@ -25,20 +25,22 @@ const peers = ['bash', 'nc', 'util-linux'] as const;
 const dockerfile = readFileSync(join(repositoryRoot, 'deploy/Dockerfile'), 'utf8');
 const imageCommand = JSON.parse(/^CMD (.*)/m.exec(dockerfile)?.[1] ?? '') as string[];
 
+type Variables = Readonly<Record<string, string>>;
+
 /** A temporary directory in place of the root of a container. */
 class Container {
   readonly root = temporaryDirectory('image');
   readonly #entrypoint = join(this.root, 'docker-entrypoint.sh');
   readonly #env: Record<string, string>;
 
-  constructor(variables: Readonly<Record<string, string>> = {}) {
+  constructor(variables: Variables | ((root: string) => Variables) = {}) {
     cpSync(join(repositoryRoot, 'deploy/docker'), this.root, { recursive: true });
     this.#env = { PATH: `${this.root}/bin:${repositoryRoot}node_modules/.bin:${process.env.PATH}` };
     for (const [, name = '', value = ''] of dockerfile.matchAll(/(ZOO_\w+)=(\S+)/g)) {
       this.#env[name] = value.startsWith('/') ? this.root + value : value;
       if (value.startsWith('/')) mkdirSync(this.root + value);
     }
-    Object.assign(this.#env, variables);
+    Object.assign(this.#env, typeof variables === 'function' ? variables(this.root) : variables);
   }
 
   /** Like `docker run`, for a command that ends. */
@@ -206,6 +208,21 @@ peerTest('data that exists decides between the volumes of two images', peers, as
   assertHas(await settingsWith({}, '/bitnami', '/datalog/version-2'), { dataLogDir: '/datalog' });
   const nested = settingsWith({}, '/data/data/version-2');
   await assert.rejects(nested, /would begin empty beside them/);
+});
+
+peerTest('a volume that shows data elsewhere begins no empty tree', peers, async () => {
+  const parent = '/var/lib/zookeeper';
+  const [data, log] = [`${parent}/data`, `${parent}/log`];
+  await assert.rejects(settingsWith({}, data, log), /two other volumes.*remove the two folders/);
+  assertHas(await settingsWith({}, parent), { dataDir: data });
+  assertHas(await settingsWith({}, `${data}/version-2`, `${log}/version-2`), { dataLogDir: log });
+
+  const flat = `${parent}/version-2`;
+  await assert.rejects(settingsWith({}, flat), /would begin empty beside them. Set ZOO_DATA_DIR/);
+  const container = new Container((root) => ({ ZOO_DATA_DIR: root + parent }));
+  mkdirSync(container.root + flat, { recursive: true });
+  await container.run('true');
+  assert.match(container.read('/conf/zoo.cfg'), /^dataDir=\/var\/lib\/zookeeper$/m);
 });
 
 peerTest('switches that are off, and an id without members, are no obstacle', peers, async () => {
