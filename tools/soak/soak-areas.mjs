@@ -139,10 +139,7 @@ function releaseAreas(seed) {
       node: shippedNode,
       projects: [join(downloads, 'consumers')],
     },
-    'fixed-seeds': {
-      parts: [...seriesFiles, 'series/pinned-cases.'],
-      environment: { PINNED_SEEDS: 'all' },
-    },
+    'fixed-seeds': { parts: seriesFiles },
     model: folder('model', 1),
     explore: { program: ['packages/simulator/dist/explorer/explore.js', '--soak'] },
     mutants: {

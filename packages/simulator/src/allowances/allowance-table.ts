@@ -38,14 +38,14 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. It may cost as many sessions and connections as an outage of the whole ' +
       'network.',
     isKnownFault: true,
-    pinned: { kind: 'crowd', seed: 22 },
+    pinned: { script: 'pinned/harm' },
   },
   'late-join-after-handover': {
     reason:
       'The successor of a handover can be the member with a bad link. The former leader joins ' +
       'it late, and closes its connections.',
     isKnownFault: true,
-    pinned: { kind: 'harm', seed: 1776 },
+    pinned: { script: 'pinned/harm' },
   },
   'late-vote-with-other-lines': {
     reason:
@@ -53,42 +53,42 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. Holders of locks avoid that follower, so the count is that of their ' +
       'detours.',
     isKnownFault: true,
-    searched: '54 seeds of `--liveness` pass without it. Seed 12 makes detours.',
+    pinned: { script: 'pinned/liveness' },
   },
   'replaced-znode': {
     reason:
       'A write can expect a version, but not a particular znode. So `undo` and `undo subtree` ' +
       'can overwrite a znode that another client has just replaced.',
     isKnownFault: true,
-    pinned: { kind: 'subtree', seed: 64 },
+    pinned: { script: 'subtree/interruptions' },
   },
   'unanswered-part': {
     reason:
       'If others have changed all znodes of a part without an answer, `--resume` and ' +
       '`--roll-back` cannot tell whether that part was written.',
     isKnownFault: true,
-    pinned: { kind: 'subtree', seed: 308 },
+    pinned: { script: 'subtree/interruptions' },
   },
 
   // Disks
   'damaged-disk-in-quorum': {
     reason:
       'An acknowledgement still counts for a quorum after the disk behind it was lost or damaged.',
-    pinned: { kind: 'ensemble', seed: 104 },
+    pinned: { script: 'pinned/disks' },
   },
   'damaged-record-hides-history': {
     reason:
       'A damaged record hides the records behind it from the checker, which then finds less ' +
       'than a member has promised.',
-    pinned: { kind: 'files', seed: 8 },
+    pinned: { script: 'pinned/disks' },
   },
   'damaged-history-id': {
     reason: 'A member with a damaged `historyId` may have read the copy beside its logs.',
-    pinned: { kind: 'ensemble', seed: 44 },
+    pinned: { script: 'pinned/disks' },
   },
   'damaged-log-after-cut': {
     reason: 'A damaged record may have any zxid, also one beyond a TRUNC or a SNAP.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/disks' },
   },
   'digest-mismatch-on-damaged-disk': {
     reason:
@@ -100,49 +100,54 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'A leader sends a snapshot before it has a quorum, without the logs before it. A later ' +
       'TRUNC into that snapshot makes the learner distrust an intact disk.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/disks' },
   },
   'zookeeper-names-its-tree': {
     reason:
       'ZooKeeper names the zxid of its tree in a vote and in ACKEPOCH, also if its log is not ' +
       'durable that far.',
-    pinned: { kind: 'ensemble', seed: 30 },
+    pinned: { script: 'pinned/disks' },
+  },
+  'fork-beside-zookeeper': {
+    reason:
+      'A leader that runs ZooKeeper admits any history. A member with a wrong disk ends its link ' +
+      'only when the digest of a TRUNC shows the fork.',
+    pinned: { script: 'pinned/disks' },
   },
 
   // Leaders and configurations
   'vote-while-storing': {
     reason:
       'A member may pass on a configuration from another vote while it stores that configuration.',
-    pinned: { kind: 'ensemble', seed: 27 },
+    pinned: { script: 'pinned/leaders' },
   },
   'configuration-without-transaction': {
     reason:
       'An epoch can begin with a configuration whose transaction is lost. A member reads it ' +
       'from its configuration file, which a recovered copy does not have.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/leaders' },
   },
   'former-voter-leads': {
     reason:
       'A former voter may lead once, to activate the configuration that excludes it, or because ' +
       'it has missed that commit.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/leaders' },
   },
   'new-lines-after-accepted-loss': {
     reason:
       'After `accept-loss`, a leader with new `server.N` lines needs no quorum of the old lines.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/leaders' },
   },
   'late-leader-of-old-epoch': {
     reason:
       'A leader that begins to serve after the leader of a later epoch lacks the commits of ' +
       'that epoch.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/leaders' },
   },
-  'sync-across-reconfig': {
+  'configuration-mtime': {
     reason:
-      'A `sync` from before a change of the members may be confirmed by a quorum of the old ' +
-      'members.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+      'Each member sets the `mtime` of `/zookeeper/config` when it activates a configuration.',
+    pinned: { script: 'pinned/leaders' },
   },
 
   // Requests and watches
@@ -150,72 +155,72 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'A write of an old connection may be committed after a later handshake is answered, until ' +
       'the new connection is served.',
-    pinned: { kind: 'ensemble', seed: 10 },
+    pinned: { script: 'pinned/requests' },
   },
   'write-after-lost-move': {
     reason:
       'A write of an old connection may be proposed after a later handshake is answered, if an ' +
       'election has lost the move of the session.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/requests' },
   },
   'refused-reconfig': {
     reason:
       'A leader refuses a valid reconfiguration while another one is in progress, or if the new ' +
       'voters have no quorum.',
-    pinned: { kind: 'liveness', seed: 1 },
+    pinned: { script: 'pinned/requests' },
   },
   'moved-session-behind-follower': {
     reason:
       'A follower forwards a request that always fails in the place of a write from an ' +
       'observer, if the session has moved.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/requests' },
   },
   'throttled-write': {
     reason: 'A leader with tight limits refuses valid writes while too many are uncommitted.',
-    pinned: { kind: 'ensemble', seed: 3 },
+    pinned: { script: 'pinned/requests' },
   },
   'greedy-write-refused': {
     reason:
       'A valid write of the greedy client may exceed a size limit, which the model does not have.',
-    pinned: { kind: 'ensemble', seed: 15 },
+    pinned: { script: 'pinned/requests' },
   },
   'greedy-read-refused': {
     reason:
       'The answer to a valid read of the greedy client may exceed a limit, which the model does ' +
       'not have.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/requests' },
   },
   'keeper-write-beside-zookeeper': {
     reason: 'A leader that runs ZooKeeper does not know the writes of ClickHouse Keeper.',
-    pinned: { kind: 'ensemble', seed: 61 },
+    pinned: { script: 'pinned/requests' },
   },
   'permission-before-arguments': {
     reason:
       'With `enableEagerACLCheck`, a member may refuse a write for its permission before it ' +
       'sees the bad arguments.',
-    pinned: { kind: 'ensemble', seed: 30 },
+    pinned: { script: 'pinned/requests' },
   },
   'uncommitted-read': {
     reason:
       'A member in read-only mode may show transactions that were never committed, as in ZooKeeper.',
-    pinned: { kind: 'ensemble', seed: 34 },
+    pinned: { script: 'pinned/requests' },
   },
   'no-replay-at-tight-limits': {
     reason:
       'A member with tight limits may keep too few transactions to replay the missed events of ' +
       'persistent watches.',
-    pinned: { kind: 'ensemble', seed: 3 },
+    pinned: { script: 'pinned/requests' },
   },
   'withheld-event': {
     reason:
       'A watch is used up by an event that an ACL withholds, so its client still believes in it.',
-    pinned: { kind: 'ensemble', seed: 23 },
+    pinned: { script: 'pinned/requests' },
   },
   'znode-changed-before-step': {
     reason:
       'A roll-back writes the znode of the plan, also if another client has changed that znode ' +
       'before the step.',
-    pinned: { kind: 'subtree', seed: 91 },
+    pinned: { script: 'subtree/interruptions' },
   },
 
   // Time and availability
@@ -223,52 +228,70 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'After a short silence, a leader can be heard on one stream while TCP backs off on the ' +
       'other. Writes then pause for 3.3 s instead of 3 s.',
-    searched: '232 seeds of `--harm` with a paused leader.',
+    pinned: { script: 'pinned/harm' },
   },
   'elections-after-outage': {
     reason:
       'After an outage of the whole network, the streams resume at different times, so one ' +
       'election may not be enough.',
-    searched: '205 seeds of `--harm` with the network down.',
+    pinned: { script: 'pinned/harm' },
+  },
+  'leader-needs-slow-member': {
+    reason:
+      'A leader that is cut off from a part of the healthy quorum stays, even if it is slow or ' +
+      'needs a slow follower. Writes then take as long as that member does.',
+    pinned: { script: 'pinned/liveness' },
   },
   'paused-hold': {
-    reason: 'A paused member cannot close a held handshake after `electionHoldMs`.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    reason: 'A paused member cannot close a held handshake or connection in time.',
+    pinned: { script: 'pinned/availability' },
+  },
+  'hold-beside-zookeeper': {
+    reason:
+      'Without a lease, a member does not know when its leader has last heard of a session. So a ' +
+      'hold can leave a client less than a third of its timeout.',
+    pinned: { script: 'pinned/availability' },
   },
   'no-lease-beside-zookeeper': {
     reason:
       'ZooKeeper grants no lease, so a member that depends on it may answer a client whose ' +
       'session has expired.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/availability' },
   },
   'full-request-throttle': {
     reason:
       '`request_throttle_max_requests` asks for one queue, in which a greedy client delays the ' +
       'others until they disconnect.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/availability' },
   },
   'small-observer-master-limit': {
     reason:
       'A burst of writes can exceed a small `observerMaster.sizeLimit`, which ends the link to ' +
       'an observer without any fault.',
-    searched: '131 seeds of ensembles, and 53 with `--file-faults`.',
+    pinned: { script: 'pinned/availability' },
   },
   'zxids-exhausted': {
     reason:
       'A leader that has used up the zxids of its epoch ends its role and its connections ' +
       'without any fault.',
-    pinned: { kind: 'ensemble', seed: 38 },
+    pinned: { script: 'pinned/availability' },
   },
   'claim-after-fault': {
     reason:
       'A holder that could not hear its member may claim a lost lease for one session timeout.',
-    searched: '129 seeds of `--recipes`.',
+    pinned: { script: 'pinned/recipes' },
   },
   'claim-after-block': {
     reason:
       "With `lostWhen: 'expired'`, a holder whose session an operator has ended may claim its " +
       'lease for a third of the timeout.',
-    searched: '129 seeds of `--recipes`.',
+    pinned: { script: 'pinned/recipes' },
+  },
+  'item-of-lost-take': {
+    reason:
+      'A take without a lock deletes its item. If the consumer crashes or loses the reply, nobody ' +
+      'gets that item.',
+    pinned: { script: 'pinned/recipes' },
   },
 };
 
@@ -291,12 +314,13 @@ export type AllowanceId =
   | 'digest-mismatch-on-damaged-disk'
   | 'trunc-into-snapshot'
   | 'zookeeper-names-its-tree'
+  | 'fork-beside-zookeeper'
   | 'vote-while-storing'
   | 'configuration-without-transaction'
   | 'former-voter-leads'
   | 'new-lines-after-accepted-loss'
   | 'late-leader-of-old-epoch'
-  | 'sync-across-reconfig'
+  | 'configuration-mtime'
   | 'write-after-handshake'
   | 'write-after-lost-move'
   | 'refused-reconfig'
@@ -312,10 +336,13 @@ export type AllowanceId =
   | 'znode-changed-before-step'
   | 'leader-heard-on-one-stream'
   | 'elections-after-outage'
+  | 'leader-needs-slow-member'
   | 'paused-hold'
+  | 'hold-beside-zookeeper'
   | 'no-lease-beside-zookeeper'
   | 'full-request-throttle'
   | 'small-observer-master-limit'
   | 'zxids-exhausted'
   | 'claim-after-fault'
-  | 'claim-after-block';
+  | 'claim-after-block'
+  | 'item-of-lost-take';

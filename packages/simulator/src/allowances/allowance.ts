@@ -1,14 +1,12 @@
 /** A row of `allowance-table.ts`. */
-export type Allowance = {
+export interface Allowance {
   /** What passes, and why. */
   readonly reason: string;
   /** Whether the allowance hides a fault of the product. `--strict` withholds these. */
   readonly isKnownFault?: true;
-} & (
-  | { readonly pinned: PinnedSeed | PinnedScript }
-  /** The seeds that have not needed the allowance. It stays while its reason holds. */
-  | { readonly searched: string }
-);
+  /** A case that needs the allowance. Prefer a script: a change of the engine shifts the seeds. */
+  readonly pinned: PinnedScript | PinnedSeed;
+}
 
 /** A run that passes with an allowance, and fails without it. */
 export interface PinnedSeed {
@@ -16,7 +14,7 @@ export interface PinnedSeed {
   readonly seed: number;
 }
 
-/** A test file that asserts `allowances.counts['<id>']`. */
+/** A test file that uses `testing/pin.ts` for the id, or asserts `allowances.counts['<id>']`. */
 export interface PinnedScript {
   /** Its path in `src`, without `.test.ts`. */
   readonly script: string;

@@ -5,7 +5,11 @@ export class Allowances {
   /** How often the run has asked for each allowance. */
   readonly counts: Partial<Record<AllowanceId, number>> = {};
   /** The allowances that this run does not get. */
-  withheld: readonly AllowanceId[] = [];
+  withheld: readonly AllowanceId[];
+
+  constructor(withheld: readonly AllowanceId[] = []) {
+    this.withheld = withheld;
+  }
 
   /**
    * Returns whether a broken promise may pass. Call it last, when the promise is known to be broken

@@ -27,6 +27,7 @@ export class Configurations {
   readonly otherLists: Electorate[] = [];
   /** By epoch: the list of its leader, if that was one of those. */
   readonly #otherListOf = new Map<number, Electorate>();
+  readonly #otherListByText = new Map<string, Electorate>();
   readonly #history: InForce[];
   readonly #oracle: ModelOracle | null;
   /** By version: configurations that members reported as active before the commit was known. */
@@ -117,6 +118,14 @@ export class Configurations {
   lineOf(id: number): string | undefined {
     const asked = this.#asked.findLast(({ members }) => members.lines.has(id));
     return this.inForce.lines.get(id) ?? asked?.members.lines.get(id);
+  }
+
+  /** Returns the voters of these lines, and adds them to `otherLists` the first time. */
+  otherListOf(text: string): Electorate {
+    const list = this.#otherListByText.get(text) ?? new Electorate(readMembers(text));
+    this.#otherListByText.set(text, list);
+    if (!this.otherLists.includes(list)) this.otherLists.push(list);
+    return list;
   }
 
   /** Records the leader of an epoch, with its `EnsembleMember.otherList`. */

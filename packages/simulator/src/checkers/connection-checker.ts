@@ -46,7 +46,8 @@ interface Expected {
  * Checks the traffic of one connection against the committed history. Replies come in request order
  * and match the model at their zxid. No zxid is older than one that the session has seen. A `sync`
  * covers all writes acknowledged to any client. The connection receives exactly the events of its
- * watches, each before the first reply that shows the change.
+ * watches, each before the first reply that shows the change. A reply that says that the session
+ * has moved or ended, or that the connection is lost, promises nothing about its request.
  */
 export class ConnectionChecker implements ConnectionTap {
   readonly session: SessionRecord;
@@ -417,7 +418,9 @@ export class ConnectionChecker implements ConnectionTap {
       }
     }
     if (body !== null) {
-      forgetTime(answer.body);
+      const [shownStat, modelStat] = [statIn(body), statIn(answer.body)];
+      if (shownStat.mtime !== modelStat.mtime && history.allowances.allow('configuration-mtime'))
+        shownStat.mtime = modelStat.mtime;
       // Each member lists the servers in its own order.
       const { data } = answer.body as { readonly data: string };
       if (isSameMembersText(data, body.data)) Object.assign(body, { data });
@@ -567,15 +570,12 @@ export function forEachFrame(
   });
 }
 
-/** Without a transaction, members may activate a configuration at different times. */
 function describeMembers(read: ModelRead, reply: Reply): { readonly data: string } {
-  const body = describeReply(read, reply) as { readonly data: string };
-  forgetTime(body);
-  return body;
+  return describeReply(read, reply) as { readonly data: string };
 }
 
-function forgetTime(body: unknown): void {
-  Object.assign((body as { stat: { mtime: number } }).stat, { mtime: 0 });
+function statIn(body: unknown): { mtime: number } {
+  return (body as { stat: { mtime: number } }).stat;
 }
 
 /** Errors of a request that exceeds a limit. */

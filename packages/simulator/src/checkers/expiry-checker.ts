@@ -15,7 +15,8 @@ export interface ServedConnection {
  * Checks that a client is disconnected before its session expires (`guarantees.md`). It knows only
  * the packets of clients, the answers, and the ends of sessions. A *live* client has sent something
  * in each half of its timeout, during the last timeout before the expiry. It gets no answer to a
- * packet that it sends after the expiry is committed.
+ * packet that it sends after the expiry is committed. A session that its client closes does not
+ * expire, so the promise ends when the client sends closeSession.
  */
 export class ExpiryChecker {
   /** By session and epoch: when a leader has decided the expiry. */
@@ -54,7 +55,7 @@ export class ExpiryChecker {
   onAnswered(connection: ServedConnection, sentMs: number, isAllowed = (): boolean => false): void {
     const { name, session } = connection;
     const end = this.#ends.get(session.name);
-    if (end === undefined || sentMs <= end.committedMs) return;
+    if (session.isClosing || end === undefined || sentMs <= end.committedMs) return;
     const wasSilent = this.#heard.get(connection)?.silences.some(({ fromMs, untilMs }) => {
       return fromMs < end.decidedMs && untilMs > end.decidedMs - session.timeoutMs;
     });

@@ -6,6 +6,9 @@ import type { Configurations } from './configurations.ts';
  * Timeliness: a member that cannot reach its leader stops serving within `syncLimit` ticks, and so
  * does a leader that cannot reach a quorum or was removed. Checks the network from outside, twice
  * per tick.
+ *
+ * The time counts while the member runs, since a paused one answers nobody. It counts from the last
+ * change of the blocked directions, because packets may pass at each change.
  */
 export class IsolationChecker {
   readonly #members: readonly EnsembleMember[];

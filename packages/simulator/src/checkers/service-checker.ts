@@ -10,6 +10,9 @@ import type { Configurations } from './configurations.ts';
  * include a quorum with its data, must all serve within a time limit, despite faults elsewhere.
  * Checks the network from outside, twice per tick, and starts again after every change between
  * members.
+ *
+ * The promise assumes one configuration, and links that either work or are cut. It is not for a
+ * member whose disk is damaged or full. `--liveness` checks partial and permanent faults.
  */
 export class ServiceChecker {
   readonly #members: readonly EnsembleMember[];

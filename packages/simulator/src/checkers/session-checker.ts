@@ -20,6 +20,8 @@ import type { TouchedSessions } from './touched-sessions.ts';
  * A member may not let a local session expire within a session timeout of a packet that has arrived
  * there.
  *
+ * These promises end when the client sends closeSession: later packets do not extend the session.
+ *
  * A client that was silent for its whole timeout and comes back to a member can still expire,
  * because the leader does not know of it yet. An expiry is checked when the leader decides it, but
  * only a committed one counts. Timeouts are measured by the leader's clock, which may be a little
@@ -67,7 +69,6 @@ export class SessionChecker {
     const nowMs = this.#clock.monotonicMs();
     this.#decidedMs.set(`${name} ${leader.epoch}`, nowMs);
     for (const record of this.#records) {
-      // Requests behind an uncommitted closeSession do not extend the session.
       if (record.name !== name || record.isClosing) continue;
       const heardMs = this.#heard.newestKnownTo(leader, record);
       const [sinceMs, what] =

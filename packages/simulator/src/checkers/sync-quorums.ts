@@ -1,5 +1,4 @@
 import { demand, type Route } from '@meerkat/world';
-import type { Allowances } from '../allowances/allowances.ts';
 import { type EnsembleMember, electionPort, quorumPort } from '../members/ensemble-member.ts';
 import type { Configurations } from './configurations.ts';
 
@@ -10,17 +9,10 @@ import type { Configurations } from './configurations.ts';
 export class SyncQuorums {
   readonly #members: readonly EnsembleMember[];
   readonly #configurations: Configurations;
-  readonly #allowances: Allowances;
   /** By leader and learner: when the newest bytes that have arrived were sent. */
   readonly #heard = new Map<string, Map<string, number>>();
-  #changedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    members: readonly EnsembleMember[],
-    configurations: Configurations,
-    allowances: Allowances,
-  ) {
-    this.#allowances = allowances;
+  constructor(members: readonly EnsembleMember[], configurations: Configurations) {
     this.#members = members;
     this.#configurations = configurations;
   }
@@ -30,11 +22,6 @@ export class SyncQuorums {
     if (!isFromDialler || !isQuorumPort(port)) return;
     const learners = this.#heard.get(to) ?? new Map<string, number>();
     this.#heard.set(to, learners.set(from, Math.max(sentMs, learners.get(from) ?? 0)));
-  }
-
-  /** Records a change of the configuration. Syncs from before it may need either quorum. */
-  onMembersChanged(nowMs: number): void {
-    this.#changedMs = nowMs;
   }
 
   /** @throws Violation when a sync that was sent at `sentMs` must not be answered yet */
@@ -48,9 +35,7 @@ export class SyncQuorums {
         each.isQuorum(ids),
       );
     });
-    if (isConfirmed) return;
-    const isAllowed = sentMs <= this.#changedMs && this.#allowances.allow('sync-across-reconfig');
-    demand(isAllowed, 'a quorum confirms every sync', () => {
+    demand(isConfirmed, 'a quorum confirms every sync', () => {
       return `${connection} is answered, but no leader has heard a quorum since ${sentMs} ms`;
     });
   }

@@ -29,7 +29,7 @@ export class WireRules {
     onPledge: (member: EnsembleMember, pledge: Pledge) => void,
   ) {
     this.files = files;
-    this.syncs = new SyncQuorums(members, configurations, allowances);
+    this.syncs = new SyncQuorums(members, configurations);
     this.#allowances = allowances;
     this.#onPledge = onPledge;
     this.#members = new Map(members.map((member) => [member.host, member]));

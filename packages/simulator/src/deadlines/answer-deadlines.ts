@@ -11,6 +11,9 @@ import { patientLimitsOf } from '../members/rare-settings.ts';
  * Every request is answered within a bound, or its connection is closed, also while the pings of
  * the connection are answered; and after the faults have ended, a watch event reaches its client
  * soon after the member has applied the transaction.
+ *
+ * The bound is two ticks and the debt of the client's quota. It is five times `syncLimit` and five
+ * ticks during faults, for the greedy client, and for those that share its observer's link.
  */
 export class AnswerDeadlines {
   readonly #members: readonly EnsembleMember[];

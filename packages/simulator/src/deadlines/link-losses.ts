@@ -1,4 +1,5 @@
-import { Violation } from '@meerkat/world';
+import { demand } from '@meerkat/world';
+import type { Allowances } from '../allowances/allowances.ts';
 
 /**
  * Members of one version never refuse each other's packets: under any fault, a link or a role
@@ -8,11 +9,11 @@ import { Violation } from '@meerkat/world';
  * @param mayJoinForked whether the member has a wrong disk, in an ensemble with ZooKeeper members
  * @throws Violation when a member has another reason
  */
-export function checkLinkLoss(why: string, mayJoinForked: boolean): void {
-  // A leader that runs ZooKeeper admits any history, so only the digest of a TRUNC shows a fork.
-  if (mayJoinForked && why.includes('historyDifferent')) return;
+export function checkLinkLoss(why: string, mayJoinForked: boolean, allowances: Allowances): void {
   if (networkReasons.test(why) || ensembleReasons.test(why) || diskReasons.test(why)) return;
-  throw new Violation('members accept the packets of other members', why);
+  const isForked = mayJoinForked && why.includes('historyDifferent');
+  const isAllowed = isForked && allowances.allow('fork-beside-zookeeper');
+  demand(isAllowed, 'members accept the packets of other members', () => why);
 }
 
 /** A stream closed, or the peer is silent, slow or busy. Streams pile up during a long pause. */

@@ -5,7 +5,7 @@ import type { LimitTicks } from '../members/rare-settings.ts';
 
 /**
  * Checks that no role, learner connection or client connection is lost once the faults have ended
- * and all clients have been served for a while.
+ * and all clients have been served for a while. The greedy client may be disconnected at any time.
  */
 export class SteadinessChecker {
   /** How long an earlier fault may still have an effect. */

@@ -4,7 +4,14 @@
  */
 
 import type { HostPort } from '@meerkat/client/browser';
-import { defaultEnsembleConfig, listSnapshots, type RoleDetail, zxidIn } from '@meerkat/engine';
+import {
+  defaultEnsembleConfig,
+  formatQuorumConfig,
+  listSnapshots,
+  parseQuorumConfig,
+  type RoleDetail,
+  zxidIn,
+} from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { type Arrival, demand, type PeerFabricOptions, SeededRandom } from '@meerkat/world';
 import type { Allowances } from '../allowances/allowances.ts';
@@ -160,7 +167,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     const { members, fabric } = this;
     this.#isolation = new IsolationChecker(members, configurations, fabric, patienceMs);
     this.#handshakes = new HeldHandshakes(members, allowances);
-    this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs);
+    this.#holds = new HoldChecker(members, this.clients, fabric, tickTimeMs, allowances);
     this.#service = new ServiceChecker(members, configurations, fabric, settings);
     this.#beginChecks();
   }
@@ -219,7 +226,6 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
   }
 
   onAnswered(connection: ServedConnection, sentMs: number): void {
-    if (connection.session.isClosing) return;
     this.expiries.onAnswered(connection, sentMs, () => {
       return this.#unleased.has(connection) && this.allowances.allow('no-lease-beside-zookeeper');
     });
@@ -299,6 +305,15 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
     member.wipe();
     member.isDamaged = false;
     member.isEmpty = true;
+  }
+
+  /** Gives a member that is down these `server.N` lines. The checkers count its quorums by them. */
+  giveLines(member: EnsembleMember, text: string): void {
+    const { config } = member;
+    const members = parseQuorumConfig(text);
+    member.otherList = this.configurations.otherListOf(formatQuorumConfig(members));
+    member.members = members;
+    member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
   }
 
   /** Stops a member gracefully. */
@@ -431,13 +446,10 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#wire.files.onDistrusted(member);
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
-      onMembersChanged: (member, text) => {
-        this.#membership.onTold(member, text);
-        this.#wire.syncs.onMembersChanged(this.nowMs());
-      },
+      onMembersChanged: (member, text) => this.#membership.onTold(member, text),
       onLinkLost: ({ id, role, isDamaged }, why) => {
         const mayJoinForked = isDamaged && this.members.some(({ isJava }) => isJava);
-        this.#check('links', () => checkLinkLoss(`${id}: ${why}`, mayJoinForked));
+        this.#check('links', () => checkLinkLoss(`${id}: ${why}`, mayJoinForked, this.allowances));
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.
         const isLimited = this.settings.rare?.ensemble?.observerMasterBytesMax !== undefined;
         if (isLimited && role === 'following' && why.includes('reads too slowly'))

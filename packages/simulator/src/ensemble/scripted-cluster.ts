@@ -1,10 +1,4 @@
-import {
-  type EnsembleConfig,
-  formatQuorumConfig,
-  type MemberRole,
-  parseQuorumConfig,
-  type ReplicaConfig,
-} from '@meerkat/engine';
+import type { EnsembleConfig, MemberRole, ReplicaConfig } from '@meerkat/engine';
 import { assert } from '@meerkat/protocol';
 import {
   demand,
@@ -18,6 +12,7 @@ import {
   SeededRandom,
   type SimulatedPeerNetwork,
 } from '@meerkat/world';
+import type { AllowanceId } from '../allowances/allowance-table.ts';
 import type { SkippedCheckers } from '../checkers/skipped-checkers.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { ClusterConnection } from '../members/cluster-connection.ts';
@@ -29,8 +24,6 @@ import {
   type EnsembleMemberEvents,
 } from '../members/ensemble-member.ts';
 import { type EnsembleSettings, quietSettings } from '../members/ensemble-settings.ts';
-import { Electorate } from '../model/electorate.ts';
-import { readMembers } from '../model/model-members.ts';
 import type { ModelRead } from '../model/model-reads.ts';
 import type { ModelWrite } from '../model/model-tree.ts';
 import { create } from '../model/plain-requests.ts';
@@ -47,6 +40,8 @@ export interface ScriptedClusterOptions extends Partial<EnsembleSettings> {
   readonly resetMs?: number;
   /** Only for a script whose steps no event, such as `markDamaged` or `giveUp`, can describe. */
   readonly skipped?: SkippedCheckers;
+  /** The allowances that the checkers do not grant; none by default. */
+  readonly withheld?: readonly AllowanceId[];
 }
 
 /** The options for a script whose clients the model follows, on a network with jitter. */
@@ -88,8 +83,6 @@ export class ScriptedCluster {
   /** The members of `markDamaged`. */
   readonly #marked = new Set<EnsembleMember>();
   readonly #refusals: RegExp[] = [];
-  /** The lists of `giveLines`, by their text. */
-  readonly #lists = new Map<string, Electorate>();
   readonly #clients: SimulatedPeerNetwork;
 
   constructor(options: ScriptedClusterOptions = {}) {
@@ -101,6 +94,7 @@ export class ScriptedCluster {
       skipped,
       eventsOf: (checkers) => this.#eventsOf(checkers),
     });
+    this.world.allowances.withheld = options.withheld ?? [];
     this.clock = this.world.clock;
     this.fabric = this.world.fabric;
     this.members = this.world.members;
@@ -196,14 +190,7 @@ export class ScriptedCluster {
 
   /** Gives a member that is down these `server.N` lines, and tells the checkers. */
   giveLines(member: EnsembleMember, text: string): void {
-    const { config } = member;
-    const members = parseQuorumConfig(text);
-    const list = this.#lists.get(text) ?? new Electorate(readMembers(formatQuorumConfig(members)));
-    if (!this.#lists.has(text)) this.world.configurations.otherLists.push(list);
-    this.#lists.set(text, list);
-    member.otherList = list;
-    member.members = members;
-    member.config = { ...config, ensemble: config.ensemble && { ...config.ensemble, members } };
+    this.world.giveLines(member, text);
   }
 
   /** Tells the checkers that a member may end a link to another one for this reason. */

@@ -11,6 +11,7 @@ import {
   pick,
   SeededRandom,
   type SimulatedPeerNetwork,
+  Violation,
 } from '@meerkat/world';
 import { EnsembleWorld } from '../ensemble/ensemble-world.ts';
 import { OtherLists } from '../ensemble/other-lists.ts';
@@ -35,7 +36,7 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Draws the slowdowns and the holders of locks. */
   readonly #slow: SeededRandom;
   readonly #isSlow: boolean;
-  readonly #faults: PermanentFaults;
+  protected readonly faults: PermanentFaults;
   readonly #writers: readonly Writer[];
   readonly #network: SimulatedPeerNetwork;
   readonly #holders: LockHolder[] = [];
@@ -52,7 +53,7 @@ export class LivenessSimulation extends EnsembleWorld {
     this.#isSlow = this.#slow.percent(50);
     const { syncLimitTicks } = { ...defaultEnsembleConfig, ...this.settings.rare?.ensemble };
     const syncLimitMs = syncLimitTicks * this.tickTimeMs;
-    this.#faults = new PermanentFaults(this, random, this.#isSlow ? this.#slow : null, syncLimitMs);
+    this.faults = new PermanentFaults(this, random, this.#isSlow ? this.#slow : null, syncLimitMs);
     this.#boundMs = syncLimitMs + 2000;
     this.#lists = new OtherLists(random, this);
     const network = this.fabric.networkOf('writers', new ProcessClock(this.clock));
@@ -71,12 +72,12 @@ export class LivenessSimulation extends EnsembleWorld {
   run(): void {
     const random = this.#random;
     for (const member of this.#belonging) this.start(member);
-    this.#untilAllServe();
-    if (this.#slow.percent(50)) this.#takeLocks();
+    this.untilAllServe();
+    if (this.#slow.percent(50)) this.takeLocks();
     if (this.settings.spares > 0) reconfigure(this, random);
-    else if (random.percent(25)) this.#changeLists();
-    this.fabric.obstacles = this.#faults;
-    this.#faults.isProxied = random.percent(30);
+    else if (random.percent(25)) this.changeLists();
+    this.fabric.obstacles = this.faults;
+    this.faults.isProxied = random.percent(30);
     for (let steps = random.below(4); steps > 0; steps--) this.#disturb();
     this.#writeFor(random.below(3000));
     const kind = this.#isSlow ? this.#slow.below(100) : 50;
@@ -110,7 +111,7 @@ export class LivenessSimulation extends EnsembleWorld {
    * Starts some members with other lines, in a partition or beside a fault that passes. They keep
    * the lines, unless the promise would then not hold without any fault.
    */
-  #changeLists(): void {
+  protected changeLists(): void {
     this.#writeFor(100);
     const changed = this.#lists.change(this.#random.percent(50));
     const others = this.members.filter((each) => !changed.includes(each));
@@ -121,54 +122,54 @@ export class LivenessSimulation extends EnsembleWorld {
     if (!this.#isQuorum(this.#commonVoters)) {
       this.#lists.takeBack(changed);
       for (const member of changed) this.start(member);
-      this.#untilAllServe();
+      this.untilAllServe();
       this.#lists.forget();
     }
-    this.#untilAllServe();
+    this.untilAllServe();
   }
 
   #harmMinority(): void {
     const random = this.#random;
     const healthy = this.#strikeOutsideOfQuorum();
     this.#burst();
-    this.#demandWrites(healthy);
+    this.demandWrites(healthy);
     // A fault of a follower may show only at the next election.
     for (let steps = 1 + random.below(2); steps > 0; steps--) {
       this.#shake(healthy);
       this.#burst();
-      this.#demandWrites(healthy);
+      this.demandWrites(healthy);
     }
   }
 
   /** Ends the leader of an idle ensemble, whose likely successor has a slow disk. */
   #slowCandidateDown(): void {
-    this.#untilAllServe();
+    this.untilAllServe();
     const { leader } = this;
     const candidate = this.#commonVoters.findLast((each) => each !== leader);
     const healthy = this.#commonVoters.filter((each) => each !== candidate);
     if (!leader || !candidate || !this.#isQuorum(healthy)) return this.#harmMinority();
-    this.#faults.faulty.add(candidate);
-    this.#faults.slowDown([candidate], 'syncs slowly');
+    this.faults.faulty.add(candidate);
+    this.faults.slowDown([candidate], 'syncs slowly');
     this.#writeFor(idleMs, []);
     this.#restart(leader);
-    this.#demandWrites(healthy);
+    this.demandWrites(healthy);
   }
 
   /** Slows disks until the fast ones are one short of a quorum. */
   #slowMajorityDown(): void {
-    this.#untilAllServe();
+    this.untilAllServe();
     const followers = this.#commonVoters.filter((each) => each !== this.leader);
     // The likely successors come last, so they are either all slow or all fast.
     if (this.#slow.percent(50)) followers.reverse();
     const fast = followers.filter((_, index) => !this.#isQuorum(followers.slice(0, index + 1)));
     const slow = this.members.filter((each) => !fast.includes(each));
-    this.#faults.slowDown(slow, 'syncs slowly');
+    this.faults.slowDown(slow, 'syncs slowly');
     this.#demandSlowElection();
   }
 
   #slowAllDown(): void {
-    this.#untilAllServe();
-    this.#faults.slowDown(this.members);
+    this.untilAllServe();
+    this.faults.slowDown(this.members);
     this.#demandSlowElection();
   }
 
@@ -177,7 +178,7 @@ export class LivenessSimulation extends EnsembleWorld {
     const stepsMs =
       (slowElectionSteps + (this.#doListsDiffer ? newListSteps : 0)) *
       healthySyncMs *
-      this.#faults.slowestFactor;
+      this.faults.slowestFactor;
     const leader = this.leader ?? pick(this.#random, this.#belonging);
     const crashedMs = this.nowMs();
     this.crash(leader, 'kill');
@@ -200,14 +201,14 @@ export class LivenessSimulation extends EnsembleWorld {
         return `after ${waitedMs} ms: ${this.describeMembers()}`;
       });
     }
-    if (this.#faults.slowUnderLoad.size > 0) return;
+    if (this.faults.slowUnderLoad.size > 0) return;
     // A member waits for its disk at its start.
     const waited = this.members.find((each) => each !== leader && each.wasPausedSince(beganMs));
     demand(waited === undefined, 'no thread waits for a sync', () => `that of ${waited?.id} does`);
   }
 
   /** Gives each member two clients that hold locks. One of them can reach no other member. */
-  #takeLocks(): void {
+  protected takeLocks(): void {
     const random = this.#slow;
     const elsewhere = (last: EnsembleMember): EnsembleMember => {
       const healthy = this.members.filter((each) => each.isServing && this.#isWell(each));
@@ -249,14 +250,14 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Whether a member has no fault, and reaches its leader through a master without one. */
   #isWell(member: EnsembleMember): boolean {
     const { fabric, leader, members } = this;
-    if (this.#faults.faulty.has(member)) return false;
+    if (this.faults.faulty.has(member)) return false;
     const masterId = member.replica?.member?.learnerMasterId;
     const master = members.find(({ id }) => id === masterId) ?? leader;
     if (master === undefined || master === member) return true;
     if (master !== leader && !this.#isWell(master)) return false;
     // Followers can wait on forgotten streams until `syncLimit` while their leader goes on: if it
     // is a quorum alone, or if their lines differ (`guarantees.md`).
-    const isForgotten = this.#faults.isForgottenSince(quorumPort, member.roleSinceMs);
+    const isForgotten = this.faults.isForgottenSince(quorumPort, member.roleSinceMs);
     if (leader !== undefined && leader !== member && isForgotten) {
       if (this.#isQuorum([leader])) return false;
       if (this.#doListsDiffer && this.allowances.allow('late-vote-with-other-lines')) return false;
@@ -267,7 +268,7 @@ export class LivenessSimulation extends EnsembleWorld {
   /** Lets one client write as much as the slowest link passes in up to 40 seconds. */
   #burst(): void {
     const random = this.#random;
-    const { slowestFactor } = this.#faults;
+    const { slowestFactor } = this.faults;
     if (slowestFactor === 1 || random.percent(30)) return;
     const bytes = Math.min(
       burstBytesMax,
@@ -313,12 +314,12 @@ export class LivenessSimulation extends EnsembleWorld {
       const rest = healthy.filter((each) => each !== member);
       if (member === undefined || !this.#isQuorum(rest)) continue;
       healthy = rest;
-      this.inject(() => this.#faults.strike(member));
-      if (random.percent(20)) this.inject(() => this.#faults.strike(member));
+      this.inject(() => this.faults.strike(member));
+      if (random.percent(20)) this.inject(() => this.faults.strike(member));
     }
     // An observer, or a voter of only some lists.
     const other = this.#belonging.find((each) => !this.#commonVoters.includes(each));
-    if (other !== undefined && random.percent(30)) this.inject(() => this.#faults.strike(other));
+    if (other !== undefined && random.percent(30)) this.inject(() => this.faults.strike(other));
     if (random.percent(40)) this.#forget(electionPort);
     return healthy;
   }
@@ -333,7 +334,7 @@ export class LivenessSimulation extends EnsembleWorld {
       this.logEvent(`${member.id} is told to step down`);
       return this.inject(() => member.replica?.member?.stepDown(null));
     }
-    if (this.#faults.faulty.has(member)) return this.inject(() => this.#faults.strike(member));
+    if (this.faults.faulty.has(member)) return this.inject(() => this.faults.strike(member));
     // A slow member is elected only if it has had the time to catch up.
     if (this.#isSlow && this.#slow.percent(50)) this.#writeFor(idleMs, []);
     this.#restart(member);
@@ -347,7 +348,7 @@ export class LivenessSimulation extends EnsembleWorld {
 
   #forget(port: number): void {
     this.logEvent(`the network forgets all streams to port ${port}`);
-    this.#faults.forget(port);
+    this.faults.forget(port);
   }
 
   /**
@@ -357,45 +358,47 @@ export class LivenessSimulation extends EnsembleWorld {
    * once for each such member that begins to lead. It may stay while it answers each request in
    * time, also those for a session or a linearizable read (`elections.md`).
    */
-  #demandWrites(healthy: readonly EnsembleMember[]): void {
+  protected demandWrites(healthy: readonly EnsembleMember[]): void {
     const writers = this.#writers.filter(({ member }) => healthy.includes(member));
     const beganMs = this.nowMs();
-    const largeBoundMs = (this.#faults.faulty.size + 2) * this.#boundMs;
+    const largeBoundMs = (this.faults.faulty.size + 2) * this.#boundMs;
     const lastMs = (kind: 'any' | 'large'): number =>
       Math.max(beganMs, ...writers.map(({ succeededMs }) => succeededMs[kind]));
     const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
-    const unproved = new Set(this.#faults.slowUnderLoad);
+    const unproved = new Set(this.faults.slowUnderLoad);
     const boundMs = this.#boundMs;
     let slowLeadsMs = 0;
     /** The last answer to a slow leader's own client. A follower's client waits twice as long. */
     let ownMs = 0;
     /** The first write that a leader with a hung disk has answered. */
     let unloggedMs = Infinity;
+    let hasNeededSlow = false;
     while (lastMs('large') < steadyMs() + boundMs || unloggedMs < Infinity) {
       this.#writeFor(stepMs);
-      if (this.#isSlowMemberNeeded(healthy)) return;
+      hasNeededSlow ||= this.#isSlowMemberNeeded(healthy);
       const nowMs = this.nowMs();
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
-      if (this.leader && this.#faults.slowUnderLoad.has(this.leader)) {
+      if (this.leader && this.faults.slowUnderLoad.has(this.leader)) {
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));
         ownMs = this.#writers.find(({ member }) => member === this.leader)?.answeredMs ?? 0;
       }
       const sinceMs = Math.max(lastMs('any'), slowLeadsMs);
       const waitedMs = nowMs - Math.max(sinceMs, Math.min(ownMs, sinceMs + boundMs));
       this.longestShare = Math.max(this.longestShare, waitedMs / boundMs);
-      const describe = (): string => `after ${waitedMs} ms: ${this.describeMembers()}`;
-      demand(waitedMs <= boundMs, 'a healthy quorum takes writes in time', describe);
       // A slow leader has the bound for each request.
       const slowMs = slowLeadsMs > lastMs('large') ? requestsPerLargeWrite * boundMs : 0;
-      demand(
-        nowMs - lastMs('large') <= largeBoundMs + slowMs,
-        'a healthy quorum takes large writes',
-        describe,
-      );
       if (this.leader?.isPaused !== false || this.leader.diskDelayMs === 0) unloggedMs = Infinity;
       else if (lastMs('any') > steadyMs() + 100) unloggedMs = Math.min(unloggedMs, lastMs('any'));
-      demand(nowMs - unloggedMs <= boundMs, 'a leader whose disk hangs gives way', describe);
-      demand(steadyMs() - beganMs <= 3 * largeBoundMs, 'the leadership comes to rest', describe);
+      const [broken] =
+        Object.entries({
+          'a healthy quorum takes writes in time': waitedMs <= boundMs,
+          'a healthy quorum takes large writes': nowMs - lastMs('large') <= largeBoundMs + slowMs,
+          'a leader whose disk hangs gives way': nowMs - unloggedMs <= boundMs,
+          'the leadership comes to rest': steadyMs() - beganMs <= 3 * largeBoundMs,
+        }).find(([, holds]) => !holds) ?? [];
+      if (broken === undefined) continue;
+      if (hasNeededSlow && this.allowances.allow('leader-needs-slow-member')) return;
+      throw new Violation(broken, `after ${waitedMs} ms: ${this.describeMembers()}`);
     }
   }
 
@@ -407,11 +410,11 @@ export class LivenessSimulation extends EnsembleWorld {
     const { leader, fabric } = this;
     if (leader === undefined) return false;
     const isReached = ({ host, isServing }: EnsembleMember): boolean =>
-      (isServing || !this.#faults.hasWrongMtu(leader)) &&
+      (isServing || !this.faults.hasWrongMtu(leader)) &&
       fabric.reaches(host, leader.host) &&
       fabric.reaches(leader.host, host);
     const reached = healthy.filter(isReached);
-    const slow = [...this.#faults.slow].filter((each) => each.isServing && isReached(each));
+    const slow = [...this.faults.slow].filter((each) => each.isServing && isReached(each));
     const fast = slow.includes(leader) ? reached : [leader, ...reached];
     return !this.#isQuorum(fast) && this.#isQuorum([...fast, ...slow]);
   }
@@ -427,8 +430,8 @@ export class LivenessSimulation extends EnsembleWorld {
   #heal(): void {
     this.logEvent('the faults end');
     for (const client of [...this.#writers, ...this.#holders.splice(0)]) client.close();
-    this.#faults.endSlowdowns();
-    for (const member of this.#faults.faulty) {
+    this.faults.endSlowdowns();
+    for (const member of this.faults.faulty) {
       this.crash(member, 'power');
       member.diskDelayMs = 0;
     }
@@ -436,13 +439,13 @@ export class LivenessSimulation extends EnsembleWorld {
     this.fabric.heal();
     this.#lists.takeBack(this.members);
     for (const member of this.#belonging) if (!member.isUp) this.start(member);
-    this.#untilAllServe();
+    this.untilAllServe();
     const areDisksIdle = (): boolean => this.members.every(({ replica }) => !replica?.diskBusyMs);
     this.runUntil(areDisksIdle, 2 * this.#boundMs, 'the slow syncs end', () => '');
     this.#demandHandover();
     for (let count = -1; count !== this.agreed.length; this.runFor(this.tickTimeMs)) {
       count = this.agreed.length;
-      this.#untilAllServe();
+      this.untilAllServe();
     }
     this.checkEnd();
   }
@@ -453,7 +456,7 @@ export class LivenessSimulation extends EnsembleWorld {
     for (const member of this.members)
       if (!this.configurations.has(member.id)) this.crash(member, 'kill');
     this.runFor(this.#boundMs);
-    this.#untilAllServe();
+    this.untilAllServe();
     const { leader } = this;
     const others = this.#belonging.filter((each) => each.isVoter && each !== leader);
     const canLead = ({ id }: EnsembleMember): boolean =>
@@ -471,7 +474,7 @@ export class LivenessSimulation extends EnsembleWorld {
    * Waits for all members. While their lines differ, it waits for the voters of all lists, except
    * those whose own lines lack the leader, or have a quorum that does not serve (`guarantees.md`).
    */
-  #untilAllServe(): void {
+  protected untilAllServe(): void {
     const haveOneList = !this.#doListsDiffer;
     const members = haveOneList ? this.#belonging : this.#commonVoters;
     const mayWait = ({ otherList }: EnsembleMember): boolean => {

@@ -142,7 +142,7 @@ export class LockHolder {
     );
     const { ms, isByRunningMember } = this.#disconnected;
     const toldMs = this.#isConnected ? nowMs : ms;
-    // A member that is paused or down cannot tell its client.
+    // The promise is that of a running member: one that is paused or down cannot tell its client.
     if (this.#isConnected ? this.#hasMemberRun : isByRunningMember) {
       demand(toldMs < nowMs, 'a client is disconnected before its session expires', () => text);
       const hadTime = nowMs - toldMs >= shareToMove * this.timing.timeoutMs;

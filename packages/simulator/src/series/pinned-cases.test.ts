@@ -9,25 +9,19 @@ import type { SeedOutcome } from './seed-job.ts';
 import { runSeries } from './seed-series.ts';
 import { summarize } from './series-summary.ts';
 
-/** The gate runs the seeds of these kinds, which are short. `PINNED_SEEDS=all` runs all. */
-const kindsOfGate = ['files', 'file-faults'];
-
 for (const id of allowanceIds) {
-  const row = allowanceTable[id];
-  if (!('pinned' in row)) {
-    test(`${id} has no pinned case, and names the seeds that were searched`, () => {
-      assert.match(row.searched, /\d+ seeds/);
+  const { pinned } = allowanceTable[id];
+  if ('script' in pinned) {
+    test(`${pinned.script} asserts that it needs ${id}`, () => {
+      const code = readFileSync(new URL(`../${pinned.script}.test.js`, import.meta.url), 'utf8');
+      const uses = [`pin('${id}'`, `pinFirstSeed('${id}'`, `allowances.counts['${id}']`];
+      assert.ok(uses.some((use) => code.includes(use)));
     });
-  } else if ('script' in row.pinned) {
-    const { script } = row.pinned;
-    test(`${script} asserts that it needs ${id}`, () => {
-      const code = readFileSync(new URL(`../${script}.test.js`, import.meta.url), 'utf8');
-      assert.ok(code.includes(`allowances.counts['${id}']`));
-    });
-  } else if (process.env.PINNED_SEEDS === 'all' || kindsOfGate.includes(row.pinned.kind)) {
-    const { pinned } = row;
+  } else {
     test(`seed ${pinned.seed} of ${pinned.kind} passes only with ${id}`, async () => {
-      const advice = `Find another seed with \`npm run simulate\`, or delete the allowance ${id}.`;
+      const kind = pinned.kind === 'ensemble' ? '' : ` --${pinned.kind}`;
+      const search = `npm run simulate --${kind} --without ${id} --until-failure`;
+      const advice = `Take the one at which \`${search}\` fails, or delete the allowance.`;
       const [granted, withheld] = [await run(pinned, []), await run(pinned, [id])];
       assert.equal(granted.failure?.message, undefined);
       assert.equal(withheld.failure?.name, 'Violation', `The seed needs no allowance. ${advice}`);

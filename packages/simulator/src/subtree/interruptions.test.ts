@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Journal } from '@meerkat/archive';
 import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
-import { asZxid } from '@meerkat/protocol';
+import { asZxid, Perms } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
+import type { AllowanceId } from '../allowances/allowance-table.ts';
+import { pin } from '../testing/pin.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { type Step, SubtreeCommand } from './subtree-command.ts';
@@ -76,23 +78,29 @@ class Script {
 
 /** Runs a script without other faults, and then all checkers. */
 function scripted(name: string, body: (script: Script) => Promise<void>): void {
-  test(name, async () => {
-    let isDone = false;
-    const world: SubtreeWorld = new SubtreeWorld(new SeededRandom(1), async (process) => {
-      if (process !== world.operator) return;
-      await process.zk.connected();
-      await body(new Script(world));
-      isDone = true;
-    });
-    await world.start();
-    await world.runUntil(
-      () => isDone,
-      60_000,
-      'a script ends',
-      () => name,
-    );
-    world.check();
+  test(name, () => runScript(body));
+}
+
+async function runScript(
+  body: (script: Script) => Promise<void>,
+  withheld: readonly AllowanceId[] = [],
+): Promise<void> {
+  let isDone = false;
+  const world: SubtreeWorld = new SubtreeWorld(new SeededRandom(1), async (process) => {
+    if (process !== world.operator) return;
+    await process.zk.connected();
+    await body(new Script(world));
+    isDone = true;
   });
+  world.allowances.withheld = withheld;
+  await world.start();
+  await world.runUntil(
+    () => isDone,
+    60_000,
+    'a script ends',
+    () => 'it still runs',
+  );
+  world.check();
 }
 
 function large(text: string): string {
@@ -353,3 +361,40 @@ for (const [mode, names] of [
     );
   }
 }
+
+pin('replaced-znode', 'a znode that is replaced just before its part', (withheld) =>
+  runScript(async (script) => {
+    await wrongValues(script);
+    const { fabric, members, operator, clients } = script.world;
+    const other = clients.find((each) => each !== operator) ?? assert.fail();
+    await script.run('begin', ['request', 3], () => {
+      for (const { host } of members) fabric.setSlow(operator.host, host, 300);
+      void other.zk.multi([
+        { op: 'delete', path: '/app/x' },
+        { op: 'create', path: '/app/x', data: 'newer' },
+      ]);
+    });
+  }, withheld),
+);
+
+pin('unanswered-part', 'a lost request whose change another client then makes', (withheld) =>
+  runScript(async (script) => {
+    await wrongValues(script);
+    await script.run('begin', ['request', 2]);
+    await script.zk.setData('/app/b', large('/app/b'));
+    await script.finish('rollBack');
+  }, withheld),
+);
+
+pin('znode-changed-before-step', 'a roll-back of a znode with a newer ACL', (withheld) =>
+  runScript(async (script) => {
+    await wrongValues(script);
+    await script.run('begin', ['request', 2]);
+    await script.zk.setAcl(
+      '/app/x',
+      openAcl.map((entry) => ({ ...entry, perms: Perms.all & ~Perms.admin })),
+    );
+    await script.run('resume', ['reply', 2]);
+    await script.finish('rollBack');
+  }, withheld),
+);

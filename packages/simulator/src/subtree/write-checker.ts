@@ -31,9 +31,10 @@ const fieldsOf = { create: [], set: ['data'], delete: ['data'], setAcl: ['acl'] 
 function checkOverwritten(truth: AttemptTruth, revision: Revision, field: Field): void {
   const { job, timeline } = truth;
   const { path, zxid, before } = revision;
-  const author = timeline
-    .revisions(path, 0, zxid - 1)
-    .findLast(({ type }) => type === 'create' || type === (field === 'data' ? 'set' : 'setAcl'));
+  const author = timeline.revisions(path, 0, zxid - 1).findLast(({ type, zxid, after }) => {
+    // A multi that replaces a znode is one revision, with the type of its first operation.
+    return after?.czxid === zxid || type === (field === 'data' ? 'set' : 'setAcl');
+  });
   if (author === undefined || truth.isOwn(author)) return;
   const expected = timeline.at(path, job.command === 'undo' ? job.badZxid : truth.plannedZxid);
   // States are compared by content, and the open ACL has many authors.

@@ -259,11 +259,11 @@ abstract class TakeOnceScenario extends QueueScenario {
 
   override checkEnd(): void {
     super.checkEnd();
-    // A consumer that loses its connection or crashes may lose an item.
     const lost = [...this.items].filter(([, item]) => item.isAcknowledged && item.taken === 0);
     const excuses = this.host.clients.reduce((sum, { interruptions }) => sum + interruptions, 0);
+    const isExplained = lost.length <= excuses * this.host.conditions.callers;
     this.demand(
-      lost.length <= excuses * this.host.conditions.callers,
+      lost.length === 0 || (isExplained && this.host.allowances.allow('item-of-lost-take')),
       'items are lost only with a connection',
       () => {
         return `${lost.map(([name]) => name).join()}, after ${excuses} interruptions`;

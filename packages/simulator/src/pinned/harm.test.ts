@@ -1,0 +1,44 @@
+/**
+ * The cases that need the allowances of `--harm` and `--crowd`. The rare ones depend on the timers
+ * of TCP, so the checker gets only a record of their costs.
+ */
+import assert from 'node:assert/strict';
+import type { AllowanceId } from '../allowances/allowance-table.ts';
+import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
+import * as costs from '../harm/allowed-costs.ts';
+import { crowdFaults } from '../harm/crowd-faults.ts';
+import { HarmRecord } from '../harm/harm-record.ts';
+import { HarmSimulation } from '../harm/harm-simulation.ts';
+import { pin, pinFirstSeed } from '../testing/pin.ts';
+
+const usual = { syncLimitMs: 10_000, tickTimeMs: 2000, roundTripsMs: 0, crowdMs: 0 };
+
+function emptyRecord(withheld: readonly AllowanceId[]): [HarmRecord, ScriptedCluster] {
+  const cluster = new ScriptedCluster({ withheld }).start();
+  return [new HarmRecord(cluster.world, cluster.leader, []), cluster];
+}
+
+pinFirstSeed('leader-without-timers', 'a leader whose timers are late', (seed) => {
+  const fault = crowdFaults['late timers of a leader'] ?? assert.fail();
+  return new HarmSimulation(seed, { 'late timers': { ...fault, drawDurationMs: () => 9000 } });
+});
+
+pin('late-join-after-handover', 'a record of a lost connection elsewhere', (withheld) => {
+  const [record] = emptyRecord(withheld);
+  record.newLeaders = 1;
+  record.lostConnections.push({ whose: 'others', timeoutMs: 30_000, text: 'it is closed' });
+  record.check('handover beside a bad link', costs.handoverBesideBadLink(), 0);
+});
+
+pin('leader-heard-on-one-stream', 'a record of 3.2 s without writes', (withheld) => {
+  const [record, cluster] = emptyRecord(withheld);
+  cluster.advance(3200);
+  record.noteLastWrite(0);
+  record.check('leader cut off', costs.silentLeader({ ...usual, silenceMs: 3100 }), 0);
+});
+
+pin('elections-after-outage', 'a record of two new leaders', (withheld) => {
+  const [record] = emptyRecord(withheld);
+  record.newLeaders = 2;
+  record.check('network down', costs.noQuorum({ ...usual, silenceMs: 12_000 }), 0);
+});
