@@ -60,6 +60,7 @@ export * from './store/lost-end.ts';
 export * from './store/ports.ts';
 export * from './store/prune.ts';
 export * from './store/repository.ts';
+export * from './store/roll-call.ts';
 export * from './store/segment.ts';
 export * from './store/store-errors.ts';
 export * from './store/stored-authors.ts';

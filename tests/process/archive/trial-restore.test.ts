@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { Repository, recordWriter } from '@meerkat/archive';
+import { readIdentity, writeIdentity } from '@meerkat/archive/member-files';
+import { nodeCodec, openStore } from '@meerkat/archive/node';
 import { runMeerkat, runMeerkatOk } from '../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
+import { RunningProgram } from '../../harness/running-program.ts';
 import { backup } from '../../support/archive/backup-commands.ts';
 import { connectedServer, listedLines } from '../../support/archive/stored-backup.ts';
 import { backupKeys, writeAndStore } from '../../support/archive/supervised-backup.ts';
@@ -25,6 +29,12 @@ async function assertRefused(command: readonly string[]): Promise<void> {
   const { code, stderr } = await runMeerkat(command);
   assert.notEqual(code, 0);
   assert.match(stderr, /the backup is of another server.*--clone.*--new-members/s);
+}
+
+async function assertRunning(command: readonly string[]): Promise<void> {
+  const { code, stderr } = await runMeerkat(command);
+  assert.notEqual(code, 0);
+  assert.match(stderr, /is of a server that still runs.*--clone.*stop all its members/s);
 }
 
 test('a restore into another standalone server ends the backup only with --new-members', async (t) => {
@@ -51,7 +61,7 @@ test('a restore into another standalone server ends the backup only with --new-m
   assert.equal((await listedLines(store)).length, 4);
 });
 
-test('a single backup also records its server, and a store without a record takes any', async (t) => {
+test('a single backup also records its server, and a store without a record needs an option', async (t) => {
   const store = temporaryDirectory('store');
   const { configuration } = await connectedServer(t);
   await backup(['now', configuration, '--store', store]);
@@ -63,5 +73,48 @@ test('a single backup also records its server, and a store without a record take
   await assertRefused(trial);
   await runMeerkatOk([...trial.slice(0, -1), '--new-members']);
   rmSync(join(store, 'writers'), { recursive: true });
+  const { stderr } = await runMeerkat(trial);
+  assert.match(stderr, /may be of a server that still runs.*--clone.*--new-members/s);
+  await runMeerkatOk([...trial, '--new-members']);
+});
+
+test('a copy with the host name and dataDir of a running server ends no backup', async (t) => {
+  const store = temporaryDirectory('store');
+  const config = { ...backupKeys(store), 'backup.drillInterval': 'never' };
+  const { server, zk } = await connectedServer(t, { config });
+  await zk.close();
+  await writeAndStore(server);
+  // This record and the permission make the store take the copy for its writer.
+  const file = await otherServer();
+  const dataDir = join(dirname(file), 'data');
+  mkdirSync(dataDir);
+  const identity = writeIdentity(dataDir, readIdentity(server.dataDirectory) ?? assert.fail());
+  const { objects } = await Repository.open(await openStore(store), nodeCodec(null));
+  await recordWriter(objects, identity);
+
+  const trial = restoreOf(file, store);
+  await assertRunning(trial);
+  await writeAndStore(server);
+  assert.equal((await listedLines(store)).length, 1);
+  await server.stop();
   await runMeerkatOk(trial);
+  assert.equal((await listedLines(store)).length, 2);
+});
+
+test('a separate archiver holds a restore back only while its member serves', async (t) => {
+  const store = temporaryDirectory('store');
+  const { server, configuration } = await connectedServer(t);
+  await backup(['now', configuration, '--store', store]);
+  const archiver = new RunningProgram(
+    ['backup', 'run', configuration, '--interval', '200ms'],
+    store,
+  );
+  t.after(() => archiver.close());
+  await archiver.printed(/archiving/);
+  const file = await otherServer();
+  mkdirSync(join(dirname(file), 'data'));
+  await backup(['join', file, '--store', store]);
+  await assertRunning(restoreOf(file, store));
+  await server.stop();
+  await runMeerkatOk(restoreOf(file, store));
 });

@@ -1,5 +1,5 @@
 import { type Clock, DiskError } from '@meerkat/engine';
-import { epochOf, formatZxid } from '@meerkat/protocol';
+import { asZxid, counterOf, epochOf, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { beginPhase } from '../base/phases.ts';
 import type { Chain } from '../store/chain.ts';
@@ -34,6 +34,8 @@ export class Archiver {
   readonly #log: MemberLog;
   #target: Target | null = null;
   #stored: LinePosition | null = null;
+  /** `ArchiverPorts.lastStatus`, until the store has answered. */
+  #inherited: ArchiverStatus | null;
   /** Rounds since another archiver has extended the chain. */
   #quietRounds = 0;
   /** Those of them in which the member's logs have not continued the chain. */
@@ -50,6 +52,7 @@ export class Archiver {
   constructor(ports: ArchiverPorts) {
     this.#ports = ports;
     this.#log = new MemberLog(ports.member);
+    this.#inherited = ports.lastStatus ?? null;
   }
 
   /**
@@ -93,8 +96,10 @@ export class Archiver {
   async #archive(): Promise<'archiving' | 'standby'> {
     const target = await this.#refresh();
     const { line, chain, guard } = target;
-    if (chain !== null && this.#mayAppend) await this.#drainSpool(target, chain);
+    if (!this.#mayAppend) await this.#ports.spool?.clear();
+    else if (chain !== null) await this.#drainSpool(target, chain);
     const position = chain && (await this.#findEnd(line, chain));
+    this.#inherited = null;
     const progress = await this.#ask(target);
     if (chain && position) await guard.requireSameElections(chain, position.zxid, progress);
     const { isLeader } = progress;
@@ -256,11 +261,22 @@ export class Archiver {
 
   async #fillSpool(): Promise<void> {
     const { spool, member } = this.#ports;
-    const position = (await spool?.end()) ?? this.#stored;
+    const position = (await spool?.end()) ?? this.#stored ?? this.#inheritedPosition();
     if (position === null || !this.#mayAppend) return;
     const progress = await member.ask();
     this.#target?.guard.requireKnownId(progress);
     await spool?.fill(position.lineNumber, this.#log.segments(position, progress));
+  }
+
+  /**
+   * The status has no record to compare with the member's. So the spool begins one transaction
+   * earlier, which it compares with the store when that is back.
+   */
+  #inheritedPosition(): LinePosition | null {
+    const { storedZxid = null, storedLine: lineNumber = null } = this.#inherited ?? {};
+    if (storedZxid === null || lineNumber === null) return null;
+    const isTransaction = counterOf(asZxid(storedZxid)) !== 0;
+    return { zxid: asZxid(isTransaction ? storedZxid - 1 : storedZxid), record: null, lineNumber };
   }
 
   #gapError(): ArchiveError {
@@ -276,8 +292,8 @@ export class Archiver {
       state,
       problem,
       updatedMs: clock.wallMs(),
-      storedZxid: this.#stored?.zxid ?? null,
-      storedLine: this.#stored?.lineNumber ?? null,
+      storedZxid: this.#stored?.zxid ?? this.#inherited?.storedZxid ?? null,
+      storedLine: this.#stored?.lineNumber ?? this.#inherited?.storedLine ?? null,
       completeMs: this.#completeMs,
       spoolBytes: spool?.sizeBytes ?? 0,
       isSpoolFull: state === 'spooling' && (spool?.isFull ?? true),
@@ -292,6 +308,8 @@ export interface ArchiverPorts {
   /** Called in each round, so that a store that was unmounted or replaced gets no objects. */
   openRepository(): Promise<Repository>;
   readonly spool?: Spool;
+  /** The last status of the member's previous archiver. The spool begins there in an outage. */
+  readonly lastStatus?: ArchiverStatus | null;
   /** Keeps a full backup while it is compared with the member. Default: in memory. */
   readonly stage?: Stage;
 }

@@ -60,6 +60,11 @@ export class Spool {
     }
   }
 
+  /** Removes all segments. */
+  async clear(): Promise<void> {
+    for await (const key of this.#objects.store.list('')) await this.#objects.store.remove(key);
+  }
+
   /** A damaged segment is treated like one that was never spooled. */
   #read(key: string): Promise<Segment | null> {
     return this.#objects

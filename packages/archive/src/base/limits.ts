@@ -74,6 +74,12 @@ export const backupLimits = {
   drillEntriesKept: 100,
   /** A store of up to this age at the first drill of a server gets the default period. */
   newStoreMs: 86_400_000,
+  /** Time between an archiver's checks for the call of a restore, unless its interval is less. */
+  callCheckMsMax: 5000,
+  /** A restore waits for two such checks, and for this time. */
+  callGraceMs: 2000,
+  /** Time between two checks of a restore for an answer. */
+  answerCheckMs: 500,
 } as const;
 
 /** The limits of the stores in a folder and in S3. */
@@ -88,6 +94,10 @@ export const storeLimits = {
   partBytes: 5_242_880,
   /** Number of keys in one answer of S3. */
   keysPerPageMax: 1000,
+  /** An archiver takes its folder for down when a call has not returned within this time. */
+  folderSilenceMsMax: 30_000,
+  /** The lowest speed of a folder's sync, by which a large object gets more time. */
+  folderBytesPerMsMin: 1000,
   /** A temporary file in a folder is removed when it has not changed for this time. */
   temporaryFileAgeMsMax: 3_600_000,
 } as const;

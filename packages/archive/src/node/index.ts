@@ -2,5 +2,6 @@
 export { AesCipher } from './aes-cipher.ts';
 export { FolderStore } from './folder-store.ts';
 export { nodeCodec } from './node-codec.ts';
-export { isBucket, openStore } from './open-store.ts';
+export { isBucket, openStore, openWatchedStore } from './open-store.ts';
 export { temporaryFile } from './temporary-file.ts';
+export { WatchedFolder } from './watched-folder.ts';

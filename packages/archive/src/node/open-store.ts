@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { ObjectStore } from '../store/ports.ts';
 import { FolderStore } from './folder-store.ts';
+import { WatchedFolder } from './watched-folder.ts';
 
 /** Whether an address is that of S3. */
 export function isBucket(address: string): boolean {
@@ -15,4 +16,10 @@ export async function openStore(address: string): Promise<ObjectStore> {
   throw new ArchiveError(
     `Cannot open the store: its address is ${address}, expected a folder or s3://bucket/folder`,
   );
+}
+
+/** Like `openStore`, but a folder that hangs fails after a while, as a bucket does. */
+export async function openWatchedStore(address: string): Promise<ObjectStore> {
+  const store = await openStore(address);
+  return isBucket(address) ? store : new WatchedFolder(store.address);
 }

@@ -89,6 +89,8 @@ export interface Writer {
   readonly format: 1;
   readonly host: string;
   readonly path: string;
+  /** The time between its checks of `calls/`. A single backup makes none. */
+  readonly callCheckMs?: number;
 }
 
 /** A test for each field of a document. */
@@ -173,7 +175,12 @@ export const pruneRecordShape: Shape<PruneRecord> = {
 };
 
 /** The fields of `Writer`. */
-export const writerShape: Shape<Writer> = { format: field.oneOf(1), host: text, path: text };
+export const writerShape: Shape<Writer> = {
+  format: field.oneOf(1),
+  host: text,
+  path: text,
+  callCheckMs: field.optional(field.natural),
+};
 
 /** The fields of `DrillEntry`. */
 export const drillEntryShape: Shape<DrillEntry> = {

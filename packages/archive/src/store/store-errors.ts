@@ -3,6 +3,9 @@ import { ArchiveError } from '../base/archive-error.ts';
 
 /** A store did not answer, or has refused a request. Another attempt may succeed. */
 export class StoreError extends ArchiveError {
+  /** Whether the system has not found a file or folder. */
+  readonly isMissing: boolean;
+
   /** @param action a verb and its object, as in `read /backup/repository.json` */
   constructor(
     action: string,
@@ -10,6 +13,7 @@ export class StoreError extends ArchiveError {
     advice = 'Check the address of the store, its free space, and the permissions of this process.',
   ) {
     super(`Cannot ${action}: ${reasonOf(cause)}. ${advice}`);
+    this.isMissing = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
   }
 }
 

@@ -4,15 +4,17 @@ import type { CheckedStore } from './checked-store.ts';
 import { type Writer, writerShape } from './documents.ts';
 import { returnDamage } from './store-errors.ts';
 
-/** Adds a data directory, unless the store has it. */
+/** Adds a data directory, unless the store has it with the same `callCheckMs`. */
 export async function recordWriter(
   objects: CheckedStore,
   { host, path }: Pick<Writer, 'host' | 'path'>,
+  callCheckMs?: number,
 ): Promise<void> {
-  const hash = objects.codec.sha256();
-  hash.update(utf8(`${host}:${path}`));
-  const key = `${folder}${hash.digest('hex')}.json`;
-  await objects.putDocument(key, { format: 1, host, path } satisfies Writer);
+  const writer: Writer = { format: 1, host, path, ...(callCheckMs && { callCheckMs }) };
+  await objects.putDocument(
+    `${folder}${objects.sha256(utf8(JSON.stringify(writer)))}.json`,
+    writer,
+  );
 }
 
 /** Returns the data directories; null for each whose record is damaged. */

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   ArchiveError,
@@ -10,6 +9,7 @@ import {
   Repository,
   requireEnd,
   type Source,
+  StoreError,
 } from '@meerkat/archive';
 import { AesCipher, isBucket, nodeCodec, openStore, temporaryFile } from '@meerkat/archive/node';
 import { storeCommand } from './store-commands.ts';
@@ -91,9 +91,10 @@ export async function namedSource({
 
 /** Unlike `Repository.exists`, it takes a missing folder for an empty one. */
 export async function hasRepository(store: ObjectStore): Promise<boolean> {
-  const isMissing = (error: NodeJS.ErrnoException) => error.code === 'ENOENT';
-  if (!isBucket(store.address) && (await access(store.address).catch(isMissing))) return false;
-  return Repository.exists(store);
+  return Repository.exists(store).catch((error: unknown) => {
+    if (error instanceof StoreError && error.isMissing && !isBucket(store.address)) return false;
+    throw error;
+  });
 }
 
 /** Whether a value of `--source` is a store or one of its lines. */

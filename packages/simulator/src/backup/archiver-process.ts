@@ -21,6 +21,8 @@ export class ArchiverProcess {
   readonly #host: ArchiverHost;
   /** Survives a crash. */
   readonly #spool = new MemoryStore();
+  /** Survives a crash too. */
+  #lastStatus: ArchiverStatus | null = null;
   readonly #spoolBytesMax: number;
   readonly #logs: DamagedLogs;
   readonly #damagePercent: number;
@@ -50,7 +52,8 @@ export class ArchiverProcess {
     const archiver = this.#newArchiver();
     for (let noted = ''; ; ) {
       this.#damage();
-      const text = describe(await archiver.runRound());
+      this.#lastStatus = await archiver.runRound();
+      const text = describe(this.#lastStatus);
       if (text !== noted) this.#note(text);
       noted = text;
       await host.sleep(host.intervalMs);
@@ -88,7 +91,8 @@ export class ArchiverProcess {
       }
     };
     const openRepository = () => Repository.open(store, codec);
-    return new Archiver({ member: { ...member, ask }, clock, spool, openRepository });
+    const lastStatus = this.#lastStatus;
+    return new Archiver({ member: { ...member, ask }, clock, spool, lastStatus, openRepository });
   }
 
   /** Aims at the transactions that are not stored yet, mostly after an election. */

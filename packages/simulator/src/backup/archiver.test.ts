@@ -165,6 +165,35 @@ test('the spool bridges purged logs, also across a restart of the archiver', asy
   assert.deepEqual(await boundsOf(line), [[0, 6]]);
 });
 
+test('an archiver that starts during an outage spools from its last status', async () => {
+  const { member, archiver, archiverOf, network, line } = await begun();
+  const stored = await archiver.runRound();
+  network.isDown = true;
+  // The status has to outlast an archiver that could not spool.
+  member.log(3, 4).freeBytes = 0;
+  const full = await archiverOf(member, stored).runRound();
+  member.freeBytes = Infinity;
+  const restarted = archiverOf(member, full);
+  assert.ok((await restarted.runRound()).spoolBytes > 0);
+  member.files.clear();
+  member.snapshot(4).log(4, 5);
+  network.isDown = false;
+  assert.equal((await restarted.runRound()).spoolBytes, 0);
+  assert.deepEqual(await boundsOf(line), [[0, 5]]);
+});
+
+test('a spool that has begun at the last status adds no other history to the store', async () => {
+  const { member, archiver, archiverOf, network, line } = await begun();
+  const restarted = archiverOf(member, await archiver.runRound());
+  network.isDown = true;
+  member.timeMs = 1;
+  member.log(1, 2, 3);
+  await restarted.runRound();
+  network.isDown = false;
+  await assert.rejects(restarted.runRound(), ForkError);
+  assert.deepEqual(await boundsOf(line), [[0, 2]]);
+});
+
 test('a spool leaves the last free space to the member, whose logs still close the gap', async () => {
   const { member, archiver, network, line } = await begun();
   network.isDown = true;
@@ -229,5 +258,11 @@ test('a member that may not archive does not fill a spool that it could never dr
   const archiver = archiverOf(other);
   await archiver.runRound();
   network.isDown = true;
-  assert.equal((await archiver.runRound()).spoolBytes, 0);
+  const status = await archiver.runRound();
+  assert.equal(status.spoolBytes, 0);
+  // After a restart it cannot know that, and empties the spool later.
+  const restarted = archiverOf(other, status);
+  await restarted.runRound();
+  network.isDown = false;
+  assert.equal((await restarted.runRound()).spoolBytes, 0);
 });

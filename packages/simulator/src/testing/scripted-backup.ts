@@ -1,6 +1,7 @@
 import {
   type ArchivedMember,
   Archiver,
+  type ArchiverStatus,
   CheckedStore,
   type Line,
   type MemberHistory,
@@ -31,7 +32,7 @@ export async function scriptedBackup(settings: Partial<RepositorySettings> = {})
     if (network.isDown) throw new StoreError('reach the store', 'it is down');
     return Repository.open(store, codec);
   }
-  function archiverOf(member: ScriptedMember): Archiver {
+  function archiverOf(member: ScriptedMember, lastStatus: ArchiverStatus | null = null): Archiver {
     const { spooled } = member;
     const space = {
       bytesMax: 1e6,
@@ -39,7 +40,7 @@ export async function scriptedBackup(settings: Partial<RepositorySettings> = {})
       freeBytes: () => member.freeBytes,
     };
     const spool = new Spool(new CheckedStore(spooled, codec), space);
-    return new Archiver({ member, clock, openRepository, spool });
+    return new Archiver({ member, clock, openRepository, spool, lastStatus });
   }
   return { store, clock, network, repository, line, openRepository, archiverOf };
 }

@@ -6,11 +6,14 @@ import {
   ArchiveError,
   Archiver,
   type ArchiverStatus,
+  answerCall,
   type BackupStatus,
+  backupLimits,
   CheckedStore,
   type Codec,
   DrillJournal,
   type ObjectStore,
+  openCalls,
   Repository,
   recordWriter,
   Spool,
@@ -22,7 +25,8 @@ import {
   requireJoined,
   writeStatus,
 } from '@meerkat/archive/member-files';
-import { FolderStore, isBucket, temporaryFile } from '@meerkat/archive/node';
+import { FolderStore, temporaryFile, WatchedFolder } from '@meerkat/archive/node';
+import { DiskError } from '@meerkat/engine';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server';
 import { archiverLimits } from '../../base/limits.ts';
 
@@ -56,6 +60,7 @@ export class LocalArchiver {
       clock: { wallMs: Date.now },
       openRepository: () => this.#open(),
       spool: openSpool(folder, codec, settings.spoolMb * 1e6),
+      lastStatus: readStatus(dataDir),
       stage: temporaryFile,
     });
   }
@@ -90,20 +95,38 @@ export class LocalArchiver {
     return status;
   }
 
+  /**
+   * Tells a restore elsewhere that the member still serves. Call it once per `callCheckMs`, beside
+   * the rounds, which can take long.
+   */
+  async answerCalls(): Promise<void> {
+    const { store, member, identity } = this.settings;
+    try {
+      for (const call of await openCalls(store)) {
+        await member.ask();
+        await answerCall((await this.#open()).objects, call, identity);
+      }
+    } catch (error) {
+      // The rounds report the store and the member.
+      if (!(error instanceof ArchiveError || error instanceof DiskError)) throw error;
+    }
+  }
+
   /** Only this process may touch the store, which can hang. */
   async #isOnDataDisk(): Promise<boolean> {
     const { store, member } = this.settings;
-    if (isBucket(store.address)) return false;
-    const paths = [store.address, member.folders.snapshots, member.folders.logs];
+    if (!(store instanceof WatchedFolder)) return false;
+    const device = await store.device();
+    const paths = [member.folders.snapshots, member.folders.logs];
     const stats = await Promise.all(paths.map((path) => stat(path).catch(() => null)));
-    const [device, ...others] = stats.map((each) => each?.dev);
-    return device !== undefined && others.includes(device);
+    return stats.some((each) => each?.dev === device);
   }
 
   async #open(): Promise<Repository> {
-    const { identity, store, codec } = this.settings;
+    const { identity, store, codec, intervalMs } = this.settings;
     const repository = requireJoined(identity, await Repository.open(store, codec));
-    if (!this.#isRecorded) await recordWriter(repository.objects, identity);
+    if (!this.#isRecorded)
+      await recordWriter(repository.objects, identity, callCheckMs(intervalMs));
     this.#isRecorded = true;
     return repository;
   }
@@ -121,6 +144,11 @@ export class LocalArchiver {
       if (!(error instanceof ArchiveError)) throw error;
     }
   }
+}
+
+/** Returns the time between two runs of `LocalArchiver.answerCalls`. */
+export function callCheckMs(intervalMs: number): number {
+  return Math.ceil(Math.min(intervalMs, backupLimits.callCheckMsMax));
 }
 
 /**

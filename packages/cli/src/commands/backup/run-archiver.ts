@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { bytesText } from '@meerkat/api/text';
 import { type ArchiverStatus, ForkError } from '@meerkat/archive';
 import { requireIdentity } from '@meerkat/archive/member-files';
-import { openStore } from '@meerkat/archive/node';
+import { openWatchedStore } from '@meerkat/archive/node';
 import { formatZxid } from '@meerkat/protocol';
 import { completeCommands } from '../../base/command-line.ts';
 import { archiverLimits } from '../../base/limits.ts';
@@ -13,7 +13,7 @@ import { openIndexer } from '../../past/open-indexes.ts';
 import { openCodec } from '../../past/open-repository.ts';
 import { dataFolders } from '../../past/open-source.ts';
 import { freeBuffers } from './free-buffers.ts';
-import { LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
+import { callCheckMs, LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
 
 /** The options of `backup run`. */
 export interface RunOptions {
@@ -36,6 +36,7 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
   const archiver = await createArchiver(local, options);
   const indexer = openIndexer(dataFolders(place));
   lowerPriority();
+  void keepAnswering(archiver);
   let printed: ArchiverStatus | undefined;
   for (;;) {
     const dueMs = performance.now() + options.interval;
@@ -58,6 +59,14 @@ export async function runArchiver(place: string, options: RunOptions): Promise<v
   }
 }
 
+/** Does not keep the process alive after the rounds have ended. */
+async function keepAnswering(archiver: LocalArchiver): Promise<never> {
+  for (;;) {
+    await delay(callCheckMs(archiver.settings.intervalMs), undefined, { ref: false });
+    await archiver.answerCalls();
+  }
+}
+
 async function createArchiver(local: LocalMember, options: RunOptions): Promise<LocalArchiver> {
   const { dataDir } = local;
   const identity = requireIdentity(dataDir);
@@ -66,7 +75,7 @@ async function createArchiver(local: LocalMember, options: RunOptions): Promise<
     ...options,
     dataDir,
     identity,
-    store: await openStore(identity.store),
+    store: await openWatchedStore(identity.store),
     codec: openCodec(identity.keyFile),
     member: local.archived(identity),
     intervalMs: options.interval,

@@ -4,11 +4,12 @@ import {
   type ArchivedMember,
   ArchiveError,
   type ArchiverStatus,
+  type ObjectStore,
   Repository,
   StoreError,
 } from '@meerkat/archive';
 import { readBackupFiles, requireIdentity, requireJoined } from '@meerkat/archive/member-files';
-import { isBucket, openStore } from '@meerkat/archive/node';
+import { isBucket, openStore, openWatchedStore } from '@meerkat/archive/node';
 import { DiskError, versionDirectory } from '@meerkat/engine';
 import { errorText } from '@meerkat/protocol';
 import type { ArchiverJob } from '@meerkat/server/members';
@@ -22,7 +23,7 @@ import { hasRepository, openCodec, openRepository } from '../../past/open-reposi
 import { DrillSchedule } from './drill-schedule.ts';
 import { freeBuffers } from './free-buffers.ts';
 import { joinByKey } from './join-by-key.ts';
-import { LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
+import { callCheckMs, LocalArchiver, lockArchiver, saveProblem } from './local-archiver.ts';
 import { ServerChannel } from './server-channel.ts';
 
 /** Archives, drills and prunes for the server that has started this process, until that ends. */
@@ -36,10 +37,11 @@ export async function runSupervised(): Promise<void> {
   const backup = new SupervisedBackup(withKey, server);
   await Promise.all([
     backup.keepArchiving(),
+    backup.keepAnswering(),
     backup.keepDrilling(),
     job.hasFirstData && watchStore(withKey, server),
   ]).catch((error: unknown) => {
-    // The channel and the other loop would keep the process alive.
+    // The channel and the other loops would keep the process alive.
     process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`, () => {
       process.kill(process.pid, 'SIGKILL');
     });
@@ -52,6 +54,8 @@ class SupervisedBackup {
   readonly #server: ServerChannel;
   readonly #member: ArchivedMember;
   #archiver: LocalArchiver | null = null;
+  /** Outlasts a refused archiver, since it knows whether a folder hangs. */
+  #store: ObjectStore | null = null;
   #last: ArchiverStatus | null = null;
   #hasLock = false;
   #logged: { problem: string | null; timeMs: number } | null = null;
@@ -87,6 +91,14 @@ class SupervisedBackup {
       }
       freeBuffers();
       await delay(pauseMs || Math.max(1, dueMs - performance.now()));
+    }
+  }
+
+  /** A member that the store refuses has no archiver, and no backup that a restore could end. */
+  async keepAnswering(): Promise<never> {
+    for (;;) {
+      await delay(callCheckMs(this.#job.intervalMs));
+      await this.#archiver?.answerCalls();
     }
   }
 
@@ -128,7 +140,8 @@ class SupervisedBackup {
   async #join(): Promise<LocalArchiver> {
     const { dataDir, ensemble, keyFile, intervalMs } = this.#job;
     const known = this.#archiver;
-    const store = known?.settings.store ?? (await openStore(this.#job.store));
+    this.#store ??= await openWatchedStore(this.#job.store);
+    const store = this.#store;
     const parts = { dataDir, member: this.#member, store, codec: openCodec(keyFile) };
     if (known !== null && !(await this.#isServing())) return known;
     const joinedStores = () => this.#server.ask('joinedStores');

@@ -1,29 +1,57 @@
+/** Keeps the timeline that a restore begins from ending the backup of other servers. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { ArchiveError, listWriters, type Repository } from '@meerkat/archive';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ArchiveError, callArchivers, listWriters, type Repository } from '@meerkat/archive';
 import { readBackupFiles } from '@meerkat/archive/member-files';
+import type { ReplicaConfig } from '@meerkat/engine';
 import { isSameDirectory } from '@meerkat/server/offline';
 
 /**
- * Checks that a standalone server is the one whose backup a store has. A restore begins a timeline,
- * which ends the backup of any other server. An ensemble is known by its `server.N` lines instead.
+ * Checks the names of a member against the store. A standalone server is known by its host name and
+ * `dataDir`; `planRestore` compares the `server.N` lines of an ensemble.
  *
- * @throws ArchiveError if the store has recorded only other hosts or data directories
+ * @throws ArchiveError if the store has recorded other servers, or none
  */
-export async function requireOriginal(dataDir: string, repository: Repository): Promise<void> {
+export async function requireOriginal(
+  { dataDir, ensemble }: ReplicaConfig,
+  repository: Repository,
+): Promise<void> {
   const { identity, isOwn } = await readBackupFiles(dataDir);
   if (isOwn && identity?.storeId === repository.settings.id) return;
   const writers = await listWriters(repository.objects);
+  if (writers.length === 0) {
+    throw new ArchiveError(
+      'Cannot restore: the backup may be of a server that still runs, and would continue from ' +
+        'this one. Its archivers are of an earlier release, and cannot be asked. ' +
+        'Pass --clone to meerkat restore for a copy beside the original, or --new-members if the original is gone.',
+    );
+  }
   const isHere = writers.some(
     (writer) => writer?.host === hostname() && isSameDirectory(writer.path, dataDir),
   );
-  if (isHere || writers.length === 0) return;
+  if (isHere || ensemble !== null) return;
   const places = writers.map((writer) =>
     writer === null ? 'a place whose record is damaged' : `${writer.host}:${writer.path}`,
   );
   throw new ArchiveError(
-    `Cannot restore: the backup is of another server (${places.join(', ')}), and would continue ` +
-      `from this one (${hostname()}:${resolve(dataDir)}). Pass --clone for a copy beside the ` +
-      'original, or --new-members if this server replaces it.',
+    `Cannot restore: the backup is of another server (${[...new Set(places)].join(', ')}), and ` +
+      `would continue from this one (${hostname()}:${resolve(dataDir)}). Pass --clone for a copy ` +
+      'beside the original, or --new-members if this server replaces it.',
+  );
+}
+
+/**
+ * Tells a copy with all names of its original from it. Writes to the store, and takes some seconds.
+ *
+ * @throws ArchiveError if a server that backs up to the store still serves
+ */
+export async function requireStopped({ objects }: Repository): Promise<void> {
+  const running = await callArchivers(objects, await listWriters(objects), delay);
+  if (running === null) return;
+  throw new ArchiveError(
+    `Cannot restore: the backup is of a server that still runs (${running.host}:${running.path}), ` +
+      'and would continue from this one. Pass --clone for a copy beside the original. To replace ' +
+      'the original, stop all its members first.',
   );
 }

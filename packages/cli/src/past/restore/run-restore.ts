@@ -19,7 +19,7 @@ import { adviceWithoutStore, continueBackup } from '../backup/continue-backup.ts
 import { splitPlace } from '../open-repository.ts';
 import { refusingUnverified } from '../unverified.ts';
 import { localMember, withLock } from './local-member.ts';
-import { requireOriginal } from './require-original.ts';
+import { requireOriginal, requireStopped } from './require-original.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { type Outcome, printRestore } from './restore-output.ts';
 import { openHistories, replacedId, repositoryOf, snapshotFile } from './restore-sources.ts';
@@ -122,8 +122,10 @@ async function restoreFirst(restore: Restore): Promise<Outcome> {
     newMembers: newMembers || clone || back,
   });
   const beginsLine = repository !== null && !clone;
-  if (beginsLine && !newMembers && !back && member.config.ensemble === null)
-    await requireOriginal(member.config.dataDir, repository);
+  if (beginsLine && !newMembers && !back) {
+    await requireOriginal(member.config, repository);
+    if (apply) await requireStopped(repository);
+  }
   const outcome = { kind: 'first', epoch: plan.epoch, plan, beginsLine } as const;
   if (!apply) return outcome;
   await member.stage(plan.snapshot(), plan.sizeBytes);
