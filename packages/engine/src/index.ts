@@ -44,6 +44,7 @@ export type { Member } from './replication/member.ts';
 export type { LearnerState } from './replication/member-status.ts';
 export { MemberCounters } from './replication/state/member-counters.ts';
 export { Membership } from './replication/state/membership.ts';
+export { opCodeOf } from './replication/wire/forwarded-request.ts';
 export { PacketReader, type PacketReceiver } from './replication/wire/packet-reader.ts';
 export { PacketType } from './replication/wire/packet-types.ts';
 export { dataReader, type ReceivedPacket } from './replication/wire/quorum-packet.ts';

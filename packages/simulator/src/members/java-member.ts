@@ -5,7 +5,7 @@
  *   meanwhile. The queue is lost when the link ends [ZOOKEEPER-4409, 4712]. It then votes and
  *   reconnects with the zxid of its tree.
  * - It applies the proposals in its log when a role has ended.
- * - It writes a snapshot before it leads.
+ * - It writes a snapshot before it leads, and answers the syncs of learners without a quorum.
  * - It has no history id, and does not prove its tree. It never backs off, and waits for
  *   `initLimit`.
  * - It sends none of Meerkat's additions (`java-wire.ts`).
@@ -16,6 +16,7 @@
 import {
   finishAdoption,
   type Member,
+  opCodeOf,
   type Replica,
   recordHeadBytes,
   recover,
@@ -25,7 +26,7 @@ import {
   type TransactionLog,
   zxidIn,
 } from '@meerkat/engine';
-import { asZxid, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, formatZxid, OpCode, type Zxid } from '@meerkat/protocol';
 import type { SimulatedPeerNetwork } from '@meerkat/world';
 import { speakLikeJava } from './java-wire.ts';
 
@@ -57,6 +58,7 @@ export function behaveLikeJava(
   precede(member, 'onRoleEnded', () => queue.lose());
   precede(member.context, 'settleTree', () => member.context.applyProposals());
   precede(member, 'close', () => queue.clear());
+  precede(member, 'onServing', () => answerSyncsAlone(member));
   precede(epochs, 'enter', () => {
     if (member.leaderId === ensemble.myId) writeSnapshot(member);
   });
@@ -121,6 +123,23 @@ class LogQueue {
     recent.clear();
     for (const bytes of logged) recent.add(bytes, 0, bytes.length, asZxid(zxidIn(bytes, 0)));
   }
+}
+
+/** `Leader.processSync`: a sync waits only for the earlier proposals. */
+function answerSyncsAlone(member: Member): void {
+  // biome-ignore lint/complexity/useLiteralKeys: the role is no public part of a member
+  const requests = member['leader']?.requests;
+  if (!requests) return;
+  const handleRequest = requests.handleRequest.bind(requests);
+  requests.handleRequest = (link, packet) => {
+    if (opCodeOf(packet) !== OpCode.sync) return handleRequest(link, packet);
+    // A leader asks nobody for a learner with which it is a quorum.
+    const { view } = member;
+    view.isQuorum = () => true;
+    const refusal = handleRequest(link, packet);
+    Reflect.deleteProperty(view, 'isQuorum');
+    return refusal;
+  };
 }
 
 /** `ZooKeeperServer.loadData`. Without it, a leader would keep the gap in its log. */

@@ -74,7 +74,7 @@ export const historyMutants: readonly Mutant[] = [
       test: 'a voter that is legitimately ahead of a follower cut off from its ensemble keeps its vote',
     },
     file: 'engine/replication/learner/learner.js',
-    find: 'this.#forwardedWrites.sync(onConfirmed);',
+    find: 'this.#forwardedWrites.confirmReads(onConfirmed);',
     replace: 'onConfirmed();',
   },
   {

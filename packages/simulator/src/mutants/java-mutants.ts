@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Deliberate faults in how a leader protects the logs of Java followers. */
+/** Deliberate faults in how a member protects data and clients beside ZooKeeper. */
 export const javaMutants: readonly Mutant[] = [
   {
     name: 'java-gap-not-repaired',
@@ -17,6 +17,14 @@ export const javaMutants: readonly Mutant[] = [
     file: 'engine/replication/learner-master/java-logs.js',
     find: 'this.#ends.get(sid) !== peerLastZxid',
     replace: '!this.#ends.has(sid)',
+  },
+  {
+    name: 'java-sync-believed',
+    fault: 'a learner passes a sync to a Java leader without a write before it',
+    detectedBy: { violation: 'a quorum confirms every sync' },
+    file: 'engine/replication/learner/forwarded-writes.js',
+    find: 'this.doesMasterConfirmSyncs || this.#isQuorumAsked',
+    replace: 'true',
   },
   {
     name: 'stop-without-waiting',

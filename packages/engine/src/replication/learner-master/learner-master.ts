@@ -221,6 +221,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const capabilities = {
       keeperMembers: keeperMembers.announced,
       logsMoves: hold.areMovesLogged,
+      confirmsSyncs: true,
       leaseKey: this.leases.offer(learner),
     };
     const isPadded = configText !== null && joinTimeout.isPadding;

@@ -8,6 +8,7 @@
  *
  * - Each pending request has an entry in `#sizes`. Without pending requests, no bytes are counted.
  * - Each pending sync of a client has a path in `#syncPaths`, and a null in `#syncAskers`.
+ * - No sync is answered before a quorum has confirmed the leader (`#beforeSync`).
  */
 import {
   assert,
@@ -66,13 +67,19 @@ interface ForwardingContext {
   readonly intake: ReplySink & Pick<ClientIntake, 'touchedSessions'>;
 }
 
+/**
+ * The sender of a sync: an observer that follows this member, a callback of this member itself, or
+ * null for one of its clients.
+ */
+type SyncAsker = LearnerHandler | (() => void) | null;
+
 export class ForwardedWrites implements WriteRoute {
   readonly pending: PendingTransactions = new PendingTransactions();
   readonly ownsSessions = false;
   readonly isReadOnly = false;
   readonly preparesSyncs = true;
-  /** Whether the leader is known to ask a quorum before it answers a sync. ZooKeeper does not. */
-  doesLeaderConfirmSyncs = false;
+  /** Whether the master is known to answer a sync only after a quorum has. ZooKeeper is not. */
+  doesMasterConfirmSyncs = false;
   largeBytes = 0;
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
@@ -92,17 +99,16 @@ export class ForwardedWrites implements WriteRoute {
   #sizesHead = 0;
   /** Paths of the pending syncs; null is a path, too. */
   readonly #syncPaths: Queue<string | null> = new Queue();
-  /**
-   * The sender of each pending sync: an observer that follows this member, a callback of this
-   * member itself, or null for one of its clients.
-   */
-  readonly #syncAskers: Queue<LearnerHandler | (() => void) | null> = new Queue();
+  /** The sender of each pending sync. */
+  readonly #syncAskers: Queue<SyncAsker> = new Queue();
   /** Pending revalidations. */
   readonly #revalidations: RevalidationQueue<ClientConnection | LearnerHandler> =
     new RevalidationQueue();
   readonly #observerRequests: ObserverRequests;
   readonly #limits: EnsembleLimits;
   readonly #sizesKeptMax: number;
+  /** Whether the outbox has the write of `#beforeSync`. */
+  #isQuorumAsked = false;
 
   /** @param outbox packets to the leader, sent at the end of the turn */
   constructor(outbox: JuteWriter, context: ForwardingContext) {
@@ -126,7 +132,7 @@ export class ForwardedWrites implements WriteRoute {
     const bodyStart = reader.position;
     if (type === OpCode.sync) {
       this.#syncPaths.push(reader.readNullableString());
-      this.#syncAskers.push(null);
+      this.#beforeSync(null);
     }
     const writer = this.#outbox;
     const before = writer.length;
@@ -150,19 +156,29 @@ export class ForwardedWrites implements WriteRoute {
     return sequence;
   }
 
-  /** Asks the leader for a sync on behalf of this member. */
-  sync(onAnswered: () => void): void {
+  /** See `WriteRoute`. Asks the leader for a sync on behalf of this member. */
+  confirmReads(onConfirmed: () => void): void {
+    this.#beforeSync(onConfirmed);
     writeSyncRequest(this.#outbox);
-    this.#syncAskers.push(onAnswered);
   }
 
   /**
-   * See `WriteRoute`. Every leader answers a sync only after its earlier proposals are committed.
-   * So a write before the sync makes a leader ask a quorum that would not do so by itself.
+   * Records the sender of a sync, and makes sure that the leader asks a quorum before it answers.
+   *
+   * Every leader answers a sync only after its earlier proposals are committed, so a write before
+   * the sync is enough. That write belongs to no session and fails, so no permission or quota
+   * applies to it. It leaves after all syncs of the turn have arrived, so they share it.
    */
-  confirmReads(onConfirmed: () => void): void {
-    if (!this.doesLeaderConfirmSyncs) writeFailingRequest(this.#outbox, this.#myId);
-    this.sync(onConfirmed);
+  #beforeSync(asker: SyncAsker): void {
+    this.#syncAskers.push(asker);
+    if (this.doesMasterConfirmSyncs || this.#isQuorumAsked) return;
+    this.#isQuorumAsked = true;
+    writeFailingRequest(this.#outbox, this.#myId);
+  }
+
+  /** Records that the outbox was sent. */
+  onSent(): void {
+    this.#isQuorumAsked = false;
   }
 
   /** See `WriteRoute`. */
@@ -210,7 +226,7 @@ export class ForwardedWrites implements WriteRoute {
     if (refusal !== null) return refusal;
     const type = opCodeOf(packet);
     assert(link.type === 'observer', 'a follower forwards only for observers', link.sid);
-    if (type === OpCode.sync) this.#syncAskers.push(link);
+    if (type === OpCode.sync) this.#beforeSync(link);
     else this.#observerRequests.add(packet);
     const sessionHi = sessionHiOf(packet);
     const sessionLo = sessionLoOf(packet);

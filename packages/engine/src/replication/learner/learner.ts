@@ -170,7 +170,7 @@ export class Learner
   /** See `RunningEpoch`: the leader answers a sync once a quorum has confirmed that it follows. */
   confirmQuorum(onConfirmed: () => void): void {
     assert(this.#phase === 'serving', 'only a learner that serves asks for a sync');
-    this.#forwardedWrites.sync(onConfirmed);
+    this.#forwardedWrites.confirmReads(onConfirmed);
   }
 
   /** Sends the packets written in this turn. */
@@ -184,6 +184,7 @@ export class Learner
     // The buffer is shared with `ForwardedWrites`, and the network keeps the bytes passed to it.
     const bytes = this.#outbox.toBytes();
     this.#outbox.clear();
+    this.#forwardedWrites.onSent();
     peers.send(this.#stream, bytes, 0, bytes.length);
   }
 
@@ -322,8 +323,8 @@ export class Learner
     this.#takeover.identity = claim;
     this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
     this.#context.hold.areMovesLogged = capabilities.logsMoves;
-    // An observer's claim may come from a follower of ZooKeeper, but then no moves are logged.
-    this.#forwardedWrites.doesLeaderConfirmSyncs = !this.#isObserver || capabilities.logsMoves;
+    // An observer master of 0.7.0 may follow ZooKeeper, and passes syncs on as they are.
+    this.#forwardedWrites.doesMasterConfirmSyncs = !this.#isObserver || capabilities.confirmsSyncs;
     this.#reports.isAllowed = true;
     this.#broadcast.needsEachAck = false;
     this.#takeover.configText = readConfigAfterClaim(data) ?? this.#takeover.configText;

@@ -88,7 +88,7 @@ export class ProgressReports {
 
   #sendSync(behindMs: number): void {
     this.#behindMs = behindMs;
-    this.#route.sync(() => {
+    this.#route.confirmReads(() => {
       assert(this.#behindMs !== null, 'one sync measures the delay');
       if (this.#isSyncLate) return this.#sendSync(this.#context.clock.monotonicMs());
       this.#behindMs = null;

@@ -26,7 +26,12 @@ test('a member announces the extensions that 0.7.0 asks for', () => {
     flagsOf((writer) => writeLearnerAddition(writer, learner, false)),
     ['takesHandover', 'confirmsEpoch', 'renewsLease', 'leavesEarly', 'answersEarly'],
   );
-  const capabilities = { keeperMembers: undefined, logsMoves: false, leaseKey: undefined };
+  const capabilities = {
+    keeperMembers: undefined,
+    logsMoves: false,
+    confirmsSyncs: false,
+    leaseKey: undefined,
+  };
   assert.deepEqual(
     flagsOf((writer) => writeLeaderAddition(writer, { claim, capabilities }, false)),
     ['takesProgress'],

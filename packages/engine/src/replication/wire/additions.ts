@@ -25,6 +25,8 @@ export interface LeaderCapabilities {
   readonly keeperMembers: readonly number[] | undefined;
   /** It logs the moves of sessions (`ElectionHold`). */
   readonly logsMoves: boolean;
+  /** It answers a sync only after a quorum has confirmed the leader, whichever program leads. */
+  readonly confirmsSyncs: boolean;
   /** The key with which this learner opens its second stream; absent if it gets no lease. */
   readonly leaseKey: number | undefined;
 }
@@ -113,6 +115,8 @@ export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
   const capabilities = {
     keeperMembers: Array.isArray(ids) ? ids.filter(Number.isInteger) : undefined,
     logsMoves: logsMoves === true,
+    // In 0.7.0, moves are logged only under a leader that runs Meerkat.
+    confirmsSyncs: fields.confirmsSyncs === true || logsMoves === true,
     leaseKey: Number.isSafeInteger(leaseKey) ? Number(leaseKey) : undefined,
   };
   return claim && { claim, capabilities };
