@@ -34,6 +34,8 @@ export type LearnerEndReason =
   | { readonly code: 'historyDamaged' }
   /** After a TRUNC to `zxid` the tree differs from the leader's. */
   | { readonly code: 'historyDifferent'; readonly zxid: number }
+  /** The tree contradicts the leader's digests since transaction `zxid`. */
+  | { readonly code: 'snapshotNeeded'; readonly leader: number; readonly zxid: number }
   /** The log has no record that ends at the leader's zxid. */
   | { readonly code: 'truncateFailed' }
   /** The disk did not take the leader's history. */

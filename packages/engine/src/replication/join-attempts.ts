@@ -15,15 +15,19 @@ export class JoinAttempts {
     this.#masters = new ObserverMasterChoice(context.random);
   }
 
-  /** Returns the learner of the next attempt. An observer may join through a follower. */
-  newLearner(leader: number, isObserver: boolean): Learner {
+  /**
+   * Returns the learner of the next attempt. An observer may join through a follower.
+   *
+   * @param snapshotEpoch see `Learner`
+   */
+  newLearner(leader: number, isObserver: boolean, snapshotEpoch: number | null = null): Learner {
     const { ensemble, view, joinTimeout, trust } = this.#context;
     // A leader may need a former voter before any follower serves.
     this.masterId =
       isObserver && ensemble.observerMasterPort !== 0 && !trust.isFormerVoter(ensemble.myId)
         ? this.#masters.next(votersOf(view.current.config), leader, joinTimeout.failedRoles)
         : null;
-    return new Learner(this.#context, leader, isObserver, this.masterId);
+    return new Learner(this.#context, leader, isObserver, this.masterId, snapshotEpoch);
   }
 
   /** Returns the pause before the next election, ms. */

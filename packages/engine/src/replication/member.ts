@@ -6,6 +6,7 @@
  *  In state  the member                        and becomes  when
  *  settling  makes its log and its tree agree  electing     they agree
  *                                              pausing      as observer, or after failures
+ *                                              joining      its leader has to replace its tree
  *  pausing   waits for a timer                 electing     the time is over
  *  electing  exchanges votes                   joining      a leader is elected or designated
  *                                              electing     an operator accepts a loss
@@ -225,7 +226,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
   onRoleEnded(reason: RoleEndReason, nextLeader: number | null): void {
     if (this.#state.kind === 'closed') return;
     if (this.#onStopped !== null) return this.close();
-    const { storage, applier, trust, joinTimeout, backoff, hold, lease, clock, state } =
+    const { storage, applier, trust, joinTimeout, backoff, hold, lease, clock, state, intake } =
       this.context;
     const { running } = this;
     assert(running !== null, 'only a running role ends');
@@ -235,7 +236,11 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const from = this.#state;
     assert(from.kind === 'joining' || from.kind === 'serving', 'a role has begun');
     const elapsedMs = clock.monotonicMs() - from.sinceMs;
+    const hasAsked = from.kind === 'joining' && this.learner?.snapshotEpoch !== null;
+    const asksForSnapshot = reason.code === 'snapshotNeeded' && !hasAsked;
     this.#becomeSettling(nextLeader);
+    // The replies of this turn may show the tree.
+    if (reason.code === 'snapshotNeeded' || reason.code === 'treeDifferent') intake.dropClients();
     if (from.kind === 'joining') joinTimeout.onAttemptFailed(elapsedMs);
     else {
       this.context.attempt(() => trust.forget());
@@ -245,7 +250,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
       backoff.onServed(state.lastProcessedZxid, offeredZxid);
     }
     if (running instanceof Leader) backoff.onLeadershipEnded(reason);
-    this.#elector.election.forgetOutcome();
+    if (!asksForSnapshot) this.#elector.election.forgetOutcome();
     // An old link may bring the votes of a candidate that nothing reaches, and that so never backs
     // off. A new one needs both directions.
     const silentLeader = silentLeaderOf(reason);
@@ -254,6 +259,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#reportRole({ electionMs: 0, syncMs: 0, sync: 'none' });
     this.context.duties.stop();
     hold.begin();
+    if (asksForSnapshot) return this.#becomeJoiningAgain(from.leaderId, running.epoch);
     this.#settle(mustReload, () => {
       const pauseMs =
         nextLeader === null ? this.#attempts.drawPauseMs(isObserver(this.context)) : 0;
@@ -382,6 +388,21 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     this.#state = { kind: 'joining', role, leaderId: vote.leader, sinceMs, electionMs };
     context.attempt(() => role.start());
     context.endTurn();
+  }
+
+  /**
+   * Asks the same leader for a snapshot, without an election: no vote shows the wrong tree, and a
+   * leader that has contradicted all its followers keeps its quorum. If the attempt fails, the
+   * files are loaded again, and the recovery decides whether they may vote.
+   */
+  #becomeJoiningAgain(leaderId: number, epoch: number): void {
+    const { context } = this;
+    if (this.#state.kind === 'closed') return;
+    assert(this.#state.kind === 'settling', 'a member joins again after its role has ended');
+    const role = this.#attempts.newLearner(leaderId, isObserver(context), epoch);
+    const sinceMs = context.clock.monotonicMs();
+    this.#state = { kind: 'joining', role, leaderId, sinceMs, electionMs: 0 };
+    context.attempt(() => role.start());
   }
 
   #becomeServing(detail: ServingDetail): void {

@@ -157,6 +157,15 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     this.#resetSessions();
   }
 
+  /** Closes all connections without their pending replies. Handshakes have none, and stay. */
+  dropClients(): void {
+    for (const connection of Array.from(this.connections.all())) {
+      if (connection.phase === ConnectionPhase.handshake) continue;
+      this.replies.forget(connection);
+      this.close(connection);
+    }
+  }
+
   /** Stops serving, but holds some connections. Their pending writes go to `route`. */
   hold(kept: ReadonlySet<ClientConnection>, route: WriteRoute): void {
     this.stopServing(kept);

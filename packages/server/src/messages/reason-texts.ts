@@ -37,6 +37,8 @@ const texts: {
     `the snapshot from the leader, server ${leader}, is larger or takes longer than allowed`,
   historyDamaged: () =>
     'the leader sent only the latest transactions, but the data of this server is damaged: it will ask for a snapshot',
+  snapshotNeeded: ({ leader, zxid }) =>
+    `the tree differs from the digests of leader ${leader} since transaction ${formatZxid(zxid)}: the server asks for a snapshot`,
   historyDifferent: ({ zxid }) =>
     `the data of this server differs from the leader's at ${formatZxid(zxid)}: it will get a snapshot`,
   truncateFailed: () =>

@@ -27,11 +27,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     isKnownFault: true,
     pinned: { kind: 'files', seed: 2 },
   },
-  'different-tree-served': {
-    reason: 'A follower that has logged `different tree` goes on serving that tree.',
-    isKnownFault: true,
-    pinned: { kind: 'files', seed: 7 },
-  },
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +
@@ -101,6 +96,18 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'A leader sends a snapshot before it has a quorum, without the logs before it. A later ' +
       'TRUNC into that snapshot makes the learner distrust an intact disk.',
     pinned: { script: 'pinned/disks' },
+  },
+  'snapshot-of-missed-epoch': {
+    reason:
+      'A snapshot of the start of an epoch does not name its last transaction. A leader that has ' +
+      'only that cannot tell whether a learner that has missed the epoch has the same history.',
+    pinned: { script: 'regressions/same-history' },
+  },
+  'snapshot-after-wrong-digest': {
+    reason:
+      'A learner whose last proposal has a wrongly predicted digest reports that one, so its ' +
+      "history seems to differ from the leader's.",
+    pinned: { script: 'regressions/different-trees' },
   },
   'zookeeper-names-its-tree': {
     reason:
@@ -301,7 +308,6 @@ export type AllowanceId =
   | 'false-gap'
   | 'lost-newest-log'
   | 'diff-across-lost-log'
-  | 'different-tree-served'
   | 'leader-without-timers'
   | 'late-join-after-handover'
   | 'late-vote-with-other-lines'
@@ -313,6 +319,8 @@ export type AllowanceId =
   | 'damaged-log-after-cut'
   | 'digest-mismatch-on-damaged-disk'
   | 'trunc-into-snapshot'
+  | 'snapshot-of-missed-epoch'
+  | 'snapshot-after-wrong-digest'
   | 'zookeeper-names-its-tree'
   | 'fork-beside-zookeeper'
   | 'vote-while-storing'

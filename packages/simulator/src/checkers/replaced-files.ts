@@ -12,16 +12,16 @@ import type { LinkListener } from './promise-checker.ts';
  * zxid of TRUNC or SNAP. A later recovery would mix the two histories.
  */
 export class ReplacedFiles {
+  /** See `LeadershipChecker.lastBefore`. */
+  readonly lastBefore: (zxid: number) => number;
   readonly #distrusted = new Map<EnsembleMember, readonly HistoryFile[]>();
-  readonly #lastBefore: (zxid: number) => number;
   readonly #onCut: CutListener;
   readonly #allowances: Allowances;
 
-  /** @param lastBefore see `LeadershipChecker.lastBefore` */
   constructor(lastBefore: (zxid: number) => number, onCut: CutListener, allowances: Allowances) {
     this.#allowances = allowances;
     this.#onCut = onCut;
-    this.#lastBefore = lastBefore;
+    this.lastBefore = lastBefore;
   }
 
   /** Records that a member does not trust its present files. */
@@ -61,7 +61,7 @@ export class ReplacedFiles {
     for (const { path } of before.filter(isLeft)) {
       const endZxid = lastZxidOf(member, path);
       // A snapshot of the start of an epoch is the state at the transaction before it.
-      const isAtCut = cut.type === PacketType.trunc && this.#lastBefore(endZxid) === cut.zxid;
+      const isAtCut = cut.type === PacketType.trunc && this.lastBefore(endZxid) === cut.zxid;
       if (endZxid <= cut.zxid || isAtCut) continue;
       const mayBeDamaged = member.hasDamagedFiles && !path.includes('/snapshot.');
       demand(mayBeDamaged && this.#allowances.allow('damaged-log-after-cut'), rule, () => {

@@ -5,6 +5,7 @@ import type { Allowances } from '../allowances/allowances.ts';
 import { type EnsembleMember, observerMasterPort } from '../members/ensemble-member.ts';
 import { memberStream, type StreamDecoder } from '../members/member-stream.ts';
 import type { Configurations } from './configurations.ts';
+import { NeedlessSnapshots } from './needless-snapshots.ts';
 import { checkVote, historyTypes, LinkPromises } from './promise-checker.ts';
 import type { ReplacedFiles } from './replaced-files.ts';
 import { SyncQuorums } from './sync-quorums.ts';
@@ -65,6 +66,7 @@ export class WireRules {
     const rules = [
       new LinkPromises(dialler, acceptor, this.#allowances),
       this.files.onLink(dialler),
+      new NeedlessSnapshots(dialler, acceptor, this.files.lastBefore, this.#allowances),
     ];
     let hasHistoryBegun = false;
     const decode = memberStream(port, {

@@ -73,6 +73,7 @@ export class FileLossSimulation {
     if (closedLogs.length > 0) leader.disk.remove(pick(random, closedLogs).path);
     // The other checkers would end the run at a gap, before the member can serve it.
     cluster.markForeign(absent);
+    cluster.expectRefusal(/snapshotNeeded/);
     cluster.start(absent).advanceTicks(5);
     this.#checkReturned(absent);
   }
@@ -81,11 +82,12 @@ export class FileLossSimulation {
     const { allowances } = this.cluster.world;
     const missing = missingOn(member, this.#paths);
     const describe = (): string => `${member.id} serves without ${missing.join()}`;
-    const isComplete = missing.length === 0 || allowances.allow('diff-across-lost-log');
-    demand(isComplete, 'a synchronised member has every committed transaction', describe);
+    demand(missing.length === 0, 'a synchronised member has every committed transaction', describe);
+    const gap = this.cluster.notices.find((text) => text.includes('different tree'));
+    const isWhole = gap === undefined || allowances.allow('diff-across-lost-log');
+    demand(isWhole, 'a leader sends a history without a gap', () => `${gap}`);
     const servesWrongTree = member.isServing && member.replica?.applier.isContradicted === true;
-    const passes = !servesWrongTree || allowances.allow('different-tree-served');
-    demand(passes, 'no member serves a tree that contradicts a digest', describe);
+    demand(!servesWrongTree, 'no member serves a tree that contradicts a digest', describe);
   }
 
   #writeAndLoseFiles(round: number): void {

@@ -55,7 +55,7 @@ class ScriptedLiveness extends LivenessSimulation {
 }
 
 pin('leader-needs-slow-member', 'a leader that is cut off from two of five', (withheld) => {
-  new ScriptedLiveness(1, withheld).needSlowFollower();
+  for (let seed = 1; seed <= 5; seed++) new ScriptedLiveness(seed, withheld).needSlowFollower();
 });
 
 pin('late-vote-with-other-lines', 'a holder that moves between forgotten followers', (withheld) => {

@@ -22,6 +22,7 @@ import {
 } from '../model/operations.ts';
 import { scriptedBackup } from '../testing/scripted-backup.ts';
 import { served, start } from '../testing/wrong-disks.ts';
+import { ignoreDigests, mispredict } from '../testing/wrong-trees.ts';
 
 /** Three members with `/busy`, and one session that follows the leader. */
 class Run {
@@ -76,15 +77,8 @@ class Run {
     return this;
   }
 
-  /** Lets the leader predict one wrong stat, as a fault that is not known yet would. */
   mispredict() {
-    const { outstanding } = this.cluster.leader.replica?.state ?? assert.fail();
-    const endChange = outstanding.endChange.bind(outstanding);
-    outstanding.endChange = (record) => {
-      outstanding.endChange = endChange;
-      record.pzxid++;
-      endChange(record);
-    };
+    mispredict(this.cluster.leader);
     return this;
   }
 
@@ -211,7 +205,8 @@ for (const [place, before] of Object.entries<(run: Run) => Run>({
 
 test('a restore passes the wrong prediction of a leader that goes on, as ZooKeeper does', async () => {
   const run = new Run();
-  Object.defineProperty(run.cluster.leader.replica?.applier, 'isContradicted', { value: false });
+  run.cluster.expectRefusal(/snapshotNeeded/);
+  ignoreDigests(run.cluster.leader);
   await run.mispredict().send(create('/a')).send(create('/b')).checkRestore();
   assert.equal(run.cluster.leader.replica?.applier.digestMismatches, 1);
 });

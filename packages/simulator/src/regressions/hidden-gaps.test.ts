@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listLogs, listSetAside, listSnapshots, typeIn } from '@meerkat/engine';
-import { OpCode } from '@meerkat/protocol';
+import { listLogs, listSetAside, listSnapshots } from '@meerkat/engine';
 import {
   ScriptedCluster,
   type ScriptedClusterOptions,
@@ -18,6 +17,7 @@ import {
   waitText,
   write,
 } from '../testing/wrong-disks.ts';
+import { spoilTree } from '../testing/wrong-trees.ts';
 
 /**
  * Three members with one log for `/first` and, in the next epoch, one for `later`. All are down.
@@ -198,20 +198,6 @@ test('when no member can prove its tree, an accepted one becomes that of all', (
 
 const withSpoiltTree = { skipped: { history: 'A member applies a changed transaction.' } };
 
-/** Makes a running member apply its next create with another time, as a fault of memory would. */
-function spoilTree({ replica }: EnsembleMember): void {
-  const { applier } = replica ?? assert.fail();
-  const apply = applier.apply.bind(applier);
-  applier.apply = (bytes, start, end, reply, known) => {
-    if (typeIn(bytes, start) === OpCode.createSession)
-      return apply(bytes, start, end, reply, known);
-    applier.apply = apply;
-    const copy = bytes.slice(start, end);
-    copy.set([(copy[27] ?? 0) ^ 1], 27);
-    return apply(copy, 0, copy.length, reply);
-  };
-}
-
 test('a leader whose tree contradicts its own log steps down', () => {
   const cluster = new ScriptedCluster(withSpoiltTree).start();
   const { leader } = cluster;
@@ -223,20 +209,6 @@ test('a leader whose tree contradicts its own log steps down', () => {
   write(cluster, '/next');
   assert.deepEqual(served(cluster, '/next'), [1, 2, 3]);
   assert.ok(cluster.members.every(({ replica }) => replica?.applier.isContradicted === false));
-});
-
-test('a follower logs its first different digest, and votes with its files instead of that tree', () => {
-  const cluster = new ScriptedCluster(withSpoiltTree).start();
-  const follower = cluster.first('following');
-  spoilTree(follower);
-  write(cluster, '/a', '/b');
-  const logged = cluster.notices.filter((line) => line.includes('different tree'));
-  assert.equal(logged.length, 1);
-  assert.match(logged[0] ?? '', /since transaction 0x100000002/);
-  cluster.leader.crash('kill');
-  cluster.advanceTicks(10);
-  write(cluster, '/c');
-  assert.equal(follower.replica?.applier.isContradicted, false);
 });
 
 test('a member without a database does not lead, even if the others still follow it', () => {
@@ -289,7 +261,8 @@ test('a cut to a transaction that only the snapshot of an epoch has needs no oth
 });
 
 test('an ensemble that has never had a write reports no files of another history', () => {
-  const cluster = new ScriptedCluster({ config: autocreate }).start(3, 2).start(1);
+  // Only a leader that runs ZooKeeper sends a snapshot for the same history.
+  const cluster = new ScriptedCluster({ config: autocreate, javaIds: [2, 3] }).start(3, 2).start(1);
   cluster.crash([cluster.leader], 'kill');
   cluster.until(
     () => cluster.members.filter(({ epoch, isServing }) => isServing && epoch === 2).length === 2,

@@ -76,6 +76,7 @@ export class EarlyCommits {
     if (zxid === undefined) return null;
     const hasKeptFiles =
       claim !== null &&
+      peerLastZxid >= 0 &&
       !trust.mayHaveForgotten(sid, claim, peerLastZxid) &&
       !trust.needsWholeHistory(sid, claim, peerLastZxid);
     if (!hasKeptFiles) return { zxid, isLogged: false };

@@ -178,7 +178,13 @@ export class LearnerMaster implements PeerStreamEvents {
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
     if (keeperMembers.hearLearner(learner, this.learners)) this.announceHistory();
-    const isLost = trust.needsWholeHistory(learner.sid, learner.claim, learner.peerLastZxid);
+    const { sid, claim, peerLastZxid } = learner;
+    const isLost = trust.needsWholeHistory(
+      sid,
+      claim,
+      peerLastZxid,
+      this.sync.hasSameTree(learner),
+    );
     if (this.sync.search(learner, isLost, resume)) return;
     const configText = formatQuorumConfig(config());
     this.#sendHistory(learner, configText);

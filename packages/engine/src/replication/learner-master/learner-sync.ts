@@ -19,7 +19,13 @@ import type { LearnerHandler } from './learner-handler.ts';
 import type { SyncStream } from './learner-outbox.ts';
 import { isUnreadableLog, LogRange } from './log-range.ts';
 import { LogSearch } from './log-search.ts';
-import { canCutLastEpoch, planSync, type SyncPlan, wholeState } from './sync-plan.ts';
+import {
+  canCutLastEpoch,
+  hasSameHistory,
+  planSync,
+  type SyncPlan,
+  wholeState,
+} from './sync-plan.ts';
 import { LogStream, RecentStream, SnapshotStream, StreamSequence } from './sync-streams.ts';
 
 export class LearnerSync {
@@ -81,6 +87,16 @@ export class LearnerSync {
     return !search.isOver;
   }
 
+  /**
+   * Whether a learner's zxid and digest both show this member's tree. A tree without a change has
+   * the same digest in every ensemble.
+   */
+  hasSameTree(link: LearnerHandler): boolean {
+    const { config, state } = this.#context;
+    if (!config.digestEnabled || link.peerDigest === null || state.tree.isUnchanged) return false;
+    return this.#hasSameHistory(link) && !areDifferent(link.peerDigest, state.tree.digest);
+  }
+
   /** Whether a search for this learner is running. The learner waits silently meanwhile. */
   isSearching(link: LearnerHandler): boolean {
     return this.#searches.has(link);
@@ -106,7 +122,8 @@ export class LearnerSync {
     if (plan.kind !== 'SNAP' && !plan.disk && !this.#mayKeepHistory(link, plan.kind, digest)) {
       plan = wholeState(lastZxid, recent);
     }
-    if (this.#isAccepted(keptZxid) || !this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
+    const isUnproven = this.#isAccepted(keptZxid) && !this.#sharesAcceptedTree(link);
+    if (isUnproven || !this.#isReadable(plan)) plan = wholeState(lastZxid, recent);
     const isInMemory = plan.from >= recent.first && plan.from <= recent.committedEnd;
     assert(isInMemory, 'a stream continues in memory, before the proposals', plan.from);
     assert(plan.kind === 'SNAP' || plan.disk === (range !== null), 'a plan on disk has its logs');
@@ -145,6 +162,13 @@ export class LearnerSync {
    */
   #isAccepted(zxid: Zxid): boolean {
     return zxid <= (this.#context.storage.history.record?.acceptedZxid ?? -1);
+  }
+
+  /** Whether a learner has the same history, and has taken part in the fork of an accepted loss. */
+  #sharesAcceptedTree(link: LearnerHandler): boolean {
+    const fork = link.claim?.marks.at(-1)?.[1];
+    const isOfFork = fork !== undefined && fork === this.#context.trust.claim.marks.at(-1)?.[1];
+    return isOfFork && this.#hasSameHistory(link);
   }
 
   /**
@@ -186,22 +210,31 @@ export class LearnerSync {
     if (this.#lost.has(link) || this.javaLogs.needsSnapshot(link)) return asZxid(-1);
     const { type, sid, peerLastZxid } = link;
     const { state, view } = this.#context;
-    if (this.#hasLedIdleEpoch(link)) return asZxid(state.lastProcessedZxid);
+    if (this.#hasSameHistory(link)) return asZxid(state.lastProcessedZxid);
     // A Java observer acknowledges a DIFF before it is on disk. Where its acknowledgement counts,
     // it gets a snapshot.
     const isCounted = type === 'observer' && view.isVoter(sid);
     return isCounted && peerLastZxid !== state.lastProcessedZxid ? asZxid(-1) : peerLastZxid;
   }
 
+  /** See `hasSameHistory`. A learner that runs ZooKeeper is treated as its own leaders treat it. */
+  #hasSameHistory({ claim, peerLastZxid }: LearnerHandler): boolean {
+    return (
+      claim !== null &&
+      hasSameHistory(peerLastZxid, claim, this.#endZxid, this.#context.trust.claim)
+    );
+  }
+
   /**
-   * Whether a learner is at the start of an epoch that has had no transaction since. Meerkat gets
-   * there only when a quorum has the history, so it is this member's. A snapshot would cost the
-   * learner the connections that it holds.
+   * This member's last committed transaction. If it has only loaded a snapshot, that is the zxid of
+   * the snapshot, which can be the start of an epoch.
    */
-  #hasLedIdleEpoch({ addition, peerLastZxid }: LearnerHandler): boolean {
-    const { hold, recent } = this.#context;
-    if (hold.limitMs === 0 || addition === null || !recent.hasCommitted) return false;
-    return counterOf(peerLastZxid) === 0 && peerLastZxid > recent.zxidOf(recent.committedEnd - 1);
+  get #endZxid(): Zxid {
+    const { state, recent, storage } = this.#context;
+    const zxid = asZxid(state.lastProcessedZxid);
+    if (counterOf(zxid) !== 0) return zxid;
+    if (recent.hasCommitted) return recent.zxidOf(recent.committedEnd - 1);
+    return asZxid(Math.max(0, storage.openedZxid));
   }
 
   /**

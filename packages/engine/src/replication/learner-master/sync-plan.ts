@@ -52,6 +52,30 @@ export function planSync(
 }
 
 /**
+ * Whether a learner has all transactions of a history that ends at `end`, and no other. The zxids
+ * can differ, because the tree of a leader is at the start of its epoch until the first write, and
+ * so are the snapshots of that tree. Such a zxid stands for the history with which a quorum has
+ * begun that epoch. Every later history has that one, unless it is a fork.
+ *
+ * @param peer the last zxid in the learner's log; -1 without a database
+ */
+export function hasSameHistory(
+  peer: Zxid,
+  claim: Pick<HistoryClaim, 'ownEpoch' | 'quorumEpoch' | 'marks'>,
+  end: Zxid,
+  own: Pick<HistoryClaim, 'marks'>,
+): boolean {
+  if (peer === end) return true;
+  // A member that has followed ZooKeeper has no marks.
+  const fork = claim.marks.at(-1)?.[1];
+  if (peer <= 0 || (fork !== undefined && fork !== own.marks.at(-1)?.[1])) return false;
+  if (peer > end) return counterOf(peer) === 0;
+  // Meerkat stores a quorum's epoch only beside the history with which that has begun. The epoch
+  // alone is no proof: ZooKeeper may have stored it first [ZOOKEEPER-4643].
+  return counterOf(end) === 0 && Math.min(claim.ownEpoch, claim.quorumEpoch) >= epochOf(end);
+}
+
+/**
  * Whether a learner can cut proposals that a later epoch has left out. They are of an epoch that
  * has begun with a quorum, so both histories are equal up to the leader's last transaction before
  * them. But the learner also needs files that lead to that transaction:

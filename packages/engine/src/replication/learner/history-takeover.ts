@@ -70,11 +70,14 @@ export class HistoryTakeover implements TimerListener {
   configText: string | null = null;
   readonly #context: MemberContext;
   readonly #events: TakeoverEvents;
+  readonly #isTreeWrong: boolean;
   #stage: Stage = 'awaited';
   #kind: 'none' | 'DIFF' | 'TRUNC' | 'SNAP' = 'none';
   #isMemoryStale = false;
 
-  constructor(context: MemberContext, events: TakeoverEvents) {
+  /** @param isTreeWrong whether a snapshot has to replace all files, which may have that tree */
+  constructor(context: MemberContext, events: TakeoverEvents, isTreeWrong: boolean) {
+    this.#isTreeWrong = isTreeWrong;
     this.#context = context;
     this.#events = events;
   }
@@ -136,7 +139,7 @@ export class HistoryTakeover implements TimerListener {
       if (zxid < 0) this.#fail({ code: 'syncInvalid', sync: 'SNAP', zxid });
       else {
         this.#kind = 'SNAP';
-        const sharedZxid = readSharedZxid(packet);
+        const sharedZxid = this.#isTreeWrong ? asZxid(0) : readSharedZxid(packet);
         this.#context.hold.abandon('history');
         this.#closeLog(() => this.#receive({ zxid, sharedZxid, epoch }));
       }

@@ -33,6 +33,7 @@ class World {
       counters: new MemberCounters(),
       durableZxid: 9 as Zxid,
       hold: { route: null },
+      applier: { differing: { zxid: 0 } },
       countAge: () => {},
       storage: { log, areFilesBehind: false, detachFiles: () => false, onCommitted: () => {} },
       recent: new Proxy(recent, {
@@ -55,6 +56,7 @@ class World {
       },
       observerMaster: null,
       afterFiles: (action) => action(),
+      onDigestDifferent: () => {},
       refuse: ({ type }) => this.left.push(`type ${type}`),
       disconnect: ({ code }) => this.left.push(code),
     });

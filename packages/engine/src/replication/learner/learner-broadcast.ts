@@ -29,6 +29,8 @@ export interface BroadcastHost {
   readonly observerMaster: ObserverMaster | null;
   /** Runs `action` when the small files are durable, and reads nothing until then. */
   afterFiles(action: () => void): void;
+  /** The tree differs from the digest of the last commit. The learner may disconnect. */
+  onDigestDifferent(): void;
   /** Disconnects because of a packet that the leader must not send. */
   refuse(packet: ReceivedPacket): void;
   /** Disconnects, and follows `nextLeader` next if it is given. */
@@ -39,6 +41,7 @@ export interface BroadcastHost {
 interface BroadcastContext
   extends Pick<MemberContext, 'config' | 'recent' | 'counters' | 'durableZxid' | 'countAge'> {
   readonly ensemble: Pick<EnsembleConfig, 'limits'>;
+  readonly applier: { readonly differing: { readonly zxid: number } };
   readonly hold: Pick<ElectionHold, 'route'>;
   readonly storage: Pick<
     MemberContext['storage'],
@@ -189,6 +192,8 @@ export class LearnerBroadcast {
     this.#context.countAge(this.#context.counters.propagationLatency, block, start);
     recent.commitNext();
     this.#route.applyCommitted(block, start, end, this.#context.hold.route);
+    if (this.#context.applier.differing.zxid === zxid) this.#follower.onDigestDifferent();
+    if (this.#follower.isOver) return;
     this.#follower.observerMaster?.onCommitted(block, start, end, zxid, leader);
     this.#committedCount++;
     this.#committedBytes += end - start;
@@ -214,7 +219,7 @@ export class LearnerBroadcast {
       const isAsBefore = this.#membership.activate(text, leader);
       this.commit(zxid, leader);
       if (!isAsBefore) return this.#follower.disconnect({ code: 'membersChanged' }, leader);
-      this.#follower.observerMaster?.listen();
+      if (!this.#follower.isOver) this.#follower.observerMaster?.listen();
     });
   }
 

@@ -26,7 +26,6 @@ import {
   assert,
   asZxid,
   epochOf,
-  formatZxid,
   JuteError,
   JuteWriter,
   makeZxid,
@@ -58,7 +57,8 @@ import { LearnerWatch, type WatchingLearner } from './learner-watch.ts';
 import { LeaseRenewal } from './lease-renewal.ts';
 import { ObserverMaster } from './observer-master.ts';
 import { ProgressReports } from './progress-reports.ts';
-import { ackEpochOf, learnerInfoOf } from './registration.ts';
+import { ackEpochOf, learnerInfoOf, snapshotRequest } from './registration.ts';
+import { TreeCheck } from './tree-check.ts';
 
 type Phase =
   | 'dialling'
@@ -80,6 +80,8 @@ export class Learner
     RunningEpoch
 {
   readonly watch: LearnerWatch;
+  /** The epoch in which this learner asks for a snapshot; null if it offers its own history. */
+  readonly snapshotEpoch: number | null;
   readonly #context: MemberContext;
   readonly #leader: number;
   readonly #isObserver: boolean;
@@ -91,6 +93,7 @@ export class Learner
   readonly #membership: LearnerMembership;
   readonly #broadcast: LearnerBroadcast;
   readonly #reports: ProgressReports;
+  readonly #treeCheck: TreeCheck;
   /** The observers that follow this member; null when it accepts none. */
   observerMaster: ObserverMaster | null = null;
   /** Null until the master has offered a lease. */
@@ -103,13 +106,19 @@ export class Learner
   #epoch = 0;
   /** Whether the next packet waits for the small files. */
   #isStoring = false;
-  #hasReportedDifference = false;
 
   /**
    * @param leader the id of the leader
    * @param master the id of the follower to observe through; null to connect to the leader
    */
-  constructor(context: MemberContext, leader: number, isObserver: boolean, master: number | null) {
+  constructor(
+    context: MemberContext,
+    leader: number,
+    isObserver: boolean,
+    master: number | null,
+    snapshotEpoch: number | null = null,
+  ) {
+    this.snapshotEpoch = snapshotEpoch;
     this.#context = context;
     this.#leader = leader;
     this.#isObserver = isObserver;
@@ -117,7 +126,7 @@ export class Learner
     const dataBytesMax = Math.max(ensemble.limits.proposalBytesMax, packetLimits.dataBytesMax);
     this.#reader = new PacketReader({ ...packetLimits, dataBytesMax }, this);
     this.#forwardedWrites = new ForwardedWrites(this.#outbox, context);
-    this.#takeover = new HistoryTakeover(context, this);
+    this.#takeover = new HistoryTakeover(context, this, snapshotEpoch !== null);
     this.#membership = new LearnerMembership(context, leader);
     this.#broadcast = new LearnerBroadcast(
       context,
@@ -127,6 +136,7 @@ export class Learner
       this,
     );
     this.#reports = new ProgressReports(context, this.#forwardedWrites, this.#broadcast);
+    this.#treeCheck = new TreeCheck(context, leader);
     const port = master === null ? null : context.ensemble.observerMasterPort;
     this.watch = new LearnerWatch(context, leader, this);
     this.#connector = new LeaderConnector(context, master ?? leader, port, this);
@@ -176,7 +186,6 @@ export class Learner
   /** Sends the packets written in this turn. */
   flush(): void {
     this.#broadcast.countCommitted();
-    if (this.#context.applier.isContradicted) this.#reportDifference();
     if (this.#phase === 'serving') this.#renewal?.report();
     this.observerMaster?.flush();
     if (this.#outbox.length === 0 || this.#stream === 0 || this.#phase === 'ended') return;
@@ -355,28 +364,36 @@ export class Learner
     });
   }
 
-  /**
-   * Logs once that the tree contradicts the leader's. Either can be wrong, so the member continues.
-   */
-  #reportDifference(): void {
-    if (this.#hasReportedDifference || this.#phase !== 'serving') return;
-    this.#hasReportedDifference = true;
-    const text =
-      `the tree of this member differs from that of leader ${this.#leader} since transaction ` +
-      `${formatZxid(this.#context.applier.differingZxid)}. Compare all members with meerkat doctor ` +
-      'before any of them is restarted';
-    this.#context.notice('different tree', this.#leader, text);
+  /** See `BroadcastHost`. While the history arrives, only its end is checked. */
+  onDigestDifferent(): void {
+    if (this.#phase === 'serving') this.#checkTree();
+  }
+
+  /** Disconnects if the tree has to be replaced. */
+  #checkTree(): void {
+    const { isContradicted, differingZxid: zxid } = this.#context.applier;
+    if (!isContradicted) return;
+    const learner = {
+      epoch: this.#epoch,
+      isServing: this.#phase === 'serving',
+      hasTakenSnapshot: this.#takeover.kind === 'SNAP',
+    };
+    if (!this.#treeCheck.needsSnapshot(learner)) return;
+    this.disconnect({ code: 'snapshotNeeded', leader: this.#leader, zxid });
   }
 
   /** Handles LEADERINFO: accepts the epoch unless a later one was accepted. */
   #onLeaderInfo(packet: ReceivedPacket): void {
     if (packet.type !== PacketType.leaderInfo) return this.refuse(packet);
-    const { epochs, trust, limits } = this.#context;
+    const { epochs, trust, limits, applier } = this.#context;
     const [epoch, { acceptedEpoch }] = [epochOf(packet.zxid), epochs];
     if (epoch < acceptedEpoch) {
       trust.hearEpoch(epoch);
       this.disconnect({ code: 'epochOutdated', epoch, acceptedEpoch });
     } else if (epoch >= limits.epochMax) this.disconnect({ code: 'epochInvalid', epoch });
+    // Without its last zxid, the learner must not help to begin an epoch.
+    else if (epoch !== (this.snapshotEpoch ?? epoch))
+      this.disconnect({ code: 'treeDifferent', zxid: applier.differingZxid });
     else this.#becomePromised(epoch);
   }
 
@@ -385,7 +402,8 @@ export class Learner
     const { lastZxid, keeperMembers } = this.#context;
     // ZooKeeper sends no claim. That of every leader with Keeper's writes allows reports.
     if (!this.#reports.isAllowed) keeperMembers.hearLeader();
-    if (!this.#takeover.begin(packet, lastZxid, this.#epoch)) this.refuse(packet);
+    const isUseful = this.snapshotEpoch === null || packet.type === PacketType.snap;
+    if (!isUseful || !this.#takeover.begin(packet, lastZxid, this.#epoch)) this.refuse(packet);
   }
 
   #handlePacket(packet: ReceivedPacket): void {
@@ -444,6 +462,13 @@ export class Learner
   #onNewLeader(packet: ReceivedPacket): void {
     const isExpected = this.#phase === 'syncing' && epochOf(packet.zxid) === this.#epoch;
     if (!isExpected) return this.refuse(packet);
+    const { applier, state } = this.#context;
+    // Only the commits that follow a snapshot of this leader can still be missing in a fuzzy tree.
+    if (applier.differingZxid !== 0 && this.#takeover.kind !== 'SNAP') {
+      applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+      this.#checkTree();
+    }
+    if (this.isOver) return;
     this.#membership.takeNewLeader(readNewLeaderConfig(packet));
     this.#becomePersisting();
   }
@@ -451,7 +476,13 @@ export class Learner
   #onUpToDate(packet: ReceivedPacket): void {
     if (this.#phase !== 'synced') return this.refuse(packet);
     const isAsBefore = this.#membership.activateNewLeader(this.#epoch);
-    if (!isAsBefore) this.disconnect({ code: 'membersChanged' });
+    if (!isAsBefore) return this.disconnect({ code: 'membersChanged' });
+    if (this.isOver) return;
+    // Commits that the leader made while it sent the snapshot have arrived before UPTODATE, so the
+    // tree is complete.
+    const { applier, state } = this.#context;
+    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+    this.#checkTree();
     if (!this.isOver) this.#becomeServing();
   }
 
@@ -484,7 +515,10 @@ export class Learner
     if (isNew) this.#context.acceptEpoch(epoch);
     this.#phase = 'promised';
     this.#epoch = epoch;
-    this.afterFiles(() => writeAckEpoch(this.#outbox, ackEpochOf(this.#context, isNew)));
+    this.afterFiles(() => {
+      const ack = this.snapshotEpoch === null ? ackEpochOf(this.#context, isNew) : snapshotRequest;
+      writeAckEpoch(this.#outbox, ack);
+    });
   }
 
   #becomeSyncing(lastZxid: Zxid): void {
@@ -519,15 +553,13 @@ export class Learner
 
   /** Acknowledges the proposals that have arrived since NEWLEADER, and accepts clients. */
   #becomeServing(): void {
-    const { state, applier, intake, epochs, ensemble, durableZxid } = this.#context;
+    const { state, intake, epochs, ensemble, durableZxid } = this.#context;
     assert(this.#phase === 'synced' && !intake.isServing, 'clients are served from UPTODATE on');
     assert(epochs.acceptedEpoch === this.#epoch, 'a learner has accepted no later epoch');
     this.#phase = 'serving';
     if (this.#renewal !== null) this.watch.grantDueMs = this.#context.clock.monotonicMs();
     writeBarePacket(this.#outbox, PacketType.ack, makeZxid(this.#epoch, 0));
-    // Commits that the leader made while it sent the snapshot have arrived before UPTODATE, so the
-    // tree is complete.
-    applier.compareDigestsFrom(state.lastProcessedZxid + 1);
+    this.#treeCheck.onServing();
     state.outstanding.clear();
     this.#broadcast.beginAcknowledging();
     this.#broadcast.isWithoutLog = this.#isObserver && !ensemble.observerLogs;

@@ -1,5 +1,5 @@
 /** A learner's two packets before the history (`Learner.registerWithLeader`). */
-import { counterOf } from '@meerkat/protocol';
+import { asZxid, counterOf } from '@meerkat/protocol';
 import { isVoter } from '../../quorum/quorum-config.ts';
 import type { TreeDigest } from '../../transactions/transaction-bytes.ts';
 import type { MemberContext } from '../state/member-context.ts';
@@ -39,6 +39,9 @@ export function ackEpochOf(context: MemberContext, isNew: boolean): AckEpoch {
     digest: config.digestEnabled ? lastDigestOf(context) : null,
   };
 }
+
+/** The ACKEPOCH of a learner without a database, which every leader answers with a snapshot. */
+export const snapshotRequest: AckEpoch = { lastZxid: asZxid(-1), currentEpoch: -1, digest: null };
 
 /**
  * The digest at the end of a history. A proposal has its own, which is compared with the tree when

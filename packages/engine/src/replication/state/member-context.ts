@@ -84,6 +84,8 @@ export class MemberContext implements MemberServices {
   readonly membership: Membership;
   /** Zxid of the last durable transaction. Roles only read it. */
   durableZxid: Zxid = asZxid(0);
+  /** The last leader that this member has left because of its digests (`TreeCheck`). */
+  contradicted: { readonly leader: number; readonly epoch: number } | null = null;
   readonly events: ReplicaEvents['ensemble'];
   /** Ends a turn that a timer has begun. */
   readonly endTurn: () => void;

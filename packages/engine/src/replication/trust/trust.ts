@@ -277,13 +277,21 @@ export class Trust {
   /**
    * Whether a learner needs the whole history at once: its zxids mean nothing in this one, or a
    * part could make it pass for intact.
+   *
+   * @param hasSameTree whether its digest shows that it has this member's tree
    */
-  needsWholeHistory(sid: number, claim: HistoryClaim | null, lastZxid: number): boolean {
+  needsWholeHistory(
+    sid: number,
+    claim: HistoryClaim | null,
+    lastZxid: number,
+    hasSameTree = false,
+  ): boolean {
     if (claim === null) return false;
     const evidence = this.#evidence();
     if (areForeign(evidence.own, claim) || (claim.files === 'empty' && lastZxid > 0)) return true;
     // No witness remembers an observer, so only its own files can show whose they are.
-    if (claim.files === 'unmarked' && !this.#member.view.isVoter(sid)) return true;
+    const isUnknown = claim.files === 'unmarked' && !hasSameTree;
+    if (isUnknown && !this.#member.view.isVoter(sid)) return true;
     const files = filesOf(sid, claim, witnessesOf(evidence));
     return files === 'lost' || files === 'older';
   }
