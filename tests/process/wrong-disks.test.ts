@@ -127,7 +127,8 @@ test('the doctor finds a hidden gap; a member heals it, and alone a server needs
     await ensemble.untilEqual();
     await ensemble.kill();
   }
-  for (const member of ensemble.members) rmSync(join(version2(member), 'historyId'));
+  for (const member of ensemble.members)
+    for (const name of ['historyId', 'chain']) rmSync(join(version2(member), name));
   rmSync(logFiles(version2(three))[0] ?? '');
   const doctor = await runMeerkat(['doctor', three.configPath]);
   assert.match(doctor.stdout, /^critical +data files +The tree differs from the digests/m);
@@ -135,6 +136,7 @@ test('the doctor finds a hidden gap; a member heals it, and alone a server needs
   const alone = new ServerProcess(await freePort(), {});
   t.after(() => alone.kill());
   cpSync(version2(three), version2(alone), { recursive: true });
+  for (const name of ['currentEpoch', 'acceptedEpoch']) rmSync(join(version2(alone), name));
   alone.start();
   await alone.ended();
   assert.equal(alone.ending, 3);
@@ -147,6 +149,65 @@ test('the doctor finds a hidden gap; a member heals it, and alone a server needs
   for (const member of ensemble.members) {
     assert.deepEqual(await childrenOn(member), ['first', 'second']);
   }
+});
+
+test('the doctor and the start miss the newest log, until the command in the message', async (t) => {
+  const server = new ServerProcess(await freePort(), {});
+  t.after(() => server.kill());
+  for (const path of ['/first', '/second']) {
+    server.start();
+    await create(server, path);
+    await server.kill();
+  }
+  rmSync(logFiles(version2(server)).at(-1) ?? '');
+  const doctor = await runMeerkat(['doctor', server.configPath]);
+  assert.match(doctor.stdout, /^critical +data files +The log log\.\w+ is missing or empty/m);
+  server.start();
+  await server.ended();
+  assert.equal(server.ending, 3);
+  const { stdout } = await runMeerkat(await untilAdvice(server, /is missing or empty/));
+  assert.match(stdout, /gives up any transaction after 0x/);
+  server.start();
+  assert.deepEqual(await childrenOn(server), ['first']);
+});
+
+test('a server that has lost its line dataLogDir names it, and serves when it is back', async (t) => {
+  const dataLogDir = temporaryDirectory('logs');
+  const server = new ServerProcess(await freePort(), { config: { dataLogDir } });
+  t.after(() => server.kill());
+  server.start();
+  await create(server, '/kept');
+  await server.stop();
+  const { directory, port } = server;
+  const without = new ServerProcess(port, { directory });
+  t.after(() => without.kill());
+  without.start();
+  await without.ended();
+  assert.ok(without.log.includes(`last written to dataLogDir=${dataLogDir},`), without.log);
+  const mended = new ServerProcess(port, { directory, config: { dataLogDir } });
+  t.after(() => mended.kill());
+  mended.start();
+  assert.deepEqual(await childrenOn(mended), ['kept']);
+});
+
+test('the files of a member start standalone only after the command in the message', async (t) => {
+  const { ensemble, three } = await threeMembers(t);
+  await create(three, '/kept');
+  await ensemble.untilEqual();
+  await ensemble.kill();
+  const alone = new ServerProcess(await freePort(), { dataDirectory: three.dataDirectory });
+  t.after(() => alone.kill());
+  alone.start();
+  await alone.ended();
+  assert.equal(alone.ending, 3);
+  const command = await untilAdvice(alone, /files of a member of an ensemble/);
+  const doctor = await runMeerkat(['doctor', alone.configPath]);
+  assert.match(doctor.stdout, /^critical +data files +These are the files of a member/m);
+  assert.match((await runMeerkat(command)).stdout, /in spite of this: These are the files/);
+  alone.start();
+  assert.deepEqual(await childrenOn(alone), ['kept']);
+  await alone.restart();
+  assert.deepEqual(await childrenOn(alone), ['kept']);
 });
 
 test('the newest snapshot and log of ZooKeeper start after the command in the message', async (t) => {

@@ -56,7 +56,6 @@ const seriesBudgets = {
   ELECTION_SEEDS: { seconds: 5, count: 500 },
   STORAGE_SEEDS: { seconds: 3, count: 100 },
   FILE_LOSS_SEEDS: { seconds: 5, count: 500 },
-  FILE_FAULT_SEEDS: { seconds: 40, count: 300 },
   ORDER_SEEDS: { seconds: 3, count: 150 },
   QUOTA_SEEDS: { seconds: 5, count: 200 },
   MODEL_SEEDS: { seconds: 5, count: 25 },

@@ -119,7 +119,6 @@ const shares = {
   ELECTION_SEEDS: { quick: '1..30', integration: '31..150' },
   STORAGE_SEEDS: { quick: '1..10', integration: '11..30' },
   FILE_LOSS_SEEDS: { quick: '1..4', integration: '5..40' },
-  FILE_FAULT_SEEDS: { quick: '1..1', integration: '2..4' },
   QUOTA_SEEDS: { quick: '1..6', integration: '7..40' },
   ORDER_SEEDS: { quick: '1..30', integration: '31..150' },
   MODEL_SEEDS: { quick: '1..3', integration: '4..25' },

@@ -33,6 +33,7 @@ export {
 } from './connections/client-connection.ts';
 export type { ClientRequest } from './connections/client-request.ts';
 export { isAcceptable, needsSalvage } from './database/history-proof.ts';
+export { memberFilesError } from './database/member-files.ts';
 export type { NeededFile } from './database/needed-files.ts';
 export * from './database/replica-events.ts';
 export * from './election/index.ts';

@@ -4,7 +4,8 @@ import type { Disk, Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
-import { doubtOf, recoverFiles, salvageFiles } from './database/history-proof.ts';
+import { doubtOf, lostDatabase, recoverFiles, salvageFiles } from './database/history-proof.ts';
+import { memberFilesError } from './database/member-files.ts';
 import {
   type AcceptedTree,
   type DataFile,
@@ -92,8 +93,11 @@ export class OfflineDatabase {
     readonly digestMismatches: number;
     readonly doubt: StorageError | null;
   } {
-    const report = recoverFiles(this.#disk, this.#state.config, this.#database);
-    const doubt = doubtOf(this.#disk, this.#state.config, this.#database, report);
+    const [disk, { config }] = [this.#disk, this.#state];
+    const lost = lostDatabase(disk, config);
+    if (lost !== null) throw lost;
+    const report = recoverFiles(disk, config, this.#database);
+    const doubt = doubtOf(disk, config, this.#database, report) ?? memberFilesError(disk, config);
     return { ...report, digestMismatches: this.#applier.digestMismatches, doubt };
   }
 

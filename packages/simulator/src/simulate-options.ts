@@ -18,7 +18,6 @@ export const simulateOptions = {
   crowd: { type: 'boolean', default: false },
   subtree: { type: 'boolean', default: false },
   files: { type: 'boolean', default: false },
-  'file-faults': { type: 'boolean', default: false },
   recipes: { type: 'boolean', default: false },
   recipe: { type: 'string' },
   'until-failure': { type: 'boolean', default: false },

@@ -34,7 +34,11 @@ import { InitFolder } from '#packages/cli/dist/folder/init-folder.js';
 import { readRevision } from '#packages/cli/dist/folder/settings-record.js';
 import { openRepository } from '#packages/cli/dist/past/open-repository.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
-import { readHistoryRecord } from '#packages/engine/dist/storage/index.js';
+import {
+  chainText,
+  readChainFile,
+  readHistoryRecord,
+} from '#packages/engine/dist/storage/index.js';
 import { filesIn } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
 import { meerkatCommand, RunningProgram } from '../../harness/running-program.ts';
@@ -123,6 +127,7 @@ for (const { release, root, formats } of share) {
       const check = checks[format];
       assert.ok(check);
       assertReadsHistoryIds(folder);
+      assertReadsChains(folder);
       const ids = historyIdsIn(folder);
       await check(t, folder, readJson(folder, 'expected.json') as Expected);
       assertHas(historyIdsIn(folder), ids);
@@ -135,6 +140,14 @@ function historyIdsIn(folder: string): Record<string, string> {
   const files = filesIn(folder).filter((file) => file.endsWith('historyId'));
   const idOf = (file: string): string => /"id":"(\w+)"/.exec(readText(folder, file))?.[1] ?? '';
   return Object.fromEntries(files.filter(idOf).map((file) => [file, idOf(file)]));
+}
+
+/** A chain that is not understood is written anew, which only a later loss would show. */
+function assertReadsChains(folder: string): void {
+  for (const file of filesIn(folder).filter((name) => name.endsWith('version-2/chain'))) {
+    const content = readChainFile(new NodeDisk(), dirname(join(folder, file)));
+    assert.equal(content && chainText(content), readText(folder, file));
+  }
 }
 
 /** A field that is not understood gets its default, which only a later fault would show. */
@@ -349,7 +362,10 @@ async function assertMembersServe(
 }
 
 async function adoption(t: TestContext, folder: string, { tree }: Expected): Promise<void> {
-  const { zk } = await serve(t, folder);
+  // These are the files of a member, and the test reads them through a standalone server.
+  writeFileSync(join(folder, 'data/accept-loss'), '');
+  const { server, zk } = await serve(t, folder);
+  assert.doesNotMatch(server.log, /gives up/);
   assert.deepEqual([...(await readTree(zk, '/first')), ...(await readTree(zk, '/second'))], tree);
   assert.equal(logFiles(join(folder, 'data/version-2.replaced-1')).length, 1);
 }

@@ -182,9 +182,9 @@ export class MemberLog {
     return hidesRecords(this.#member.disk, path, reader);
   }
 
-  #evidence({ unbrokenFrom }: MemberProgress): LinkEvidence {
+  #evidence({ unbrokenFrom, chain }: MemberProgress): LinkEvidence {
     const { disk, folders } = this.#member;
-    return { snapshots: listSnapshots(disk, folders.snapshots), unbrokenFrom };
+    return { snapshots: listSnapshots(disk, folders.snapshots), unbrokenFrom, chain };
   }
 
   *#readers(fromZxid: Zxid): Generator<OpenLog> {

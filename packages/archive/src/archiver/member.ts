@@ -1,4 +1,4 @@
-import type { Disk, LogSource } from '@meerkat/engine';
+import type { Chain, Disk, LogSource } from '@meerkat/engine';
 import { formatZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { folderSource, type SourceDisk } from '../source/folder-source.ts';
@@ -23,8 +23,10 @@ export interface MemberProgress {
   readonly zxid: Zxid;
   /** The epoch in which it serves, if it says. A follower's zxid may be of an earlier one. */
   readonly epoch?: number | undefined;
-  /** Its logs have no gap after this zxid; null if it does not say. */
+  /** No snapshot has replaced its logs after this zxid; null if it does not say. */
   readonly unbrokenFrom: number | null;
+  /** The chain of its logs. Absent for a Java server. */
+  readonly chain?: Chain | undefined;
   /** Absent for a Java server. */
   readonly history?: MemberHistory;
 }

@@ -1,20 +1,22 @@
 /** The rule for gaps in logs, for archivers, readers and the admin server. */
-import { follows } from '@meerkat/engine';
+import { type Chain, follows, judgeStep } from '@meerkat/engine';
 import { asZxid, counterOf } from '@meerkat/protocol';
 
 /**
  * Decides by zxids and names of files whether the transaction `next` directly follows `last`.
  *
- * The first zxid of an epoch fits every earlier one. In a store, the link of a segment decides. In
- * the files of a server, a snapshot between the two may have come from a leader in place of a log,
- * and the log before it may end with discarded proposals. A purge removes the oldest snapshots
- * first, so it has not removed such a snapshot while an older one exists.
+ * The first zxid of an epoch fits every earlier one. In a store, the link of a segment decides, and
+ * in the files of a server their chain. Without it, a snapshot between the two may have come from a
+ * leader in place of a log, and the log before it may end with discarded proposals. A purge removes
+ * the oldest snapshots first, so it has not removed such a snapshot while an older one exists.
  */
 export function linkBetween(last: number, next: number, evidence: LinkEvidence): LogLink {
   if (next <= last + 1) return 'consecutive';
   if (!follows(asZxid(last), asZxid(next))) return 'gap';
-  const { snapshots, previousZxid, unbrokenFrom } = evidence;
+  const { snapshots, previousZxid, unbrokenFrom, chain } = evidence;
   if (previousZxid !== undefined) return last < previousZxid ? 'gap' : 'election';
+  const verdict = chain ? judgeStep(chain, last, next) : 'unknown';
+  if (verdict !== 'unknown') return verdict === 'gap' ? 'gap' : 'election';
   const newest = snapshots.findLast(({ zxid }) => zxid < next);
   if (newest === undefined ? snapshots.length === 0 : newest.zxid <= last) return 'election';
   // A snapshot at the start of an epoch may be the member's own.
@@ -33,6 +35,8 @@ export interface LinkEvidence {
   readonly previousZxid?: number | undefined;
   /** The running member says that no snapshot has replaced its transactions after this zxid. */
   readonly unbrokenFrom?: number | null;
+  /** The chain that the running member keeps of its logs. */
+  readonly chain?: Chain | null | undefined;
 }
 
 /** A change of the epoch in a log. */

@@ -1,4 +1,5 @@
 import {
+  chainFile,
   type Disk,
   type DiskDone,
   finishAdoption,
@@ -153,11 +154,10 @@ export class StoppedMember {
   async #moveAside(parent: string, epoch: number): Promise<void> {
     const disk = this.#disk;
     const [from, to] = [`${parent}/${versionDirectory}`, `${parent}/${formerPrefix}${epoch}`];
-    const names = [...listLogs(disk, from), ...listSnapshots(disk, from)]
+    const older = [...listLogs(disk, from), ...listSnapshots(disk, from)]
       .filter(({ zxid }) => epochOf(zxid) < epoch)
-      .map(({ name }) => name)
-      // This list may name a voter that was restored earlier and started too soon.
-      .concat(disk.list(from).filter((name) => name === 'foreignVoters'));
+      .map(({ name }) => name);
+    const names = [...disk.list(from).filter((name) => outdatedFiles.includes(name)), ...older];
     if (names.length > 0) disk.makeDirectory(to);
     for (const name of names) {
       await completion((done) => disk.renameLater(`${from}/${name}`, `${to}/${name}`, done));
@@ -191,6 +191,11 @@ export class StoppedMember {
 }
 
 const formerPrefix = `${versionDirectory}.before-epoch-`;
+/**
+ * The files that go before the logs. The chain would miss those, and the list of foreign voters may
+ * name one that was restored earlier and started too soon.
+ */
+const outdatedFiles = [chainFile, 'foreignVoters'];
 const epochFiles = ['currentEpoch', 'acceptedEpoch'];
 
 function completion(start: (done: DiskDone) => void): Promise<void> {

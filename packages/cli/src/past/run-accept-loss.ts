@@ -43,7 +43,9 @@ export async function runAcceptLoss(
   const cannot = isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
   const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory && existsSync(`${file}/myid`)) {
-    throw new Error(`${cannot}: ${file} belongs to a member. Pass its zoo.cfg.`);
+    throw new Error(
+      `${cannot}: ${file} belongs to a member. Pass its zoo.cfg. For a standalone server without one, remove ${file}/myid first.`,
+    );
   }
   const path = resolve(file);
   const { config } = isDirectory

@@ -80,6 +80,8 @@ export interface Thresholds {
   readonly logLongGroupBytes: number;
   /** Size of the zeros that are written ahead of the records at a time, bytes. */
   readonly logZerosBytes: number;
+  /** Number of logs before the newest snapshot that the chain keeps. */
+  readonly chainReplacedLogsMax: number;
   /** Size of the window through which logs and snapshots are read, bytes. */
   readonly readWindowBytes: number;
   /** Number of records of a log that are verified one by one, before the others in runs. */
@@ -152,6 +154,7 @@ export const defaultThresholds: Thresholds = {
   logLongGroupBytes: 32 * 1024,
   // Few enough that no group waits long.
   logZerosBytes: 256 * 1024,
+  chainReplacedLogsMax: 256,
   readWindowBytes: 1024 * 1024,
   // Short logs do not pay for compiling WebAssembly.
   logScalarRecords: 1000,

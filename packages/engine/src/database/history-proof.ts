@@ -1,21 +1,30 @@
 /**
  * Finds what a recovery cannot: files that are each intact, but are not the history that the server
- * has had. Zxids show neither a gap before a new epoch nor a missing end. Also knows which faults
- * an operator can accept, and says so in their remedies.
+ * has had. The chain, the record and the digests tell. Also knows which faults an operator can
+ * accept, and says so in their remedies.
  */
-import { formatZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type AcceptedTree,
+  chainEnd,
   type DataDirectories,
   dataDirectoriesOf,
+  type FoundChain,
+  findChain,
+  findInitializeMarkers,
   type HistoryRecord,
   historyIdFile,
+  judgeStep,
   listLogs,
+  listSnapshots,
+  logFileName,
+  logsBetween,
   lossCommand,
   noRecord,
   type RecoveryReport,
+  readChainFile,
   readCurrentEpoch,
   readHistoryRecord,
   recover,
@@ -46,11 +55,69 @@ export function recoverFiles(
   mayBeUnsynced?: (path: string) => boolean,
 ): RecoveryReport {
   try {
-    return recover(disk, recoveryOptionsOf(config), database, mayBeUnsynced);
+    const { chain } = currentChain(disk, config);
+    return recover(disk, { ...recoveryOptionsOf(config), chain }, database, mayBeUnsynced);
   } catch (error) {
     if (!(error instanceof StorageError) || !needsSalvage(error)) throw error;
     throw mixtureOf(disk, config) ?? error.withRemedy(remedyOf(config, error.remedy));
   }
+}
+
+/** ZooKeeper cuts logs without a change of the chain. */
+function currentChain(disk: Disk, config: ReplicaConfig): FoundChain {
+  const directories = dataDirectoriesOf(config);
+  const found = findChain(disk, directories);
+  const hasOtherRun = laterEpoch(disk, directories, recordIn(disk, directories)) !== null;
+  return hasOtherRun ? { chain: null, formerDirectory: null } : found;
+}
+
+/** Returns the record of the snapshots, or else that of the logs. */
+export function recordIn(disk: Disk, { snapshots, logs }: DataDirectories): HistoryRecord | null {
+  return readHistoryRecord(disk, snapshots) ?? readHistoryRecord(disk, logs);
+}
+
+/** Returns `currentEpoch` if it is ahead of the record, which only another program leaves. */
+export function laterEpoch(
+  disk: Disk,
+  { snapshots }: DataDirectories,
+  record: HistoryRecord | null,
+): number | null {
+  try {
+    const epoch = readCurrentEpoch(disk, snapshots);
+    return epoch > (record ?? noRecord).epoch ? epoch : null;
+  } catch (error) {
+    // A member reports this when it loads its epochs, and a standalone server needs none.
+    if (!(error instanceof StorageError)) throw error;
+    return null;
+  }
+}
+
+/**
+ * Returns the error for directories that have had logs or snapshots and have none now, unless an
+ * operator intends that.
+ */
+export function lostDatabase(disk: Disk, config: ReplicaConfig): StorageError | null {
+  const directories = dataDirectoriesOf(config);
+  const { snapshots, logs, dataDir } = directories;
+  if (listSnapshots(disk, snapshots).length + listLogs(disk, logs).length > 0) return null;
+  if (findInitializeMarkers(disk, directories).length > 0) return null;
+  const isMember = config.ensemble !== null;
+  const hadLogs = [snapshots, logs].some((each) => {
+    const content = readChainFile(disk, each);
+    return content !== null && (content.chain === null || chainEnd(content.chain) > 0);
+  });
+  if (!hadLogs && !(isMember && (recordIn(disk, directories) ?? noRecord).epoch > 0)) return null;
+  return new StorageError(
+    'databaseMissing',
+    { file: snapshots },
+    `The snapshots and logs of this ${isMember ? 'member' : 'server'} are gone`,
+    isMember
+      ? 'Check dataDir and its volume. If the other voters are a quorum, the member takes the data ' +
+          'of its leader. If no voter has data, restore a backup, or begin with an empty tree: run ' +
+          `${lossCommand('discard', config)}, and the same on the others.`
+      : 'Check dataDir and its volume, or restore a backup. To begin with an empty tree, create the ' +
+          `empty file ${dataDir}/initialize.`,
+  );
 }
 
 /** Loads all that can be read of files that need it. Changes no file. */
@@ -61,7 +128,7 @@ export function salvageFiles(disk: Disk, config: ReplicaConfig, database: Databa
 }
 
 /**
- * Checks a recovered database against the digests in its log and against the files `historyId`.
+ * Checks a recovered database against its chain, the files `historyId`, and the digests in its log.
  *
  * @param replica absent for a tool that only reads the files
  * @returns why it cannot be trusted; null when it can
@@ -86,6 +153,8 @@ export function doubtOf(
   const areOfMember = isMember || exists(`${snapshots}/currentEpoch`);
   if (areOfMember && file !== undefined && (record ?? ofLogs) === null)
     return historyIdDamaged(config, file);
+  const moved = movedLogs(disk, config);
+  if (moved !== null) return moved;
   if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
     return logsMissing(
       config,
@@ -93,6 +162,8 @@ export function doubtOf(
       'The directory of the logs is new, but that of the snapshots is not',
     );
   }
+  const short = missingEnd(config, report);
+  if (short !== null) return short;
   const known = record ?? ofLogs ?? noRecord;
   const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
   // ZooKeeper and earlier releases cut logs without a change of the record.
@@ -118,6 +189,38 @@ export function doubtOf(
       'transactions before it are missing, or the snapshot is wrong',
     remedyOf(config, 'Put the missing log back, or restore a backup.'),
   );
+}
+
+/** Returns the error for a `dataLogDir` that is not the one with the latest logs. */
+function movedLogs(disk: Disk, config: ReplicaConfig): StorageError | null {
+  const { formerDirectory } = currentChain(disk, config);
+  if (formerDirectory === null) return null;
+  const { logs } = dataDirectoriesOf(config);
+  return new StorageError(
+    'logsMissing',
+    { file: logs },
+    `The logs were last written to dataLogDir=${formerDirectory}, and this directory lacks them`,
+    remedyOf(config, 'Put that line back into zoo.cfg, or move all files of its version-2 here.'),
+  );
+}
+
+/** Returns the error for logs that end before their chain. The replay has checked all before. */
+function missingEnd(config: ReplicaConfig, report: RecoveryReport): StorageError | null {
+  const { chain, lastZxid, replay, directories } = report;
+  if (chain === null) return null;
+  const isShort = judgeStep(chain, lastZxid, Number.POSITIVE_INFINITY) === 'gap';
+  const [log] = logsBetween(chain, lastZxid);
+  const isRead = replay?.logs.some(({ firstZxid }) => firstZxid === log?.firstZxid) === true;
+  if (!isShort && (log === undefined || isRead)) return null;
+  const end = `${formatZxid(chainEnd(chain))}${chain.isOpen ? ' or later' : ''}`;
+  const what =
+    log === undefined || lastZxid < chain.startZxid
+      ? `The snapshot at ${formatZxid(chain.startZxid)} is missing`
+      : `The log ${logFileName(asZxid(log.firstZxid))} is ${isRead ? 'cut short' : 'missing or empty'}`;
+  const extent = isShort
+    ? `the files end at ${formatZxid(lastZxid)}, but have reached ${end}`
+    : `it may have had transactions after ${formatZxid(lastZxid)}`;
+  return logsMissing(config, directories.logs, `${what}: ${extent}`);
 }
 
 /**

@@ -3,8 +3,11 @@ import { type DiskDone, DiskError, type Ports } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   announceAdoption,
+  chainAt,
+  completeFrom,
   cutPoint,
   type DataDirectories,
+  dataDirectoriesOf,
   type Epochs,
   finishAdoption,
   listLogs,
@@ -24,7 +27,8 @@ import {
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
 import { isDamage } from './history-proof.ts';
-import { lostText, NeededFiles } from './needed-files.ts';
+import { NeededFiles } from './needed-files.ts';
+import { Rescue } from './rescue.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { StoredHistory } from './stored-history.ts';
 
@@ -58,24 +62,20 @@ export class ReplicaStorage {
   readonly #state: ReplicaState;
   readonly #database: Database;
   readonly #listener: ReplicaStorageListener;
+  readonly #rescue: Rescue;
   #log: TransactionLog | null = null;
   #snapshots: SnapshotSchedule | null = null;
   #directories: DataDirectories | null = null;
   /** Callbacks that wait until log and snapshots are closed; null when they are not closing. */
   #closing: DiskDone[] | null = null;
   #adoption: DiskDone | null = null;
-  #unbrokenFrom: Zxid = asZxid(0);
   #openedZxid = 0;
   #damagedSnapshots: readonly string[] = [];
   #areFilesBehind = false;
-  /** The transaction that a snapshot waits for, to replace lost files; Infinity for none. */
-  #rescueZxid = Number.POSITIVE_INFINITY;
   /** Whether the tree was fit for a snapshot when the log was last closed. */
   #wasTreeExact = false;
   #onSaved: (() => void) | null = null;
   #isAbandoned = false;
-  /** The file systems of `dataDir` and `dataLogDir` at the last recovery. */
-  readonly #devices = new Map<string, number | undefined>();
 
   constructor(
     ports: Ports,
@@ -89,8 +89,18 @@ export class ReplicaStorage {
     this.#state = state;
     this.#database = database;
     this.#listener = listener;
-    this.history = new StoredHistory(ports, config, (kind, text) => listener.onNotice(kind, text));
-    this.needed = new NeededFiles(ports.disk);
+    const notice = (kind: string, text: string): void => listener.onNotice(kind, text);
+    const directories = dataDirectoriesOf(config);
+    this.history = new StoredHistory(ports, config, notice);
+    this.needed = new NeededFiles(ports.disk, directories.logs, this.history.keeper);
+    this.#rescue = new Rescue(ports.disk, directories, {
+      history: this.history,
+      needed: this.needed,
+      treeZxid: () => state.lastProcessedZxid,
+      epochs: () => listener.epochs?.() ?? null,
+      beginSnapshot: () => this.beginSnapshot(),
+      notice,
+    });
   }
 
   /** The current log; null while it is closed. */
@@ -108,12 +118,15 @@ export class ReplicaStorage {
     return Math.max(this.#log?.busyMs ?? 0, this.files.busyMs);
   }
 
-  /**
-   * The zxid from which on the logs are complete. Before it there may be a gap that zxids do not
-   * show.
-   */
-  get unbrokenFrom(): Zxid {
-    return this.#unbrokenFrom;
+  /** Returns the zxid after which no log of the chain is deleted or emptied. */
+  findCompleteZxid(): number {
+    const { disk } = this.#ports;
+    const files = listLogs(disk, this.#mustHaveDirectories().logs);
+    const paths = new Map<number, string>(files.map(({ zxid, path }) => [zxid, path]));
+    return completeFrom(this.history.keeper.chain, ({ firstZxid }) => {
+      const path = paths.get(firstZxid);
+      return path !== undefined && disk.sizeBytes(path) > 0;
+    });
   }
 
   /** The paths of the snapshots that the last recovery could not use. */
@@ -187,8 +200,9 @@ export class ReplicaStorage {
     const { disk } = this.#ports;
     const directories = openDataDirectories(disk, dataDir, dataLogDir, snapshot.datadirAutocreate);
     this.#directories = directories;
-    this.#noteDevices();
+    this.#rescue.noteDevices();
     this.history.doubt = error;
+    this.history.keeper.forget();
     // Otherwise an incomplete snapshot would stay until the next start.
     removeLeftovers(disk, directories);
     this.#database.reset();
@@ -199,6 +213,7 @@ export class ReplicaStorage {
       lastZxid: asZxid(-1),
       fresh: false,
       snapshot: null,
+      chain: null,
       skippedSnapshots: [],
       replay: null,
       repairs: [],
@@ -211,22 +226,15 @@ export class ReplicaStorage {
   #recover(): RecoveryReport {
     const report = this.history.recover(this.#database);
     this.#directories = report.directories;
-    this.#noteDevices();
+    this.#rescue.noteDevices();
     this.needed.onRecovered(report);
     this.#damagedSnapshots = report.skippedSnapshots.map(({ file }) => file);
     const snapshotZxid = report.snapshot?.zxid ?? 0;
     const acceptedZxid = this.history.record?.acceptedZxid ?? -1;
     // A learner that got these transactions would not get this tree.
     if (acceptedZxid >= snapshotZxid) this.#database.disownLog();
-    this.#unbrokenFrom = asZxid(Math.max(snapshotZxid, acceptedZxid));
     this.#state.lastProcessedZxid = report.lastZxid;
     return report;
-  }
-
-  #noteDevices(): void {
-    const { dataDir, dataLogDir } = this.#config;
-    for (const path of [dataDir, dataLogDir])
-      this.#devices.set(path, this.#ports.disk.deviceOf?.(path));
   }
 
   /** Opens a log after the last transaction of the files, by default that of the database. */
@@ -236,6 +244,7 @@ export class ReplicaStorage {
       'a log is opened once, after recovery',
     );
     const { txnLog, limits } = this.#config;
+    const { keeper } = this.history;
     this.#areFilesBehind = false;
     this.#openedZxid = lastZxid;
     this.#log = new TransactionLog(
@@ -249,7 +258,11 @@ export class ReplicaStorage {
         groupBytesMax: limits.logGroupBytesMax,
         fsyncWarningMs: txnLog.fsyncWarningThresholdMs,
         limits,
-        onWritten: (path, sizeBytes, zxid) => this.needed.onLogged(path, sizeBytes, zxid),
+        recorder: keeper,
+        onWritten: (path, sizeBytes, zxid) => {
+          keeper.onLogged(zxid);
+          this.needed.onLogged(path, sizeBytes);
+        },
       },
       this.#listener,
       this.#ports.clock,
@@ -267,6 +280,7 @@ export class ReplicaStorage {
     const { serializeLastProcessedZxid } = this.#config.snapshot;
     const bytes = snapshotBytes(this.#database, serializeLastProcessedZxid);
     this.history.updateLater(null, { path, bytes });
+    this.history.keeper.begin(chainAt(0));
     this.needed.onSnapshot(path, asZxid(0));
   }
 
@@ -282,33 +296,24 @@ export class ReplicaStorage {
    */
   onCommitted(count: number, bytes: number): void {
     if (this.#canSnapshot) this.#snapshots?.onCommitted(count, bytes);
-    this.#rescueIfDue();
+    this.#rescue.onCommitted();
   }
 
-  /**
-   * Looks for needed files that another program has deleted, and replaces them by a snapshot. Call
-   * it again while one is lost.
-   *
-   * The snapshot waits until the tree has all transactions of the former log, or the next log would
-   * not continue it. Without a quorum that may never happen, so the next call ends the wait.
-   */
+  /** Replaces needed files that another program has deleted. Call it again while one is lost. */
   checkFiles(): void {
     if (this.#log === null || !this.#canSnapshot || this.files.isBusy) return;
-    const { lastZxid } = this.#log;
-    const canRescue = this.#prepareRescue();
-    if (this.needed.hasLostLog) this.#unbrokenFrom = asZxid(Math.max(this.#unbrokenFrom, lastZxid));
-    if (!canRescue) return;
+    if (!this.#rescue.prepare()) return;
     this.#log.requestRoll();
-    if (this.isWritingSnapshot) return;
-    this.#rescueZxid = Number.isFinite(this.#rescueZxid) ? 0 : lastZxid;
-    this.#rescueIfDue();
+    // The barrier records the end of a lost log, which an existing snapshot may replace.
+    this.#log.barrier(() => {});
+    if (!this.isWritingSnapshot) this.#rescue.snapshotAfter(this.#log.lastZxid);
   }
 
   /** Does the same after the last `close`, and calls `done` when the snapshot has ended. */
   saveTree(done: () => void): void {
     const snapshots = this.#snapshots;
     if (snapshots === null || this.#log !== null || !this.#wasTreeExact) return done();
-    if (this.#isAbandoned || !this.#prepareRescue()) return done();
+    if (this.#isAbandoned || !this.#rescue.prepare()) return done();
     if (this.needed.hasSnapshotAt(this.#state.lastProcessedZxid)) return done();
     this.#onSaved = done;
     const hasBegun = snapshots.beginWithoutLog(this.#database);
@@ -318,69 +323,10 @@ export class ReplicaStorage {
   /** Ends `saveTree` for good, because the directories are no longer this server's. */
   abandon(): void {
     this.#isAbandoned = true;
+    this.history.keeper.abandon();
     if (this.#onSaved === null) return;
     this.#snapshots?.abandon();
     this.#endSnapshot(null);
-  }
-
-  /**
-   * Reports lost files, and creates their directories if those are gone too. A parent that is
-   * missing or on another file system is left to the operator: its volume may return with the old
-   * files, and hide the new ones. If no needed file is lost, it removes emptied logs before them.
-   *
-   * @returns whether a file is lost, and new ones can be written
-   */
-  #prepareRescue(): boolean {
-    const { disk } = this.#ports;
-    const { snapshots, logs } = this.#mustHaveDirectories();
-    // The loss of a log that the snapshot has replaced costs no data, but leaves a gap in the logs.
-    const gapZxid = this.needed.findReplacedLoss();
-    this.#unbrokenFrom = asZxid(Math.max(this.#unbrokenFrom, gapZxid ?? 0));
-    if (!this.#findLoss()) {
-      const warning = gapZxid === null ? null : this.needed.removeEmptiedLogs(logs, gapZxid);
-      if (warning !== null) this.#listener.onNotice('files lost', warning);
-      return false;
-    }
-    return this.#tryRescue(() => {
-      for (const [path, device] of this.#devices) {
-        if (disk.sizeBytes(path) < 0) throw new DiskError('ENOENT', path, 'find the directory');
-        if (disk.deviceOf?.(path) !== device)
-          throw new DiskError('EXDEV', path, 'find the volume of');
-      }
-      for (const path of [snapshots, logs]) disk.makeDirectory(path);
-      const epochs = this.#listener.epochs?.();
-      if (epochs) this.history.keepPromises(epochs, this.needed.lostZxid);
-    });
-  }
-
-  #findLoss(): boolean {
-    const lost = this.needed.check();
-    if (lost.length > 0) this.#listener.onNotice('files lost', lostText(lost));
-    return this.needed.hasLoss;
-  }
-
-  #rescueIfDue(): void {
-    const { lastProcessedZxid } = this.#state;
-    if (lastProcessedZxid < this.#rescueZxid) return;
-    this.#rescueZxid = Number.POSITIVE_INFINITY;
-    if (!this.needed.hasSnapshotAt(lastProcessedZxid)) this.beginSnapshot();
-  }
-
-  /** Returns false after a failure of the disk, which must not end the only copy of the tree. */
-  #tryRescue(step: () => void): boolean {
-    try {
-      step();
-      return true;
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#onRescueFailed(error);
-      return false;
-    }
-  }
-
-  #onRescueFailed({ message }: DiskError): void {
-    const text = `the lost files are not replaced, so a restart would lose data. ${message}. Repair that while the server runs; it tries again`;
-    this.#listener.onNotice('files not replaced', text);
   }
 
   get isWritingSnapshot(): boolean {
@@ -418,7 +364,7 @@ export class ReplicaStorage {
       return;
     }
     this.#wasTreeExact = this.#canSnapshot;
-    this.#rescueZxid = Number.POSITIVE_INFINITY;
+    this.#rescue.cancel();
     this.#closing = [done];
     // Cancelling a snapshot also cancels the replacement of the old files by it.
     this.#adoption = null;
@@ -448,10 +394,13 @@ export class ReplicaStorage {
     const { snapshots, logs } = this.#mustHaveDirectories();
     try {
       const point = cutPoint(disk, snapshots, logs, zxid);
-      const kept = listLogs(disk, logs).flatMap((log) => (log.zxid <= point ? log.path : []));
       this.history.beforeCut(zxid);
-      this.history.changeLater((changer) => truncateLog(disk, snapshots, logs, point, changer));
-      this.needed.onCut(point, kept);
+      this.history.changeLater((changer) => {
+        truncateLog(disk, snapshots, logs, point, changer);
+        // `files` gets the changes of this action afterwards, and none if the log cannot be cut.
+        this.history.keeper.beforeCut(point, true, this.files);
+      });
+      this.needed.onCut();
       return null;
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
@@ -501,15 +450,18 @@ export class ReplicaStorage {
     const directories = this.#mustHaveDirectories();
     const zxid = asZxid(this.#state.lastProcessedZxid);
     const isOther = this.isDistrusted || sharedZxid === 0;
-    if (!isOther) this.history.beforeCut(zxid);
+    if (!isOther) {
+      this.history.beforeCut(zxid);
+      this.history.keeper.beforeCut(zxid, false, this.files);
+    }
     this.history.changeLater((changer) =>
       announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer),
     );
     const finish: DiskDone = (error) => {
       if (error !== null) return done(error);
       this.veto = this.history.doubt = null;
-      this.needed.onAdopted();
-      this.#unbrokenFrom = asZxid(this.#state.lastProcessedZxid);
+      this.history.keeper.begin(chainAt(zxid));
+      this.needed.onCut();
       this.open();
       done(null);
     };
@@ -547,35 +499,21 @@ export class ReplicaStorage {
         },
         onSnapshotFailed: (error) => {
           this.#listener.onSnapshotFailed(error);
-          if (this.needed.hasLoss) this.#onRescueFailed(error);
+          if (this.needed.hasLoss) this.#rescue.onFailed(error);
           this.#endSnapshot(error);
         },
       },
     });
   }
 
-  /** The remains of a lost log would look like damage to a recovery. */
   #onSnapshotWritten(zxid: Zxid): void {
-    const { disk } = this.#ports;
-    const name = snapshotFileName(zxid, this.#config.snapshot.compression);
+    const { snapshot, limits } = this.#config;
+    const path = `${this.#mustHaveDirectories().snapshots}/${snapshotFileName(zxid, snapshot.compression)}`;
     const { hasLoss } = this.needed;
-    const replaced = this.needed.onSnapshot(
-      `${this.#mustHaveDirectories().snapshots}/${name}`,
-      zxid,
-    );
+    const replaced = this.needed.onSnapshot(path, zxid);
+    this.history.keeper.onSnapshot(zxid, limits.chainReplacedLogsMax);
     // An adoption sets files aside itself.
-    if (this.#adoption !== null || this.#isAbandoned) return;
-    this.#tryRescue(() => {
-      const remains = replaced.filter(
-        (log) => disk.sizeBytes(log.path) >= 0 && this.needed.isLost(log),
-      );
-      this.history.setAside(
-        'replaced',
-        remains.map(({ path }) => path),
-      );
-      // Until the files are complete, a directory without its record keeps a start from using them.
-      if (hasLoss && !this.files.isBusy && !this.#findLoss()) this.history.rewrite();
-    });
+    if (hasLoss && this.#adoption === null && !this.#isAbandoned) this.#rescue.finish(replaced);
   }
 
   #endSnapshot(error: DiskError | null): void {

@@ -1,20 +1,21 @@
 /**
  * Decides which history a replica's files are: recovers and proves them, keeps their record
- * (`historyId`), carries out an operator's decision, and reports the files that are set aside.
+ * (`historyId`) and their chain, carries out an operator's decision, and reports the files that are
+ * set aside.
  */
-import { assert, asZxid, decodeUtf8, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
+import { assert, decodeUtf8, epochOf, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../base/checksums.ts';
 import type { Disk, DiskChanger, Ports, SmallFile } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
   type AcceptedTree,
   announceAdoption,
+  chainFile,
   type DataDirectories,
   dataDirectoriesOf,
   drawHistoryId,
   type Epochs,
   epochFile,
-  findInitializeMarkers,
   finishAdoption,
   type HistoryRecord,
   historyFiles,
@@ -26,15 +27,14 @@ import {
   listLogs,
   listSetAside,
   listSnapshots,
-  lossCommand,
   lossMarkerPath,
   lossText,
   markFork,
   noOwner,
   noRecord,
   type RecoveryReport,
-  readCurrentEpoch,
   readHistoryRecord,
+  recoveredChain,
   removeLossMarkers,
   SetAside,
   type SetAsideKind,
@@ -47,15 +47,19 @@ import {
   updatedHistoryText,
   writeHistoryRecord,
 } from '../storage/index.ts';
+import { ChainKeeper } from './chain-keeper.ts';
 import type { Database } from './database.ts';
 import {
   areMixed,
   doubtOf,
   isAcceptable,
+  laterEpoch,
+  lostDatabase,
   needsSalvage,
   recoverFiles,
   salvageFiles,
 } from './history-proof.ts';
+import { isOfMember, memberFilesError } from './member-files.ts';
 
 type Change = (changer: DiskChanger) => void;
 
@@ -64,6 +68,7 @@ export class StoredHistory {
   doubt: StorageError | null = null;
   /** Changes the files while a role runs. */
   readonly files: SmallFileWriter;
+  readonly keeper: ChainKeeper;
   readonly #disk: Disk;
   readonly #ports: Ports;
   readonly #config: ReplicaConfig;
@@ -84,6 +89,7 @@ export class StoredHistory {
     this.#ports = ports;
     this.#config = config;
     this.#directories = dataDirectoriesOf(config);
+    this.keeper = new ChainKeeper(ports.disk, this.#directories);
     this.#notice = notice;
   }
 
@@ -167,10 +173,12 @@ export class StoredHistory {
     // Each recovery proves the files anew. An operator may have replaced those that were in doubt.
     if (this.doubt !== null) this.#inherited = null;
     this.doubt = null;
+    this.keeper.forget();
     // Also needed when the directory of a member is started as a standalone server.
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
+    this.#requireLeave();
     let report: RecoveryReport;
     let wasOfMember = false;
     try {
@@ -198,14 +206,8 @@ export class StoredHistory {
   }
 
   #changeByEpochFile(): Partial<HistoryRecord> | null {
-    let epoch = 0;
-    try {
-      epoch = readCurrentEpoch(this.#disk, this.#directories.snapshots);
-    } catch (error) {
-      // A member reports this when it loads its epochs, and a standalone server needs none.
-      if (!(error instanceof StorageError)) throw error;
-    }
-    if (epoch <= (this.#record ?? noRecord).epoch) return null;
+    const epoch = laterEpoch(this.#disk, this.#directories, this.#record);
+    if (epoch === null) return null;
     const unknown = { marks: [], keepers: [], lists: [], durableZxids: [], owner: null };
     return { epoch, isFinal: false, ...unknown, aloneZxid: -1 };
   }
@@ -221,21 +223,18 @@ export class StoredHistory {
   }
 
   /**
-   * Stores what a member has promised, before a snapshot makes its files look intact again: its
-   * epochs, and the end of its lost logs, which the tree may not have reached. The directory of the
-   * logs gets no record, because its absence there shows their loss.
+   * Stores the record and the epochs of a member that has lost them, before a snapshot makes its
+   * files look intact again. The directory of the logs gets no record, because its absence there
+   * shows their loss.
    *
-   * @param lostZxid -1 if no log is lost
    * @throws DiskError
    */
-  keepPromises(epochs: Epochs, lostZxid: number): void {
+  keepPromises(epochs: Epochs): void {
     const [disk, { snapshots }] = [this.#disk, this.#directories];
-    const before = this.#record ?? { ...noRecord, epoch: epochs.currentEpoch };
-    const record = { ...before, durableZxids: withZxid(before.durableZxids, lostZxid) };
     const path = `${snapshots}/${historyIdFile}`;
-    if (!isSame(record, this.#record) || disk.sizeBytes(path) < 0) {
-      disk.replaceSmallFile(path, utf8(historyText(record)));
-      this.#record = record;
+    if (this.#record === null || disk.sizeBytes(path) < 0) {
+      this.#record ??= { ...noRecord, epoch: epochs.currentEpoch };
+      disk.replaceSmallFile(path, utf8(historyText(this.#record)));
       this.#text = null;
     }
     for (const name of ['acceptedEpoch', 'currentEpoch'] as const) {
@@ -244,8 +243,9 @@ export class StoredHistory {
     }
   }
 
-  /** Writes the record again if a directory has lost it. @throws DiskError */
+  /** Writes the record and the chain again if a directory has lost them. @throws DiskError */
   rewrite(): void {
+    this.keeper.store();
     const count = new Set([this.#directories.snapshots, this.#directories.logs]).size;
     if (this.#record === null || this.#existing([historyIdFile]).length === count) return;
     this.#text = null;
@@ -280,11 +280,28 @@ export class StoredHistory {
       contradictedZxid,
       onWrongDigests: (firstZxid) => this.#dismissDigests(database, firstZxid),
     });
-    if (doubt === null) return report;
-    if (needsSalvage(doubt) || !this.#isAccepted(doubt)) throw doubt;
-    this.#recordAcceptance(report.lastZxid);
-    this.#reportAcceptance({ lastZxid: report.lastZxid, gaps: [] }, doubt);
+    if (doubt !== null) {
+      if (needsSalvage(doubt) || !this.#isAccepted(doubt)) throw doubt;
+      this.#recordAcceptance(report.lastZxid);
+      this.#reportAcceptance({ lastZxid: report.lastZxid, gaps: [] }, doubt);
+    }
+    if (report.lastZxid < 0) return report;
+    this.keeper.begin(recoveredChain(doubt === null ? report : { ...report, chain: null }));
+    this.keeper.store();
     return report;
+  }
+
+  /** @throws StorageError unless an operator has let these files of a member leave its ensemble */
+  #requireLeave(): void {
+    const [disk, config] = [this.#disk, this.#config];
+    const error = memberFilesError(disk, config);
+    if (error === null) return;
+    if (
+      !isLossDecided(disk, config.dataDir, 'accept') ||
+      isDecidedAutomatically(disk, config.dataDir)
+    )
+      throw error;
+    this.#notice('standalone', standaloneText);
   }
 
   /**
@@ -373,20 +390,12 @@ export class StoredHistory {
     const bytes = disk.readSmallFile(`${snapshots}/${historyIdFile}`);
     const isWritten = bytes !== null && ofSnapshots !== null && isSame(ofSnapshots, ofLogs);
     this.#text = isWritten ? decodeUtf8(bytes, 0, bytes.length) : null;
-    const found = ofSnapshots ?? ofLogs;
-    if (found === null || this.#dataPaths().length > 0) return;
-    const isIntended = findInitializeMarkers(disk, this.#directories).length > 0;
-    if (this.#config.ensemble !== null && found.epoch > 0 && !isIntended) {
-      throw new StorageError(
-        'databaseMissing',
-        { file: snapshots },
-        'The snapshots and logs of this member are gone',
-        'Check dataDir and its volume. If the other voters are a quorum, the member takes the data ' +
-          'of its leader. If no voter has data, restore a backup, or begin with an empty tree: run ' +
-          `${lossCommand('discard', this.#config)}, and the same on the others.`,
-      );
-    }
-    for (const path of this.#existing([historyIdFile])) disk.remove(path);
+    if (this.#dataPaths().length > 0) return;
+    const error = lostDatabase(disk, this.#config);
+    if (error !== null) throw error;
+    const isReadable = (ofSnapshots ?? ofLogs) !== null;
+    for (const path of this.#existing([chainFile, ...(isReadable ? [historyIdFile] : [])]))
+      disk.remove(path);
     this.#record = null;
     this.#text = null;
   }
@@ -420,12 +429,7 @@ export class StoredHistory {
   #beginAlone(lastZxid: number, wasOfMember: boolean): void {
     const record = this.#record ?? noRecord;
     const id = record.id ?? drawHistoryId(this.#ports.random);
-    const wasMember = wasOfMember || isOfMember(record);
-    const hadOthers =
-      record.lists.length === 0 || record.lists.some(({ voters }) => voters.length > 1);
-    const isRestored = record.id === null && record.formerId !== null;
-    if (wasMember && hadOthers && !isRestored) this.#notice('standalone', standaloneText);
-    const aloneZxid = wasMember ? lastZxid : record.aloneZxid;
+    const aloneZxid = wasOfMember || isOfMember(record) ? lastZxid : record.aloneZxid;
     this.update({ id, isFinal: true, joined: [], keepers: [], durableZxids: [], aloneZxid });
     removeLossMarkers(this.#disk, this.#config.dataDir);
   }
@@ -433,7 +437,13 @@ export class StoredHistory {
   /** Sets everything aside that makes this member part of a history. A crash repeats it. */
   #discard(): void {
     const disk = this.#disk;
-    const others = this.#existing([historyIdFile, 'currentEpoch', 'acceptedEpoch', 'restored']);
+    const others = this.#existing([
+      chainFile,
+      historyIdFile,
+      'currentEpoch',
+      'acceptedEpoch',
+      'restored',
+    ]);
     this.setAside('replaced', [...this.#dataPaths(), ...others]);
     disk.remove(lossMarkerPath(this.#config.dataDir, 'discard'));
   }
@@ -453,22 +463,8 @@ export class StoredHistory {
 }
 
 const standaloneText =
-  'this server starts standalone with the data of a member of an ensemble, because zoo.cfg has fewer ' +
-  'than two server.N lines. If that is not intended, stop it before clients connect, put the lines ' +
-  'back, and set standaloneEnabled=false. It may lack acknowledged writes, and if the other members ' +
-  'still serve, both sides grant the same locks. They do not take its new writes later';
-
-function isOfMember({ joined, owner, epoch }: HistoryRecord): boolean {
-  return joined.length > 0 || (owner === null ? epoch > 0 : owner !== noOwner);
-}
-
-/** Adds a zxid to sorted ones, and keeps the last of its epoch. */
-function withZxid(zxids: readonly number[], zxid: number): readonly number[] {
-  if (zxid <= 0) return zxids;
-  const isOfEpoch = (each: number): boolean => epochOf(asZxid(each)) === epochOf(asZxid(zxid));
-  const last = Math.max(zxid, ...zxids.filter(isOfEpoch));
-  return [...zxids.filter((each) => !isOfEpoch(each)), last].sort((a, b) => a - b);
-}
+  'an operator has let this server start standalone with the data of a member. It may lack ' +
+  'acknowledged writes, and the other members do not take its new writes later';
 
 function isSame(a: HistoryRecord | null, b: HistoryRecord | null): boolean {
   return (a && historyText(a)) === (b && historyText(b));

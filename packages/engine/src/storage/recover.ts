@@ -3,6 +3,7 @@ import { storedItemBytesMax } from '../base/limits.ts';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { Thresholds } from '../base/thresholds.ts';
+import type { Chain } from './chain/chain.ts';
 import {
   type DataDirectories,
   findInitializeMarkers,
@@ -71,6 +72,8 @@ export interface RecoveryOptions {
   readonly groupBytesMax: number;
   /** `forceSync`. Without it, a crash can damage more than the last group. */
   readonly sync: boolean;
+  /** The result of `findChain`. Default: the files have none. */
+  readonly chain?: Chain | null;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds;
 }
@@ -113,6 +116,8 @@ export interface RecoveryReport {
   /** Whether the database is new. Its snapshot.0 was written. */
   readonly fresh: boolean;
   readonly snapshot: LoadedSnapshot | null;
+  /** The chain that the logs were compared with, except for their end. */
+  readonly chain: Chain | null;
   /** Newer snapshots that could not be used, newest first. */
   readonly skippedSnapshots: readonly SkippedSnapshot[];
   readonly replay: ReplayedLogs | null;
@@ -198,7 +203,7 @@ class Recovery {
   }
 
   #replay(fromZxid: Zxid, anchored: boolean): ReplayedLogs {
-    const { sync, groupBytesMax, limits } = this.#options;
+    const { sync, groupBytesMax, limits, chain } = this.#options;
     const tearBytesMax = sync ? groupBytesMax : Number.POSITIVE_INFINITY;
     const directory = this.#directories.logs;
     const { applyRecord, skipRecord } = this.#state;
@@ -209,7 +214,7 @@ class Recovery {
       if (waypoints.has(zxid)) this.#passed.add(zxid);
     };
     const sink = waypoints.size === 0 ? applyRecord : apply;
-    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord, limits };
+    const options = { directory, fromZxid, anchored, tearBytesMax, skipRecord, limits, chain };
     return replayLogs(this.#disk, options, sink);
   }
 
@@ -285,6 +290,7 @@ class Recovery {
       lastZxid,
       fresh: false,
       snapshot,
+      chain: this.#options.chain ?? null,
       skippedSnapshots: this.#skipped,
       replay,
       repairs: replay?.repairs ?? [],

@@ -1,6 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, type Replica, StorageError, versionDirectory } from '@meerkat/engine';
+import {
+  type Clock,
+  chainFile,
+  type Replica,
+  StorageError,
+  versionDirectory,
+} from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
 import type { BackupConfig } from '../configuration/settings/backup-config.ts';
 import type { Log } from '../logging/log.ts';
@@ -97,10 +103,11 @@ export class FirstData {
 
 const noAnswer = 'It has not answered yet.';
 
-/** The names in `version-2`, without the epochs of 0 that a member writes at its first start. */
+/** The names in `version-2`, without the chain and the epochs of 0 of a member's first start. */
 function databaseFiles(directory: string): string[] {
   const path = join(directory, versionDirectory);
-  return (existsSync(path) ? readdirSync(path) : []).filter(
+  const names = (existsSync(path) ? readdirSync(path) : []).filter((name) => name !== chainFile);
+  return names.filter(
     (name) => !name.endsWith('Epoch') || readFileSync(join(path, name), 'latin1').trim() !== '0',
   );
 }

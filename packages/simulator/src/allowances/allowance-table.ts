@@ -6,27 +6,6 @@ import type { Allowance } from './allowance.ts';
 
 export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
   // Known faults
-  'false-gap': {
-    reason:
-      'A member refuses an emptied log at the end of an epoch, although its snapshot has ' +
-      'replaced that log.',
-    isKnownFault: true,
-    pinned: { script: 'storage/lost-files' },
-  },
-  'lost-newest-log': {
-    reason:
-      'A member whose newest log was lost while it was down trusts the rest, and votes with it. ' +
-      'The seed then gives it an empty disk.',
-    isKnownFault: true,
-    pinned: { kind: 'file-faults', seed: 2 },
-  },
-  'diff-across-lost-log': {
-    reason:
-      'A running leader that has lost the last log of an epoch sends a DIFF without its ' +
-      'transactions.',
-    isKnownFault: true,
-    pinned: { kind: 'files', seed: 2 },
-  },
   'leader-without-timers': {
     reason:
       'A leader whose timers do not run renews no lease, and is replaced only after ' +
@@ -305,9 +284,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
 export const allowanceIds: readonly AllowanceId[] = Object.keys(allowanceTable) as AllowanceId[];
 
 export type AllowanceId =
-  | 'false-gap'
-  | 'lost-newest-log'
-  | 'diff-across-lost-log'
   | 'leader-without-timers'
   | 'late-join-after-handover'
   | 'late-vote-with-other-lines'

@@ -28,5 +28,4 @@ export type SimulationKind =
   | 'backup'
   | 'subtree'
   | 'files'
-  | 'file-faults'
   | 'recipes';

@@ -1,5 +1,5 @@
 import { type ArchivedMember, ArchiveError, memoryFile } from '@meerkat/archive';
-import { readHistoryId } from '@meerkat/engine';
+import { readChainFile, readHistoryId } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
@@ -7,7 +7,7 @@ import type { EnsembleMember } from '../members/ensemble-member.ts';
  * Returns a simulated member as another process sees it. Its reads do not count as the member's
  * disk operations, at which faults are injected.
  *
- * @param hasMntr whether it reports `unbrokenFrom` and a history id, which Java does not
+ * @param hasMntr whether it reports `unbrokenFrom`, a history id and a chain, which Java does not
  * @param files replaces the content of its files
  */
 export function archivedMember(
@@ -36,7 +36,10 @@ export function archivedMember(
         zxid: asZxid(member.lastProcessedZxid),
         epoch: hasMntr ? member.replica?.member?.epoch : undefined,
         unbrokenFrom: hasMntr ? (member.replica?.member?.unbrokenFrom ?? null) : null,
-        ...(hasMntr && { history: readHistoryId(smallFiles, member.snapshotDirectory) }),
+        ...(hasMntr && {
+          history: readHistoryId(smallFiles, member.snapshotDirectory),
+          chain: readChainFile(smallFiles, member.logDirectory)?.chain ?? undefined,
+        }),
       };
     },
   };

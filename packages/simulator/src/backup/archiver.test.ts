@@ -103,6 +103,30 @@ test('a snapshot at the start of an epoch is no gap if the member says so', asyn
   assert.deepEqual(await boundsOf(line), [[0, epoch + 1]]);
 });
 
+test('a deleted log at the end of an epoch is a gap if the chain of the member has it', async () => {
+  for (const [lastZxid, storedZxid] of [
+    [3, epoch + 1],
+    [5, 2],
+  ] as const) {
+    const { member, archiver } = await begun();
+    member.log(3).log(epoch + 1).unbrokenFrom = 0;
+    const logs = [
+      [1, 2],
+      [3, 3],
+      [4, lastZxid],
+      [epoch + 1, epoch + 1],
+    ] as const;
+    member.chain = {
+      startZxid: 0,
+      logs: logs.flatMap(([firstZxid, lastZxid]) =>
+        firstZxid > lastZxid ? [] : { firstZxid, lastZxid },
+      ),
+      isOpen: true,
+    };
+    assert.equal((await archiver.runRound()).storedZxid, storedZxid);
+  }
+});
+
 test('a damaged end of a log is not taken for the end of its epoch', async () => {
   const { member, archiver } = await begun();
   member

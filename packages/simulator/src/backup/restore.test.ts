@@ -251,7 +251,7 @@ test('a power failure at any step leaves the old history, the new one, or a memb
     if (stopped.interruptedEpoch() === 100) await withClock(cluster, stopped.finish(100));
     else if (outcome === oldZxid) await install(cluster, 1, restored);
     assert.equal(recoveredZxid(), 0x64_0000_0000);
-    assert.deepEqual(member.disk.list(member.logDirectory), ['historyId']);
+    assert.deepEqual(member.disk.list(member.logDirectory), ['chain', 'historyId']);
     const again = stoppedMember(cluster, 1);
     const back = { source: again.histories()[1] as Source, ignoreClock: true };
     assert.equal(

@@ -162,7 +162,9 @@ test("a standalone server warns if its data is a member's, and only then", () =>
   fresh.wipe();
   for (const member of cluster.members) cluster.markForeign(member);
   for (const member of [own, ofZooKeeper, fresh, fresh]) runAlone(cluster, member);
-  const warned = cluster.notices.filter((line) => /starts standalone.*same locks/.test(line));
+  const warned = cluster.notices.filter((line) =>
+    /start standalone with the data of a member/.test(line),
+  );
   assert.deepEqual(
     warned.map((line) => line[0]),
     ['1', '2'],

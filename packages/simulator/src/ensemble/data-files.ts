@@ -1,5 +1,5 @@
 /** Reads and replaces the data files of members. */
-import { type HistoryRecord, readHistoryRecord } from '@meerkat/engine';
+import { chainFile, type HistoryRecord, readHistoryRecord } from '@meerkat/engine';
 import type { Configurations } from '../checkers/configurations.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 
@@ -12,7 +12,7 @@ export interface Voters {
   readonly configurations: Configurations;
 }
 
-/** Returns the durable files in all directories of a member. */
+/** Returns the durable files of a member. Of two with one name, that of the logs counts. */
 export function filesOf({ disk, config }: EnsembleMember): DataFiles {
   const files = new Map<string, Uint8Array>();
   for (const directory of new Set([config.dataDir, config.dataLogDir])) {
@@ -28,7 +28,8 @@ export function replaceFiles(member: EnsembleMember, files: DataFiles): void {
   member.wipe();
   const { snapshotDirectory, logDirectory, disk } = member;
   for (const [name, bytes] of files) {
-    disk.place(`${name.startsWith('log.') ? logDirectory : snapshotDirectory}/${name}`, bytes);
+    const isOfLogs = name.startsWith('log.') || name === chainFile;
+    disk.place(`${isOfLogs ? logDirectory : snapshotDirectory}/${name}`, bytes);
     if (name === 'historyId') disk.place(`${logDirectory}/${name}`, bytes);
   }
 }

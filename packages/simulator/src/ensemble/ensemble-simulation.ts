@@ -41,6 +41,7 @@ import { EnsembleWorld } from './ensemble-world.ts';
 import { checkFlood } from './flood.ts';
 import { outlastSession } from './held-session-fault.ts';
 import { checkPasswords } from './intruders.ts';
+import { LostFiles } from './lost-files.ts';
 import { MembershipChanges } from './membership-changes.ts';
 import { OperatorSteps } from './operator-steps.ts';
 import { ReplacedDisks } from './replaced-disks.ts';
@@ -80,6 +81,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   readonly #variety: SeededRandom;
   readonly #changes: MembershipChanges;
   readonly #replacedDisks: ReplacedDisks;
+  readonly #lostFiles: LostFiles;
   readonly #operator: OperatorSteps;
   readonly #aimed: AimedFaults;
   /** The client that requests reconfigurations; null in ensembles with fixed members. */
@@ -123,6 +125,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       this.#startLater(member, 4 * this.tickTimeMs);
     });
     this.#replacedDisks = new ReplacedDisks(new SeededRandom(seed + disksSeed), this);
+    this.#lostFiles = new LostFiles(new SeededRandom(seed + filesSeed), this);
     const steps = new SeededRandom(seed + operatorSeed);
     this.#operator = new OperatorSteps(steps, this, this.#replacedDisks);
     this.#aimed = new AimedFaults(new SeededRandom(seed + aimedSeed), this);
@@ -162,6 +165,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
         ...this.#schedules.flatMap(({ counts }) => [...counts]),
         ...this.#changes.counts,
         ...this.#replacedDisks.counts,
+        ...this.#lostFiles.counts,
         ...this.#operator.counts,
         ...this.#aimed.counts,
       ]),
@@ -186,9 +190,15 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
       this.#aimed.cancel();
       for (const schedule of this.#schedules) this.inject(() => schedule.injectFault());
       this.inject(() => this.#replacedDisks.act());
+      this.inject(() => this.#lostFiles.act());
       this.inject(() => this.#operator.act());
       moveOracle(this, this.#variety, () => !this.#isStorm);
     }
+  }
+
+  override start(member: EnsembleMember): void {
+    super.start(member);
+    this.#lostFiles.onStarted(member);
   }
 
   /** See `AimedHost`. */
@@ -506,6 +516,7 @@ const readsSeed = 53_055_003;
 const keeperSeed = 59_918_966;
 const countersSeed = 61_000_003;
 const earlySeed = 71_000_003;
+const filesSeed = 73_000_003;
 
 /** The default quota of 256 units takes about a millisecond. */
 const unitMs = 0.004;

@@ -1,5 +1,5 @@
 /** Makes the files that a member has after another program or a standalone server has run. */
-import { crc32 } from '@meerkat/engine';
+import { chainFile, crc32, lossMarkerPath, memberFilesError } from '@meerkat/engine';
 import { assert, ErrorCode, OpCode, openAclUnsafe, utf8 } from '@meerkat/protocol';
 import { textOf } from '@meerkat/world';
 import { EnsembleMember, type EnsembleMemberEvents } from '../members/ensemble-member.ts';
@@ -24,6 +24,15 @@ export function visit(
   return names.filter((name) => name !== 'zookeeper');
 }
 
+/** Starts a member as a standalone server, after the `accept-loss` that its files may need. */
+export function startAlone(member: EnsembleMember): boolean {
+  member.config = { ...member.config, ensemble: null };
+  const { disk, config } = member;
+  if (memberFilesError(disk, config) !== null)
+    disk.place(lossMarkerPath(config.dataDir, 'accept'), new Uint8Array(0));
+  return member.start();
+}
+
 /** Runs a member that is down as a standalone server, for one session. */
 export function runAlone(
   cluster: ScriptedCluster,
@@ -31,9 +40,8 @@ export function runAlone(
   ...operations: readonly Operation[]
 ): void {
   const { config } = member;
-  member.config = { ...config, ensemble: null };
   try {
-    if (member.start()) visit(cluster, member, ...operations);
+    if (startAlone(member)) visit(cluster, member, ...operations);
     member.crash('kill');
   } finally {
     member.config = config;
@@ -46,6 +54,7 @@ export function makeFirstFiles(isOfRelease030: boolean): DataFiles {
   runAlone(cluster, cluster.member(1), setAcl('/', openAclUnsafe));
   const files = new Map(filesOf(cluster.member(1)));
   files.delete('historyId');
+  files.delete(chainFile);
   if (isOfRelease030) files.set('historyId', firstRecordOfRelease030());
   return files;
 }

@@ -42,7 +42,7 @@ interface Disk {
   readonly content: Content;
   readonly record: Fields;
   readonly epochs: readonly number[];
-  /** The names of the files besides logs and snapshots. */
+  /** The names of the files besides logs, snapshots and their chain. */
   readonly others: readonly string[];
 }
 
@@ -113,7 +113,7 @@ function readDisk({ files, content }: Copy): Disk {
     content,
     record,
     epochs: ['currentEpoch', 'acceptedEpoch'].map((name) => Number(textIn(files, name))),
-    others: [...files.keys()].filter((name) => !/^(log|snapshot)\./.test(name)).sort(),
+    others: [...files.keys()].filter((name) => !/^(log\.|snapshot\.|chain)/.test(name)).sort(),
   };
 }
 

@@ -1,6 +1,7 @@
 import { listLogs } from '@meerkat/engine';
 import { ErrorCode } from '@meerkat/protocol';
 import { demand, pick, SeededRandom } from '@meerkat/world';
+import { fileLosses } from '../ensemble/lost-files.ts';
 import type { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
@@ -16,6 +17,7 @@ import {
 /**
  * Draws writes, snapshots and new logs, and the files that another program takes away from running
  * servers. No acknowledged write is lost, and each server trusts its files at its next start.
+ * Servers that lose files while they are stopped serve all writes, or do not serve.
  * In the end, a member returns to a leader that has just lost a log.
  */
 export class FileLossSimulation {
@@ -38,15 +40,52 @@ export class FileLossSimulation {
       else for (let i = 0; i < 3; i++) check(cluster);
       restart(cluster);
       checkTrusted(cluster);
-      for (const member of cluster.members) {
-        const missing = missingOn(member, this.#paths);
-        demand(missing.length === 0, 'committed transactions are never lost', () => {
-          return `${member.id} lacks ${missing.join()}`;
-        });
-      }
+      this.#checkServed();
     }
+    this.#loseWhileStopped();
     if (cluster.members.length > 1) this.#returnAfterLoss();
     return this.#paths.length;
+  }
+
+  #checkServed(): void {
+    for (const member of this.cluster.members.filter(({ isServing }) => isServing)) {
+      const missing = missingOn(member, this.#paths);
+      demand(missing.length === 0, 'committed transactions are never lost', () => {
+        return `${member.id} lacks ${missing.join()}`;
+      });
+    }
+  }
+
+  /** Each server loses a file. If they then refuse to serve, the files come back. */
+  #loseWhileStopped(): void {
+    const [{ cluster }, random] = [this, this.#random];
+    this.#write(cluster.open(pick(random, cluster.members)), '/last');
+    for (const member of cluster.members) changeFiles(member, random);
+    cluster.advance(random.below(20));
+    if (random.percent(50)) stop(cluster);
+    for (const member of cluster.members) member.crash('power');
+    cluster.markDamaged(...cluster.members);
+    const putBack = cluster.members.map((member) => {
+      const path = pick(random, filesOf(member).slice(-pick(random, [1, 3, 100])));
+      const content = member.disk.contentOf(path);
+      pick(random, Object.values(fileLosses))(member, path);
+      return () => member.disk.place(path, content);
+    });
+    for (const member of cluster.members) member.start();
+    cluster.advanceTicks(5);
+    this.#checkServed();
+    const isRefused = cluster.members.every(({ isServing }) => !isServing);
+    for (const member of cluster.members) member.crash('kill');
+    if (isRefused) for (const step of putBack) step();
+    cluster.takeNotices();
+    checkTrusted(cluster.start());
+    this.#checkServed();
+  }
+
+  #write(client: ReturnType<ScriptedCluster['open']>, path: string): void {
+    this.#paths.push(path);
+    const { err } = client.call(...create(path));
+    demand(err === ErrorCode.ok, 'a write of a script succeeds', () => `${path}: ${err}`);
   }
 
   #returnAfterLoss(): void {
@@ -79,13 +118,11 @@ export class FileLossSimulation {
   }
 
   #checkReturned(member: EnsembleMember): void {
-    const { allowances } = this.cluster.world;
     const missing = missingOn(member, this.#paths);
     const describe = (): string => `${member.id} serves without ${missing.join()}`;
     demand(missing.length === 0, 'a synchronised member has every committed transaction', describe);
     const gap = this.cluster.notices.find((text) => text.includes('different tree'));
-    const isWhole = gap === undefined || allowances.allow('diff-across-lost-log');
-    demand(isWhole, 'a leader sends a history without a gap', () => `${gap}`);
+    demand(gap === undefined, 'a leader sends a history without a gap', () => `${gap}`);
     const servesWrongTree = member.isServing && member.replica?.applier.isContradicted === true;
     demand(!servesWrongTree, 'no member serves a tree that contradicts a digest', describe);
   }
@@ -108,9 +145,7 @@ export class FileLossSimulation {
       cluster.advance(random.below(3));
     }
     // This reply follows those of all earlier writes.
-    paths.push(`/round${round}`);
-    const { err } = client.call(...create(`/round${round}`));
-    demand(err === ErrorCode.ok, 'a write of a script succeeds', () => `/round${round}: ${err}`);
+    this.#write(client, `/round${round}`);
   }
 }
 

@@ -41,11 +41,6 @@ export function missingOn({ replica }: EnsembleMember, paths: readonly string[])
 
 /** Takes the notices of a cluster. @throws Violation if a member has distrusted its files */
 export function checkTrusted(cluster: ScriptedCluster): void {
-  for (const notice of cluster.takeNotices().filter((text) => text.includes('not trusted'))) {
-    const isAllowed =
-      emptiedAtEndOfEpoch.test(notice) && cluster.world.allowances.allow('false-gap');
-    demand(isAllowed, 'a disk that lost nothing is trusted', () => notice);
-  }
+  const notice = cluster.takeNotices().find((text) => text.includes('not trusted'));
+  demand(notice === undefined, 'a disk that lost nothing is trusted', () => notice ?? '');
 }
-
-const emptiedAtEndOfEpoch = /and 0x[\da-f]+00000001 are missing; \S+ ends .* at offset 0 /;

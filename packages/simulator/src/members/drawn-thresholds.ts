@@ -71,6 +71,7 @@ const ranges: Omit<Ranges, keyof typeof furtherRanges> = {
   logEarlyGroupBytes: [1, 2000],
   logLongGroupBytes: [0, 1000],
   logZerosBytes: [256, 4096],
+  chainReplacedLogsMax: [1, 8],
   readWindowBytes: [16, 2000],
   logScalarRecords: [0, 20],
   snapshotUnsyncedBytesMax: [1, 4000],

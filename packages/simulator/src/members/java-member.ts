@@ -20,6 +20,7 @@ import {
   type Replica,
   recordHeadBytes,
   recover,
+  recoveredChain,
   recoveryOptionsOf,
   snapshotBytes,
   snapshotFileName,
@@ -46,11 +47,14 @@ export function behaveLikeJava(
   Object.defineProperty(member.context.backoff, 'isActive', { value: false });
   Object.defineProperty(member.context.voters, 'isMixed', { value: true });
   storage.history.update = () => {};
+  storage.history.keeper.abandon();
   const updateLater = storage.history.updateLater.bind(storage.history);
   storage.history.updateLater = (_change, next) => updateLater(null, next);
   storage.history.recover = (database) => {
     finishAdoption(disk, config.dataDir, config.dataLogDir);
-    return recover(disk, recoveryOptionsOf(config), database);
+    const report = recover(disk, recoveryOptionsOf(config), database);
+    storage.history.keeper.begin(recoveredChain(report));
+    return report;
   };
   const open = storage.open.bind(storage);
   storage.open = () => queue.attach(open());

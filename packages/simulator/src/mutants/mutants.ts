@@ -41,7 +41,7 @@ export const mutants: readonly Mutant[] = [
     fault: 'the log is written and not synced before it is called durable',
     detectedBy: { violation: 'an acknowledged transaction is durable' },
     file: 'engine/storage/log/transaction-log.js',
-    find: 'this.#position, this.#options.sync, this.#onStepDone',
+    find: 'this.#position, sync, this.#onStepDone',
     replace: 'this.#position, false, this.#onStepDone',
   },
   {

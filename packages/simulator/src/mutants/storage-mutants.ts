@@ -61,7 +61,7 @@ export const storageMutants: readonly Mutant[] = [
     fault: 'a DIFF is sent from logs with a hole before them',
     detectedBy: { script: 'synchronisation.test.ts', test: 'ZOOKEEPER-2418:' },
     file: 'engine/replication/learner-master/learner-sync.js',
-    find: 'peer < storage.unbrokenFrom ||',
+    find: 'peer < storage.findCompleteZxid() ||',
     replace: 'peer < 0 ||',
   },
   {

@@ -44,7 +44,15 @@ function removeOldestLog(cluster: ScriptedCluster, member: EnsembleMember): void
 
 /** Leaves only what ZooKeeper writes, so that nothing but a digest shows a gap. */
 function removeIds({ members }: ScriptedCluster): void {
-  for (const { disk, snapshotDirectory } of members) disk.remove(`${snapshotDirectory}/historyId`);
+  for (const member of members) {
+    member.disk.remove(`${member.snapshotDirectory}/historyId`);
+    removeChain(member);
+  }
+}
+
+/** Leaves what 0.7.0 writes. */
+function removeChain({ disk, logDirectory }: EnsembleMember): void {
+  disk.remove(`${logDirectory}/chain`);
 }
 
 test('a member whose tree contradicts its log does not vote, and takes the state of the leader', () => {
@@ -72,6 +80,7 @@ test('a member with a lost log still distrusts its files when it cannot store a 
   }
   ensemble.world.damageDisk(member, ({ disk, logDirectory }) => {
     disk.remove(listLogs(disk, logDirectory).at(-2)?.path ?? '');
+    removeChain(member);
   });
   ensemble.world.start(member);
   const mismatches = member.mismatchesOnDamagedDisk;
@@ -87,20 +96,26 @@ test('a member with a lost log still distrusts its files when it cannot store a 
   assert.ok(ensemble.world.allowances.counts['digest-mismatch-on-damaged-disk']);
 });
 
-test('a lost log is noticed without a digest after it', () => {
-  for (const cluster of [
-    twoEpochs([]),
-    twoEpochs(['/second'], { config: { digestEnabled: false } }),
-  ]) {
-    removeOldestLog(cluster, cluster.member(3));
-    start(cluster, 1, 2, 3);
-    assert.match(
-      cluster.notices.join('\n'),
-      /^3: history not trusted: .*0x100000002, but it is gone/m,
-    );
-    assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
-  }
-});
+for (const hasChain of [true, false]) {
+  test(`a lost log is noticed without a digest after it, ${hasChain ? 'by' : 'without'} the chain`, () => {
+    for (const cluster of [
+      twoEpochs([]),
+      twoEpochs(['/second'], { config: { digestEnabled: false } }),
+    ]) {
+      removeOldestLog(cluster, cluster.member(3));
+      if (!hasChain) removeChain(cluster.member(3));
+      start(cluster, 1, 2, 3);
+      const fault = hasChain
+        ? /0x0 and 0x200000001 are missing|log.100000001 is missing/
+        : /0x100000002, but it is gone/;
+      assert.match(
+        cluster.notices.find((line) => line.startsWith('3: history not trusted')) ?? '',
+        fault,
+      );
+      assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
+    }
+  });
+}
 
 test('so is the log of an epoch that ZooKeeper has run, once Meerkat has served from it', () => {
   const cluster = twoEpochs(['/second'], { config: { digestEnabled: false } });
@@ -111,7 +126,7 @@ test('so is the log of an epoch that ZooKeeper has run, once Meerkat has served 
   start(cluster, 3);
   assert.match(
     cluster.notices.join('\n'),
-    /^3: history not trusted: .*0x100000002, but it is gone/m,
+    /^3: history not trusted: Transactions between 0x0 and 0x200000001 are missing/m,
   );
   assert.deepEqual(served(cluster, '/first'), [1, 2, 3]);
 });
@@ -169,6 +184,9 @@ test('alone, such a server does not start, until an operator accepts its tree', 
   const cluster = twoEpochs();
   const member = cluster.member(1);
   removeOldestLog(cluster, member);
+  // Only the digests are left to tell, and nothing shows that the files were a member's.
+  for (const name of ['chain', 'historyId', 'currentEpoch', 'acceptedEpoch'])
+    member.disk.remove(`${member.snapshotDirectory}/${name}`);
   member.config = { ...member.config, ensemble: null };
   assert.equal(member.start(), false);
   cluster.advance(1);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type HistoryRecord, noRecord, writeHistoryRecord } from '@meerkat/engine';
 import { filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
+import { startAlone } from '../ensemble/made-disks.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { foreignFiles } from '../testing/foreign-disk.ts';
@@ -257,8 +258,7 @@ test('a standalone server grows to three members, also after it has been one of 
   const cluster = stopped();
   const first = cluster.member(1);
   const { config } = first;
-  first.config = { ...config, ensemble: null };
-  first.start();
+  assert.ok(startAlone(first));
   first.crash('kill');
   first.config = config;
   for (const id of [2, 3]) cluster.member(id).wipe();

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DataFiles, filesOf, recordOf, replaceFiles } from '../ensemble/data-files.ts';
+import { startAlone } from '../ensemble/made-disks.ts';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
@@ -30,8 +31,7 @@ function kill(cluster: ScriptedCluster, ...ids: number[]): void {
 function runAlone(cluster: ScriptedCluster, member: EnsembleMember, ...paths: string[]): void {
   const { config } = member;
   cluster.markForeign(member);
-  member.config = { ...config, ensemble: null };
-  member.start();
+  startAlone(member);
   cluster.advance(10);
   const client = cluster.open(member);
   for (const path of paths) assert.equal(client.call(...create(path)).err, 0);
@@ -261,7 +261,7 @@ test("a standalone server does not replace the damaged historyId among a member'
   member.config = { ...member.config, ensemble: null };
   assert.equal(member.start(), false);
   cluster.advance(1);
-  assert.match(cluster.notices.at(-1) ?? '', /historyId is damaged.*outside of its ensemble/);
+  assert.match(cluster.notices.at(-1) ?? '', /These are the files of a member.*accept-loss/);
   kill(cluster, 1);
   decide(cluster, 1, 'accept');
   assert.equal(member.start(), true);
@@ -341,7 +341,8 @@ test('members of ZooKeeper that were started alone by mistake form their ensembl
   kill(cluster, 1, 2, 3);
   for (const member of cluster.members) {
     const { config } = member;
-    Object.assign(member, { java: null, config: { ...config, ensemble: null } }).start();
+    member.java = null;
+    assert.ok(startAlone(member));
     member.crash('kill');
     member.config = config;
   }
@@ -454,8 +455,7 @@ test('members that were started alone by mistake serve again if no client has co
   kill(cluster, 1, 2, 3);
   for (const member of cluster.members) {
     const { config } = member;
-    member.config = { ...config, ensemble: null };
-    member.start();
+    assert.ok(startAlone(member));
     member.crash('kill');
     member.config = config;
   }

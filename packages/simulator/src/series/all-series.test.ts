@@ -48,10 +48,6 @@ test('files that are lost beside running servers cost no write', async (t) => {
   await assertPasses(t, { kind: 'files' }, seedRange('FILE_LOSS_SEEDS', 40));
 });
 
-test('ensembles keep their guarantees when members also lose files', async (t) => {
-  await assertPasses(t, { kind: 'file-faults' }, seedRange('FILE_FAULT_SEEDS', 40));
-});
-
 test('backups keep their guarantees under faults', async (t) => {
   await assertPasses(t, { kind: 'backup' }, seedRange('BACKUP_SEEDS', 20));
 });

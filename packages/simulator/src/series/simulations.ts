@@ -6,7 +6,6 @@ import { BackupSimulation } from '../backup/backup-simulation.ts';
 import { RestoreSimulation } from '../backup/restore-simulation.ts';
 import { EnsembleSimulation } from '../ensemble/ensemble-simulation.ts';
 import { traceTraffic } from '../ensemble/traffic-trace.ts';
-import { FileFaultSimulation } from '../file-loss/file-fault-simulation.ts';
 import { FileLossSimulation } from '../file-loss/file-loss-simulation.ts';
 import { crowdFaults } from '../harm/crowd-faults.ts';
 import { HarmSimulation } from '../harm/harm-simulation.ts';
@@ -34,7 +33,6 @@ export function createSimulation(job: SeedJob): Simulation {
     backup,
     subtree,
     files,
-    'file-faults': ensemble,
     recipes,
   };
   const simulation = kinds[job.options.kind](job);
@@ -43,8 +41,7 @@ export function createSimulation(job: SeedJob): Simulation {
 }
 
 function ensemble({ seed, options }: SeedJob): Simulation {
-  const Kind = options.kind === 'file-faults' ? FileFaultSimulation : EnsembleSimulation;
-  const simulation = new Kind(seed, options.overrides);
+  const simulation = new EnsembleSimulation(seed, options.overrides);
   if (options.tracesTraffic === true) traceTraffic(simulation);
   const run = async (): Promise<SeedReport> => {
     const report = simulation.run();

@@ -202,8 +202,13 @@ test('a standalone server refuses its emptied dataLogDir until the snapshot is w
   assert.match(cluster.notices.join('\n'), /The directory of the logs is new/);
 });
 
-for (const when of ['a check', 'the stop']) {
-  test(`a member whose deleted log was ahead of its tree is not intact after ${when}`, () => {
+for (const [what, when] of [
+  ['log', 'a check'],
+  ['log', 'the stop'],
+  ['version-2', 'a check'],
+  ['version-2', 'the stop'],
+]) {
+  test(`a member whose deleted ${what} was ahead of its tree is not intact after ${when}`, () => {
     const cluster = running({ voters: 5, latencyMs: [2, 2] });
     const member = cluster.members.find(({ role }) => role === 'following') ?? assert.fail();
     const { context } = member.replica?.member ?? assert.fail();
@@ -216,13 +221,14 @@ for (const when of ['a check', 'the stop']) {
     cluster.isolate(member);
     cluster.until(() => member.role === 'looking');
     cluster.markDamaged(member);
-    remove(member, logs(member));
+    if (what === 'log') remove(member, logs(member));
+    else member.disk.removeDirectory(member.logDirectory);
     if (when === 'the stop') member.replica?.close(() => member.replica?.saveTree(() => {}));
     for (let i = 0; i < 3; i++) check(cluster);
-    assert.equal(snapshots(member).length, 3);
+    assert.equal(snapshots(member).length, what === 'log' ? 3 : 1);
     member.crash('power');
     member.start();
-    assert.match(cluster.notices.join('\n'), /not trusted.*but it is gone/);
+    assert.match(cluster.notices.join('\n'), /not trusted.*the files end at \w+, but have reached/);
   });
 }
 
@@ -336,35 +342,16 @@ function afterEpoch(): { cluster: ScriptedCluster; before: string[][] } {
   return { cluster, before };
 }
 
-for (const when of ['a check', 'the stop']) {
-  for (const count of [1, 2]) {
-    test(`${when} removes ${count} emptied of the logs before a snapshot at the end of an epoch, and no other`, () => {
-      const { cluster, before } = afterEpoch();
-      for (const [index, member] of cluster.members.entries()) {
-        const paths = before[index]?.slice(-count) ?? [];
-        assert.ok(member.replica?.neededFiles.some(({ path }) => path === paths.at(-1)));
-        for (const path of paths) member.disk.truncate(path, 0);
-      }
-      if (when === 'the stop') stop(cluster);
-      else check(cluster);
-      for (const [index, member] of cluster.members.entries())
-        assert.deepEqual(logs(member).slice(0, -1), before[index]?.slice(0, -count));
-      assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
-    });
-  }
+for (const count of [1, 2]) {
+  test(`${count} emptied of the logs before a snapshot at the end of an epoch are no loss and no gap`, () => {
+    const { cluster, before } = afterEpoch();
+    for (const [index, member] of cluster.members.entries())
+      for (const path of before[index]?.slice(-count) ?? []) member.disk.truncate(path, 0);
+    check(cluster);
+    assert.deepEqual(warnings(cluster), []);
+    assertRestarts(cluster, ['/a', '/b', '/c', '/d']);
+  });
 }
-
-test('an emptied log that cannot be removed is reported once, and no longer watched', () => {
-  const { cluster, before } = afterEpoch();
-  const [member, path] = [cluster.member(1), before[0]?.at(-1) ?? ''];
-  member.disk.truncate(path, 0);
-  member.diskFault = ({ kind }) => (kind === 'remove' ? 'EIO' : null);
-  check(cluster);
-  assert.match(cluster.takeNotices().join('\n'), /1: .*an emptied log is not removed/);
-  check(cluster);
-  assert.ok(!member.replica?.neededFiles.some((file) => file.path === path));
-  assert.deepEqual(cluster.takeNotices(), []);
-});
 
 for (const how of ['emptied', 'deleted', 'deleted with the snapshot']) {
   test(`a leader sends no DIFF across a log that is ${how} at the end of an epoch`, () => {
@@ -397,7 +384,7 @@ for (const how of ['emptied', 'deleted', 'deleted with the snapshot']) {
   });
 }
 
-test('an emptied log at the end of an epoch is taken for a gap, and costs no write', () => {
+test('a log that a snapshot has replaced is no gap if it is emptied while the member is down', () => {
   const cluster = running({});
   const member = cluster.member(1);
   const path = openLog(member);
@@ -409,6 +396,5 @@ test('an emptied log at the end of an epoch is taken for a gap, and costs no wri
   cluster.markDamaged(member);
   member.disk.truncate(path, 0);
   checkTrusted(cluster.start());
-  assert.ok(cluster.world.allowances.counts['false-gap']);
   assert.ok(has(cluster, member, '/c'));
 });

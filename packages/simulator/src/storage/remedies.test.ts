@@ -127,9 +127,12 @@ function mountOtherLogs(member: EnsembleMember): void {
     member.disk.place(`${member.logDirectory}/${name}`, bytes);
 }
 
-/** The compiler demands a row for each kind that keeps files from being used. */
+/**
+ * The compiler demands a row for each kind that keeps files from being used. `member-files.test.ts`
+ * has the remedies of `filesOfMember`.
+ */
 const refusals: Record<
-  Exclude<StorageErrorKind, 'truncateImpossible' | 'foundingRefused'>,
+  Exclude<StorageErrorKind, 'truncateImpossible' | 'foundingRefused' | 'filesOfMember'>,
   readonly Refusal[]
 > = {
   directoryMissing: [

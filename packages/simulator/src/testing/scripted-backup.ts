@@ -11,7 +11,7 @@ import {
   Spool,
   StoreError,
 } from '@meerkat/archive';
-import { adler32, DiskError, writeLogHeader } from '@meerkat/engine';
+import { adler32, type Chain, DiskError, writeLogHeader } from '@meerkat/engine';
 import { asZxid, JuteWriter, OpCode } from '@meerkat/protocol';
 import { ManualClock, SeededRandom } from '@meerkat/world';
 import { beginFirstLine, MemoryStore, simulatedCodec } from '../backup/memory-store.ts';
@@ -57,6 +57,7 @@ export class ScriptedMember implements ArchivedMember {
   epoch: number | undefined;
   isLeader = false;
   unbrokenFrom: number | null = null;
+  chain: Chain | undefined;
   history: MemberHistory = { id: null, formerId: null };
   freeBytes = Infinity;
   /** The time of the transactions that are logged next. */
@@ -76,8 +77,8 @@ export class ScriptedMember implements ArchivedMember {
   }
 
   async ask() {
-    const { isLeader, epoch, unbrokenFrom, history } = this;
-    return { isLeader, zxid: asZxid(this.zxid), epoch, unbrokenFrom, history };
+    const { isLeader, epoch, unbrokenFrom, history, chain } = this;
+    return { isLeader, zxid: asZxid(this.zxid), epoch, unbrokenFrom, history, chain };
   }
 
   /** Writes or replaces a log, and commits its transactions. */

@@ -55,7 +55,7 @@ function refusalOfUpdate(present: PresentMember, source: MemberDirectory): strin
     return `it changes dataDir, and the data is in ${data}. Correct its zoo.cfg`;
   }
   if (isSameDirectory(logs, present.logDirectory) || !hasLogs(logs)) return null;
-  return `it changes dataLogDir, and the logs are in ${logs}. Run systemctl stop meerkat, and move log.* and a copy of historyId from version-2 there to version-2 in ${present.logDirectory}`;
+  return `it changes dataLogDir, and the logs are in ${logs}. Run systemctl stop meerkat, and move log.*, chain and a copy of historyId from version-2 there to version-2 in ${present.logDirectory}`;
 }
 
 /** A folder that was updated or rebuilt has no keys for some members. */

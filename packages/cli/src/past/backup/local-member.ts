@@ -9,7 +9,13 @@ import {
   type MemberProgress,
 } from '@meerkat/archive';
 import type { BackupIdentity } from '@meerkat/archive/member-files';
-import { historyDirectory, isWildcardHost, readHistoryId, versionDirectory } from '@meerkat/engine';
+import {
+  historyDirectory,
+  isWildcardHost,
+  readChainFile,
+  readHistoryId,
+  versionDirectory,
+} from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
 import { fileLimits } from '@meerkat/protocol/node';
 import { NodeDisk, type ServerConfig } from '@meerkat/server';
@@ -157,7 +163,7 @@ export function archivedMember(
 async function askProgress(
   name: string,
   connect: Connect,
-  { snapshots }: DataFolders,
+  { snapshots, logs }: DataFolders,
 ): Promise<MemberProgress> {
   try {
     const ask = await connect();
@@ -171,10 +177,11 @@ async function askProgress(
     const unbrokenFrom = figures.get('log_unbroken_from') ?? null;
     const epoch = figures.get('current_epoch');
     const progress = { isLeader: state === 'leader', zxid: asZxid(zxid), epoch, unbrokenFrom };
-    // Java does not maintain an id that is left in its files.
-    return isMeerkat
-      ? { ...progress, history: readHistoryId(new NodeDisk(), snapshots) }
-      : progress;
+    // Java maintains neither an id nor a chain that is left in its files.
+    if (!isMeerkat) return progress;
+    const disk = new NodeDisk();
+    const chain = readChainFile(disk, logs)?.chain ?? undefined;
+    return { ...progress, history: readHistoryId(disk, snapshots), chain };
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ArchiveError(

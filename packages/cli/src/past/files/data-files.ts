@@ -8,6 +8,7 @@ import {
   OfflineDatabase,
   type RecoveryReport,
   type ReplicaConfig,
+  readChainFile,
   type SetAsideFiles,
   type StorageError,
 } from '@meerkat/engine';
@@ -56,6 +57,8 @@ export function probeDataFiles(config: ReplicaConfig, mayRun: boolean, dataBytes
   const entries: FileEntry[] = [];
   let setAside: readonly SetAsideFiles[] = [];
   try {
+    // The chain of a running server must not name logs that are later than the listing.
+    readChainFile(disk, logs);
     setAside = listSetAside(disk, config);
     for (const folder of new Set([snapshots, logs])) {
       for (const entry of entriesOf(folder, disk.list(folder), mayRun)) entries.push(entry);

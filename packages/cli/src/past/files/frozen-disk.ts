@@ -1,9 +1,10 @@
 import { type DataFile, LogFileReader } from '@meerkat/engine';
 import { NodeDisk } from '@meerkat/server';
 
-/** A disk for rehearsing a recovery: its repairs have no effect, and no file appears during it. */
+/** A disk for rehearsing a recovery: its repairs have no effect, and no file appears or changes. */
 export class FrozenDisk extends NodeDisk {
   readonly #listings = new Map<string, readonly string[]>();
+  readonly #smallFiles = new Map<string, Uint8Array | null>();
   #growing: { readonly path: string; readonly sizeBytes: number } | undefined;
 
   /**
@@ -20,6 +21,11 @@ export class FrozenDisk extends NodeDisk {
     const names = this.#listings.get(directory) ?? super.list(directory);
     this.#listings.set(directory, names);
     return names;
+  }
+
+  override readSmallFile(path: string): Uint8Array | null {
+    if (!this.#smallFiles.has(path)) this.#smallFiles.set(path, super.readSmallFile(path));
+    return this.#smallFiles.get(path) ?? null;
   }
 
   override sizeBytes(path: string): number {

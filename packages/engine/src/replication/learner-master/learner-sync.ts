@@ -298,15 +298,15 @@ export class LearnerSync {
     const { disk, storage, ensemble } = this.#context;
     const { directories } = storage;
     if (directories === null || ensemble.snapshotSizeFactor < 0) return null;
-    // Logs older than a snapshot that was taken over from a leader can end anywhere. Zxids do not
-    // show that gap when a new epoch begins behind it [ZOOKEEPER-2418].
-    if (peer < storage.unbrokenFrom || this.#isAccepted(peer)) return null;
+    if (peer < storage.findCompleteZxid() || this.#isAccepted(peer)) return null;
+    const { limits } = this.#context.config;
     const range = new LogRange(
       disk,
       directories.logs,
+      storage.history.keeper,
       peer,
       undefined,
-      this.#context.config.limits,
+      limits,
     );
     if (range.sizeBytesMin <= this.#bytesMax(directories.snapshots)) return range;
     range.close();
@@ -332,7 +332,7 @@ export class LearnerSync {
         range = found.reopened(through);
         const isShort = range.isJoined && range.sizeBytes <= this.#bytesMax(directories.snapshots);
         // Records before a gap do not determine the digest after it.
-        const isKnown = range.digestZxid >= storage.unbrokenFrom;
+        const isKnown = range.digestZxid >= storage.findCompleteZxid();
         const digest = isKnown ? range.afterDigest : 'unknown';
         const kind = after === link.peerLastZxid ? 'DIFF' : 'TRUNC';
         if (isShort && this.#mayKeepHistory(link, kind, digest)) return range;

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { asZxid, JuteWriter, makeZxid, type Zxid, zxidMax } from '@meerkat/protocol';
 import { adler32 } from '../../base/checksums.ts';
 import { type Disk, DiskError } from '../../base/ports.ts';
+import { chainAt } from '../../storage/chain/chain.ts';
 import { logFileName } from '../../storage/files/file-names.ts';
 import { StorageError } from '../../storage/files/storage-error.ts';
 import { writeLogHeader } from '../../storage/log/log-format.ts';
@@ -95,8 +96,8 @@ function read(range: LogRange, maxBytes = 1000): number[] {
   return zxids;
 }
 
-function rangeOf(files: Files, after: number, through = zxidMax): LogRange {
-  return new LogRange(files.disk, directory, asZxid(after), asZxid(through));
+function rangeOf(files: Files, after: number, through = zxidMax, chain = chainAt(0)): LogRange {
+  return new LogRange(files.disk, directory, { chain }, asZxid(after), asZxid(through));
 }
 
 function numbers(first: number, last: number): number[] {

@@ -2,6 +2,7 @@ import { assert, asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/proto
 import { defaultLimits } from '../../base/limits.ts';
 import { type Disk, DiskError } from '../../base/ports.ts';
 import { defaultThresholds, type Thresholds } from '../../base/thresholds.ts';
+import type { Chain } from '../../storage/chain/chain.ts';
 import { type DataFile, listLogs } from '../../storage/files/file-names.ts';
 import { StorageError, type StorageErrorPlace } from '../../storage/files/storage-error.ts';
 import { isZero, LogFileReader } from '../../storage/log/log-file-reader.ts';
@@ -33,6 +34,7 @@ export class LogRange {
   readonly #disk: Disk;
   readonly #limits: Thresholds;
   readonly #directory: string;
+  readonly #keeper: { readonly chain: Chain };
   readonly #afterZxid: Zxid;
   readonly #throughZxid: Zxid;
   readonly #files: readonly DataFile[];
@@ -49,12 +51,14 @@ export class LogRange {
    * Reads the names of the files only.
    *
    * @param directory the `version-2` directory of `dataLogDir`
+   * @param keeper has the present chain of the logs
    * @param afterZxid the learner's last transaction
    * @param throughZxid the last transaction of the range; it must be durable and committed
    */
   constructor(
     disk: Disk,
     directory: string,
+    keeper: { readonly chain: Chain },
     afterZxid: Zxid,
     throughZxid: Zxid = asZxid(Number.MAX_SAFE_INTEGER),
     limits: Thresholds = defaultThresholds,
@@ -62,10 +66,11 @@ export class LogRange {
     this.#limits = limits;
     this.#disk = disk;
     this.#directory = directory;
+    this.#keeper = keeper;
     this.#afterZxid = afterZxid;
     this.#throughZxid = throughZxid;
     this.lastZxid = afterZxid;
-    this.#order = new ReadOrder(afterZxid);
+    this.#order = new ReadOrder(afterZxid, keeper.chain);
     this.#files = logsFrom(listLogs(disk, directory), afterZxid);
   }
 
@@ -80,6 +85,7 @@ export class LogRange {
     const range = new LogRange(
       this.#disk,
       this.#directory,
+      this.#keeper,
       this.#afterZxid,
       throughZxid,
       this.#limits,
@@ -88,6 +94,7 @@ export class LogRange {
     const path = this.#path();
     this.close();
     range.#order = this.#order;
+    range.#order.chain = this.#keeper.chain;
     range.beforeZxid = this.beforeZxid;
     range.afterDigest = this.afterDigest;
     range.digestZxid = this.digestZxid;

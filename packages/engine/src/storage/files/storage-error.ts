@@ -15,9 +15,10 @@
  * | `epochsDisagree` | `currentEpoch`, `acceptedEpoch` and the last transaction contradict each
  * other |
  * | `digestMismatch` | the recovered tree has another digest than its last transaction |
- * | `logsMissing` | the directory of the logs is new, or the newest logs are gone |
+ * | `logsMissing` | `dataLogDir` is not that of the last start, or the newest logs are gone |
  * | `historiesMixed` | the two data directories have different history ids |
  * | `historyIdDamaged` | the files of a member have a `historyId`, but none that can be read |
+ * | `filesOfMember` | a standalone server has the files of a member of an ensemble |
  * | `formatUnknown` | a later release has written a file in a format of its own |
  * | `truncateImpossible` | the log cannot be cut after the requested transaction |
  */
@@ -36,6 +37,7 @@ export type StorageErrorKind =
   | 'logsMissing'
   | 'historiesMixed'
   | 'historyIdDamaged'
+  | 'filesOfMember'
   | 'formatUnknown'
   | 'foundingRefused'
   | 'truncateImpossible';

@@ -7,6 +7,8 @@
 import { asZxid, formatZxid, JuteError, shellWord, type Zxid } from '@meerkat/protocol';
 import type { Disk } from '../../base/ports.ts';
 import type { Thresholds } from '../../base/thresholds.ts';
+import type { Chain, ChainLog } from '../chain/chain.ts';
+import { logsBetween } from '../chain/verify.ts';
 import { type DataFile, listLogs } from '../files/file-names.ts';
 import { StorageError } from '../files/storage-error.ts';
 import { LogFileReader } from './log-file-reader.ts';
@@ -39,10 +41,17 @@ export interface ReplayedLogs {
   readonly recordBytes: number;
   /** The files that were read, oldest first. */
   readonly files: readonly string[];
+  /** Those of `files` that have a record, without copies. */
+  readonly logs: readonly ReplayedLog[];
   /** The remains of a crash, newest file first. They are not repaired yet. */
   readonly repairs: readonly LogRepair[];
   /** Number of records that were skipped because they had been replayed already. */
   readonly repeatedCount: number;
+}
+
+/** A log as a replay has found it. */
+export interface ReplayedLog extends ChainLog {
+  readonly path: string;
 }
 
 /** Options of a replay. */
@@ -58,6 +67,8 @@ export interface ReplayOptions {
   readonly anchored: boolean;
   /** How far unsynced writes can reach at the end of the newest file, bytes. */
   readonly tearBytesMax: number;
+  /** Default: the files have none. */
+  readonly chain?: Chain | null | undefined;
   /** Default: `defaultThresholds`. */
   readonly limits?: Thresholds | undefined;
   /** Receives the transactions up to `fromZxid` that are read on the way. */
@@ -84,6 +95,7 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
   const logs = listLogs(disk, options.directory);
   const repairs: LogRepair[] = [];
   for (let file = logs.at(-1); file !== undefined; file = logs.at(-1)) {
+    if (isReplaced(file, options)) break;
     const repair = recordlessFile(disk, file, options.tearBytesMax);
     if (repair === null) break;
     repairs.push(repair);
@@ -98,6 +110,8 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
     } finally {
       reader.close();
     }
+    if (isReplaced(file, options)) continue;
+    if (reader.ending === 'foreign') throw foreignHeader(file);
     if (i < files.length - 1) {
       if (containsMore(disk, file, reader, options.tearBytesMax))
         replay.noteBrokenEnd(file, reader);
@@ -108,7 +122,14 @@ export function replayLogs(disk: Disk, options: ReplayOptions, sink: RecordSink)
   }
   const { lastZxid, recordCount, recordBytes, repeatedCount } = replay;
   const paths = files.map((file) => file.path);
-  return { lastZxid, recordCount, recordBytes, repeatedCount, repairs, files: paths };
+  const found = { files: paths, logs: replay.logs, repairs };
+  return { lastZxid, recordCount, recordBytes, repeatedCount, ...found };
+}
+
+/** Whether the chain shows that a log has nothing to replay, so that damage in it is harmless. */
+function isReplaced({ zxid }: DataFile, { chain, fromZxid }: ReplayOptions): boolean {
+  if (!chain || fromZxid < chain.startZxid || zxid > fromZxid) return false;
+  return logsBetween(chain, fromZxid).every(({ firstZxid }) => firstZxid !== zxid);
 }
 
 /** Returns null when the file has a record. */
@@ -169,6 +190,7 @@ class Replay {
   recordCount = 0;
   recordBytes = 0;
   repeatedCount = 0;
+  readonly logs: ReplayedLog[] = [];
 
   readonly #options: ReplayOptions;
   readonly #sink: RecordSink;
@@ -182,13 +204,20 @@ class Replay {
     this.#options = options;
     this.#sink = sink;
     this.lastZxid = options.fromZxid;
-    this.#order = new ReadOrder(options.fromZxid);
+    this.#order = new ReadOrder(options.fromZxid, options.chain ?? null);
     this.#anchored = options.anchored;
   }
 
   readFile(file: DataFile, reader: LogFileReader): void {
-    while (reader.next()) this.#takeRecord(file, reader);
-    if (reader.ending === 'foreign') throw foreignHeader(file);
+    let lastZxid = -1;
+    while (reader.next()) {
+      this.#takeRecord(file, reader);
+      lastZxid = Math.max(lastZxid, reader.zxid);
+    }
+    const previous = this.logs.at(-1);
+    if (previous?.firstZxid === file.zxid && lastZxid > previous.lastZxid) this.logs.pop();
+    if (lastZxid >= 0 && this.logs.at(-1)?.firstZxid !== file.zxid)
+      this.logs.push({ path: file.path, firstZxid: file.zxid, lastZxid });
     if (reader.ending !== 'clean') this.noteBrokenEnd(file, reader);
   }
 
@@ -208,7 +237,8 @@ class Replay {
       this.repeatedCount++;
       return;
     }
-    if (this.#anchored && !this.#isNext(zxid)) throw this.#gap(file, reader);
+    if (this.#anchored && !this.#order.isNext(this.lastZxid, zxid, this.#brokenEnd !== null))
+      throw this.#gap(file, reader);
     this.#anchored = true;
     this.#brokenEnd = null;
     try {
@@ -226,15 +256,6 @@ class Replay {
     this.#order.onRead(zxid);
     this.recordCount++;
     this.recordBytes += reader.end - reader.start;
-  }
-
-  /**
-   * After a damaged end, only the directly following zxid proves that nothing is missing: the start
-   * of a new epoch would hide it.
-   */
-  #isNext(zxid: Zxid): boolean {
-    const { lastZxid } = this;
-    return this.#brokenEnd === null ? this.#order.isNext(lastZxid, zxid) : zxid === lastZxid + 1;
   }
 
   #gap(file: DataFile, reader: LogFileReader): StorageError {

@@ -1,4 +1,6 @@
 import { epochOf, type Zxid } from '@meerkat/protocol';
+import type { Chain } from '../chain/chain.ts';
+import { judgeStep } from '../chain/verify.ts';
 import { follows } from './log-format.ts';
 
 /**
@@ -6,10 +8,13 @@ import { follows } from './log-format.ts';
  * far each epoch was read. A late record that was never read is no repetition: another record was
  * in its place.
  *
- * Zxids do not show where an epoch ends. So no new epoch may follow a place at which a record may
- * have been: unreadable bytes, or a single old record. A repetition is a run of records.
+ * Zxids do not show where an epoch ends. Between two logs, the chain tells. Without it, no new
+ * epoch may follow a place at which a record may have been: unreadable bytes, or a single old
+ * record. A repetition is a run of records.
  */
 export class ReadOrder {
+  /** Null for files that have none. */
+  chain: Chain | null;
   readonly #ends = new Map<number, Zxid>();
   #epoch = -1;
   #end: Zxid;
@@ -20,7 +25,8 @@ export class ReadOrder {
   #isUnreadableAfterNewest = false;
 
   /** @param fromZxid the state before the first record */
-  constructor(fromZxid: Zxid) {
+  constructor(fromZxid: Zxid, chain: Chain | null) {
+    this.chain = chain;
     this.#end = fromZxid;
     this.#epoch = epochOf(fromZxid);
   }
@@ -48,10 +54,17 @@ export class ReadOrder {
     this.#isUnreadableAfterNewest = true;
   }
 
-  /** Whether no transaction can be missing between the last one and the next record. */
-  isNext(last: Zxid, next: Zxid): boolean {
-    if (this.#isPreviousStray || this.#isUnreadableAfterNewest) return next === last + 1;
-    return follows(last, next);
+  /**
+   * Whether no transaction can be missing between the last one and the next record.
+   *
+   * @param isAfterDamage whether the caller knows of a place at which a record may have been
+   */
+  isNext(last: Zxid, next: Zxid, isAfterDamage = false): boolean {
+    if (next === last + 1) return true;
+    if (!follows(last, next)) return false;
+    const verdict = this.chain === null ? 'unknown' : judgeStep(this.chain, last, next);
+    if (verdict !== 'unknown') return verdict === 'linked';
+    return !isAfterDamage && !this.#isPreviousStray && !this.#isUnreadableAfterNewest;
   }
 
   /** Whether a record that is not newer than the last one was read before. */

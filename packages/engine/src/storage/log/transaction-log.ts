@@ -23,7 +23,8 @@ import { writeRecordChecksums } from './record-checksums.ts';
  * then the durable one is reported: the disk works while transactions are applied and answered. So
  * the load decides how many transactions share a sync, and none waits for others.
  *
- * A new file begins only when the previous one is durable, so a crash can tear only the newest.
+ * A new file begins only when the previous one is durable, so a crash can tear only the newest. Its
+ * first group is reported only when the `LogRecorder` has recorded the file.
  *
  * A file is extended like ZooKeeper's (`FilePadding.java`: one byte at the end of the next step),
  * and zeros are written a little ahead of the records, between two groups. A sync is a third faster
@@ -62,6 +63,8 @@ export class TransactionLog {
 
   #step: Step = 'idle';
   #stepStartMs = 0;
+  /** Duration of the last write of a group, ms. */
+  #groupMs = 0;
   /** Number of former files that are not closed yet. */
   #retiring = 0;
   /** In the order of their zxids, each of which is the last record that it waits for. */
@@ -262,7 +265,9 @@ export class TransactionLog {
     }
     const bytes = group.writer.bytes;
     this.#begin('group');
-    file.write(bytes, start, group.partEnd, this.#position, this.#options.sync, this.#onStepDone);
+    // A recorded file has to outlast a power failure, also without `sync`.
+    const sync = this.#options.sync || (newFile && this.#options.recorder !== undefined);
+    file.write(bytes, start, group.partEnd, this.#position, sync, this.#onStepDone);
   }
 
   /** The header and the first group are written together, so that no file has a header only. */
@@ -323,11 +328,13 @@ export class TransactionLog {
     }
     // A full disk can refuse to extend a file, and still have room in allocated blocks.
     const harmless = (step === 'extend' || step === 'fill') && error?.code === 'ENOSPC';
-    if (error !== null && !harmless) {
+    // Without its recorded end, a log is recovered as after a crash.
+    if (error !== null && !harmless && step !== 'recordEnd') {
       this.#step = 'idle';
       return this.#fail(error);
     }
-    if (step === 'group') return this.#endGroup();
+    if (step === 'group') return this.#onGroupWritten();
+    if (step === 'recordBegin') return this.#endGroup();
     if (step === 'barrier') this.#releaseBarriers(null);
     if (harmless) this.#filledBytes = Number.POSITIVE_INFINITY;
     this.#resume();
@@ -354,9 +361,17 @@ export class TransactionLog {
     this.#startNextStep();
   }
 
+  #onGroupWritten(): void {
+    const { recorder } = this.#options;
+    this.#groupMs = this.#clock.monotonicMs() - this.#stepStartMs;
+    if (this.#position > 0 || recorder === undefined) return this.#endGroup();
+    this.#begin('recordBegin');
+    recorder.recordBegin(this.#leaving.partFirstZxid, this.#onStepDone);
+  }
+
   #endGroup(): void {
     const group = this.#leaving;
-    const elapsedMs = this.#clock.monotonicMs() - this.#stepStartMs;
+    const elapsedMs = this.#groupMs;
     if (this.#options.sync) this.syncTime.add(elapsedMs);
     this.groupSizes.add(group.partCount);
     const written = group.partEnd - group.partStart;
@@ -429,6 +444,13 @@ export class TransactionLog {
   #passBarriers(): void {
     // Barriers are released after their records were reported.
     if (this.#settling.count > 0) return;
+    // A snapshot replaces a log only if the end of that log is recorded.
+    if (this.#rollRequested && !this.#retireFile()) return;
+    const { recorder } = this.#options;
+    if (this.#file === null && recorder?.isEndDue === true) {
+      this.#begin('recordEnd');
+      return recorder.recordEnd(this.#onStepDone);
+    }
     if (this.#options.sync || this.#file === null) {
       this.#releaseBarriers(null);
       return this.#startNextStep();
@@ -450,10 +472,16 @@ export class TransactionLog {
     this.#file = null;
     const done = this.#closeDone;
     assert(done !== null, 'a log that closes has a callback');
-    if (file === null) return done(null);
+    const { recorder, sync } = this.#options;
+    if (file === null && recorder?.isEndDue !== true) return done(null);
+    const closed: DiskDone = (error) => {
+      if (error === null && recorder?.isEndDue === true) recorder.recordEnd(() => done(null));
+      else done(error);
+    };
     this.#begin('close');
-    if (this.#options.sync) file.close(done);
-    else file.sync((error) => file.close((closeError) => done(error ?? closeError)));
+    if (file === null) closed(null);
+    else if (sync) file.close(closed);
+    else file.sync((error) => file.close((closeError) => closed(error ?? closeError)));
   }
 
   #fail(error: DiskError): void {
@@ -501,6 +529,18 @@ export interface TransactionLogOptions {
   readonly limits?: Thresholds;
   /** Called when a file has grown to `sizeBytes` without its padding, and ends with `lastZxid`. */
   readonly onWritten?: (path: string, sizeBytes: number, lastZxid: Zxid) => void;
+  /** Default: the files are not recorded. */
+  readonly recorder?: LogRecorder;
+}
+
+/** Records the files of a log durably. The log makes one call at a time. */
+export interface LogRecorder {
+  /** Whether the record lacks the end of the last file. */
+  readonly isEndDue: boolean;
+  /** The first group of a new file is durable, and so are all earlier files. */
+  recordBegin(firstZxid: Zxid, done: DiskDone): void;
+  /** All files are durable, and none of them will grow. */
+  recordEnd(done: DiskDone): void;
 }
 
 /** Receives the events of the log. */
@@ -523,6 +563,15 @@ export interface TransactionLogListener {
 }
 
 /** The current disk operation of the log. */
-type Step = 'idle' | 'group' | 'extend' | 'fill' | 'retire' | 'barrier' | 'close';
+type Step =
+  | 'idle'
+  | 'group'
+  | 'recordBegin'
+  | 'recordEnd'
+  | 'extend'
+  | 'fill'
+  | 'retire'
+  | 'barrier'
+  | 'close';
 
 const zeros = new Uint8Array(defaultThresholds.logZerosBytes);

@@ -1,0 +1,172 @@
+import { assert, decodeUtf8, utf8, type Zxid } from '@meerkat/protocol';
+import { type Disk, type DiskDone, DiskError, type SmallFile } from '../base/ports.ts';
+import {
+  type Chain,
+  chainAt,
+  chainFile,
+  chainText,
+  type DataDirectories,
+  type LogRecorder,
+  logsBetween,
+  readChainFile,
+  type SmallFileWriter,
+  withCut,
+  withEnd,
+  withLog,
+  withoutOldest,
+} from '../storage/index.ts';
+
+/**
+ * Keeps the chain of a replica, in memory and in its file. The log writes the file while it is
+ * open, and a recovery or a cut while it is closed, so that no two writes overlap.
+ */
+export class ChainKeeper implements LogRecorder {
+  readonly #disk: Disk;
+  readonly #directories: DataDirectories;
+  /** Null while the replica has no history. The file then stays, as evidence of what is missing. */
+  #chain: Chain | null = null;
+  /** The end of the open log. */
+  #writtenZxid = 0;
+  #isEndDue = false;
+  #isWriting = false;
+  #isAbandoned = false;
+  /** See `ChainContent`. */
+  #moves = 0;
+  /** Whether the file in `dataDir` has yet to name a separate `dataLogDir`. */
+  #isDirectoryDue = false;
+
+  constructor(disk: Disk, directories: DataDirectories) {
+    this.#disk = disk;
+    this.#directories = directories;
+  }
+
+  /** The chain with all transactions that the disk has taken. */
+  get chain(): Chain {
+    const chain = this.#chain ?? chainAt(0);
+    return chain.isOpen ? withEnd(chain, this.#writtenZxid, true) : chain;
+  }
+
+  get isEndDue(): boolean {
+    return this.#isEndDue && !this.#isAbandoned;
+  }
+
+  /** Forgets the chain of files that are being proved, or are not trusted. */
+  forget(): void {
+    this.#chain = null;
+    this.#isEndDue = false;
+  }
+
+  /** Writes nothing any more, because the directories are no longer this server's. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
+  /** Takes the chain of a recovery, a new database or a leader's snapshot, without writing it. */
+  begin(chain: Chain): void {
+    const { snapshots, logs, dataLogDir } = this.#directories;
+    const [ofData, ofLogs] = [snapshots, logs].map((each) => readChainFile(this.#disk, each));
+    const hasMoved = (ofData?.directory ?? null) !== (logs === snapshots ? null : dataLogDir);
+    this.#moves = Math.max(this.#moves, ofData?.moves ?? 0, ofLogs?.moves ?? 0) + Number(hasMoved);
+    this.#isDirectoryDue = logs !== snapshots && ofData?.moves !== this.#moves;
+    this.#chain = chain;
+    this.#isEndDue = true;
+  }
+
+  /**
+   * Writes the files that differ from memory, and waits for the disk. A full disk is no failure,
+   * because the purge of a running server may free it. The next log is recorded in any case.
+   *
+   * @throws DiskError
+   */
+  store(): void {
+    if (this.#chain === null || this.#isWriting || this.#isAbandoned) return;
+    const { snapshots, logs } = this.#directories;
+    try {
+      for (const { path, bytes } of this.#files(logs !== snapshots)) {
+        if (textOf(this.#disk.readSmallFile(path)) !== textOf(bytes))
+          this.#disk.replaceSmallFile(path, bytes);
+      }
+      this.#isDirectoryDue = false;
+      this.#isEndDue = this.#chain.isOpen;
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+    }
+  }
+
+  /** Notes that the open log ends with `zxid`. */
+  onLogged(zxid: Zxid): void {
+    this.#writtenZxid = zxid;
+  }
+
+  recordBegin(firstZxid: Zxid, done: DiskDone): void {
+    this.#chain = withLog(this.#closed(), firstZxid);
+    this.#writtenZxid = firstZxid;
+    this.#isEndDue = true;
+    this.#write(done);
+  }
+
+  recordEnd(done: DiskDone): void {
+    this.#chain = this.#closed();
+    this.#isEndDue = false;
+    this.#write(done);
+  }
+
+  /**
+   * Takes the transactions after `zxid` out of the file, before `files` cuts the logs.
+   *
+   * @param isLogged whether the logs are known to have `zxid`, if they have later transactions
+   */
+  beforeCut(zxid: Zxid, isLogged: boolean, files: SmallFileWriter): void {
+    if (this.#chain === null) return;
+    const before = this.#closed();
+    const cut = withCut(before, zxid);
+    if (cut.startZxid === before.startZxid && !cut.isOpen && cut.logs.length === before.logs.length)
+      return;
+    this.#chain = cut.isOpen && isLogged ? withEnd(cut, zxid) : cut;
+    this.#writtenZxid = cut.logs.at(-1)?.firstZxid ?? 0;
+    if (!this.#isAbandoned) files.replace(this.#files(false).map((file) => [file]));
+  }
+
+  /**
+   * Bounds the logs that a snapshot has replaced. Half of them go at a time, so that the file is
+   * rarely written as a whole.
+   */
+  onSnapshot(zxid: Zxid, replacedLogsMax: number): void {
+    if (this.#chain === null) return;
+    const count = this.#chain.logs.length - logsBetween(this.#chain, zxid).length;
+    if (count > replacedLogsMax)
+      this.#chain = withoutOldest(this.#chain, count - (replacedLogsMax >> 1));
+  }
+
+  #closed(): Chain {
+    assert(this.#chain !== null, 'a replica that logs has a history');
+    return this.#chain.isOpen ? withEnd(this.#chain, this.#writtenZxid) : this.#chain;
+  }
+
+  #write(done: DiskDone): void {
+    if (this.#isAbandoned) return done(null);
+    this.#isWriting = true;
+    const steps = this.#files(this.#isDirectoryDue).map((file) => [file]);
+    this.#disk.replaceSmallFilesLater(steps, (error) => {
+      this.#isWriting = false;
+      if (error === null) this.#isDirectoryDue = false;
+      done(error);
+    });
+  }
+
+  /** The chain comes first: with a lower `moves` than `dataDir` has, it would be refused. */
+  #files(withDirectory: boolean): SmallFile[] {
+    const { snapshots, logs, dataLogDir } = this.#directories;
+    const fileOf = (parent: string, chain: Chain | null, directory: string | null): SmallFile => ({
+      path: `${parent}/${chainFile}`,
+      bytes: utf8(chainText({ moves: this.#moves, chain, directory })),
+      mayGrow: true,
+    });
+    const ofLogs = fileOf(logs, this.#chain, null);
+    return withDirectory ? [ofLogs, fileOf(snapshots, null, dataLogDir)] : [ofLogs];
+  }
+}
+
+function textOf(bytes: Uint8Array | null): string | null {
+  return bytes && decodeUtf8(bytes, 0, bytes.length);
+}

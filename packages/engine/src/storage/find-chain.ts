@@ -1,0 +1,64 @@
+/** Finds the chain that describes the files of a server, and imports the files that have none. */
+import type { Disk } from '../base/ports.ts';
+import { type Chain, chainAt, chainEnd, withEnd } from './chain/chain.ts';
+import { readChainFile } from './chain/chain-file.ts';
+import type { DataDirectories } from './files/data-directories.ts';
+import { type DataFile, listLogs } from './files/file-names.ts';
+import { LogFileReader } from './log/log-file-reader.ts';
+import type { RecoveryReport } from './recover.ts';
+
+/** The evidence of the files `chain`. */
+export interface FoundChain {
+  /** Null if there is none, or another program has written a log since. */
+  readonly chain: Chain | null;
+  /** The `dataLogDir` of the last start, if the present one lacks the logs of that start. */
+  readonly formerDirectory: string | null;
+}
+
+/** @throws StorageError `formatUnknown` */
+export function findChain(disk: Disk, directories: DataDirectories): FoundChain {
+  const { snapshots, logs, dataLogDir } = directories;
+  const ofData = readChainFile(disk, snapshots);
+  const ofLogs = logs === snapshots ? ofData : readChainFile(disk, logs);
+  const isLeft = ofLogs !== null && ofLogs.moves < (ofData?.moves ?? 0);
+  // After an operator has moved the logs out of dataDir, their chain is still there.
+  const recorded = (isLeft ? ofData?.chain : null) ?? ofLogs?.chain ?? ofData?.chain ?? null;
+  const files = listLogs(disk, logs);
+  if (recorded !== null && files.some((file) => isUnrecorded(disk, recorded, file)))
+    return { chain: null, formerDirectory: null };
+  const directory = ofData?.directory ?? null;
+  const isEmpty = recorded === null && files.length === 0 && directory !== dataLogDir;
+  return { chain: recorded, formerDirectory: isLeft || isEmpty ? directory : null };
+}
+
+/** A crash can leave a log without a transaction, which says nothing. */
+function isUnrecorded(disk: Disk, chain: Chain, { zxid, path }: DataFile): boolean {
+  if (zxid <= chain.startZxid || chain.logs.some(({ firstZxid }) => firstZxid === zxid))
+    return false;
+  const reader = new LogFileReader(disk, path);
+  try {
+    return reader.next();
+  } finally {
+    reader.close();
+  }
+}
+
+/**
+ * Returns the chain of files that a recovery has proved. No log is open, because none is appended
+ * to. Unless the recorded chain leads from the snapshot to the end, a new one begins at the
+ * snapshot, with the logs as they are.
+ */
+export function recoveredChain({ chain, snapshot, replay, lastZxid }: RecoveryReport): Chain {
+  const startZxid = snapshot?.zxid ?? 0;
+  const read = replay?.logs ?? [];
+  if (chain !== null && chain.startZxid <= startZxid) {
+    const last = read.find(({ firstZxid }) => firstZxid === chain.logs.at(-1)?.firstZxid);
+    const closed = last && last.lastZxid >= chainEnd(chain) ? withEnd(chain, last.lastZxid) : chain;
+    if (!closed.isOpen && chainEnd(closed) === lastZxid) return closed;
+  }
+  const logs = read.filter((log) => log.lastZxid > startZxid);
+  return {
+    ...chainAt(startZxid),
+    logs: logs.map(({ firstZxid, lastZxid }) => ({ firstZxid, lastZxid })),
+  };
+}
