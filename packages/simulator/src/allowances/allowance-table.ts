@@ -12,14 +12,14 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. It may cost as many sessions and connections as an outage of the whole ' +
       'network.',
     isKnownFault: true,
-    pinned: { script: 'pinned/harm' },
+    pinned: 'pinned/harm',
   },
   'late-join-after-handover': {
     reason:
       'The successor of a handover can be the member with a bad link. The former leader joins ' +
       'it late, and closes its connections.',
     isKnownFault: true,
-    pinned: { script: 'pinned/harm' },
+    pinned: 'pinned/harm',
   },
   'late-vote-with-other-lines': {
     reason:
@@ -27,113 +27,113 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       '`syncLimit`. Holders of locks avoid that follower, so the count is that of their ' +
       'detours.',
     isKnownFault: true,
-    pinned: { script: 'pinned/liveness' },
+    pinned: 'pinned/liveness',
   },
   'replaced-znode': {
     reason:
       'A write can expect a version, but not a particular znode. So `undo` and `undo subtree` ' +
       'can overwrite a znode that another client has just replaced.',
     isKnownFault: true,
-    pinned: { script: 'subtree/interruptions' },
+    pinned: 'subtree/interruptions',
   },
   'unanswered-part': {
     reason:
       'If others have changed all znodes of a part without an answer, `--resume` and ' +
       '`--roll-back` cannot tell whether that part was written.',
     isKnownFault: true,
-    pinned: { script: 'subtree/interruptions' },
+    pinned: 'subtree/interruptions',
   },
 
   // Disks
   'damaged-disk-in-quorum': {
     reason:
       'An acknowledgement still counts for a quorum after the disk behind it was lost or damaged.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'damaged-record-hides-history': {
     reason:
       'A damaged record hides the records behind it from the checker, which then finds less ' +
       'than a member has promised.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'damaged-history-id': {
     reason: 'A member with a damaged `historyId` may have read the copy beside its logs.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'damaged-log-after-cut': {
     reason: 'A damaged record may have any zxid, also one beyond a TRUNC or a SNAP.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'digest-mismatch-on-damaged-disk': {
     reason:
       'A member counts digest mismatches while it reads a damaged disk. It does not serve that ' +
       'state.',
-    pinned: { script: 'regressions/hidden-gaps' },
+    pinned: 'regressions/hidden-gaps',
   },
   'trunc-into-snapshot': {
     reason:
       'A leader sends a snapshot before it has a quorum, without the logs before it. A later ' +
       'TRUNC into that snapshot makes the learner distrust an intact disk.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'snapshot-of-missed-epoch': {
     reason:
       'A snapshot of the start of an epoch does not name its last transaction. A leader that has ' +
       'only that cannot tell whether a learner that has missed the epoch has the same history.',
-    pinned: { script: 'regressions/same-history' },
+    pinned: 'regressions/same-history',
   },
   'snapshot-after-wrong-digest': {
     reason:
       'A learner whose last proposal has a wrongly predicted digest reports that one, so its ' +
       "history seems to differ from the leader's.",
-    pinned: { script: 'regressions/different-trees' },
+    pinned: 'regressions/different-trees',
   },
   'zookeeper-names-its-tree': {
     reason:
       'ZooKeeper names the zxid of its tree in a vote and in ACKEPOCH, also if its log is not ' +
       'durable that far.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
   'fork-beside-zookeeper': {
     reason:
       'A leader that runs ZooKeeper admits any history. A member with a wrong disk ends its link ' +
       'only when the digest of a TRUNC shows the fork.',
-    pinned: { script: 'pinned/disks' },
+    pinned: 'pinned/disks',
   },
 
   // Leaders and configurations
   'vote-while-storing': {
     reason:
       'A member may pass on a configuration from another vote while it stores that configuration.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
   'configuration-without-transaction': {
     reason:
       'An epoch can begin with a configuration whose transaction is lost. A member reads it ' +
       'from its configuration file, which a recovered copy does not have.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
   'former-voter-leads': {
     reason:
       'A former voter may lead once, to activate the configuration that excludes it, or because ' +
       'it has missed that commit.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
   'new-lines-after-accepted-loss': {
     reason:
       'After `accept-loss`, a leader with new `server.N` lines needs no quorum of the old lines.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
   'late-leader-of-old-epoch': {
     reason:
       'A leader that begins to serve after the leader of a later epoch lacks the commits of ' +
       'that epoch.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
   'configuration-mtime': {
     reason:
       'Each member sets the `mtime` of `/zookeeper/config` when it activates a configuration.',
-    pinned: { script: 'pinned/leaders' },
+    pinned: 'pinned/leaders',
   },
 
   // Requests and watches
@@ -141,72 +141,72 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'A write of an old connection may be committed after a later handshake is answered, until ' +
       'the new connection is served.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'write-after-lost-move': {
     reason:
       'A write of an old connection may be proposed after a later handshake is answered, if an ' +
       'election has lost the move of the session.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'refused-reconfig': {
     reason:
       'A leader refuses a valid reconfiguration while another one is in progress, or if the new ' +
       'voters have no quorum.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'moved-session-behind-follower': {
     reason:
       'A follower forwards a request that always fails in the place of a write from an ' +
       'observer, if the session has moved.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'throttled-write': {
     reason: 'A leader with tight limits refuses valid writes while too many are uncommitted.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'greedy-write-refused': {
     reason:
       'A valid write of the greedy client may exceed a size limit, which the model does not have.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'greedy-read-refused': {
     reason:
       'The answer to a valid read of the greedy client may exceed a limit, which the model does ' +
       'not have.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'keeper-write-beside-zookeeper': {
     reason: 'A leader that runs ZooKeeper does not know the writes of ClickHouse Keeper.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'permission-before-arguments': {
     reason:
       'With `enableEagerACLCheck`, a member may refuse a write for its permission before it ' +
       'sees the bad arguments.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'uncommitted-read': {
     reason:
       'A member in read-only mode may show transactions that were never committed, as in ZooKeeper.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'no-replay-at-tight-limits': {
     reason:
       'A member with tight limits may keep too few transactions to replay the missed events of ' +
       'persistent watches.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'withheld-event': {
     reason:
       'A watch is used up by an event that an ACL withholds, so its client still believes in it.',
-    pinned: { script: 'pinned/requests' },
+    pinned: 'pinned/requests',
   },
   'znode-changed-before-step': {
     reason:
       'A roll-back writes the znode of the plan, also if another client has changed that znode ' +
       'before the step.',
-    pinned: { script: 'subtree/interruptions' },
+    pinned: 'subtree/interruptions',
   },
 
   // Time and availability
@@ -214,70 +214,70 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason:
       'After a short silence, a leader can be heard on one stream while TCP backs off on the ' +
       'other. Writes then pause for 3.3 s instead of 3 s.',
-    pinned: { script: 'pinned/harm' },
+    pinned: 'pinned/harm',
   },
   'elections-after-outage': {
     reason:
       'After an outage of the whole network, the streams resume at different times, so one ' +
       'election may not be enough.',
-    pinned: { script: 'pinned/harm' },
+    pinned: 'pinned/harm',
   },
   'leader-needs-slow-member': {
     reason:
       'A leader that is cut off from a part of the healthy quorum stays, even if it is slow or ' +
       'needs a slow follower. Writes then take as long as that member does.',
-    pinned: { script: 'pinned/liveness' },
+    pinned: 'pinned/liveness',
   },
   'paused-hold': {
     reason: 'A paused member cannot close a held handshake or connection in time.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'hold-beside-zookeeper': {
     reason:
       'Without a lease, a member does not know when its leader has last heard of a session. So a ' +
       'hold can leave a client less than a third of its timeout.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'no-lease-beside-zookeeper': {
     reason:
       'ZooKeeper grants no lease, so a member that depends on it may answer a client whose ' +
       'session has expired.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'full-request-throttle': {
     reason:
       '`request_throttle_max_requests` asks for one queue, in which a greedy client delays the ' +
       'others until they disconnect.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'small-observer-master-limit': {
     reason:
       'A burst of writes can exceed a small `observerMaster.sizeLimit`, which ends the link to ' +
       'an observer without any fault.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'zxids-exhausted': {
     reason:
       'A leader that has used up the zxids of its epoch ends its role and its connections ' +
       'without any fault.',
-    pinned: { script: 'pinned/availability' },
+    pinned: 'pinned/availability',
   },
   'claim-after-fault': {
     reason:
       'A holder that could not hear its member may claim a lost lease for one session timeout.',
-    pinned: { script: 'pinned/recipes' },
+    pinned: 'pinned/recipes',
   },
   'claim-after-block': {
     reason:
       "With `lostWhen: 'expired'`, a holder whose session an operator has ended may claim its " +
       'lease for a third of the timeout.',
-    pinned: { script: 'pinned/recipes' },
+    pinned: 'pinned/recipes',
   },
   'item-of-lost-take': {
     reason:
       'A take without a lock deletes its item. If the consumer crashes or loses the reply, nobody ' +
       'gets that item.',
-    pinned: { script: 'pinned/recipes' },
+    pinned: 'pinned/recipes',
   },
 };
 

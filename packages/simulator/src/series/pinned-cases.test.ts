@@ -2,31 +2,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { PinnedSeed } from '../allowances/allowance.ts';
-import { type AllowanceId, allowanceIds, allowanceTable } from '../allowances/allowance-table.ts';
+import { allowanceIds, allowanceTable } from '../allowances/allowance-table.ts';
 import { withheldBy } from '../allowances/withheld.ts';
-import type { SeedOutcome } from './seed-job.ts';
-import { runSeries } from './seed-series.ts';
 import { summarize } from './series-summary.ts';
 
 for (const id of allowanceIds) {
   const { pinned } = allowanceTable[id];
-  if ('script' in pinned) {
-    test(`${pinned.script} asserts that it needs ${id}`, () => {
-      const code = readFileSync(new URL(`../${pinned.script}.test.js`, import.meta.url), 'utf8');
-      const uses = [`pin('${id}'`, `pinFirstSeed('${id}'`, `allowances.counts['${id}']`];
-      assert.ok(uses.some((use) => code.includes(use)));
-    });
-  } else {
-    test(`seed ${pinned.seed} of ${pinned.kind} passes only with ${id}`, async () => {
-      const kind = pinned.kind === 'ensemble' ? '' : ` --${pinned.kind}`;
-      const search = `npm run simulate --${kind} --without ${id} --until-failure`;
-      const advice = `Take the one at which \`${search}\` fails, or delete the allowance.`;
-      const [granted, withheld] = [await run(pinned, []), await run(pinned, [id])];
-      assert.equal(granted.failure?.message, undefined);
-      assert.equal(withheld.failure?.name, 'Violation', `The seed needs no allowance. ${advice}`);
-    });
-  }
+  test(`${pinned} asserts that it needs ${id}`, () => {
+    const code = readFileSync(new URL(`../${pinned}.test.js`, import.meta.url), 'utf8');
+    const uses = [`pin('${id}'`, `pinFirstSeed('${id}'`, `allowances.counts['${id}']`];
+    assert.ok(uses.some((use) => code.includes(use)));
+  });
 }
 
 test('a summary has the uses of each allowance in the seeds that have passed', () => {
@@ -50,8 +36,3 @@ test('--strict withholds the known faults, and --without the allowances that it 
   assert.deepEqual(withheldBy({ without }), without.split(','));
   assert.throws(() => withheldBy({ without: 'soup' }), /has "soup", expected some of /);
 });
-
-async function run({ kind, seed }: PinnedSeed, withheld: AllowanceId[]): Promise<SeedOutcome> {
-  const [outcome] = await runSeries({ kind, withheld }, { from: seed, count: 1 });
-  return outcome ?? assert.fail();
-}

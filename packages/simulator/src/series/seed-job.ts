@@ -1,5 +1,4 @@
 /** The messages between a series of seeds and its threads. */
-import type { SimulationKind } from '../allowances/allowance.ts';
 import type { AllowanceId } from '../allowances/allowance-table.ts';
 import type { EnsembleSettings } from '../members/ensemble-settings.ts';
 
@@ -51,3 +50,13 @@ export interface SeedOutcome {
   readonly report?: SeedReport;
   readonly failure?: SeedFailure;
 }
+
+export type SimulationKind =
+  | 'ensemble'
+  | 'liveness'
+  | 'harm'
+  | 'crowd'
+  | 'backup'
+  | 'subtree'
+  | 'files'
+  | 'recipes';
