@@ -72,6 +72,8 @@ test('of damaged voters the one with the newest files accepts, but an undamaged 
       const { disk, logDirectory } = cluster.member(id);
       cluster.markDamaged(cluster.member(id));
       disk.remove(listLogs(disk, logDirectory)[0]?.path ?? '');
+      // With the chain, this would be a gap, which is left to an operator.
+      disk.remove(`${logDirectory}/chain`);
     }
     cluster.startWithKey(1, 2, 3);
     await cluster.run(2000);

@@ -1,5 +1,4 @@
 import {
-  chainFile,
   type Disk,
   type DiskDone,
   finishAdoption,
@@ -12,6 +11,7 @@ import {
   type Ports,
   type ReplicaConfig,
   readHistoryRecord,
+  removeChain,
   snapshotFileName,
   versionDirectory,
   writeAcceptedEpoch,
@@ -138,6 +138,7 @@ export class StoppedMember {
   /** Moves the old files aside and enters the epoch. It can be repeated. */
   async finish(epoch: number, sourceId: string | null = null): Promise<void> {
     const disk = this.#disk;
+    removeChain(disk, this.config);
     for (const parent of new Set([this.config.dataLogDir, this.config.dataDir])) {
       await this.#moveAside(parent, epoch);
     }
@@ -154,10 +155,11 @@ export class StoppedMember {
   async #moveAside(parent: string, epoch: number): Promise<void> {
     const disk = this.#disk;
     const [from, to] = [`${parent}/${versionDirectory}`, `${parent}/${formerPrefix}${epoch}`];
-    const older = [...listLogs(disk, from), ...listSnapshots(disk, from)]
+    const names = [...listLogs(disk, from), ...listSnapshots(disk, from)]
       .filter(({ zxid }) => epochOf(zxid) < epoch)
-      .map(({ name }) => name);
-    const names = [...disk.list(from).filter((name) => outdatedFiles.includes(name)), ...older];
+      .map(({ name }) => name)
+      // This list may name a voter that was restored earlier and started too soon.
+      .concat(disk.list(from).filter((name) => name === 'foreignVoters'));
     if (names.length > 0) disk.makeDirectory(to);
     for (const name of names) {
       await completion((done) => disk.renameLater(`${from}/${name}`, `${to}/${name}`, done));
@@ -191,11 +193,6 @@ export class StoppedMember {
 }
 
 const formerPrefix = `${versionDirectory}.before-epoch-`;
-/**
- * The files that go before the logs. The chain would miss those, and the list of foreign voters may
- * name one that was restored earlier and started too soon.
- */
-const outdatedFiles = [chainFile, 'foreignVoters'];
 const epochFiles = ['currentEpoch', 'acceptedEpoch'];
 
 function completion(start: (done: DiskDone) => void): Promise<void> {

@@ -117,11 +117,12 @@ function readBesideFile(file: string): LoadedConfiguration {
   return readConfigurationInForce(file);
 }
 
-function describeDiscard({ ensemble, dataDir }: ReplicaConfig): string {
+function describeDiscard({ ensemble, dataDir, dataLogDir }: ReplicaConfig): string {
+  const directories = [...new Set([dataDir, dataLogDir])].map((each) => `${each}/version-2`);
   if (ensemble === null) {
     throw new Error(
       'Cannot discard the data of a standalone server: no other server has a copy. To start with ' +
-        `an empty tree, move ${dataDir}/version-2 away.`,
+        `an empty tree, move ${directories.join(' and ')} away.`,
     );
   }
   return `server ${ensemble.myId} sets its files aside, and takes the data of its ensemble`;

@@ -3,6 +3,7 @@ import { type Disk, type DiskDone, DiskError, type SmallFile } from '../base/por
 import {
   type Chain,
   chainAt,
+  chainEnd,
   chainFile,
   chainText,
   type DataDirectories,
@@ -111,20 +112,17 @@ export class ChainKeeper implements LogRecorder {
     this.#write(done);
   }
 
+  /** Takes the transactions after `zxid` out of the file, before `files` cuts the logs. */
+  beforeCut(zxid: Zxid, files: SmallFileWriter): void {
+    if (this.#chain !== null) this.#replace(withCut(this.#closed(), zxid), files);
+  }
+
   /**
-   * Takes the transactions after `zxid` out of the file, before `files` cuts the logs.
-   *
-   * @param isLogged whether the logs are known to have `zxid`, if they have later transactions
+   * Empties the file before `files` adopts a leader's snapshot. The logs may be cut anywhere, and
+   * beside a later snapshot they would pass for an outdated copy.
    */
-  beforeCut(zxid: Zxid, isLogged: boolean, files: SmallFileWriter): void {
-    if (this.#chain === null) return;
-    const before = this.#closed();
-    const cut = withCut(before, zxid);
-    if (cut.startZxid === before.startZxid && !cut.isOpen && cut.logs.length === before.logs.length)
-      return;
-    this.#chain = cut.isOpen && isLogged ? withEnd(cut, zxid) : cut;
-    this.#writtenZxid = cut.logs.at(-1)?.firstZxid ?? 0;
-    if (!this.#isAbandoned) files.replace(this.#files(false).map((file) => [file]));
+  beforeAdoption(files: SmallFileWriter): void {
+    if (this.#chain !== null && chainEnd(this.#chain) > 0) this.#replace(chainAt(0), files);
   }
 
   /**
@@ -141,6 +139,11 @@ export class ChainKeeper implements LogRecorder {
   #closed(): Chain {
     assert(this.#chain !== null, 'a replica that logs has a history');
     return this.#chain.isOpen ? withEnd(this.#chain, this.#writtenZxid) : this.#chain;
+  }
+
+  #replace(chain: Chain, files: SmallFileWriter): void {
+    this.#chain = chain;
+    if (!this.#isAbandoned) files.replace([this.#files(false)]);
   }
 
   #write(done: DiskDone): void {

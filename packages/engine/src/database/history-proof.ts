@@ -3,7 +3,7 @@
  * has had. The chain, the record and the digests tell. Also knows which faults an operator can
  * accept, and says so in their remedies.
  */
-import { asZxid, formatZxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid } from '@meerkat/protocol';
 import type { Disk } from '../base/ports.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import {
@@ -156,13 +156,9 @@ export function doubtOf(
   const moved = movedLogs(disk, config);
   if (moved !== null) return moved;
   if (record !== null && ofLogs === null && listLogs(disk, logs).length === 0) {
-    return logsMissing(
-      config,
-      logs,
-      'The directory of the logs is new, but that of the snapshots is not',
-    );
+    return logsMissing(config, logs, newDirectoryText);
   }
-  const short = missingEnd(config, report);
+  const short = missingEnd(config, report) ?? outdatedLogs(config, report);
   if (short !== null) return short;
   const known = record ?? ofLogs ?? noRecord;
   const missing = known.durableZxids.find((zxid) => !database.hasRecovered(zxid));
@@ -191,11 +187,14 @@ export function doubtOf(
   );
 }
 
+const newDirectoryText = 'The directory of the logs is new, but that of the snapshots is not';
+
 /** Returns the error for a `dataLogDir` that is not the one with the latest logs. */
 function movedLogs(disk: Disk, config: ReplicaConfig): StorageError | null {
   const { formerDirectory } = currentChain(disk, config);
   if (formerDirectory === null) return null;
   const { logs } = dataDirectoriesOf(config);
+  if (formerDirectory === config.dataLogDir) return logsMissing(config, logs, newDirectoryText);
   return new StorageError(
     'logsMissing',
     { file: logs },
@@ -221,6 +220,20 @@ function missingEnd(config: ReplicaConfig, report: RecoveryReport): StorageError
     ? `the files end at ${formatZxid(lastZxid)}, but have reached ${end}`
     : `it may have had transactions after ${formatZxid(lastZxid)}`;
   return logsMissing(config, directories.logs, `${what}: ${extent}`);
+}
+
+/**
+ * Returns the error for an older copy of a separate `dataLogDir`. A server names its snapshot only
+ * when its logs have reached it. The start of an epoch is in no log.
+ */
+function outdatedLogs(config: ReplicaConfig, report: RecoveryReport): StorageError | null {
+  const { chain, snapshot, replay, directories } = report;
+  if (chain === null || snapshot === null || directories.logs === directories.snapshots)
+    return null;
+  const endZxid = Math.max(chainEnd(chain), replay?.logs.at(-1)?.lastZxid ?? 0);
+  if (endZxid === 0 || endZxid >= snapshot.zxid || counterOf(snapshot.zxid) === 0) return null;
+  const what = `The logs are an older copy: they end at ${formatZxid(endZxid)}, before the snapshot at ${formatZxid(snapshot.zxid)}`;
+  return logsMissing(config, directories.logs, what);
 }
 
 /**

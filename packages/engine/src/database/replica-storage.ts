@@ -398,7 +398,7 @@ export class ReplicaStorage {
       this.history.changeLater((changer) => {
         truncateLog(disk, snapshots, logs, point, changer);
         // `files` gets the changes of this action afterwards, and none if the log cannot be cut.
-        this.history.keeper.beforeCut(point, true, this.files);
+        this.history.keeper.beforeCut(point, this.files);
       });
       this.needed.onCut();
       return null;
@@ -452,7 +452,7 @@ export class ReplicaStorage {
     const isOther = this.isDistrusted || sharedZxid === 0;
     if (!isOther) {
       this.history.beforeCut(zxid);
-      this.history.keeper.beforeCut(zxid, false, this.files);
+      this.history.keeper.beforeAdoption(this.files);
     }
     this.history.changeLater((changer) =>
       announceAdoption(disk, directories, zxid, isOther, sharedZxid, changer),

@@ -35,6 +35,7 @@ import {
   type RecoveryReport,
   readHistoryRecord,
   recoveredChain,
+  removeChain,
   removeLossMarkers,
   SetAside,
   type SetAsideKind,
@@ -393,9 +394,9 @@ export class StoredHistory {
     if (this.#dataPaths().length > 0) return;
     const error = lostDatabase(disk, this.#config);
     if (error !== null) throw error;
-    const isReadable = (ofSnapshots ?? ofLogs) !== null;
-    for (const path of this.#existing([chainFile, ...(isReadable ? [historyIdFile] : [])]))
-      disk.remove(path);
+    removeChain(disk, this.#directories);
+    if ((ofSnapshots ?? ofLogs) === null) return;
+    for (const path of this.#existing([historyIdFile])) disk.remove(path);
     this.#record = null;
     this.#text = null;
   }

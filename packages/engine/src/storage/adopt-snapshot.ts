@@ -9,7 +9,7 @@
 
 import { formatZxid, utf8, type Zxid } from '@meerkat/protocol';
 import type { Disk, DiskChanger } from '../base/ports.ts';
-import { chainFile } from './chain/chain-file.ts';
+import { removeChain } from './chain/chain-file.ts';
 import type { DataDirectories } from './files/data-directories.ts';
 import { type DataFile, listLogs, listSnapshots, versionDirectory } from './files/file-names.ts';
 import { readSideFile } from './files/side-files.ts';
@@ -116,8 +116,7 @@ export function finishAdoption(
     const aside = new SetAside(disk, 'replaced', { dataDir, dataLogDir }, changer);
     const logs = listLogs(disk, `${dataLogDir}/${versionDirectory}`);
     for (const file of [...files, ...logs].reverse()) if (file !== adopted) aside.move(file.path);
-    const chain = `${dataLogDir}/${versionDirectory}/${chainFile}`;
-    if (disk.sizeBytes(chain) >= 0) changer.remove(chain);
+    removeChain(disk, { dataDir, dataLogDir }, changer);
   }
   changer.remove(`${snapshots}/${marker}`);
 }

@@ -1,9 +1,9 @@
 /** Finds the chain that describes the files of a server, and imports the files that have none. */
-import type { Disk } from '../base/ports.ts';
+import { type Disk, DiskError } from '../base/ports.ts';
 import { type Chain, chainAt, chainEnd, withEnd } from './chain/chain.ts';
-import { readChainFile } from './chain/chain-file.ts';
+import { type ChainContent, readChainFile } from './chain/chain-file.ts';
 import type { DataDirectories } from './files/data-directories.ts';
-import { type DataFile, listLogs } from './files/file-names.ts';
+import { type DataFile, listLogs, versionDirectory } from './files/file-names.ts';
 import { LogFileReader } from './log/log-file-reader.ts';
 import type { RecoveryReport } from './recover.ts';
 
@@ -11,24 +11,38 @@ import type { RecoveryReport } from './recover.ts';
 export interface FoundChain {
   /** Null if there is none, or another program has written a log since. */
   readonly chain: Chain | null;
-  /** The `dataLogDir` of the last start, if the present one lacks the logs of that start. */
+  /** The separate `dataLogDir` of the last start, if the present one lacks its chain and logs. */
   readonly formerDirectory: string | null;
 }
 
 /** @throws StorageError `formatUnknown` */
 export function findChain(disk: Disk, directories: DataDirectories): FoundChain {
-  const { snapshots, logs, dataLogDir } = directories;
+  const { snapshots, logs } = directories;
   const ofData = readChainFile(disk, snapshots);
   const ofLogs = logs === snapshots ? ofData : readChainFile(disk, logs);
-  const isLeft = ofLogs !== null && ofLogs.moves < (ofData?.moves ?? 0);
-  // After an operator has moved the logs out of dataDir, their chain is still there.
-  const recorded = (isLeft ? ofData?.chain : null) ?? ofLogs?.chain ?? ofData?.chain ?? null;
-  const files = listLogs(disk, logs);
-  if (recorded !== null && files.some((file) => isUnrecorded(disk, recorded, file)))
-    return { chain: null, formerDirectory: null };
   const directory = ofData?.directory ?? null;
-  const isEmpty = recorded === null && files.length === 0 && directory !== dataLogDir;
-  return { chain: recorded, formerDirectory: isLeft || isEmpty ? directory : null };
+  const isLeft = ofLogs !== null && ofLogs.moves < (ofData?.moves ?? 0);
+  const own = isLeft ? null : (ofLogs?.chain ?? null);
+  // An operator who moves the logs may leave their chain behind.
+  const former = own !== null || directory === null ? ofData : chainLeftIn(disk, directory);
+  const chain = own ?? former?.chain ?? ofLogs?.chain ?? null;
+  const files = listLogs(disk, logs);
+  if (chain !== null && files.some((file) => isUnrecorded(disk, chain, file)))
+    return { chain: null, formerDirectory: null };
+  const newestZxid = chain?.logs.at(-1)?.firstZxid;
+  const hasNewest = files.some(({ zxid }) => newestZxid === undefined || zxid === newestZxid);
+  const isOutdated = isLeft && !former?.chain;
+  return { chain, formerDirectory: own === null && (isOutdated || !hasNewest) ? directory : null };
+}
+
+/** The server no longer depends on that directory, so it may be unreadable. */
+function chainLeftIn(disk: Disk, dataLogDir: string): ChainContent | null {
+  try {
+    return readChainFile(disk, `${dataLogDir}/${versionDirectory}`);
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    return null;
+  }
 }
 
 /** A crash can leave a log without a transaction, which says nothing. */

@@ -112,7 +112,6 @@ export class FileLossSimulation {
     if (closedLogs.length > 0) leader.disk.remove(pick(random, closedLogs).path);
     // The other checkers would end the run at a gap, before the member can serve it.
     cluster.markForeign(absent);
-    cluster.expectRefusal(/snapshotNeeded/);
     cluster.start(absent).advanceTicks(5);
     this.#checkReturned(absent);
   }

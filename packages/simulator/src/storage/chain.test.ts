@@ -152,6 +152,51 @@ for (const [endName, end] of Object.entries(ends)) {
     assertServes(cluster, '/d');
   });
 
+  test(`after ${endName}, a server refuses a dataLogDir with old logs and no chain`, () => {
+    const [cluster, member] = running({ separateLogs: true });
+    const { config } = member;
+    member.disk.makeDirectory('/old/version-2');
+    transfer(member, 'copy', config.dataLogDir, '/old', /^log\./);
+    member.replica?.log?.requestRoll();
+    put(cluster, '/d');
+    end(cluster, member);
+    setLogDirectory(member, '/old');
+    assert.ok(refusalOf(cluster, member).includes(`written to dataLogDir=${config.dataLogDir},`));
+    member.config = config;
+    assertServes(cluster, '/d');
+  });
+
+  test(`after ${endName}, a server misses the logs and the chain of its dataLogDir`, () => {
+    const [cluster, member] = running({ separateLogs: true });
+    end(cluster, member);
+    for (const path of [...logs(member), `${member.logDirectory}/${chainFile}`])
+      member.disk.remove(path);
+    assert.match(refusalOf(cluster, member), /The directory of the logs is new/);
+  });
+
+  for (const voters of [1, 3]) {
+    test(`after ${endName}, a snapshot shows 1 of ${voters} servers that its dataLogDir is an older copy`, () => {
+      const [cluster, member] = running({ separateLogs: true, voters });
+      const { disk, config, logDirectory } = member;
+      disk.makeDirectory('/copy/version-2');
+      transfer(member, 'copy', config.dataLogDir, '/copy');
+      put(cluster, '/d');
+      member.replica?.beginSnapshot();
+      put(cluster, '/e');
+      end(cluster, member);
+      member.disk.removeDirectory(logDirectory);
+      member.disk.makeDirectory(logDirectory);
+      transfer(member, 'move', '/copy', config.dataLogDir);
+      cluster.markDamaged(member);
+      member.start();
+      cluster.advance(1);
+      assert.match(
+        cluster.notices.join('\n'),
+        /(cannot start|not trusted): The logs are an older copy/,
+      );
+    });
+  }
+
   test(`after ${endName}, the logs that a snapshot has replaced may all be deleted`, () => {
     const [cluster, member] = running();
     member.replica?.beginSnapshot();

@@ -9,7 +9,8 @@
  *  The learner                 when
  *  stays, and logs an error    it has left this leader before, and no digest has been equal since
  *                              its snapshot: the leader contradicts its own tree
- *  stays for up to syncLimit   the leader runs ZooKeeper, and may have predicted the digest wrongly
+ *  stays                       the leader runs ZooKeeper, and may have predicted the digest
+ *                              wrongly; only until a digest still differs after syncLimit
  *  takes a snapshot            otherwise
  * ```
  *

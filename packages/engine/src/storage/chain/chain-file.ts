@@ -17,7 +17,8 @@
  */
 import { formatLine, formatZxid, utf8 } from '@meerkat/protocol';
 import { crc32 } from '../../base/checksums.ts';
-import type { Disk } from '../../base/ports.ts';
+import type { Disk, DiskChanger } from '../../base/ports.ts';
+import { type DataDirectories, dataDirectoriesOf } from '../files/data-directories.ts';
 import { readSideFile } from '../files/side-files.ts';
 import type { Chain, ChainLog } from './chain.ts';
 
@@ -69,6 +70,20 @@ export function readChainFile(
   }
   const isOpen = rest.length % 2 === 1;
   return { ...content, chain: { startZxid: Number(second.value), logs, isOpen } };
+}
+
+/**
+ * Removes the files of a history that is being replaced. The one in `dataDir` goes first, because
+ * alone it shows that the logs are lost.
+ */
+export function removeChain(
+  disk: Disk,
+  parents: Pick<DataDirectories, 'dataDir' | 'dataLogDir'>,
+  changer: DiskChanger = disk,
+): void {
+  const { snapshots, logs } = dataDirectoriesOf(parents);
+  for (const path of new Set([`${snapshots}/${chainFile}`, `${logs}/${chainFile}`]))
+    if (disk.sizeBytes(path) >= 0) changer.remove(path);
 }
 
 function validLines(text: string): { readonly key: string; readonly value: string }[] {

@@ -74,7 +74,7 @@ test('logs are complete from the end of the last missing one', () => {
 test('a cut leaves no zxid in the chain that the files may lose', () => {
   const [first] = chain.logs;
   assert.deepEqual(withCut(chain, two), { ...chain, logs: [first], isOpen: false });
-  assert.deepEqual(withCut(chain, one + 7).logs, [{ firstZxid: one + 5, lastZxid: one + 5 }]);
+  assert.deepEqual(withCut(chain, one + 7).logs, [{ firstZxid: one + 5, lastZxid: one + 7 }]);
   assert.deepEqual(withCut(chain, one + 3), chainAt(0));
 });
 

@@ -51,15 +51,15 @@ export function withEnd(chain: Chain, lastZxid: number, isOpen = false): Chain {
 }
 
 /**
- * Returns a chain that holds before, during and after a cut behind `zxid`. A log that is cut is
- * open, because `zxid` need not be in it. A cut before the start leaves nothing known.
+ * Returns a closed chain after a cut behind `zxid`, which is in its logs or that of a snapshot. A
+ * cut before the start leaves nothing known.
  */
 export function withCut(chain: Chain, zxid: number): Chain {
   if (zxid < chain.startZxid) return chainAt(0);
-  const logs = chain.logs.filter(({ firstZxid }) => firstZxid <= zxid);
-  const kept = { ...chain, logs, isOpen: chain.isOpen && logs.length === chain.logs.length };
-  const last = logs.at(-1);
-  return last !== undefined && last.lastZxid > zxid ? withEnd(kept, last.firstZxid, true) : kept;
+  const logs = chain.logs
+    .filter(({ firstZxid }) => firstZxid <= zxid)
+    .map(({ firstZxid, lastZxid }) => ({ firstZxid, lastZxid: Math.min(lastZxid, zxid) }));
+  return { ...chain, logs, isOpen: false };
 }
 
 /** Returns the chain without its oldest logs. */

@@ -9,6 +9,7 @@ import {
   listSnapshots,
   noRecord,
   type Replica,
+  removeChain,
   snapshotFileName,
   writeAcceptedEpoch,
   writeHistoryRecord,
@@ -40,6 +41,7 @@ export function installSnapshot(
     // The next start derives `currentEpoch` from this file and the snapshot.
     writeAcceptedEpoch(disk, snapshots, epochOf(zxid));
   }
+  removeChain(disk, directories);
   renameSync(snapshot.path, join(snapshots, snapshotFileName(zxid, 'none')));
   syncDirectory(snapshots);
   const name = `${previousPrefix}${Math.floor(nowMs)}`;
