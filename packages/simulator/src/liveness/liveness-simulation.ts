@@ -355,8 +355,9 @@ export class LivenessSimulation extends EnsembleWorld {
    * Demands a write at a healthy voter within the bound after each other one, until the ensemble
    * has been steady for as long. A wrong MTU shows only at a large write, so each faulty member may
    * delay that one once. A slow link or processor shows only under load, so the time begins again
-   * once for each such member that begins to lead. It may stay while it answers each request in
-   * time, also those for a session or a linearizable read (`elections.md`).
+   * when such a member is first elected, since its followers may have to copy its data, and when it
+   * first serves. It may stay while it answers each request in time, also those for a session or a
+   * linearizable read (`elections.md`).
    */
   protected demandWrites(healthy: readonly EnsembleMember[]): void {
     const writers = this.#writers.filter(({ member }) => healthy.includes(member));
@@ -366,6 +367,7 @@ export class LivenessSimulation extends EnsembleWorld {
       Math.max(beganMs, ...writers.map(({ succeededMs }) => succeededMs[kind]));
     const steadyMs = (): number => Math.max(beganMs, this.leader?.roleSinceMs ?? this.nowMs());
     const unproved = new Set(this.faults.slowUnderLoad);
+    const unelected = new Set(unproved);
     const boundMs = this.#boundMs;
     let slowLeadsMs = 0;
     /** The last answer to a slow leader's own client. A follower's client waits twice as long. */
@@ -377,6 +379,9 @@ export class LivenessSimulation extends EnsembleWorld {
       this.#writeFor(stepMs);
       hasNeededSlow ||= this.#isSlowMemberNeeded(healthy);
       const nowMs = this.nowMs();
+      for (const member of unelected)
+        if (member.replica?.member?.leaderId === member.id && unelected.delete(member))
+          slowLeadsMs = Math.max(slowLeadsMs, member === this.leader ? 0 : nowMs);
       if (this.leader && unproved.delete(this.leader)) slowLeadsMs = this.leader.roleSinceMs;
       if (this.leader && this.faults.slowUnderLoad.has(this.leader)) {
         slowLeadsMs = Math.max(slowLeadsMs, ...writers.map(({ answeredMs }) => answeredMs));

@@ -1,17 +1,15 @@
 /** The cases that need the allowances of `--liveness`. */
 import assert from 'node:assert/strict';
-import type { AllowanceId } from '../allowances/allowance-table.ts';
 import { setBlocked } from '../faults/fault.ts';
 import { LivenessSimulation } from '../liveness/liveness-simulation.ts';
 import { quorumPort } from '../members/ensemble-member.ts';
 import { memberLine } from '../members/ensemble-settings.ts';
-import { pin } from '../testing/pin.ts';
+import { pin, pinFirstSeed } from '../testing/pin.ts';
 
 /** Five voters with the usual limits, whose faults a script chooses. */
 class ScriptedLiveness extends LivenessSimulation {
-  constructor(seed: number, withheld: readonly AllowanceId[]) {
+  constructor(seed: number) {
     super(seed, { voters: 5, observers: 0, spares: 0, tickTimeMs: 2000, rare: {} });
-    this.allowances.withheld = withheld;
     for (const member of this.members) this.start(member);
     this.untilAllServe();
   }
@@ -54,11 +52,15 @@ class ScriptedLiveness extends LivenessSimulation {
   }
 }
 
-pin('leader-needs-slow-member', 'a leader that is cut off from two of five', (withheld) => {
-  for (let seed = 1; seed <= 5; seed++) new ScriptedLiveness(seed, withheld).needSlowFollower();
+pinFirstSeed('leader-needs-slow-member', 'a leader that is cut off from two of five', (seed) => {
+  const simulation = new ScriptedLiveness(seed);
+  return { allowances: simulation.allowances, run: () => simulation.needSlowFollower() };
 });
 
 pin('late-vote-with-other-lines', 'a holder that moves between forgotten followers', (withheld) => {
-  for (let seed = 1; seed <= 5; seed++)
-    new ScriptedLiveness(seed, withheld).forgetStreamsWithOtherLines();
+  for (let seed = 1; seed <= 5; seed++) {
+    const simulation = new ScriptedLiveness(seed);
+    simulation.allowances.withheld = withheld;
+    simulation.forgetStreamsWithOtherLines();
+  }
 });
