@@ -38,6 +38,9 @@ export class NeedlessSnapshots implements LinkListener {
     const [learner, leader, lastZxid] = [this.#learner, this.#leader, this.#lastZxid];
     // Only members that run Meerkat make the promise. The zxids of a wrong disk prove nothing.
     if (learner.runsJava || leader.runsJava || learner.isDamaged || lastZxid <= 0) return;
+    // A tree that an operator has accepted of damaged files lacks transactions before its zxid.
+    const acceptedZxid = leader.replica?.member?.context.storage.history.record?.acceptedZxid ?? -1;
+    if (leader.hasDamagedFiles && acceptedZxid >= lastZxid) return;
     const end = this.#lastBefore(lastZxid);
     const leaderEnd = this.#lastBefore(leader.lastProcessedZxid);
     if (end === -1 || end !== leaderEnd) return;
