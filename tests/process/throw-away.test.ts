@@ -83,15 +83,12 @@ test('members whose logs were all deleted go on, and keep later writes', async (
   await ensemble.start();
   await create(ensemble.member(1), '/given-up');
   await ensemble.untilEqual();
-  // The next epoch records where the logs have ended.
-  await ensemble.kill();
-  await ensemble.start();
   await ensemble.kill();
   for (const { dataDirectory } of ensemble.members) {
     for (const path of logFiles(join(dataDirectory, 'version-2'))) rmSync(path);
   }
   await ensemble.start();
-  await untilLogged(await ensemble.leader(), /accepts a loss.*damage="The files have had/);
+  await untilLogged(await ensemble.leader(), /accepts a loss.*damage="The log \S+ is missing/);
   await create(ensemble.member(1), '/later');
   await ensemble.kill();
   await ensemble.start();

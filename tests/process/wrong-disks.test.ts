@@ -206,6 +206,7 @@ test('the files of a member start standalone only after the command in the messa
   assert.match((await runMeerkat(command)).stdout, /in spite of this: These are the files/);
   alone.start();
   assert.deepEqual(await childrenOn(alone), ['kept']);
+  await alone.stop();
   await alone.restart();
   assert.deepEqual(await childrenOn(alone), ['kept']);
 });

@@ -22,13 +22,13 @@ export function memberFilesError(disk: Disk, config: ReplicaConfig): StorageErro
   const { snapshots } = directories;
   if (config.ensemble !== null || listSnapshots(disk, snapshots).length === 0) return null;
   const record = recordIn(disk, directories) ?? noRecord;
+  const later = laterEpoch(disk, directories, record);
+  // No member has served from files that are still in the epoch of their restore.
+  if (isRestoredEpoch(disk, snapshots, later ?? record.epoch)) return null;
+  const { lists, aloneZxid } = record;
+  const wasOnlyVoter = lists.length > 0 && lists.every(({ voters }) => voters.length <= 1);
   // The record says nothing about the epochs in which ZooKeeper has used the files.
-  if (laterEpoch(disk, directories, record) === null) {
-    const { lists, aloneZxid, id, epoch } = record;
-    const wasOnlyVoter = lists.length > 0 && lists.every(({ voters }) => voters.length <= 1);
-    const isRestored = id === null && isRestoredEpoch(disk, snapshots, epoch);
-    if (!isOfMember(record) || aloneZxid >= 0 || wasOnlyVoter || isRestored) return null;
-  }
+  if (later === null && (!isOfMember(record) || aloneZxid >= 0 || wasOnlyVoter)) return null;
   return new StorageError(
     'filesOfMember',
     { file: snapshots },
