@@ -1,4 +1,4 @@
-import type { MemberRole, RoleDetail } from '@meerkat/engine';
+import { type MemberRole, type RoleDetail, readHistoryRecord } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, textOf } from '@meerkat/world';
 import type { Allowances } from '../allowances/allowances.ts';
@@ -100,7 +100,15 @@ export class LeadershipChecker {
     this.#lastList = otherList;
     const isLossAccepted = replica?.member?.context.trust.claim.marks.at(-1)?.[0] === epoch;
     if (otherList === before || this.#leaders.size === 0) return;
-    const told = members.filter((each) => readEpoch(each, 'currentEpoch') >= epoch);
+    const voters = [...(otherList?.ids ?? this.#configurations.voters)]
+      .sort((a, b) => a - b)
+      .join();
+    const servedEpoch = Math.max(...this.#leaders.keys());
+    const told = members.filter((each) => {
+      const entered = readEpoch(each, 'currentEpoch');
+      // An earlier leader with these lines may have told it, and have failed before it served.
+      return entered >= epoch || (entered > servedEpoch && storedVoters(each).includes(voters));
+    });
     const ids = told.map((each) => each.id);
     demand(
       (before ?? this.#configurations).isQuorum(ids) ||
@@ -170,4 +178,11 @@ export function readEpoch(member: EnsembleMember, name: string): number {
   const path = `${member.snapshotDirectory}/${name}`;
   if (member.disk.sizeBytes(path) < 0) return 0;
   return Number(textOf(member.disk.contentOf(path)).trim());
+}
+
+/** Returns the voters of each list in a member's durable `historyId`. */
+function storedVoters({ disk, snapshotDirectory }: EnsembleMember): string[] {
+  const readSmallFile = (path: string): Uint8Array | null => disk.durableContent(path) ?? null;
+  const lists = readHistoryRecord({ readSmallFile }, snapshotDirectory)?.lists ?? [];
+  return lists.map(({ voters }) => voters.join());
 }

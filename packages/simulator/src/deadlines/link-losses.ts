@@ -16,6 +16,14 @@ export function checkLinkLoss(why: string, mayJoinForked: boolean, allowances: A
   demand(isAllowed, 'members accept the packets of other members', () => why);
 }
 
+/**
+ * Whether a leader has ended a DIFF at a log that it cannot read, which only damaged files excuse.
+ * No start reads the logs before its snapshot. The learner then gets a snapshot.
+ */
+export function isUnreadableLog(why: string): boolean {
+  return /Cannot send (the logs|a log) /.test(why);
+}
+
 /** A stream closed, or the peer is silent, slow or busy. Streams pile up during a long pause. */
 const networkReasons =
   /by the peer|connection refused|ETIMEDOUT|EAI_AGAIN|ECONNREFUSED|leaderSilent|has sent nothing|reads too slowly|does not acknowledge proposals|did not arrive in time|too many observers|too many streams|behind its leader/;

@@ -39,7 +39,7 @@ import { checkOrdersOf } from '../checkers/tree-orders.ts';
 import { type Pledge, WireRules } from '../checkers/wire-rules.ts';
 import { SimulatedClient } from '../clients/simulated-client.ts';
 import { Deadlines } from '../deadlines/deadlines.ts';
-import { checkLinkLoss } from '../deadlines/link-losses.ts';
+import { checkLinkLoss, isUnreadableLog } from '../deadlines/link-losses.ts';
 import { SteadinessChecker } from '../deadlines/steadiness-checker.ts';
 import { describeReason } from '../members/describe-reason.ts';
 import {
@@ -447,7 +447,8 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
         this.#reread = this.#reread.filter((each) => each.member !== member);
       },
       onMembersChanged: (member, text) => this.#membership.onTold(member, text),
-      onLinkLost: ({ id, role, isDamaged }, why) => {
+      onLinkLost: ({ id, role, isDamaged, hasDamagedFiles }, why) => {
+        if (hasDamagedFiles && isUnreadableLog(why)) return;
         const mayJoinForked = isDamaged && this.members.some(({ isJava }) => isJava);
         this.#check('links', () => checkLinkLoss(`${id}: ${why}`, mayJoinForked, this.allowances));
         // A burst of writes can exceed a small `observerMaster.sizeLimit` without any fault.

@@ -50,7 +50,8 @@ export class LostFiles {
   onStarted(member: EnsembleMember): void {
     const storage = member.replica?.member?.context.storage;
     const loss = this.#losses.get(member);
-    if (storage === undefined || loss === undefined) return;
+    // A start that fails on its disk has not judged the files.
+    if (storage === undefined || storage.directories === null || loss === undefined) return;
     this.#losses.delete(member);
     const [{ disk, endZxid }, { historyZxid }] = [loss, member];
     // A later fault may have replaced the disk.
