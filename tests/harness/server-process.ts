@@ -216,6 +216,11 @@ export class ServerProcess {
     rmSync(join(this.dataDirectory, 'version-2'), { recursive: true, force: true });
   }
 
+  /** Lets a standalone server read the files of this member, as `meerkat accept-loss` does. */
+  allowStandalone(): void {
+    writeFileSync(join(this.dataDirectory, 'accept-loss'), '');
+  }
+
   /** The names of the files in version-2. */
   dataFiles(): readonly string[] {
     return readdirSync(join(this.dataDirectory, 'version-2')).sort();

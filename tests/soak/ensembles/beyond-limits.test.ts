@@ -31,11 +31,13 @@ peerTest(
     await ensemble.stop();
 
     // Alone, Meerkat loads its own copy and checks the requests itself.
+    member.allowStandalone();
     const alone = await ServerProcess.start({
       target: 'meerkat',
       dataDirectory: member.dataDirectory,
     });
     t.after(() => alone.kill());
+    assert.doesNotMatch(alone.log, /gives up/);
     const zk = await connect(alone.connectString);
     t.after(() => zk.close());
     assert.equal((await zk.getAcl(deepest)).acl.length, 10_001);

@@ -183,7 +183,9 @@ function notLogged(member: ServerProcess, paths: readonly string[]): string[] {
 async function lostInRestart(member: ServerProcess, paths: readonly string[]): Promise<string[]> {
   await member.kill();
   const { target, dataDirectory } = member;
+  if (target === 'meerkat') member.allowStandalone();
   return withServer({ target, dataDirectory }, async (server) => {
+    assert.doesNotMatch(server.log, /gives up/);
     const names = new Set(await withClient(server, (zk) => zk.getChildren('/')));
     return paths.filter((path) => !names.has(path.slice(1)));
   });
