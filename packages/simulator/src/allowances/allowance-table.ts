@@ -82,6 +82,12 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'only that cannot tell whether a learner that has missed the epoch has the same history.',
     pinned: 'regressions/same-history',
   },
+  'snapshot-without-digests': {
+    reason:
+      'No voter remembers an observer. If its files have no history id and digests are off, ' +
+      'nothing shows that their zxids are those of this ensemble.',
+    pinned: 'regressions/same-history',
+  },
   'snapshot-after-wrong-digest': {
     reason:
       'A learner whose last proposal has a wrongly predicted digest reports that one, so its ' +
@@ -296,6 +302,7 @@ export type AllowanceId =
   | 'digest-mismatch-on-damaged-disk'
   | 'trunc-into-snapshot'
   | 'snapshot-of-missed-epoch'
+  | 'snapshot-without-digests'
   | 'snapshot-after-wrong-digest'
   | 'zookeeper-names-its-tree'
   | 'fork-beside-zookeeper'

@@ -47,11 +47,20 @@ export class NeedlessSnapshots implements LinkListener {
     const hasWrongDigests = (leader.replica?.applier.digestMismatches ?? 0) > 0;
     const isAllowed =
       (this.#hasMissedEpoch && this.#allowances.allow('snapshot-of-missed-epoch')) ||
+      (this.#hasUnknownFiles && this.#allowances.allow('snapshot-without-digests')) ||
       (hasWrongDigests && this.#allowances.allow('snapshot-after-wrong-digest'));
     demand(isAllowed, 'a learner with the history of its leader keeps its files', () => {
       const kind = type === PacketType.snap ? 'SNAP' : 'TRUNC';
       return `${learner.id} at ${formatZxid(lastZxid)} gets a ${kind} at ${formatZxid(zxid)} from ${leader.id}`;
     });
+  }
+
+  /** Whether neither a history id, nor a witness, nor a digest shows whose the files are. */
+  get #hasUnknownFiles(): boolean {
+    const { id, config, replica } = this.#learner;
+    const isVoter = this.#leader.replica?.member?.view.isVoter(id) === true;
+    const files = replica?.member?.context.trust.claim.files;
+    return !config.digestEnabled && !isVoter && files === 'unmarked';
   }
 
   /** Whether the leader has only a snapshot of the start of an epoch that the learner missed. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listSetAside } from '@meerkat/engine';
 import { ScriptedCluster, type ScriptedClusterOptions } from '../ensemble/scripted-cluster.ts';
+import { pin } from '../testing/pin.ts';
 import { served, write } from '../testing/wrong-disks.ts';
 
 /** Three members that serve `/kept`. Member 3 leads. */
@@ -103,5 +104,14 @@ test('an observer whose files are from ZooKeeper keeps them if it has the tree o
   cluster.start(observer);
   assert.match(cluster.notices.join('\n'), /observer 4 at 0x100000002 gets a DIFF/);
   assert.doesNotMatch(cluster.notices.join('\n'), /: files /);
+  assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
+});
+
+pin('snapshot-without-digests', 'such an observer without digests', (withheld) => {
+  const cluster = running({ observers: 1, javaIds: [4], digests: false, withheld });
+  const observer = cluster.member(4);
+  cluster.crash([observer], 'kill');
+  observer.java = null;
+  cluster.start(observer);
   assert.deepEqual(served(cluster, '/kept'), [1, 2, 3, 4]);
 });
