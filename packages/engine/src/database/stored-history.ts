@@ -179,7 +179,7 @@ export class StoredHistory {
     this.#settingAside(() => finishAdoption(disk, dataDir, dataLogDir));
     if (isMember && isLossDecided(disk, dataDir, 'discard')) this.#discard();
     this.#load();
-    this.#requireLeave();
+    this.#refuseMemberFiles();
     let report: RecoveryReport;
     let wasOfMember = false;
     try {
@@ -293,7 +293,7 @@ export class StoredHistory {
   }
 
   /** @throws StorageError unless an operator has let these files of a member leave its ensemble */
-  #requireLeave(): void {
+  #refuseMemberFiles(): void {
     const [disk, config] = [this.#disk, this.#config];
     const error = memberFilesError(disk, config);
     if (error === null) return;
