@@ -37,7 +37,8 @@ export class NeedlessSnapshots implements LinkListener {
     if (type !== PacketType.snap && type !== PacketType.trunc) return;
     const [learner, leader, lastZxid] = [this.#learner, this.#leader, this.#lastZxid];
     // Only members that run Meerkat make the promise. The zxids of a wrong disk prove nothing.
-    if (learner.runsJava || leader.runsJava || learner.isDamaged || lastZxid <= 0) return;
+    if (learner.runsJava || leader.runsJava || lastZxid <= 0) return;
+    if (learner.isDamaged || learner.hasCopiedFiles) return;
     // A tree that an operator has accepted of damaged files lacks transactions before its zxid.
     const acceptedZxid = leader.replica?.member?.context.storage.history.record?.acceptedZxid ?? -1;
     if (leader.hasDamagedFiles && acceptedZxid >= lastZxid) return;

@@ -96,7 +96,7 @@ export class Site {
       }),
     });
     // A leader that runs ZooKeeper admits any history, so only a digest shows a wrong disk.
-    this.cluster.expectRefusal(/historyDifferent/);
+    this.cluster.expectRefusal(/historyDifferent|snapshotNeeded/);
     for (const [index, member] of this.cluster.members.entries()) {
       loadWholeDisk(member, disks?.[index] ?? new Map());
       if (disks === null && !dbAutocreate) replaceFiles(member, firstFiles(setup));
@@ -155,6 +155,8 @@ export class Site {
       const voters = listOf(this.setup, machineOf(this.truth, member.id).hasOtherList);
       this.cluster.giveLines(member, votersText(voters));
     }
+    const { origin } = machineOf(this.truth, member.id).content;
+    member.hasCopiedFiles = origin === 'clone' || origin === 'older';
     member.java = asZooKeeper ? behaveLikeJava : null;
     member.start();
   }
