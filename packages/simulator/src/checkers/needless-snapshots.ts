@@ -44,7 +44,7 @@ export class NeedlessSnapshots implements LinkListener {
     if (leader.hasDamagedFiles && acceptedZxid >= lastZxid) return;
     const end = this.#lastBefore(lastZxid);
     const leaderEnd = this.#lastBefore(leader.lastProcessedZxid);
-    if (end === -1 || end !== leaderEnd) return;
+    if (end === -1 || end !== leaderEnd || this.#hasOtherTree) return;
     const hasWrongDigests = (leader.replica?.applier.digestMismatches ?? 0) > 0;
     const isAllowed =
       (this.#hasMissedEpoch && this.#allowances.allow('snapshot-of-missed-epoch')) ||
@@ -54,6 +54,15 @@ export class NeedlessSnapshots implements LinkListener {
       const kind = type === PacketType.snap ? 'SNAP' : 'TRUNC';
       return `${learner.id} at ${formatZxid(lastZxid)} gets a ${kind} at ${formatZxid(zxid)} from ${leader.id}`;
     });
+  }
+
+  /** Whether the two have other transactions with the same zxids, as after a lost write. */
+  get #hasOtherTree(): boolean {
+    const [own, other] = [this.#learner, this.#leader].map(({ replica }) => replica?.state);
+    if (own === undefined || own.lastProcessedZxid !== other?.lastProcessedZxid) return false;
+    return (
+      own.tree.digest.hi !== other.tree.digest.hi || own.tree.digest.lo !== other.tree.digest.lo
+    );
   }
 
   /** Whether neither a history id, nor a witness, nor a digest shows whose the files are. */

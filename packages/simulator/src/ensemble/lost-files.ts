@@ -54,8 +54,9 @@ export class LostFiles {
     if (storage === undefined || storage.directories === null || loss === undefined) return;
     this.#losses.delete(member);
     const [{ disk, endZxid }, { historyZxid }] = [loss, member];
-    // A later fault may have replaced the disk.
-    if (member.disk !== disk || !this.#world.agreed.has(endZxid)) return;
+    // A later fault may have replaced the disk, or an operator may have discarded its data.
+    const isEmpty = member.replica?.member?.context.epochs.currentEpoch === 0;
+    if (member.disk !== disk || isEmpty || !this.#world.agreed.has(endZxid)) return;
     demand(storage.isDistrusted || historyZxid >= endZxid, 'a member notices a lost file', () => {
       return `${member.id} trusts files that end at ${formatZxid(historyZxid)}, and had ${formatZxid(endZxid)}`;
     });
