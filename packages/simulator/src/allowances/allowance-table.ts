@@ -79,7 +79,8 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
   'snapshot-of-missed-epoch': {
     reason:
       'A snapshot of the start of an epoch does not name its last transaction. A leader that has ' +
-      'only that cannot tell whether a learner that has missed the epoch has the same history.',
+      'only that cannot tell whether a learner that has missed the epoch has the same history. ' +
+      'Nor can a leader whose record of forks an old release has dropped.',
     pinned: 'regressions/same-history',
   },
   'snapshot-without-digests': {

@@ -37,17 +37,17 @@ export class NeedlessSnapshots implements LinkListener {
     if (type !== PacketType.snap && type !== PacketType.trunc) return;
     const [learner, leader, lastZxid] = [this.#learner, this.#leader, this.#lastZxid];
     // Only members that run Meerkat make the promise. The zxids of a wrong disk prove nothing.
-    if (learner.runsJava || leader.runsJava || lastZxid <= 0) return;
-    if (learner.isDamaged || learner.hasCopiedFiles) return;
+    if (learner.runsJava || leader.runsJava || learner.isDamaged || lastZxid <= 0) return;
     // A tree that an operator has accepted of damaged files lacks transactions before its zxid.
     const acceptedZxid = leader.replica?.member?.context.storage.history.record?.acceptedZxid ?? -1;
     if (leader.hasDamagedFiles && acceptedZxid >= lastZxid) return;
     const end = this.#lastBefore(lastZxid);
     const leaderEnd = this.#lastBefore(leader.lastProcessedZxid);
-    if (end === -1 || end !== leaderEnd || this.#hasOtherTree) return;
+    if (end === -1 || end !== leaderEnd) return;
     const hasWrongDigests = (leader.replica?.applier.digestMismatches ?? 0) > 0;
     const isAllowed =
-      (this.#hasMissedEpoch && this.#allowances.allow('snapshot-of-missed-epoch')) ||
+      ((this.#hasMissedEpoch || this.#hasUnknownFork) &&
+        this.#allowances.allow('snapshot-of-missed-epoch')) ||
       (this.#hasUnknownFiles && this.#allowances.allow('snapshot-without-digests')) ||
       (hasWrongDigests && this.#allowances.allow('snapshot-after-wrong-digest'));
     demand(isAllowed, 'a learner with the history of its leader keeps its files', () => {
@@ -56,13 +56,12 @@ export class NeedlessSnapshots implements LinkListener {
     });
   }
 
-  /** Whether the two have other transactions with the same zxids, as after a lost write. */
-  get #hasOtherTree(): boolean {
-    const [own, other] = [this.#learner, this.#leader].map(({ replica }) => replica?.state);
-    if (own === undefined || own.lastProcessedZxid !== other?.lastProcessedZxid) return false;
-    return (
-      own.tree.digest.hi !== other.tree.digest.hi || own.tree.digest.lo !== other.tree.digest.lo
+  /** Whether the learner is at the start of an epoch, in a fork that the leader has not stored. */
+  get #hasUnknownFork(): boolean {
+    const [own, leader] = [this.#learner, this.#leader].map(
+      ({ replica }) => replica?.member?.context.trust.claim.marks.at(-1)?.[1],
     );
+    return this.#lastZxid % 2 ** 32 === 0 && own !== undefined && own !== leader;
   }
 
   /** Whether neither a history id, nor a witness, nor a digest shows whose the files are. */

@@ -8,6 +8,8 @@ export interface SkippedCheckers {
   readonly voters?: string;
   /** Votes and acknowledgements are durable, and no file of a replaced history is left. */
   readonly promises?: string;
+  /** A learner with the history of its leader gets no snapshot. */
+  readonly snapshots?: string;
   /** A member trusts a disk that has lost nothing. */
   readonly trust?: string;
   /** Members accept each other's packets. */

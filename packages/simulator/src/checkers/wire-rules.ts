@@ -6,7 +6,7 @@ import { type EnsembleMember, observerMasterPort } from '../members/ensemble-mem
 import { memberStream, type StreamDecoder } from '../members/member-stream.ts';
 import type { Configurations } from './configurations.ts';
 import { NeedlessSnapshots } from './needless-snapshots.ts';
-import { checkVote, historyTypes, LinkPromises } from './promise-checker.ts';
+import { checkVote, historyTypes, type LinkListener, LinkPromises } from './promise-checker.ts';
 import type { ReplacedFiles } from './replaced-files.ts';
 import { SyncQuorums } from './sync-quorums.ts';
 
@@ -21,6 +21,7 @@ export class WireRules {
   readonly #streams = new WeakMap<object, StreamDecoder>();
   readonly #allowances: Allowances;
   readonly #onPledge: (member: EnsembleMember, pledge: Pledge) => void;
+  readonly #ifSnapshotsAreChecked: (check: () => void) => void;
 
   constructor(
     members: readonly EnsembleMember[],
@@ -28,7 +29,9 @@ export class WireRules {
     files: ReplacedFiles,
     allowances: Allowances,
     onPledge: (member: EnsembleMember, pledge: Pledge) => void,
+    ifSnapshotsAreChecked: (check: () => void) => void,
   ) {
+    this.#ifSnapshotsAreChecked = ifSnapshotsAreChecked;
     this.files = files;
     this.syncs = new SyncQuorums(members, configurations);
     this.#allowances = allowances;
@@ -63,11 +66,13 @@ export class WireRules {
   }
 
   #open(port: number, dialler: EnsembleMember, acceptor: EnsembleMember): StreamDecoder {
-    const rules = [
+    const rules: LinkListener[] = [
       new LinkPromises(dialler, acceptor, this.#allowances),
       this.files.onLink(dialler),
-      new NeedlessSnapshots(dialler, acceptor, this.files.lastBefore, this.#allowances),
     ];
+    this.#ifSnapshotsAreChecked(() => {
+      rules.push(new NeedlessSnapshots(dialler, acceptor, this.files.lastBefore, this.#allowances));
+    });
     let hasHistoryBegun = false;
     const decode = memberStream(port, {
       onVote: (vote, isFromDialler) => {

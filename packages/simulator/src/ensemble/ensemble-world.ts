@@ -157,6 +157,7 @@ export class EnsembleWorld extends MemberWorld implements CheckerHost {
       (member, pledge) => {
         this.onMoment(member, pledge);
       },
+      (check) => this.#check('snapshots', check),
     );
     this.sessions = new SessionChecker(this.history, this.clock, this.#heard, tickTimeMs);
     this.clients = Array.from({ length: settings.clients }, (_, i) => this.#newClient(i + 1));

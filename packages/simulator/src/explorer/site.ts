@@ -44,6 +44,7 @@ export const tickTimeMs = 500;
 
 const judgedByOracle: SkippedCheckers = {
   history: 'The steps found and lose histories.',
+  snapshots: 'Equal zxids on the disks of these steps are no equal history.',
   trust: 'The steps replace disks.',
   service: 'Members wait for their operator.',
 };
@@ -155,8 +156,6 @@ export class Site {
       const voters = listOf(this.setup, machineOf(this.truth, member.id).hasOtherList);
       this.cluster.giveLines(member, votersText(voters));
     }
-    const { origin } = machineOf(this.truth, member.id).content;
-    member.hasCopiedFiles = origin === 'clone' || origin === 'older';
     member.java = asZooKeeper ? behaveLikeJava : null;
     member.start();
   }

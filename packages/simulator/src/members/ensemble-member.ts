@@ -130,8 +130,6 @@ export class EnsembleMember {
   isDamaged = false;
   /** Files on its disk were damaged. Old ones may still be there once it serves again. */
   hasDamagedFiles = false;
-  /** It has started with a copy in place of its own latest files. Only the explorer says so. */
-  hasCopiedFiles = false;
   /** Its files have transactions of a standalone server, until it takes its state from a leader. */
   hasOwnWrites = false;
   /** The voters of its `server.N` lines, if those are not the ensemble's. */
