@@ -60,6 +60,10 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     reason: 'A member with a damaged `historyId` may have read the copy beside its logs.',
     pinned: 'pinned/disks',
   },
+  'damaged-chain': {
+    reason: 'A member that loses a log, and also the lines of its chain for it, cannot miss it.',
+    pinned: 'pinned/disks',
+  },
   'damaged-log-after-cut': {
     reason: 'A damaged record may have any zxid, also one beyond a TRUNC or a SNAP.',
     pinned: 'pinned/disks',
@@ -299,6 +303,7 @@ export type AllowanceId =
   | 'damaged-disk-in-quorum'
   | 'damaged-record-hides-history'
   | 'damaged-history-id'
+  | 'damaged-chain'
   | 'damaged-log-after-cut'
   | 'digest-mismatch-on-damaged-disk'
   | 'trunc-into-snapshot'

@@ -197,6 +197,7 @@ export class EnsembleSimulation extends EnsembleWorld implements OracleHost, Aim
   }
 
   override start(member: EnsembleMember): void {
+    this.#lostFiles.beforeStart(member);
     super.start(member);
     this.#lostFiles.onStarted(member);
   }

@@ -1,4 +1,4 @@
-import { listLogs, listSnapshots } from '@meerkat/engine';
+import { chainFile, listLogs, listSnapshots } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
 import { demand, pick, type SeededRandom, type SimulatedDisk } from '@meerkat/world';
 import { durableEnd } from '../checkers/durable-end.ts';
@@ -16,7 +16,7 @@ export class LostFiles {
   readonly #world: EnsembleWorld;
   readonly #percent: number;
   /** By member: the last zxid that it has called durable before a loss, until it starts again. */
-  readonly #losses = new Map<EnsembleMember, { disk: SimulatedDisk; endZxid: number }>();
+  readonly #losses = new Map<EnsembleMember, Loss>();
 
   constructor(random: SeededRandom, world: EnsembleWorld) {
     this.#random = random;
@@ -31,19 +31,31 @@ export class LostFiles {
     const [random, world] = [this.#random, this.#world];
     if (!random.percent(this.#percent)) return;
     const member = pick(random, world.members);
+    if (member.isDamaged) return;
+    this.lose(member, (files) => pick(random, random.percent(30) ? files.slice(-1) : files));
+  }
+
+  /** Crashes a running member, and takes a file. `choose` gets its snapshots, then its logs. */
+  lose(member: EnsembleMember, choose: (paths: readonly string[]) => string): void {
     const durableZxid = member.replica?.member?.context.durableZxid;
-    if (member.isDamaged || durableZxid === undefined) return;
-    world.loseDisk(member, ({ disk, logDirectory, snapshotDirectory }) => {
+    if (durableZxid === undefined) return;
+    this.#world.loseDisk(member, ({ disk, logDirectory, snapshotDirectory }) => {
       const files = [...listSnapshots(disk, snapshotDirectory), ...listLogs(disk, logDirectory)];
       if (files.length === 0) return;
-      const { path } = pick(random, random.percent(30) ? files.slice(-1) : files);
-      const [name, lose] = pick(random, Object.entries(fileLosses));
+      const path = choose(files.map((file) => file.path));
+      const [name, lose] = pick(this.#random, Object.entries(fileLosses));
       const endZxid = Math.min(durableZxid, durableEnd(member, undefined).zxid);
-      this.#losses.set(member, { disk, endZxid });
-      world.logEvent(`${name} of ${member.id}: ${path}`);
+      this.#losses.set(member, { disk, endZxid, chain: chainOf(member) });
+      this.#world.logEvent(`${name} of ${member.id}: ${path}`);
       this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
       lose(member, path);
     });
+  }
+
+  /** Notes whether another fault has changed the chain of a member that is about to start. */
+  beforeStart(member: EnsembleMember): void {
+    const loss = this.#losses.get(member);
+    if (loss !== undefined && loss.chain !== chainOf(member)) loss.isChainDamaged = true;
   }
 
   /** @throws Violation if a member that has just started trusts incomplete files */
@@ -57,10 +69,27 @@ export class LostFiles {
     // A later fault may have replaced the disk, or an operator may have discarded its data.
     const isEmpty = member.replica?.member?.context.epochs.currentEpoch === 0;
     if (member.disk !== disk || isEmpty || !this.#world.agreed.has(endZxid)) return;
-    demand(storage.isDistrusted || historyZxid >= endZxid, 'a member notices a lost file', () => {
-      return `${member.id} trusts files that end at ${formatZxid(historyZxid)}, and had ${formatZxid(endZxid)}`;
-    });
+    const isAllowed = (): boolean =>
+      loss.isChainDamaged === true && this.#world.allowances.allow('damaged-chain');
+    demand(
+      storage.isDistrusted || historyZxid >= endZxid || isAllowed(),
+      'a member notices a lost file',
+      () => {
+        return `${member.id} trusts files that end at ${formatZxid(historyZxid)}, and had ${formatZxid(endZxid)}`;
+      },
+    );
   }
+}
+
+interface Loss {
+  readonly disk: SimulatedDisk;
+  readonly endZxid: number;
+  readonly chain: string;
+  isChainDamaged?: true;
+}
+
+function chainOf({ disk, logDirectory }: EnsembleMember): string {
+  return disk.durableContent(`${logDirectory}/${chainFile}`)?.join() ?? '';
 }
 
 /** The ways in which another program takes a file away. */

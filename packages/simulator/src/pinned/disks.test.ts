@@ -1,8 +1,10 @@
 /** The cases that need the allowances for disks. */
 import assert from 'node:assert/strict';
 import { fileHeaderBytes, listLogs, recordHeadBytes } from '@meerkat/engine';
+import { SeededRandom } from '@meerkat/world';
 import { Allowances } from '../allowances/allowances.ts';
 import { checkLinkLoss } from '../deadlines/link-losses.ts';
+import { LostFiles } from '../ensemble/lost-files.ts';
 import { ScriptedCluster } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { create } from '../model/operations.ts';
@@ -107,3 +109,16 @@ pin('fork-beside-zookeeper', 'the report of another tree after a TRUNC', (withhe
 /** The offsets of the highest bytes of a record's length, and of the epoch in its zxid. */
 const lengthInRecord = 8;
 const epochInRecord = recordHeadBytes + 14;
+
+pin('damaged-chain', 'a member that loses its log and its chain', (withheld) => {
+  const cluster = new ScriptedCluster({ withheld }).start();
+  write(cluster, '/a');
+  cluster.advance(100);
+  const [member] = cluster.followers;
+  const lostFiles = new LostFiles(new SeededRandom(1), cluster.world);
+  lostFiles.lose(member, (paths) => paths.at(-1) ?? '');
+  member.disk.corrupt(`${member.logDirectory}/chain`, 12, 0x78);
+  lostFiles.beforeStart(member);
+  cluster.world.start(member);
+  lostFiles.onStarted(member);
+});
