@@ -40,10 +40,14 @@ export function runAlone(
   ...operations: readonly Operation[]
 ): void {
   const { config } = member;
+  const marker = lossMarkerPath(config.dataDir, 'accept');
+  const wasAccepted = member.disk.sizeBytes(marker) >= 0;
   try {
     if (startAlone(member)) visit(cluster, member, ...operations);
     member.crash('kill');
   } finally {
+    // After a crash, the operator withdraws the decision, which the member would take as its own.
+    if (!wasAccepted && member.disk.sizeBytes(marker) >= 0) member.disk.remove(marker);
     member.config = config;
   }
 }
