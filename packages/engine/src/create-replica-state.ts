@@ -37,7 +37,7 @@ export function createReplicaState(
     limits: config.limits,
     schemes,
     permissions: new Permissions(schemes, config),
-    rules: new RuleTable(tree),
+    rules: new RuleTable(tree, config.access.isolatesUsers),
     memory: new MemoryShares(),
     quotas: { data: new DataQuota(), acl: new DataQuota() },
     signIns: events.signIns ?? ignoredSignIns,

@@ -54,6 +54,7 @@ export type { CostObserver } from './requests/dispatch-host.ts';
 export { operationName } from './requests/operations.ts';
 export type { ClientRules } from './rules/client-rules.ts';
 export { recordPath } from './rules/record-path.ts';
+export { reservedPaths } from './rules/reservations.ts';
 export * from './rules/rule-format.ts';
 export { isSuperuser } from './rules/rule-set.ts';
 export { moveXid, Session } from './sessions/session.ts';

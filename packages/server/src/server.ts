@@ -4,6 +4,7 @@ import { AdminServer } from './admin/admin-server.ts';
 import { httpPorts } from './admin/http-ports.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
+import { hasUsersOfInit } from './base/init-certificates.ts';
 import { publicName } from './base/public-name.ts';
 import { Turn } from './base/turn.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
@@ -361,8 +362,11 @@ export class Server implements RunningServer {
 
   #createReplica(): Replica {
     const { file, replica } = this.#config;
+    const trusted = this.#security.clientTls?.context.roles.flatMap((role) => role.trusted) ?? [];
+    const isolatesUsers = hasUsersOfInit(trusted, replica.access.x509Superuser);
     const config = {
       ...withinMemory(replica, this.#process.limits),
+      access: { ...replica.access, isolatesUsers },
       configPath: resolvePath(file ?? replica.dataDir),
     };
     const newSessionKind = config.ensemble?.localSessionsEnabled === true ? 'local' : 'global';

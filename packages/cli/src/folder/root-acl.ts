@@ -5,7 +5,7 @@ import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import { type Manifest, superuser } from './manifest.ts';
-import { admit, restrict } from './user-access.ts';
+import { initialise } from './user-access.ts';
 import { withSession } from './with-session.ts';
 
 /**
@@ -29,7 +29,7 @@ export async function writeFirstDatabase(
     const server = await startServer(readConfigurationFile(file).config, silentLog);
     try {
       await withSession(`127.0.0.1:${server.securePort}`, folder.connectOptions(), (zk) =>
-        restrict(zk).then(() => admit(zk, manifest)),
+        initialise(zk, manifest, []),
       );
     } finally {
       await server.close();

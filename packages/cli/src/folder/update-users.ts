@@ -13,7 +13,7 @@ import { commandLine } from '../base/command-line.ts';
 import type { StoredManifest } from './ensemble-record.ts';
 import type { InitFolder } from './init-folder.ts';
 import { type Manifest, revisionOf, subtreeOf } from './manifest.ts';
-import { type Access, confine, expel, grant, readAccess } from './user-access.ts';
+import { type Access, confine, expel, grant, initialise, readAccess } from './user-access.ts';
 
 /** The three places that know of users. */
 interface Sides {
@@ -88,6 +88,12 @@ async function repairAccess(
 ): Promise<void> {
   const { admitted, blocked, confined } = access;
   const removed = removedUsers(manifest);
+  if (access.isNew) {
+    const text = 'the ACL of /, and the rules of the users';
+    if (await change.step(`set ${text}`, () => initialise(zk, manifest, removed)))
+      change.print(`Set ${text}: the ensemble had lost its first data.`);
+    return;
+  }
   const recorded = stored === null ? [] : removedUsers(stored.manifest);
   for (const name of removed) {
     const isSettled = blocked.includes(name) || recorded.includes(name);

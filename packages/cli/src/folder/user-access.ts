@@ -1,39 +1,93 @@
 /** The rights of the users in a database: their entries in ACLs, and their rules. */
-import { type AclEntry, NodeExistsError, parsePerms, type ZooKeeper } from '@meerkat/client';
-import type { Rule } from '@meerkat/engine';
+import {
+  type AclEntry,
+  NodeExistsError,
+  NoNodeError,
+  parsePerms,
+  type ZooKeeper,
+} from '@meerkat/client';
+import { type Rule, reservedPaths } from '@meerkat/engine';
 import { parentOf } from '@meerkat/protocol';
 import { changeRules, readRules, withRule } from '@meerkat/server';
+import { commandLine } from '../base/command-line.ts';
 import { InitError } from './init-error.ts';
 import { isSubtree, isUserName, subtreeOf, superuser, type Users } from './manifest.ts';
 
-/** Closes a new database to all but the superuser. */
-export async function restrict(zk: ZooKeeper): Promise<void> {
-  await zk.setAcl('/', [owner]);
+/**
+ * Closes a new database to all but the superuser. `/` comes last, because its ACL tells the members
+ * that the database is ready for the users.
+ */
+async function restrict(zk: ZooKeeper): Promise<void> {
   // Otherwise every user could set quotas for the others.
   for (const path of ['/zookeeper', '/zookeeper/quota'])
     await zk.setAcl(path, [owner, anyone('r')]);
+  await zk.setAcl('/', [owner]);
 }
 
-/** @throws InitError for the name of a removed user */
-export async function checkAdmission(zk: ZooKeeper, users: readonly string[]): Promise<void> {
-  const blocked = (await readRules(zk)).flatMap(({ kind, client }) =>
-    kind === 'block' ? client : [],
-  );
-  for (const name of users) {
-    if (!blocked.includes(clientOf(name))) continue;
+/**
+ * @param folder the path of the ensemble folder, for the remedy
+ * @throws InitError for the name of a removed user, and for a subtree that another user may be
+ *   using
+ */
+export async function checkAdmission(zk: ZooKeeper, added: Users, folder: string): Promise<void> {
+  const rules = await readRules(zk);
+  for (const name of added.users) {
+    if (rules.some(({ kind, client }) => kind === 'block' && client === clientOf(name))) {
+      throw new InitError(
+        `Cannot create the user ${name}: a rule blocks it, and its earlier certificate would work again without that. Choose another name`,
+      );
+    }
+    const subtree = subtreeOf(name, added);
+    // To name the subtree of another confined user is the way to share it, or to take it over.
+    if (subtree === undefined || reservedPaths(rules).includes(subtree)) continue;
+    if (await isFreeFor(zk, name, subtree)) continue;
+    const handOver = ['shell', '--folder', folder, 'setAcl', subtree, `${clientOf(name)}:cdrwa`];
     throw new InitError(
-      `Cannot create the user ${name}: a rule blocks it, and its earlier certificate would work again without that. Choose another name`,
+      `Cannot confine ${name} to ${subtree}: that znode is in use, and all other users would lose it. Choose another subtree, or first hand it over: ${commandLine(handOver)}`,
     );
+  }
+}
+
+/** Whether the ACL of a znode names a user, or the znode is missing, or empty and of no user. */
+async function isFreeFor(zk: ZooKeeper, name: string, path: string): Promise<boolean> {
+  try {
+    const { acl, stat } = await zk.getAcl(path);
+    const named = acl.map(({ scheme, id }) => `${scheme}:${id}`);
+    if (named.includes(clientOf(name))) return true;
+    const isOfNobody = named.every((id) => id === 'world:anyone' || id === clientOf(superuser));
+    return isOfNobody && stat.numChildren === 0 && stat.dataLength === 0;
+  } catch (error) {
+    if (error instanceof NoNodeError) return true;
+    throw error;
   }
 }
 
 /** Adds users to the ACL of `/`, after confining those with a subtree. Existing entries stay. */
 export async function admit(zk: ZooKeeper, added: Users): Promise<void> {
-  for (const name of added.users) {
-    const subtree = subtreeOf(name, added);
+  await confineAll(zk, added);
+  await grant(zk, added);
+}
+
+/**
+ * Gives a new database its rules and ACLs. The rules come first, so no user is ever in without its
+ * own.
+ */
+export async function initialise(
+  zk: ZooKeeper,
+  users: Users,
+  removed: readonly string[],
+): Promise<void> {
+  for (const name of removed) await expel(zk, name);
+  await confineAll(zk, users);
+  await restrict(zk);
+  await grant(zk, users);
+}
+
+async function confineAll(zk: ZooKeeper, users: Users): Promise<void> {
+  for (const name of users.users) {
+    const subtree = subtreeOf(name, users);
     if (subtree !== undefined) await confine(zk, name, subtree);
   }
-  await grant(zk, added);
 }
 
 /** Sets the rule that keeps a user in its subtree. */
@@ -68,10 +122,14 @@ export interface Access {
   readonly confined: readonly string[];
   /** Whether the ACL of `/` has the superuser of `meerkat init`. */
   readonly hasSuperuser: boolean;
+  /**
+   * Whether the ACL of `/` was never set. The members then let only superusers use the database.
+   */
+  readonly isNew: boolean;
 }
 
 export async function readAccess(zk: ZooKeeper): Promise<Access> {
-  const { acl } = await zk.getAcl('/');
+  const { acl, stat } = await zk.getAcl('/');
   const hasSuperuser = acl.some(({ scheme, id }) => `${scheme}:${id}` === clientOf(superuser));
   const users = acl.flatMap(({ scheme, id }) => userOf(`${scheme}:${id}`) ?? []);
   const [blocked, confined]: [string[], string[]] = [[], []];
@@ -85,7 +143,8 @@ export async function readAccess(zk: ZooKeeper): Promise<Access> {
     const subtree = rule.write.find(isSubtree);
     if (subtree !== undefined) subtrees[name] = subtree;
   }
-  return { admitted: { users: [...new Set(users)], subtrees }, blocked, confined, hasSuperuser };
+  const admitted = { users: [...new Set(users)], subtrees };
+  return { admitted, blocked, confined, hasSuperuser, isNew: stat.aversion === 0 };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */

@@ -47,6 +47,18 @@ export class Permissions {
     return (this.#cachedPermissions(acl, ids) & perms) !== 0;
   }
 
+  /**
+   * Whether an ACL makes its znode private to others than `ids`: they can change neither its data
+   * nor its ACL, and another identity has a permission that they lack. So the creator of a
+   * read-only znode is never shut out, unless it has given another identity more than itself.
+   */
+  isPrivate(acl: readonly Acl[], ids: readonly Id[]): boolean {
+    if (this.isPermitted(acl, Perms.write | Perms.admin, ids)) return false;
+    let granted = 0;
+    for (const { perms } of acl) granted |= perms;
+    return (granted & Perms.all & ~this.#cachedPermissions(acl, ids)) !== 0;
+  }
+
   /** Whether no ACL applies to `ids`: they are those of a superuser, or `skipACL` is set. */
   isUnrestricted(ids: readonly Id[]): boolean {
     return this.#skipsAcls || this.#clientOf(ids).idsByScheme.has('super');

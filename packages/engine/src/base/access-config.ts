@@ -26,6 +26,12 @@ export interface AccessConfig {
   readonly isRequiredByOlderKey?: boolean;
   /** Whether a client whose SASL fails stays connected. `allowSaslFailedClients`. */
   readonly allowSaslFailedClients: boolean;
+  /**
+   * Whether users are protected from each other beyond ZooKeeper's ACLs: see `Reservations` and
+   * `Permissions.isPrivate`. It has no key: a server sets it if its users are those of `meerkat
+   * init`.
+   */
+  readonly isolatesUsers: boolean;
 }
 
 /** None of the three schemes exists by default. */
@@ -40,4 +46,5 @@ export const defaultAccessConfig: AccessConfig = {
   requiredSchemes: [],
   isRequiredByOlderKey: false,
   allowSaslFailedClients: false,
+  isolatesUsers: false,
 };

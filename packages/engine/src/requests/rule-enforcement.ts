@@ -41,11 +41,12 @@ export class RuleEnforcement {
     const { rules } = this.#state;
     rules.refresh(wallMs);
     if (rules.inForce === this.#applied) return;
+    const hasSameReservations = rules.inForce.reservations.equals(this.#applied.reservations);
     this.#applied = rules.inForce;
     for (const connection of Array.from(this.#host.connections.all())) {
       const before = connection.rules;
       if (this.#update(connection)) this.#host.refuse(connection, 'blocked', detail);
-      else if (this.#missesEvents(connection, before)) {
+      else if (this.#missesEvents(connection, before, hasSameReservations)) {
         this.#host.refuse(connection, 'hidden-watches', hiddenWatchesDetail);
       }
     }
@@ -84,9 +85,14 @@ export class RuleEnforcement {
    * of hidden paths are dropped, and a client finds out only by connecting again. The answer
    * depends on paths alone, so it does not show whether a hidden znode has changed.
    */
-  #missesEvents(connection: ClientConnection, before: ClientRules | null): boolean {
+  #missesEvents(
+    connection: ClientConnection,
+    before: ClientRules | null,
+    hasSameReservations: boolean,
+  ): boolean {
     const { rules, slot, awaitsHiddenZnode } = connection;
-    if ((before?.readable ?? '') === (rules?.readable ?? '')) return false;
+    if (before === null && rules === null) return false;
+    if (hasSameReservations && (before?.readable ?? '') === (rules?.readable ?? '')) return false;
     if (awaitsHiddenZnode) return true;
     for (const table of ['data', 'children'] as const) {
       for (const path of this.#state.watches.table(table).pathsOf(slot)) {
@@ -110,4 +116,4 @@ function accessTo(path: Uint8Array, rules: ClientRules | null): 'read' | 'see' |
 }
 
 const detail = 'a rule blocks the client: see meerkat rules';
-const hiddenWatchesDetail = 'its confine rule has changed, so it has to set its watches again';
+const hiddenWatchesDetail = 'a confine rule has changed, so it has to set its watches again';

@@ -3,8 +3,11 @@ import type { EventType, JuteReader, OpCode } from '@meerkat/protocol';
 /** All rules that apply to the identities of a client. Paths are `bytes[start, end)`. */
 export interface ClientRules {
   readonly isBlocked: boolean;
+  /** Whether it is kept in some subtrees. */
   readonly isConfined: boolean;
-  /** Names the subtrees that it may read, in order to compare them; '' if it is not confined. */
+  /** Whether some paths are closed to it: it is confined, or other users have reserved them. */
+  readonly hidesPaths: boolean;
+  /** Names the subtrees that it is confined to, in order to compare them; '' for none. */
   readonly readable: string;
   /** Whether it may read a znode. The ACL applies as well. */
   mayRead(bytes: Uint8Array, start: number, end: number): boolean;

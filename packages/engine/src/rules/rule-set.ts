@@ -5,7 +5,18 @@ import { Budget } from '../base/budget.ts';
 import { ruleLimits } from '../base/limits.ts';
 import type { ClientRules } from './client-rules.ts';
 import { Confinement } from './confinement.ts';
-import type { Rule } from './rule-format.ts';
+import { allowsWrite, type PathRule } from './path-rule.ts';
+import { Reservations } from './reservations.ts';
+import type { ConfineRule, Rule } from './rule-format.ts';
+
+/**
+ * How users are kept apart, besides by ACLs and their own rules.
+ *
+ * - `none`: not at all, as in ZooKeeper.
+ * - `subtrees`: by `Reservations`.
+ * - `everything`: the database knows no users yet, so all clients are confined to nothing.
+ */
+export type Isolation = 'none' | 'subtrees' | 'everything';
 
 /** The rules that are in force, indexed by their clients. */
 export class RuleSet {
@@ -13,15 +24,22 @@ export class RuleSet {
   readonly endMs: number;
   /** Whether a rule takes the right to read away. */
   readonly hidesZnodes: boolean;
+  readonly isolation: Isolation;
+  readonly reservations: Reservations;
+  /** The entries that apply to every client. */
+  readonly #common: readonly Entry[];
   readonly #byUser = new Map<string, Entry[]>();
   readonly #byNetwork: (readonly [(address: readonly number[]) => boolean, Entry])[] = [];
   /** Lists of identities are never changed. */
   readonly #known = new WeakMap<readonly Id[], MatchedRules | null>();
 
-  constructor(rules: readonly Rule[], wallMs: number) {
+  constructor(rules: readonly Rule[], wallMs: number, isolation: Isolation = 'none') {
     const current = rules.filter((rule) => endOf(rule) > wallMs);
     this.endMs = Math.min(...current.map(endOf));
-    this.hidesZnodes = current.some(({ kind }) => kind !== 'limit');
+    this.isolation = isolation;
+    this.reservations = new Reservations(isolation === 'none' ? [] : current);
+    this.#common = isolation === 'everything' ? [confining({ write: [], read: [] })] : [];
+    this.hidesZnodes = this.#common.length > 0 || current.some(({ kind }) => kind !== 'limit');
     for (const rule of current) {
       const { client } = rule;
       const entry = entryOf(rule);
@@ -32,14 +50,20 @@ export class RuleSet {
 
   /** Returns the rules for any of these identities; null for none, and for a superuser. */
   of(ids: readonly Id[]): MatchedRules | null {
-    if (this.#byUser.size + this.#byNetwork.length === 0) return null;
+    if (this.#byUser.size + this.#byNetwork.length + this.#common.length === 0) return null;
     let rules = this.#known.get(ids);
     if (rules === undefined) {
-      const entries = isSuperuser(ids) ? [] : [...new Set(ids.flatMap((id) => this.#find(id)))];
-      rules = entries.length === 0 ? null : new MatchedRules(entries);
+      rules = isSuperuser(ids) ? null : this.#match(ids);
       this.#known.set(ids, rules);
     }
     return rules;
+  }
+
+  #match(ids: readonly Id[]): MatchedRules | null {
+    const entries = [...this.#common, ...new Set(ids.flatMap((id) => this.#find(id)))];
+    const exclusion = this.reservations.exclusionOf(ids);
+    if (entries.length === 0 && exclusion === null) return null;
+    return new MatchedRules(entries, exclusion);
   }
 
   #find(id: Id): readonly Entry[] {
@@ -58,34 +82,35 @@ export function isSuperuser(ids: readonly Id[]): boolean {
 export class MatchedRules implements ClientRules {
   readonly isBlocked: boolean;
   readonly isConfined: boolean;
+  readonly hidesPaths: boolean;
   readonly readable: string;
   readonly #blocks: readonly Budget[];
   readonly #rates: readonly Rate[];
-  readonly #confinements: readonly Confinement[];
+  readonly #pathRules: readonly PathRule[];
 
-  constructor(entries: readonly Entry[]) {
+  constructor(entries: readonly Entry[], exclusion: PathRule | null) {
     this.#blocks = entries.flatMap(({ signIns }) => signIns ?? []);
     this.#rates = entries.flatMap(({ rates }) => rates ?? []);
-    this.#confinements = entries.flatMap(({ confinement }) => confinement ?? []);
+    const confinements = entries.flatMap(({ confinement }) => confinement ?? []);
+    this.#pathRules = exclusion === null ? confinements : [...confinements, exclusion];
     this.isBlocked = this.#blocks.length > 0;
-    this.isConfined = this.#confinements.length > 0;
-    this.readable = this.#confinements
-      .map(({ readable }) => readable)
-      .sort()
-      .join();
+    this.isConfined = confinements.length > 0;
+    this.hidesPaths = this.#pathRules.length > 0;
+    const confined = entries.flatMap(({ readable }) => readable ?? []);
+    this.readable = confined.sort().join();
   }
 
   mayRead(bytes: Uint8Array, start: number, end: number): boolean {
-    for (const each of this.#confinements) if (!each.mayRead(bytes, start, end)) return false;
+    for (const each of this.#pathRules) if (!each.mayRead(bytes, start, end)) return false;
     return true;
   }
 
   mayChange(bytes: Uint8Array, start: number, end: number): boolean {
-    return this.#confinements.every((each) => each.mayChange(bytes, start, end));
+    return this.#pathRules.every((each) => each.mayChange(bytes, start, end));
   }
 
   maySee(bytes: Uint8Array, start: number, end: number): boolean {
-    for (const each of this.#confinements) if (!each.maySee(bytes, start, end)) return false;
+    for (const each of this.#pathRules) if (!each.maySee(bytes, start, end)) return false;
     return true;
   }
 
@@ -95,7 +120,7 @@ export class MatchedRules implements ClientRules {
   }
 
   mayWrite(type: OpCode, reader: JuteReader): boolean {
-    for (const each of this.#confinements) if (!each.mayWrite(type, reader)) return false;
+    for (const each of this.#pathRules) if (!allowsWrite(each, type, reader)) return false;
     return true;
   }
 
@@ -119,6 +144,8 @@ interface Entry {
   readonly signIns?: Budget;
   readonly rates?: readonly Rate[];
   readonly confinement?: Confinement;
+  /** Names the subtrees of `confinement`. */
+  readonly readable?: string;
 }
 
 interface Rate {
@@ -130,7 +157,7 @@ interface Rate {
 
 function entryOf(rule: Rule): Entry {
   if (rule.kind === 'block') return { signIns: new Budget(1000) };
-  if (rule.kind === 'confine') return { confinement: new Confinement(rule) };
+  if (rule.kind === 'confine') return confining(rule);
   const { requestsPerSecond = Infinity, bytesPerSecond = Infinity } = rule;
   const { burstMs } = ruleLimits;
   return {
@@ -139,6 +166,11 @@ function entryOf(rule: Rule): Entry {
       { budget: new Budget(burstMs), requestMs: 0, byteMs: 1000 / bytesPerSecond },
     ],
   };
+}
+
+function confining(rule: Pick<ConfineRule, 'write' | 'read'>): Entry {
+  const readable = JSON.stringify([...rule.write, ...rule.read].sort());
+  return { confinement: new Confinement(rule), readable };
 }
 
 function endOf(rule: Rule): number {

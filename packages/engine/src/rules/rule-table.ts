@@ -1,7 +1,7 @@
 import { ErrorCode, type Id, utf8 } from '@meerkat/protocol';
-import { noNode, type Tree } from '../tree/tree.ts';
+import { noNode, rootNode, type Tree } from '../tree/tree.ts';
 import { parseRules, rulesPath, rulesRoot, type StoredRules } from './rule-format.ts';
-import { isSuperuser, RuleSet } from './rule-set.ts';
+import { type Isolation, isSuperuser, RuleSet } from './rule-set.ts';
 
 /** Reads the rules from the tree, and guards the znodes that store them. */
 export class RuleTable {
@@ -10,21 +10,34 @@ export class RuleTable {
   stored: StoredRules = noRules;
   inForce: RuleSet = new RuleSet([], 0);
   readonly #tree: Tree;
+  readonly #isolatesUsers: boolean;
 
-  constructor(tree: Tree) {
+  /** @param isolatesUsers see `AccessConfig` */
+  constructor(tree: Tree, isolatesUsers: boolean) {
     this.#tree = tree;
+    this.#isolatesUsers = isolatesUsers;
   }
 
-  /** Replaces `inForce` if the table has changed, or a block has ended. */
+  /** Replaces `inForce` if the table or the isolation has changed, or a block has ended. */
   refresh(wallMs: number): void {
     const { znodes } = this.#tree;
     const node = znodes.find(tablePath, 0, tablePath.length);
     const zxid = node === noNode ? 0 : znodes.mzxid(node);
+    const isolation = this.#isolation();
     if (zxid !== this.zxid) {
       this.zxid = zxid;
       this.stored = zxid === 0 ? noRules : parseRules(znodes.copyData(node) ?? noData);
-    } else if (wallMs < this.inForce.endMs) return;
-    this.inForce = new RuleSet(this.stored.rules, wallMs);
+    } else if (wallMs < this.inForce.endMs && isolation === this.inForce.isolation) return;
+    this.inForce = new RuleSet(this.stored.rules, wallMs, isolation);
+  }
+
+  /**
+   * The first data of `meerkat init` sets the ACL of `/`. A database without that change has lost
+   * its rules too, and would admit removed users, and free the confined ones.
+   */
+  #isolation(): Isolation {
+    if (!this.#isolatesUsers) return 'none';
+    return this.#tree.znodes.aversion(rootNode) === 0 ? 'everything' : 'subtrees';
   }
 
   /** Whether `bytes[start, end)` is a path in the subtree of the rules. */

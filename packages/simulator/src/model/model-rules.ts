@@ -6,12 +6,20 @@ import type { ModelCaller, ModelNode, ModelTree, ModelWrite } from './model-tree
 import type { ModelWatches } from './model-watches.ts';
 import { acl } from './operations.ts';
 
-/** The rules that confine one client. All of them apply. */
+/** The rules that confine one client, and the subtrees that others reserve. All of them apply. */
 export class ModelConfinement {
   readonly #rules: readonly ConfineRule[];
+  readonly #reserved: readonly string[];
+  /** The rule for its certificate. */
+  readonly #own: Pick<ConfineRule, 'write' | 'read'>;
 
-  constructor(rules: readonly ConfineRule[]) {
+  /** @param all the rules of all clients, if the server isolates users */
+  constructor(rules: readonly ConfineRule[], all: readonly ConfineRule[] = []) {
+    const isOfCertificate = ({ client }: ConfineRule): boolean => client.startsWith('x509:');
+    const written = all.filter(isOfCertificate).flatMap(({ write }) => write);
     this.#rules = rules;
+    this.#reserved = [...new Set(written)].filter((path) => path !== '/').sort();
+    this.#own = rules.find(isOfCertificate) ?? { write: [], read: [] };
   }
 
   /** Equal for clients whose rules name the same subtrees to read. */
@@ -19,20 +27,26 @@ export class ModelConfinement {
     return this.#rules
       .map((rule) => readableOf(rule).sort().join())
       .sort()
+      .concat(`reserved ${this.#reserved.join()}`)
       .join(';');
   }
 
   /** Whether a write gets as far as the ACLs. */
   mayWrite(write: ModelWrite): boolean {
     if (write.kind === 'multi') return write.parts.every((part) => this.mayWrite(part));
+    // A superuser has neither rules nor reserved subtrees.
+    if ('raiseTo' in write && this.#rules.length + this.#reserved.length > 0) return false;
     if (!('path' in write)) return write.kind === 'closeSession' || this.#rules.length === 0;
     const { path } = write;
     if (write.kind.startsWith('check')) return this.#maySee(path);
+    const isNumbered = 'flags' in write && hasSequentialFlag(write.flags) && path.includes('/');
+    const name = isNumbered ? `${path}0000000000` : path;
+    const removed =
+      write.kind === 'removeRecursive' ? this.#reserved.filter((root) => isBelow(root, path)) : [];
+    if (![name, ...removed].every((each) => this.#isOpen(each, this.#own.write))) return false;
     return this.#rules.every(({ write: roots }) => {
-      if (roots.some((root) => isBelow(path, root))) return true;
-      const isRoot = roots.some((root) => trimmed(root) === trimmed(path));
-      if (!('flags' in write)) return isRoot;
-      if (isRoot) return !hasSequentialFlag(write.flags);
+      if (roots.some((root) => isWithin(name, root))) return true;
+      if (!('flags' in write)) return false;
       const isPlain = write.flags === CreateFlag.persistent || write.flags === CreateFlag.container;
       return isPlain && !write.data && roots.some((root) => isBelow(root, path));
     });
@@ -60,7 +74,11 @@ export class ModelConfinement {
           const isShown = this.#isShown(part);
           if (speaksKeeper && !isShown) return { type: labelOf(part), err: ErrorCode.noAuth };
           if (!isShown) return { type: -1, err: ErrorCode.noAuth };
-          return (answerIn(tree, { ...read, parts: [part] }).body as { results: unknown }).results;
+          return (
+            answerIn(this.#listed(tree, part), { ...read, parts: [part] }).body as {
+              results: unknown;
+            }
+          ).results;
         });
         return { err: 0, body: { results } };
       }
@@ -78,7 +96,9 @@ export class ModelConfinement {
         return { err: 0, events: answers.flatMap(({ events = [] }) => events) };
       }
       default:
-        return this.#isShown(read) ? answerIn(tree) : { err: ErrorCode.noAuth };
+        return this.#isShown(read)
+          ? answerIn(this.#listed(tree, read), read)
+          : { err: ErrorCode.noAuth };
     }
   }
 
@@ -88,17 +108,39 @@ export class ModelConfinement {
     return read.kind === 'exists' ? this.#maySee(read.path) : this.#mayRead(read.path);
   }
 
+  /** Keeper's lists check each child. */
+  #listed(tree: ModelTree, { kind }: ModelRead): ModelTree {
+    return kind === 'list' || kind === 'listRecursive'
+      ? this.#closed(tree, [...tree.keys()])
+      : tree;
+  }
+
   #closed(tree: ModelTree, paths: readonly string[]): ModelTree {
-    const node = { ...(tree.get('/') as ModelNode), acl: acl('world', 'anyone', 0) };
+    const closed = (path: string): ModelNode => ({
+      ...((tree.get(path) ?? tree.get('/')) as ModelNode),
+      acl: acl('world', 'anyone', 0),
+    });
     const hidden = paths.filter((path) => !this.#mayRead(path));
-    return new Map([...tree, ...hidden.map((path) => [path, node] as const)]);
+    return new Map([...tree, ...hidden.map((path) => [path, closed(path)] as const)]);
+  }
+
+  /**
+   * Whether, for each reserved subtree around a path, one of `roots` is inside and has the path.
+   */
+  #isOpen(path: string, roots: readonly string[]): boolean {
+    return this.#reserved
+      .filter((reserved) => isWithin(path, reserved))
+      .every((reserved) => roots.some((root) => isWithin(root, reserved) && isWithin(path, root)));
   }
 
   #mayRead(path: string): boolean {
+    if (!this.#isOpen(path, [...this.#own.write, ...this.#own.read])) return false;
     return this.#rules.every((rule) => readableOf(rule).some((root) => isWithin(path, root)));
   }
 
   #maySee(path: string): boolean {
+    const own = [...this.#own.write, ...this.#own.read];
+    if (!this.#isOpen(path, own) && !own.some((root) => isBelow(root, path))) return false;
     return this.#rules.every((rule) =>
       readableOf(rule).some((root) => isWithin(path, root) || isBelow(root, path)),
     );

@@ -121,7 +121,11 @@ export interface ModelCaller {
   readonly digestId: string;
   /** Further ids, in order of authentication; none by default. */
   readonly otherIds?: readonly string[];
+  /** That of its certificate; none by default. */
+  readonly subject?: string | undefined;
   readonly isSuperuser?: boolean;
+  /** Whether its server isolates users, so that it cannot delete the private znodes of others. */
+  readonly isIsolated?: boolean;
 }
 
 /** The result of a write. */
@@ -262,7 +266,7 @@ function applyRemoveRecursive(
   const subtree = [...tree].filter(([each]) => each === path || each.startsWith(`${path}/`));
   if (subtree.length > limit) return only(ErrorCode.notEmpty);
   const isKept = ([each, { acl }]: [string, ModelNode]): boolean =>
-    !may(acl, 8, caller) && childrenOf(tree, each).length > 0;
+    isOfOthers(acl, caller) || (!may(acl, 8, caller) && childrenOf(tree, each).length > 0);
   if (subtree.some(isKept)) return only(ErrorCode.noAuth);
   let after = tree;
   const changes: ModelChange[] = [];
@@ -287,6 +291,14 @@ export function removedDescendants(tree: ModelTree, write: ModelWrite): number {
   return Math.min(write.limit, [...tree.keys()].filter((path) => path.startsWith(prefix)).length);
 }
 
+/** Whether the caller has neither WRITE nor ADMIN, and lacks a permission that another one has. */
+function isOfOthers(acl: readonly Acl[], caller: ModelCaller): boolean {
+  if (caller.isIsolated !== true || may(acl, 2 | 16, caller)) return false;
+  const isLacking = (bit: number): boolean =>
+    acl.some(({ perms }) => (perms & bit) !== 0) && !may(acl, bit, caller);
+  return [1, 2, 4, 8, 16].some(isLacking);
+}
+
 function applyDelete(
   tree: ModelTree,
   write: ModelWrite & { kind: 'delete' },
@@ -302,6 +314,7 @@ function applyDelete(
   if (!may(parent.acl, 8, caller)) return refuse(ErrorCode.noAuth);
   const node = tree.get(path);
   if (node === undefined) return refuse(ErrorCode.noNode);
+  if (isOfOthers(node.acl, caller)) return refuse(ErrorCode.noAuth);
   if (version !== -1 && version !== node.version) return refuse(ErrorCode.badVersion);
   if (childrenOf(tree, path).length > 0) return refuse(ErrorCode.notEmpty);
   return { err: 0, ...removeNode(tree, path, zxid) };
@@ -528,7 +541,9 @@ export function may(acl: readonly Acl[], perms: number, caller: ModelCaller): bo
   return acl.some(
     ({ perms: given, id }) =>
       (given & perms) !== 0 &&
-      (id.scheme === 'world' || (id.scheme === 'digest' && idsOf(caller).includes(id.id))),
+      (id.scheme === 'world' ||
+        (id.scheme === 'x509' && id.id === caller.subject) ||
+        (id.scheme === 'digest' && idsOf(caller).includes(id.id))),
   );
 }
 
@@ -541,7 +556,9 @@ function fixAcl(acl: readonly Acl[], caller: ModelCaller): readonly Acl[] | null
   for (const entry of acl) {
     if (entry.id.scheme === 'auth') {
       const ids = idsOf(caller);
-      if (ids.length === 0) return null;
+      if (caller.subject !== undefined)
+        fixed.push({ perms: entry.perms, id: { scheme: 'x509', id: caller.subject } });
+      else if (ids.length === 0) return null;
       for (const id of ids) fixed.push({ perms: entry.perms, id: { scheme: 'digest', id } });
     } else if (entry.id.scheme === 'world' || entry.id.scheme === 'digest') {
       fixed.push(entry);

@@ -15,11 +15,17 @@ test('the server applies the rules for clients as the model does', () => {
     withheldEvents: 0,
     blocks: 0,
     hiddenWatches: 0,
+    reservedWrites: 0,
+    privateDeletions: 0,
   };
   const seeds = forEachSeed('MODEL_SEEDS', 25, (seed) => {
     const run = new RulesRun(seed);
     run.run(600);
     for (const [name, count] of Object.entries(run.counts)) totals[name as 'blocks'] += count;
   });
-  if (seeds > 10) assert.ok(Object.values(totals).every((count) => count > 10));
+  if (seeds > 10)
+    assert.ok(
+      Object.values(totals).every((count) => count > 10),
+      JSON.stringify(totals),
+    );
 });

@@ -369,7 +369,7 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'a client stays connected when a rule hides the znodes that it watches',
     detectedBy: { violation: 'no waiter sleeps beside' },
     file: 'engine/requests/rule-enforcement.js',
-    find: 'this.#missesEvents(connection, before)',
+    find: 'this.#missesEvents(connection, before, hasSameReservations)',
     replace: 'false',
     recipe: 'mutex',
   },

@@ -47,21 +47,27 @@ export class RulesRun {
     withheldEvents: 0,
     blocks: 0,
     hiddenWatches: 0,
+    reservedWrites: 0,
+    privateDeletions: 0,
   };
   readonly #random: SeededRandom;
   readonly #server: InProcessServer;
   readonly #keeper: KeeperWorkload;
   readonly #users: User[] = [];
+  /** Whether the server isolates users, as in an ensemble of `meerkat init`. */
+  readonly #isolatesUsers: boolean;
   #tree = newTree();
   #rules: readonly Rule[] = [];
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
     this.#keeper = new KeeperWorkload(this.#random, true);
-    const { digestAuth, container } = defaultReplicaConfig;
+    this.#isolatesUsers = seed % 2 === 1;
+    const { access, digestAuth, container } = defaultReplicaConfig;
     this.#server = new InProcessServer({
       seed,
       config: {
+        access: { ...access, x509Enabled: true, isolatesUsers: this.#isolatesUsers },
         digestAuth: { ...digestAuth, superDigest: new Secret(digestId) },
         container: { ...container, checkIntervalMs: 1e9 },
         extendedTypesEnabled: true,
@@ -77,9 +83,10 @@ export class RulesRun {
     const superuser = this.#add('10.0.0.9', []);
     superuser.client.call(...auth('digest', credentials), -4);
     superuser.caller = { ...superuser.caller, digestId, isSuperuser: true };
-    this.#add('10.0.0.1', ['ip:10.0.0.1', 'ip:10.0.0.0/24']);
+    this.#add('10.0.0.1', ['ip:10.0.0.1', 'ip:10.0.0.0/24', 'x509:CN=ann']);
     this.#add('10.0.0.2', ['ip:10.0.0.2', 'ip:10.0.0.0/24']);
-    this.#add('10.0.1.1', ['ip:10.0.1.1']);
+    this.#add('10.0.1.1', ['ip:10.0.1.1', 'x509:CN=bob']);
+    this.#write(superuser, { kind: 'setAcl', path: '/', acl: openAclUnsafe, version: -1 });
     this.#write(superuser, creation(rulesRoot, null));
     this.#write(superuser, creation(rulesPath, textOf(formatRules([]))));
     for (let step = 0; step < steps; step++) {
@@ -91,10 +98,15 @@ export class RulesRun {
   }
 
   #add(address: string, names: readonly string[]): User {
-    const client = ScriptedClient.open(this.#server, { timeOut: 40_000 }, address);
+    const client = this.#connect({ address, names }, null);
     const { sessionIdHi = 0, sessionIdLo = 0 } = client.session ?? {};
     client.take();
-    const caller = { session: sessionName(sessionIdHi, sessionIdLo), digestId: '' };
+    const caller = {
+      session: sessionName(sessionIdHi, sessionIdLo),
+      digestId: '',
+      subject: subjectAmong(names),
+      isIsolated: this.#isolatesUsers,
+    };
     const user = {
       address,
       names,
@@ -108,9 +120,23 @@ export class RulesRun {
     return user;
   }
 
+  #connect(
+    { address, names }: Pick<User, 'address' | 'names'>,
+    session: ScriptedClient['session'],
+  ): ScriptedClient {
+    const id = subjectAmong(names);
+    const identities = id === undefined ? [] : [{ scheme: 'x509', id }];
+    const server = this.#server;
+    const withCertificate = {
+      connect: () => server.network.connect(address, identities),
+      settle: () => server.settle(),
+      advance: (ms: number) => server.advance(ms),
+    };
+    return ScriptedClient.open(withCertificate, { session, timeOut: 40_000 });
+  }
+
   #resume(user: User): void {
-    const { session } = user.client;
-    user.client = ScriptedClient.open(this.#server, { session, timeOut: 40_000 }, user.address);
+    user.client = this.#connect(user, user.client.session);
     Object.assign(user, {
       watches: new ModelWatches(),
       speaksKeeper: false,
@@ -127,7 +153,9 @@ export class RulesRun {
   }
 
   #changeRules(superuser: User): void {
-    const rules = Array.from({ length: this.#random.below(5) }, () => drawRule(this.#random));
+    const drawn = Array.from({ length: this.#random.below(5) }, () => drawRule(this.#random));
+    // A client has one rule of each kind.
+    const rules = [...new Map(drawn.map((rule) => [rule.kind + rule.client, rule])).values()];
     const data = textOf(formatRules(rules));
     const blocked = this.#users.filter((user) => this.#isBlocked(user));
     // The events of this write are sent under the earlier rules.
@@ -186,6 +214,7 @@ export class RulesRun {
     const reply = user.client.call(...encodeRequest(write));
     if (!this.#confinementOf(user).mayWrite(write)) {
       this.counts.refusedWrites++;
+      if (this.#rulesOf(user).length === 0) this.counts.reservedWrites++;
       assert.equal(reply.err, ErrorCode.noAuth, JSON.stringify(write));
       return;
     }
@@ -197,6 +226,16 @@ export class RulesRun {
       timeMs,
     );
     assertAnswer(write, reply, { err, body });
+    if (write.kind === 'delete' && err === ErrorCode.noAuth) {
+      const inZooKeeper = applyWrite(
+        this.#tree,
+        write,
+        { ...user.caller, isIsolated: false },
+        0,
+        0,
+      );
+      if (inZooKeeper.err !== err) this.counts.privateDeletions++;
+    }
     this.#tree = tree;
     for (const each of this.#users.filter((other) => !this.#isBlocked(other))) {
       const fired = changes.flatMap((change) => each.watches.fire(change, each.caller));
@@ -215,8 +254,17 @@ export class RulesRun {
   }
 
   #confinementOf(user: User): ModelConfinement {
-    return new ModelConfinement(this.#rulesOf(user).filter((rule) => rule.kind === 'confine'));
+    const confining = (rules: readonly Rule[]) => rules.filter((rule) => rule.kind === 'confine');
+    const isExcluded = this.#isolatesUsers && user.caller.isSuperuser !== true;
+    return new ModelConfinement(
+      confining(this.#rulesOf(user)),
+      isExcluded ? confining(this.#rules) : [],
+    );
   }
+}
+
+function subjectAmong(names: readonly string[]): string | undefined {
+  return names.find((name) => name.startsWith('x509:'))?.slice('x509:'.length);
 }
 
 function missesEvents(user: User, before: ModelConfinement, after: ModelConfinement): boolean {
@@ -229,7 +277,9 @@ function missesEvents(user: User, before: ModelConfinement, after: ModelConfinem
 }
 
 function drawRule(random: SeededRandom): Rule {
-  const client = `ip:${pick(random, ['10.0.0.1', '10.0.0.2', '10.0.0.0/24', '10.0.1.1'])}`;
+  const client = random.percent(50)
+    ? `ip:${pick(random, ['10.0.0.1', '10.0.0.2', '10.0.0.0/24', '10.0.1.1'])}`
+    : `x509:CN=${pick(random, ['ann', 'bob', 'absent'])}`;
   const choice = random.below(100);
   if (choice < 8) return { kind: 'block', client };
   if (choice < 20) return { kind: 'limit', client, requestsPerSecond: 500 };

@@ -1,5 +1,5 @@
 import type { ConnectionId, Network } from '@meerkat/engine';
-import { assert } from '@meerkat/protocol';
+import { assert, type Id } from '@meerkat/protocol';
 import { concatBytes } from '../base/bytes.ts';
 import type { ProcessClock } from './process-clock.ts';
 
@@ -7,7 +7,7 @@ import type { ProcessClock } from './process-clock.ts';
 export interface NetworkEvents {
   onClientOpened(
     connection: ConnectionId,
-    info: { address: string; port: number; secure: boolean },
+    info: { address: string; port: number; secure: boolean; identities: readonly Id[] },
   ): void;
   /** `bytes[start, end)` arrived, valid during the call. */
   onClientBytes(connection: ConnectionId, bytes: Uint8Array, start: number, end: number): void;
@@ -51,7 +51,7 @@ export class SimulatedNetwork implements Network {
   }
 
   /** A client connects from `address`. */
-  connect(address = '127.0.0.1'): SimulatedConnection {
+  connect(address = '127.0.0.1', identities: readonly Id[] = []): SimulatedConnection {
     const id = ++this.#lastId;
     const connection = new SimulatedConnection(id, {
       latencyMs: this.#options.latencyMs ?? 0,
@@ -65,7 +65,12 @@ export class SimulatedNetwork implements Network {
     });
     this.#connections.set(id, connection);
     this.#clock.after(0, () => {
-      this.#events.onClientOpened(id, { address, port: 40_000 + (id % 20_000), secure: false });
+      this.#events.onClientOpened(id, {
+        address,
+        port: 40_000 + (id % 20_000),
+        secure: false,
+        identities,
+      });
     });
     return connection;
   }

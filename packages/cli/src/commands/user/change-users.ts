@@ -74,7 +74,7 @@ async function addUsers(
   const authorities = await authoritiesOf(folder, manifest);
   const expires = expiryAfter(days, authorities);
   await inEnsemble(folder, `add ${names.join(', ')} to the ACL of /`, async (zk) => {
-    await checkAdmission(zk, names);
+    await checkAdmission(zk, added, folder.path);
     change.mark();
     if (!change.isDryRun) await admit(zk, added);
   });

@@ -1,5 +1,5 @@
 /** Keeper's lists. They are generators that yield after each child, so they can run in slices. */
-import { ErrorCode, type JuteReader, type JuteWriter, OpCode } from '@meerkat/protocol';
+import { ErrorCode, type JuteReader, JuteWriter, OpCode } from '@meerkat/protocol';
 import { PathRange } from '../../base/path-range.ts';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
@@ -51,7 +51,7 @@ export function* listChildren(
   if (filter !== Filter.all || withStats || withData) {
     host.listedZnodes += count;
     for (const child of childrenOf(znodes, parent)) {
-      if (!mayRead(state, connection, child)) return ErrorCode.noAuth;
+      if (!mayReadChild(host, child)) return ErrorCode.noAuth;
       if (!isShown(child)) count--;
       yield;
     }
@@ -99,7 +99,7 @@ export function* listRecursive(host: ListHost, reader: JuteReader, reply: JuteWr
     for (const child of childrenOf(znodes, parent)) {
       if (nodes.length > limit) break;
       host.listedZnodes++;
-      if (mayRead(state, connection, child)) nodes.push(child);
+      if (mayReadChild(host, child)) nodes.push(child);
       yield;
     }
     yield;
@@ -124,6 +124,18 @@ export function isUnfiltered({ bytes, view, position, end }: JuteReader): boolea
   const pathBytes = end - position - 6;
   return pathBytes >= 0 && view.getInt32(position) === pathBytes && bytes[end - 1] === Filter.all;
 }
+
+/** The subtree of another user can begin below a znode that the client may read. */
+function mayReadChild({ state, connection }: ListHost, child: NodeId): boolean {
+  if (!mayRead(state, connection, child)) return false;
+  const { rules } = connection;
+  if (rules?.hidesPaths !== true) return true;
+  state.tree.encoder.writePath(childPath.clear(), child);
+  return rules.mayRead(childPath.bytes, 4, childPath.length);
+}
+
+/** A path with its length. No list yields while it uses it, so one is enough. */
+const childPath = new JuteWriter(256);
 
 /** Returns the children, oldest first. */
 function* childrenOf(znodes: ZnodeReader, parent: NodeId): Iterable<NodeId> {

@@ -26,10 +26,19 @@ export function prepareDelete(context: WriteContext): ErrorCode {
   const record = state.outstanding.find(bytes, path.start, path.end);
   if (record === null) return ErrorCode.noNode;
   if (state.rules.forbids(context.authIds, bytes, path.start, path.end)) return ErrorCode.noAuth;
+  if (belongsToOthers(context, record)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.version) return ErrorCode.badVersion;
   if (record.childCount > 0) return ErrorCode.notEmpty;
   writeDelete(context, bytes, path.start, path.end, parent, record);
   return ErrorCode.ok;
+}
+
+/**
+ * Whether a znode is protected from a client that has DELETE on its parent. In ZooKeeper none is,
+ * but all users of `meerkat init` have that permission on `/`, and on every open znode.
+ */
+export function belongsToOthers({ state, authIds }: WriteContext, { acl }: ChangeRecord): boolean {
+  return state.config.access.isolatesUsers && state.permissions.isPrivate(acl, authIds);
 }
 
 /**

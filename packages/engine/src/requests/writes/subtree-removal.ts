@@ -12,7 +12,7 @@ import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
 import { lastSlash, readPath } from '../../transactions/request-path.ts';
 import { noNode } from '../../tree/tree.ts';
-import { writeDelete } from './prepare-delete.ts';
+import { belongsToOthers, writeDelete } from './prepare-delete.ts';
 
 /**
  * Prepares the removeRecursive operations of one multi: a deletion for each znode that the subtree
@@ -130,14 +130,14 @@ export class SubtreeRemoval {
     return paths;
   }
 
-  /** Returns false without DELETE on the parent. Keeper also demands it on the znode. */
+  /** Returns false if a delete would be refused. Keeper also demands DELETE on the znode. */
   #delete(path: string): boolean {
     const context = this.#context;
     const record = this.#find(path);
     const { bytes, length } = encoded;
     const parent = context.state.outstanding.find(bytes, 4, lastSlash(bytes, 4, length));
     assert(parent !== null && record?.childCount === 0, 'children are deleted first');
-    if (!this.#mayDelete(parent)) return false;
+    if (!this.#mayDelete(parent) || belongsToOthers(context, record)) return false;
     context.writer.writeInt(OpCode.delete);
     context.writer.writeInt(length);
     writeDelete(context, bytes, 4, length, parent, record);

@@ -72,9 +72,14 @@ export class VisitorAccess implements TreeObserver {
     );
   }
 
+  /** Whether a rule keeps any path from the visitor. */
+  hasHiddenPaths(visitor: Visitor): boolean {
+    return this.#rulesOf(visitor)?.hidesPaths === true;
+  }
+
   /** Whether a rule keeps a path from the visitor. It must not learn whether the znode exists. */
   isHidden(visitor: Visitor, path: string): boolean {
-    if (!this.#isConfined(visitor)) return false;
+    if (!this.hasHiddenPaths(visitor)) return false;
     const bytes = utf8(path);
     return this.#rulesOf(visitor)?.mayRead(bytes, 0, bytes.length) === false;
   }
@@ -83,7 +88,7 @@ export class VisitorAccess implements TreeObserver {
   isPermitted(visitor: Visitor, node: NodeId, perms: number): boolean {
     const rules = this.#rulesOf(visitor);
     let left = perms;
-    if (rules?.isConfined === true) {
+    if (rules?.hidesPaths === true) {
       const path = utf8(this.#state.tree.znodes.pathOf(node));
       if (!rules.mayRead(path, 0, path.length)) return false;
       if (!rules.mayChange(path, 0, path.length)) left &= Perms.read;

@@ -52,7 +52,8 @@ export class ChangeAnswers {
     commits.requireCommittedAcls();
     if (isSuperuser(visitor)) return 0;
     const isOpen = purpose === 'read' || config.admin.options.writes === 'open';
-    if (isOpen && access.publicSinceZxid !== Infinity) return access.publicSinceZxid;
+    const sinceZxid = access.hasHiddenPaths(visitor) ? Infinity : access.publicSinceZxid;
+    if (isOpen && sinceZxid !== Infinity) return sinceZxid;
     if (purpose === 'undo') auditCommand(context, visitor, 'undo', 'failure');
     const open = isOpen ? '' : ' For development, admin.writes=open admits all visitors.';
     throw new ApiError(

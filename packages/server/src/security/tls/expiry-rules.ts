@@ -1,6 +1,7 @@
 /** Decides from when on a certificate is *due*: an operator has to renew it. */
 import type { Lifetime } from '@meerkat/security/tls';
 import type { Expiry } from '../../base/client-stream.ts';
+import { isAuthorityOfInit } from '../../base/init-certificates.ts';
 import { serverLimits } from '../../base/limits.ts';
 
 /**
@@ -11,7 +12,7 @@ import { serverLimits } from '../../base/limits.ts';
 export function dueMsOf(lifetime: Lifetime): number {
   const { dueShare, dueMsMax, manualDueMsMin } = serverLimits.expiry;
   const shareMs = Math.round(dueShare * (lifetime.endMs - lifetime.startMs));
-  const periodMs = Math.max(shareMs, isFromInit(lifetime) ? manualDueMsMin : 0);
+  const periodMs = Math.max(shareMs, isAuthorityOfInit(lifetime.issuer) ? manualDueMsMin : 0);
   return lifetime.endMs - Math.min(periodMs, dueMsMax);
 }
 
@@ -23,10 +24,8 @@ export function clientExpiryOf(lifetime: Lifetime, nowMs: number): Expiry {
   const { startMs, endMs } = lifetime;
   const dueMs = dueMsOf(lifetime);
   const isShort = endMs - startMs <= serverLimits.expiry.shortLifetimeMsMax;
-  return { endMs, dueMs: isShort && !isFromInit(lifetime) && nowMs < dueMs ? null : dueMs };
-}
-
-/** `cli/folder/authorities.ts` gives these names. */
-function isFromInit({ issuer }: Lifetime): boolean {
-  return /^CN=Meerkat (members|clients) CA [\da-f]+$/.test(issuer);
+  return {
+    endMs,
+    dueMs: isShort && !isAuthorityOfInit(lifetime.issuer) && nowMs < dueMs ? null : dueMs,
+  };
 }
