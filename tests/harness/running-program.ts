@@ -80,6 +80,11 @@ export class RunningProgram {
     );
   }
 
+  /** Writes a line to standard input. */
+  type(line: string): void {
+    this.#child.stdin.write(`${line}\n`);
+  }
+
   signal(signal: NodeJS.Signals): void {
     this.#child.kill(signal);
   }

@@ -34,7 +34,7 @@ const engine = {
   transactions: ['base', 'access', 'audit', 'rules', 'sessions', ...tree, 'watches'],
   connections: ['base', 'rules', 'sessions', 'watches'],
   authentication: ['base', 'access', 'connections', 'transactions'],
-  database: ['base', 'access', 'storage', 'transactions', ...tree],
+  database: ['base', 'access', 'sessions', 'storage', 'transactions', ...tree],
   'requests/reads': ['base', 'access', 'connections', 'transactions', ...tree, 'watches'],
   'requests/writes': [
     'base',
@@ -64,6 +64,7 @@ const engine = {
     'quorum',
     'requests',
     'requests/writes',
+    'sessions',
     'storage/files',
     'storage/snapshot',
     'transactions',

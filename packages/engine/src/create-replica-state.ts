@@ -11,6 +11,7 @@ import type { Ports } from './base/ports.ts';
 import type { ReplicaConfig } from './base/replica-config.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { RuleTable } from './rules/rule-table.ts';
+import { type PasswordSigner, SessionPasswords } from './sessions/session-passwords.ts';
 import { SessionTable } from './sessions/session-table.ts';
 import { DataQuota } from './transactions/data-quota.ts';
 import { OutstandingChanges } from './transactions/outstanding-changes.ts';
@@ -28,10 +29,12 @@ export function createReplicaState(
   schemes: Schemes,
   audit: AuditSink | undefined,
   authors: AuthorTracker | null = null,
+  signer: PasswordSigner = noSigner,
 ): ReplicaState {
   // A random seed, so that clients cannot choose colliding paths.
   const tree = new Tree({ ...config, hashSeed: ports.random.below(hashSeeds) });
   const changesBytesMax = config.watchReplay ? config.limits.recentChangesBytesMax : 0;
+  const sessions = new SessionTable(config.tickTimeMs);
   const state: ReplicaState = {
     config,
     limits: config.limits,
@@ -49,7 +52,8 @@ export function createReplicaState(
       admitsWatches(state, bytes, isRestored),
     ),
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
-    sessions: new SessionTable(config.tickTimeMs),
+    sessions,
+    passwords: new SessionPasswords(sessions, signer),
     outstanding: new OutstandingChanges(tree, config.digestEnabled, config.limits),
     longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),
@@ -73,6 +77,13 @@ function admitsWatches(
   const { totalFactor } = restoredWatchLimits;
   const freeBytes = memory.freeOf(totalFactor * memory.watchBytesMax, watches.usedBytes);
   return freeBytes > (totalFactor - 1) * bytes;
+}
+
+/** For a database without clients. */
+const noSigner: PasswordSigner = { drawSecret: refuseToSign, sign: refuseToSign };
+
+function refuseToSign(): never {
+  throw new Error('Cannot make a session password: this database serves no clients');
 }
 
 /** Number of possible seeds for the path index. */

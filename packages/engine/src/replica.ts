@@ -10,18 +10,22 @@ import { createReplicaState } from './create-replica-state.ts';
 import { Database } from './database/database.ts';
 import { databaseMissing } from './database/history-proof.ts';
 import type { NeededFile } from './database/needed-files.ts';
+import { loadPasswords } from './database/password-file.ts';
 import type { ReplicaEvents } from './database/replica-events.ts';
 import { ReplicaStorage } from './database/replica-storage.ts';
 import { Member } from './replication/member.ts';
 import { ClientIntake } from './requests/client-intake.ts';
 import { LeaderDuties } from './requests/leader-duties.ts';
+import { PasswordChange } from './requests/password-change.ts';
 import { WritePipeline } from './requests/writes/write-pipeline.ts';
+import type { PasswordSigner } from './sessions/session-passwords.ts';
 import type { DataDirectories, RecoveryReport, TransactionLog } from './storage/index.ts';
 import type { ReplicaState } from './transactions/replica-state.ts';
 import { TransactionApplier } from './transactions/transaction-applier.ts';
 
 /** Services of the server that a replica uses besides the ports. */
 export interface ReplicaHost extends SchemeHost {
+  readonly passwordSigner: PasswordSigner;
   /** The SASL mechanisms for clients. Default: none. */
   readonly authenticator?: Authenticator | null;
   /** Receives the writes of this replica's clients. Default: they are not recorded. */
@@ -59,7 +63,10 @@ export class Replica implements TimerListener {
   readonly #database: Database;
   readonly #storage: ReplicaStorage;
   readonly #duties: LeaderDuties;
+  readonly #passwordChange: PasswordChange;
   readonly #beatMs: number;
+  /** Monotonic time of the last beat, ms. */
+  #beatenMs = 0;
   #pipeline: WritePipeline | null = null;
   #isClosed = false;
   /** Whether another turn is scheduled for work that the last one has left: at once, by a timer. */
@@ -72,7 +79,8 @@ export class Replica implements TimerListener {
     this.#host = host;
     this.config = config;
     const schemes = createSchemes(config, host);
-    this.state = createReplicaState(ports, config, events, schemes, host.audit, host.authors);
+    const { audit, authors, passwordSigner } = host;
+    this.state = createReplicaState(ports, config, events, schemes, audit, authors, passwordSigner);
     this.intake = new ClientIntake(this.state, {
       network: ports.network,
       clock: ports.clock,
@@ -88,6 +96,7 @@ export class Replica implements TimerListener {
     this.#storage = this.#newStorage();
     this.#beatMs = Math.min(beatMsMax, Math.ceil(config.tickTimeMs / 2));
     this.#duties = new LeaderDuties(this.state, this.intake, ports.clock, this.#beatMs, events);
+    this.#passwordChange = new PasswordChange(this.state.passwords, this.intake);
     this.member = config.ensemble === null ? null : this.#newMember();
   }
 
@@ -151,10 +160,23 @@ export class Replica implements TimerListener {
     const report = this.#storage.recover();
     this.#countRecovery(report, startMs, clock.monotonicMs());
     this.state.sessions.startIds(this.config.serverId, clock.wallMs());
+    this.#startPasswords(report);
     if (this.member === null) this.#startAlone(report);
     else this.#startMember(this.member, report);
     clock.startTimer(this.#untilBeatMs(clock.monotonicMs()), this, TimerToken.beat);
     return report;
+  }
+
+  #startPasswords(report: RecoveryReport): void {
+    const { passwords } = this.state;
+    loadPasswords(this.#ports.disk, report, passwords);
+    const isAlone = this.member === null && report.lastZxid >= 0;
+    if (isAlone) passwords.choose(this.config.publicSessionPasswords);
+    this.#storage.storePasswords();
+    passwords.onChanged = (before) => {
+      this.#storage.storePasswordsLater();
+      this.#events.onPasswordsChanged?.(passwords.state, before);
+    };
   }
 
   #startAlone(report: RecoveryReport): void {
@@ -232,11 +254,20 @@ export class Replica implements TimerListener {
     }
     const nowMs = this.#ports.clock.monotonicMs();
     this.intake.closeOverdue(nowMs);
+    this.#changePasswords(nowMs);
     // Only an existing session can have missed a change.
     if (this.state.sessions.count === 0) this.state.recentChanges.release();
     const more = this.#duties.beat(nowMs);
     this.onTurnEnd();
     this.#ports.clock.startTimer(more ? 1 : this.#untilBeatMs(nowMs), this, TimerToken.beat);
+  }
+
+  /** Goes on with a change of the session passwords. A pause of the process does not count. */
+  #changePasswords(nowMs: number): void {
+    const elapsedMs = Math.min(nowMs - this.#beatenMs, this.#beatMs);
+    this.#beatenMs = nowMs;
+    if (this.intake.isServing) this.#passwordChange.advance(elapsedMs);
+    if (this.member === null) this.state.passwords.advance(elapsedMs);
   }
 
   #untilBeatMs(nowMs: number): number {

@@ -55,6 +55,7 @@ import { Reconfiguration } from './reconfiguration.ts';
 import type { ReloadCause, RunningServer } from './running-server.ts';
 import { ProcessMemory } from './runtime/process-memory.ts';
 import type { MemberSecurity } from './security/members/member-security.ts';
+import { passwordSigner } from './security/password-signer.ts';
 import { loadedCertificates } from './security/tls/tls-endpoint.ts';
 import { SyncWatch } from './sync-watch.ts';
 import { createPlacement } from './threads/placement/create-placement.ts';
@@ -383,6 +384,7 @@ export class Server implements RunningServer {
       {
         authenticator: this.#security.clientSasl?.authenticator ?? null,
         ...this.#security.schemes,
+        passwordSigner,
         audit: this.#audit?.writes,
         authors: this.#authors && new AuthorTracker(this.#authors),
         admitSession: (isRenewal) => this.#throttle.admit(isRenewal ? 'renew' : newSessionKind),

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { type Random, Replica, type ReplicaConfig } from '@meerkat/engine';
 import {
   type PeerFabric,
@@ -6,6 +6,7 @@ import {
   type SimulatedConnection,
   SimulatedNetwork,
   type SimulatedPeerNetwork,
+  simulatedSigner,
 } from '@meerkat/world';
 import type { EnsembleTime } from './ensemble-time.ts';
 import type { MemberWords, StartedMember } from './hooks/index.ts';
@@ -89,6 +90,7 @@ export class MemberProcess {
         },
       },
       {
+        passwordSigner: simulatedSigner(randomUUID()),
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         admitSession: () => true,
       },

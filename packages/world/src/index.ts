@@ -2,6 +2,7 @@
 export { byteLength, isSameBytes, textOf } from './base/bytes.ts';
 export { isDeepEqual } from './base/deep-equal.ts';
 export { onUnhandledRejection, settlePromises } from './base/event-loop.ts';
+export { simulatedSigner } from './base/password-signer.ts';
 export { digestIdOf, sha1 } from './base/sha1.ts';
 export { ByteArena } from './ports/byte-arena.ts';
 export type { Obstacles, PeerFabricOptions } from './ports/fabric-options.ts';

@@ -16,6 +16,7 @@ const cases = [
   ['member', 'data/version-2/foreignVoters', asText, 'server zoo.cfg'],
   ['member', 'data/version-2/restored', asText, 'server zoo.cfg'],
   ['member', 'data/version-2/adopting', asText, 'server zoo.cfg'],
+  ['member', 'data/version-2/sessionSecret', () => '{"format":9}', 'server zoo.cfg'],
   ['backup-plain', 'data/backup.id', asJson, 'backup run zoo.cfg'],
   ['backup-plain', 'data/backup.status', asJson, 'doctor zoo.cfg'],
   ['backup-plain', 'data/cloned', asText, 'restore zoo.cfg --source store --at latest'],

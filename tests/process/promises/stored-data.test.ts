@@ -33,7 +33,9 @@ import { memberWriter, newMembers, setMembers } from '#packages/cli/dist/folder/
 import { InitFolder } from '#packages/cli/dist/folder/init-folder.js';
 import { readRevision } from '#packages/cli/dist/folder/settings-record.js';
 import { openRepository } from '#packages/cli/dist/past/open-repository.js';
+import { sessionSecretFile } from '#packages/engine/dist/database/password-file.js';
 import { ForeignVoters } from '#packages/engine/dist/replication/trust/foreign-voters.js';
+import { passwordStateIn } from '#packages/engine/dist/sessions/session-passwords.js';
 import {
   chainText,
   readChainFile,
@@ -128,6 +130,7 @@ for (const { release, root, formats } of share) {
       assert.ok(check);
       assertReadsHistoryIds(folder);
       assertReadsChains(folder);
+      assertReadsSecrets(folder);
       const ids = historyIdsIn(folder);
       await check(t, folder, readJson(folder, 'expected.json') as Expected);
       assertHas(historyIdsIn(folder), ids);
@@ -147,6 +150,14 @@ function assertReadsChains(folder: string): void {
   for (const file of filesIn(folder).filter((name) => name.endsWith('version-2/chain'))) {
     const content = readChainFile(new NodeDisk(), dirname(join(folder, file)));
     assert.equal(content && chainText(content), readText(folder, file));
+  }
+}
+
+/** A secret that is not understood is replaced, which ends the sessions at their next handshake. */
+function assertReadsSecrets(folder: string): void {
+  for (const file of filesIn(folder).filter((name) => name.endsWith(sessionSecretFile))) {
+    const stored: unknown = JSON.parse(readText(folder, file));
+    assert.deepEqual({ format: 1, ...passwordStateIn(stored) }, stored);
   }
 }
 

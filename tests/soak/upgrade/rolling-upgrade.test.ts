@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { Ensemble } from '../../harness/ensemble.ts';
 import { meerkatCommand } from '../../harness/running-program.ts';
 import type { ServerProcess } from '../../harness/server-process.ts';
+import { until } from '../../harness/until.ts';
 import { Load } from '../../support/load-client.ts';
 import {
   buildRelease,
@@ -56,6 +57,10 @@ test(`three members of ${newestRelease} are upgraded and go back under load`, {
     await replaceAll(ensemble, load, change, inspect);
     await load.pauseAndCheck(ensemble.connectString);
     await assertSameTrees(ensemble);
+    if (command === old) continue;
+    const isSecret = (): boolean =>
+      ensemble.members.every(({ log }) => log.includes('sessions have secret passwords'));
+    await until('the clients have secret passwords', isSecret);
   }
   assert.deepEqual(mixedLeaders, new Set([old[1], meerkatCommand[1]]));
   t.diagnostic(`${load.acknowledged} writes acknowledged, ${load.losses} answers lost`);

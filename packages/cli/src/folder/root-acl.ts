@@ -1,6 +1,6 @@
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { chainFile, historyIdFile } from '@meerkat/engine';
+import { chainFile, historyIdFile, sessionSecretFile } from '@meerkat/engine';
 import { readConfigurationFile, silentLog, startServer } from '@meerkat/server';
 import { escapeValue } from '@meerkat/server/offline';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
@@ -35,7 +35,8 @@ export async function writeFirstDatabase(
       await server.close();
     }
     // The copies are kept for years. With an id, each of them could pass for the ensemble's data.
-    for (const name of [historyIdFile, chainFile]) await rm(join(scratch, 'version-2', name));
+    for (const name of [historyIdFile, chainFile, sessionSecretFile])
+      await rm(join(scratch, 'version-2', name));
     for (const directory of dataDirectories) {
       await mkdir(directory, { recursive: true, mode: 0o700 });
       await cp(join(scratch, 'version-2'), join(directory, 'version-2'), { recursive: true });

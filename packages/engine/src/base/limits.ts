@@ -571,6 +571,14 @@ export const restoredWatchLimits = {
   nextListMs: 500,
 } as const;
 
+/** Limits for a change between public and secret session passwords. */
+export const passwordLimits = {
+  /** Connections that a member closes per second. Each costs a handshake, up to 3 ms with TLS. */
+  closedPerSecond: 100,
+  /** Time for the answer to the last handshake, and for one more if that answer is lost, ms. */
+  answerMs: 2000,
+} as const;
+
 /** Number of forks that a history remembers. Its claim has to fit into `helloBytesMax`. */
 export const lineageMarksMax = 16;
 

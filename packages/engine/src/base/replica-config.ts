@@ -188,6 +188,8 @@ export interface ReplicaConfig {
   readonly readOnlyModeEnabled: boolean;
   /** Whether persistent watches that are set again get their missed events. `watchReplay`. */
   readonly watchReplay: boolean;
+  /** Whether sessions always get ZooKeeper's passwords. `publicSessionPasswords`. */
+  readonly publicSessionPasswords: boolean;
   /** Whether to offer the operations of ClickHouse Keeper. `keeperExtensions`. */
   readonly keeperExtensions: boolean;
   readonly digestAuth: DigestAuthConfig;
@@ -245,6 +247,7 @@ export const defaultReplicaConfig: ReplicaConfig = {
   skipAcl: false,
   readOnlyModeEnabled: false,
   watchReplay: true,
+  publicSessionPasswords: false,
   keeperExtensions: false,
   digestAuth: { enabled: true, algorithm: 'SHA1', superDigest: null },
   access: defaultAccessConfig,

@@ -43,6 +43,8 @@ export class ClientConnection {
   connectRequest: Uint8Array | null = null;
   /** Whether the client's ConnectRequest has the read-only field. The response then has it, too. */
   hasReadOnlyField = false;
+  /** Whether its handshake was answered with a public password; null before the answer. */
+  hasPublicPassword: boolean | null = null;
   /** The client's identities: its address, then what it has proved. */
   authIds: readonly Id[];
   /** The rules for its identities; null if there are none. */

@@ -2,6 +2,7 @@ import type { SignInEvents } from '../access/sign-in-events.ts';
 import type { LeaderWait } from '../base/leader-wait.ts';
 import type { ConnectionId, DiskDone, DiskError } from '../base/ports.ts';
 import type { ListenFailure, MemberFailure, RoleEndReason } from '../base/role-end-reason.ts';
+import type { PasswordState } from '../sessions/session-passwords.ts';
 import type { RecoveryReport, WrittenSnapshot } from '../storage/index.ts';
 
 /**
@@ -11,6 +12,8 @@ import type { RecoveryReport, WrittenSnapshot } from '../storage/index.ts';
 export interface ReplicaEvents {
   /** The database was recovered. `orphans` ephemeral znodes of unknown sessions were removed. */
   onRecovered(report: RecoveryReport, orphans: number): void;
+  /** The session passwords have another state. */
+  onPasswordsChanged?(state: PasswordState, before: PasswordState): void;
   /** The log cannot be written any more. Nothing more is acknowledged, and the process must end. */
   onLogFailed(error: DiskError): void;
   /** A log group took longer than `fsync.warningthresholdms`. */

@@ -28,6 +28,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { Database } from './database.ts';
 import { isDamage } from './history-proof.ts';
 import { NeededFiles } from './needed-files.ts';
+import { passwordFileOf } from './password-file.ts';
 import { Rescue } from './rescue.ts';
 import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { StoredHistory } from './stored-history.ts';
@@ -98,6 +99,7 @@ export class ReplicaStorage {
       needed: this.needed,
       treeZxid: () => state.lastProcessedZxid,
       epochs: () => listener.epochs?.() ?? null,
+      storePasswords: () => this.storePasswords(),
       beginSnapshot: () => this.beginSnapshot(),
       notice,
     });
@@ -282,6 +284,21 @@ export class ReplicaStorage {
     this.history.updateLater(null, { path, bytes });
     this.history.keeper.begin(chainAt(0));
     this.needed.onSnapshot(path, asZxid(0));
+  }
+
+  /** Writes the state of the session passwords unless its file has it. @throws DiskError */
+  storePasswords(): void {
+    const { state } = this.#state.passwords;
+    if (state.secret === null) return;
+    const { path, bytes } = passwordFileOf(this.#mustHaveDirectories().snapshots, state);
+    const { disk } = this.#ports;
+    if (disk.readSmallFile(path)?.join() !== bytes.join()) disk.replaceSmallFile(path, bytes);
+  }
+
+  /** Writes a changed state through `files`, so before the epoch that a member enters next. */
+  storePasswordsLater(): void {
+    const { snapshots } = this.#mustHaveDirectories();
+    this.history.updateLater(null, passwordFileOf(snapshots, this.#state.passwords.state));
   }
 
   /** Writes the log at the end of a turn. */

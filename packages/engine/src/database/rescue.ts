@@ -11,6 +11,8 @@ export interface Rescued {
   treeZxid(): number;
   /** The epochs in the memory of a member; null for a standalone server. */
   epochs(): Epochs | null;
+  /** @throws DiskError */
+  storePasswords(): void;
   beginSnapshot(): void;
   notice(kind: string, text: string): void;
 }
@@ -60,6 +62,7 @@ export class Rescue {
       disk.makeDirectory(this.#directories.logs);
       const epochs = this.#replica.epochs();
       if (epochs !== null) history.keepPromises(epochs);
+      this.#replica.storePasswords();
       // The tree may not have reached the end of the lost logs.
       history.keeper.store();
     });

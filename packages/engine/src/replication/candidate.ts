@@ -58,5 +58,6 @@ export function claimTextOf(
   const fields = observes
     ? { lastZxid }
     : { proposed: proposalFor(vote, context), suspectsLeader: suspectsLeader || undefined };
-  return JSON.stringify({ ...trust.storedClaim, ...fields });
+  const takesSecretPasswords = !context.config.publicSessionPasswords;
+  return JSON.stringify({ ...trust.storedClaim, ...fields, takesSecretPasswords });
 }

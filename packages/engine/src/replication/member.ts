@@ -219,6 +219,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
 
   /** Serves, unless a failure of the disk has closed the member during the role's last step. */
   onServing(detail: ServingDetail): void {
+    this.context.state.passwords.restartChange();
     if (this.#state.kind !== 'closed') this.#becomeServing(detail);
   }
 
@@ -441,6 +442,7 @@ export class Member extends MemberStatus implements RoleEvents, TimerListener {
     const other = election.otherConfigIn(sid, vote);
     const isNewer = other !== null && other.version > this.view.current.config.version;
     if (isNewer) this.#adopt(other, vote);
+    this.context.passwordMembers.hearVote(sid, vote);
     if (!election.isStopped && election.view.isVoter(sid)) {
       this.#hear(sid, () => this.#record(sid, vote, isNewer ? null : other));
       if (vote.state === PeerState.looking) this.#onVoterLooking(sid, vote);

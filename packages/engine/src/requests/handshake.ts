@@ -6,12 +6,8 @@ import {
   writeConnectResponse,
 } from '@meerkat/protocol';
 import type { ClientConnection } from '../connections/client-connection.ts';
+import { passwordBytes } from '../sessions/public-password.ts';
 import type { Session } from '../sessions/session.ts';
-import {
-  isSessionPassword,
-  passwordBytes,
-  writeSessionPassword,
-} from '../sessions/session-password.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 
 /** The state of the replica that a handshake depends on. */
@@ -88,13 +84,21 @@ function checkSession(
   }
   // ZooKeeper closes the session's other connection before it checks the password. Here a client
   // without the password cannot do that.
-  if (!isSessionPassword(sessionIdHi, sessionIdLo, request.passwd)) return { kind: 'expired' };
+  const kind = state.passwords.kindOf(sessionIdHi, sessionIdLo, request.passwd);
+  if (kind === null) return { kind: 'expired' };
+  if (kind === 'public' && !state.passwords.acceptsPublic(session)) {
+    // The session's owner tries again: this member may not have heard of a change yet.
+    return session === undefined ? { kind: 'expired' } : { kind: 'refused', reason: computedText };
+  }
   const isAlone = state.config.ensemble === null;
   if (session !== undefined && !session.closing && (session.isLocal || isAlone)) {
     return { kind: 'renewed', session };
   }
   return { kind: 'asked', idHi: sessionIdHi, idLo: sessionIdLo };
 }
+
+const computedText =
+  "it asks for a session with the password that follows from its id, not with the session's own";
 
 /** Without a leader, only local sessions can be created. */
 function checkNewSession(
@@ -107,23 +111,22 @@ function checkNewSession(
 
 /** Writes the answer: for `session`, or for an expired one when it is null. */
 export function writeHandshakeAnswer(
+  { passwords }: ReplicaState,
   writer: JuteWriter,
   connection: ClientConnection,
   session: Session | null,
   isReadOnly: boolean,
 ): void {
-  password.fill(0);
-  if (session !== null) writeSessionPassword(session.idHi, session.idLo, password, 0);
   const frame = writer.beginFrame();
   writeConnectResponse(writer, {
     protocolVersion: 0,
     timeOut: session === null ? 0 : connection.sessionTimeoutMs,
     sessionIdHi: session?.idHi ?? 0,
     sessionIdLo: session?.idLo ?? 0,
-    passwd: password,
+    passwd: session === null ? noPassword : passwords.passwordOf(session),
     readOnly: connection.hasReadOnlyField ? isReadOnly : null,
   });
   writer.endFrame(frame);
 }
 
-const password = new Uint8Array(passwordBytes);
+const noPassword = new Uint8Array(passwordBytes);

@@ -49,7 +49,7 @@ export interface OpeningHost {
   /** Closes the local connection of a session, if there is one. */
   onSessionEnding(sessionHi: number, sessionLo: number): void;
   refuse(connection: ClientConnection, kind: string, detail: string): void;
-  close(connection: ClientConnection): void;
+  close(connection: ClientConnection, reason?: string): void;
 }
 
 /** Keeps handshakes until the member serves again (`ElectionHold`). */
@@ -140,7 +140,7 @@ export class SessionOpening {
 
   #answerExpired(connection: ClientConnection): void {
     const writer = this.#host.replies.outbox(connection);
-    writeHandshakeAnswer(writer, connection, null, this.#host.isReadOnly);
+    writeHandshakeAnswer(this.#state, writer, connection, null, this.#host.isReadOnly);
     this.#host.close(connection);
   }
 
@@ -291,7 +291,15 @@ export class SessionOpening {
     assert(connection.session !== null, 'a session was attached');
     this.#state.sessions.observer?.onClient(connection.session, connection);
     const writer = this.#host.replies.outbox(connection);
-    writeHandshakeAnswer(writer, connection, connection.session, this.#host.isReadOnly);
+    writeHandshakeAnswer(
+      this.#state,
+      writer,
+      connection,
+      connection.session,
+      this.#host.isReadOnly,
+    );
+    connection.hasPublicPassword = this.#state.passwords.state.isPublic;
+    this.#state.passwords.onReturned(connection.session);
     connection.stats.sent++;
     this.#host.replies.framesSent++;
   }

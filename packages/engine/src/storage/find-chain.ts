@@ -62,17 +62,22 @@ function isUnrecorded(disk: Disk, chain: Chain, { zxid, path }: DataFile): boole
  * to. Unless the recorded chain leads from the snapshot to the end, a new one begins at the
  * snapshot, with the logs as they are.
  */
-export function recoveredChain({ chain, snapshot, replay, lastZxid }: RecoveryReport): Chain {
-  const startZxid = snapshot?.zxid ?? 0;
-  const read = replay?.logs ?? [];
-  if (chain !== null && chain.startZxid <= startZxid) {
-    const last = read.find(({ firstZxid }) => firstZxid === chain.logs.at(-1)?.firstZxid);
-    const closed = last && last.lastZxid >= chainEnd(chain) ? withEnd(chain, last.lastZxid) : chain;
-    if (!closed.isOpen && chainEnd(closed) === lastZxid) return closed;
-  }
+export function recoveredChain(report: RecoveryReport): Chain {
+  const recorded = recordedChain(report);
+  if (recorded !== null) return recorded;
+  const startZxid = report.snapshot?.zxid ?? 0;
+  const read = report.replay?.logs ?? [];
   const logs = read.filter((log) => log.lastZxid > startZxid);
   return {
     ...chainAt(startZxid),
     logs: logs.map(({ firstZxid, lastZxid }) => ({ firstZxid, lastZxid })),
   };
+}
+
+/** Returns the recorded chain, closed, if it leads from the snapshot to the end; else null. */
+export function recordedChain({ chain, snapshot, replay, lastZxid }: RecoveryReport): Chain | null {
+  if (chain === null || chain.startZxid > (snapshot?.zxid ?? 0)) return null;
+  const last = replay?.logs.find(({ firstZxid }) => firstZxid === chain.logs.at(-1)?.firstZxid);
+  const closed = last && last.lastZxid >= chainEnd(chain) ? withEnd(chain, last.lastZxid) : chain;
+  return !closed.isOpen && chainEnd(closed) === lastZxid ? closed : null;
 }

@@ -17,7 +17,7 @@ export * from './files/history-files.ts';
 export * from './files/history-id.ts';
 export * from './files/loss-markers.ts';
 export * from './files/restore-marker.ts';
-export { readSideFile } from './files/side-files.ts';
+export { readSideFile, requireKnownFormat } from './files/side-files.ts';
 export { SmallFileWriter } from './files/small-file-writer.ts';
 export * from './files/storage-error.ts';
 export * from './find-chain.ts';

@@ -10,6 +10,7 @@ import type { Limits } from '../base/limits.ts';
 import type { MemoryShares } from '../base/memory-shares.ts';
 import type { ReplicaConfig } from '../base/replica-config.ts';
 import type { RuleTable } from '../rules/rule-table.ts';
+import type { SessionPasswords } from '../sessions/session-passwords.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 import type { KnownChange, Tree } from '../tree/tree.ts';
 import type { LongLists } from '../tree/walks/long-lists.ts';
@@ -38,6 +39,7 @@ export interface ReplicaState {
   readonly watches: WatchTable;
   readonly recentChanges: RecentChanges;
   readonly sessions: SessionTable;
+  readonly passwords: SessionPasswords;
   readonly outstanding: OutstandingChanges;
   /** Lists of children that are collected in parts. */
   readonly longLists: LongLists;

@@ -5,6 +5,7 @@ import {
   chainFile,
   type Replica,
   StorageError,
+  sessionSecretFile,
   versionDirectory,
 } from '@meerkat/engine';
 import { serverLimits } from '../base/limits.ts';
@@ -103,10 +104,12 @@ export class FirstData {
 
 const noAnswer = 'It has not answered yet.';
 
-/** The names in `version-2`, without the chain and the epochs of 0 of a member's first start. */
+/** The names in `version-2`, without the chain, the secret, and the epochs of a first start. */
 function databaseFiles(directory: string): string[] {
   const path = join(directory, versionDirectory);
-  const names = (existsSync(path) ? readdirSync(path) : []).filter((name) => name !== chainFile);
+  const names = (existsSync(path) ? readdirSync(path) : []).filter(
+    (name) => name !== chainFile && name !== sessionSecretFile,
+  );
   return names.filter(
     (name) => !name.endsWith('Epoch') || readFileSync(join(path, name), 'latin1').trim() !== '0',
   );

@@ -29,6 +29,17 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
       });
     },
     onStorageNotice: (text) => log.warn(text),
+    onPasswordsChanged({ isPublic, isChanging }, before) {
+      // The first secret of a new ensemble is no news.
+      if (
+        !isChanging &&
+        !before.isChanging &&
+        (before.secret === null || isPublic === before.isPublic)
+      )
+        return;
+      const kind = isPublic ? 'public passwords, as ZooKeeper needs them' : 'secret passwords';
+      log.info(isChanging ? `clients reconnect once to get ${kind}` : `sessions have ${kind}`);
+    },
     onLogFailed: (error) => listener.onLogFailed(error),
     onSlowSync(elapsedMs) {
       log.warnRateLimited('slow-sync', 'syncing the transaction log to disk was slow', {

@@ -11,7 +11,7 @@ import {
   replayRecords,
   requireElections,
 } from '@meerkat/archive';
-import { lastLoggedZxid, passwordBytes, writeSessionPassword } from '@meerkat/engine';
+import { lastLoggedZxid } from '@meerkat/engine';
 import { assert, asZxid, formatZxid } from '@meerkat/protocol';
 import { demand, ScriptedClient } from '@meerkat/world';
 import { compareTrees } from '../checkers/state-comparison.ts';
@@ -160,11 +160,10 @@ export class RestoreSimulation {
   #checkReturningClients(member: EnsembleMember): void {
     const server = this.#cluster.server(member);
     const lastZxidSeen = this.#world.history.last.zxid;
-    const sessions = this.#world.members.find(({ isServing }) => isServing)?.replica?.state
-      .sessions;
-    for (const { idHi: sessionIdHi, idLo: sessionIdLo } of sessions?.all() ?? []) {
-      const passwd = new Uint8Array(passwordBytes);
-      writeSessionPassword(sessionIdHi, sessionIdLo, passwd, 0);
+    const old = this.#world.members.find(({ isServing }) => isServing)?.replica?.state;
+    if (old === undefined) return;
+    for (const { idHi: sessionIdHi, idLo: sessionIdLo } of old.sessions.all()) {
+      const passwd = old.passwords.passwordOf({ idHi: sessionIdHi, idLo: sessionIdLo });
       const session = {
         protocolVersion: 0,
         timeOut: 0,

@@ -7,6 +7,7 @@ import {
   SimulatedDisk,
   SimulatedNetwork,
   sha1,
+  simulatedSigner,
   Violation,
 } from '@meerkat/world';
 import { numberedFilesOf } from '../members/disk-listing.ts';
@@ -54,7 +55,7 @@ export class RecoveredCopy implements ScriptedServer<SimulatedConnection> {
         onSoftQuotaExceeded: () => {},
         onWriteRefused: () => {},
       },
-      { digestHash: sha1, admitSession: () => true },
+      { digestHash: sha1, passwordSigner: simulatedSigner('copy'), admitSession: () => true },
     );
     try {
       this.snapshotZxid = this.replica.start().snapshot?.zxid ?? 0;

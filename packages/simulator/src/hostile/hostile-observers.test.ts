@@ -15,7 +15,13 @@ function masters(
   options: { systemBytesMax?: number; observerMasterBytesMax?: number } = {},
 ): ScriptedCluster {
   const { observerMasterBytesMax = 32 * 1024 * 1024, ...others } = options;
-  return servingCluster([1, 2, 3], { ...others, ensemble: () => ({ observerMasterBytesMax }) });
+  // The scripted observers speak like ZooKeeper's.
+  const config = { publicSessionPasswords: true };
+  return servingCluster([1, 2, 3], {
+    ...others,
+    config,
+    ensemble: () => ({ observerMasterBytesMax }),
+  });
 }
 
 /** A peer that observes through member 1, as server `sid`. */

@@ -10,7 +10,7 @@ const undrawn: Record<string, string> = {
   'The server acts on it, or it changes only a message or the first start':
     'txnLog.fsyncWarningThresholdMs snapshot.retainCount snapshot.purgeIntervalMs snapshot.datadirAutocreate ensemble.bootstrapNeedsAllVoters',
   'It gives up a guarantee that the checkers demand':
-    'txnLog.forceSync snapshot.trustEmpty skipAcl watchReplay ensemble.repairJavaFollowers',
+    'txnLog.forceSync snapshot.trustEmpty skipAcl watchReplay publicSessionPasswords ensemble.repairJavaFollowers',
   'It concerns files of ZooKeeper 3.5.3, which no member writes': 'emulate353TtlNodes',
   'The deadlines of the checkers are computed for its default': 'container.maxPerMinute',
   'It makes a member refuse valid requests or clients, which the model does not predict': `

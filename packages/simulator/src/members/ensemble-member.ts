@@ -23,6 +23,7 @@ import {
   type SimulatedDiskOptions,
   type SimulatedPeerNetwork,
   sha1,
+  simulatedSigner,
 } from '@meerkat/world';
 import type { Electorate } from '../model/electorate.ts';
 import { ClientPort } from './client-port.ts';
@@ -487,6 +488,7 @@ export class EnsembleMember {
       {
         audit: discardedAudit,
         digestHash: sha1,
+        passwordSigner: simulatedSigner(`${this.id}@${this.#shared.monotonicMs()}`),
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(process) : null,
         admitSession: () => true,
         requestTurn: (run) => peers.requestTurn(run),

@@ -8,6 +8,7 @@
  * - It writes a snapshot before it leads, and answers the syncs of learners without a quorum.
  * - It has no history id, and does not prove its tree. It never backs off, and waits for
  *   `initLimit`.
+ * - It knows only public session passwords.
  * - It sends none of Meerkat's additions (`java-wire.ts`).
  *
  * As a leader, it repairs other such members, like a Java leader with `forceSnapshotSync`.
@@ -36,7 +37,7 @@ import { speakLikeJava } from './java-wire.ts';
  * @param note receives lines for the trace
  */
 export function behaveLikeJava(
-  { member }: Replica,
+  { member, state }: Replica,
   peers: SimulatedPeerNetwork,
   note: (text: string) => void,
 ): void {
@@ -46,6 +47,7 @@ export function behaveLikeJava(
   const { storage, epochs, ensemble, disk, config } = member.context;
   Object.defineProperty(member.context.backoff, 'isActive', { value: false });
   Object.defineProperty(member.context.voters, 'isMixed', { value: true });
+  state.passwords.adopt = () => {};
   storage.history.update = () => {};
   storage.history.keeper.abandon();
   const updateLater = storage.history.updateLater.bind(storage.history);

@@ -69,8 +69,8 @@ export const endlessMutants: readonly Mutant[] = [
       test: 'a learner that has waited for the quorum stays connected while the logs are searched for it',
     },
     file: 'engine/replication/learner-master/learner-master.js',
-    find: 'learner.isPaused || this.sync.isSearching(learner)',
-    replace: 'learner.isPaused',
+    find: 'this.sync.isSearching(learner) || this.#waiting.has(learner)',
+    replace: 'this.#waiting.has(learner)',
   },
   {
     name: 'idle-follower-is-late',

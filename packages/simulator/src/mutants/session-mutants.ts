@@ -34,8 +34,16 @@ export const sessionMutants: readonly Mutant[] = [
     fault: 'a session is resumed with any password',
     detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/requests/handshake.js',
-    find: 'if (!isSessionPassword(sessionIdHi, sessionIdLo, request.passwd))',
+    find: 'if (kind === null)',
     replace: 'if (request.passwd === null)',
+  },
+  {
+    name: 'public-password-resumes',
+    fault: 'a session is resumed with the password that follows from its id',
+    detectedBy: { violation: 'no role or connection is lost without faults' },
+    file: 'engine/requests/handshake.js',
+    find: "if (kind === 'public' && !state.passwords.acceptsPublic(session))",
+    replace: 'if (false)',
   },
   {
     name: 'sync-of-followers-unconfirmed',

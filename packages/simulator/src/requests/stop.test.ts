@@ -24,7 +24,7 @@ test('a server that stops under load keeps acknowledged writes, and leaves no sn
     const names = server.disk.list('/data/version-2');
     assert.deepEqual(
       names.filter((name) => !/^(log|snapshot)\.[0-9a-f]+$/.test(name)),
-      ['chain', 'historyId'],
+      ['chain', 'historyId', 'sessionSecret'],
       `after ${beforeStop} steps`,
     );
     server.start();

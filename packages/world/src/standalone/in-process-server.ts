@@ -12,6 +12,7 @@ import {
 } from '@meerkat/engine';
 import { formatLong, formatZxid } from '@meerkat/protocol';
 import { nodeGzip } from '../base/node-gzip.ts';
+import { simulatedSigner } from '../base/password-signer.ts';
 import { ManualClock } from '../ports/manual-clock.ts';
 import { ProcessClock } from '../ports/process-clock.ts';
 import { SeededRandom } from '../ports/seeded-random.ts';
@@ -136,6 +137,7 @@ export class InProcessServer {
       },
       {
         audit: this.#options.audit,
+        passwordSigner: simulatedSigner('alone'),
         digestHash: (bytes) => createHash('sha1').update(bytes).digest(),
         authenticator: this.config.access.saslEnabled ? new SimulatedAuthenticator(clock) : null,
         admitSession: () => true,

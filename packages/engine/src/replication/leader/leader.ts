@@ -42,6 +42,7 @@ import { LeaderHistory } from './leader-history.ts';
 import { LeaderWatch, type WatchedLeader } from './leader-watch.ts';
 import { LearnerAdmission } from './learner-admission.ts';
 import { LeaseGrants } from './lease-grants.ts';
+import { PasswordChoice } from './password-choice.ts';
 
 type LeaderState =
   | { readonly kind: 'epoch' | 'promise' | 'sync' | 'broadcast' | 'resigning' | 'ended' }
@@ -63,6 +64,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
   readonly broadcast: LeaderBroadcast;
   readonly #leases: LeaseGrants;
   readonly #history: LeaderHistory;
+  readonly #passwords: PasswordChoice;
   readonly #admission: LearnerAdmission;
   readonly #laterEpochs: LaterEpochReports;
   readonly #followers: FollowerWait;
@@ -96,6 +98,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     this.#followers = new FollowerWait(context, this.#master);
     this.broadcast = new LeaderBroadcast(context, this.#master, this.#followers);
     this.#history = new LeaderHistory(context, this.#master);
+    this.#passwords = new PasswordChoice(context, this.#master);
     this.#admission = new LearnerAdmission(context, this.#master, this.#history, this);
     this.#watch = new LeaderWatch(context, this.#master, this);
     this.#leases = new LeaseGrants(context, this.#master, this.broadcast);
@@ -311,6 +314,10 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
     return this.broadcast.settleOffers(link, this.#isActive);
   }
 
+  awaitsPasswords(link: LearnerHandler): boolean {
+    return this.#passwords.holdsBack(link);
+  }
+
   onEpochConfirmed(): void {
     this.#synchroniseWhenAccepted();
   }
@@ -344,6 +351,8 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       this.#leases.countPings();
       this.broadcast.ping();
     }
+    if (this.#isActive) this.#passwords.update(timeouts.pingMs);
+    this.#master.resumeWaiting();
     const follower = preference.choose(this.learners, clock.monotonicMs());
     if (follower !== null && !this.handOver(follower, { code: 'followerPreferred', follower })) {
       preference.onHandover(follower, clock.monotonicMs());
@@ -444,6 +453,7 @@ export class Leader implements LearnerMasterRole, TimerListener, RunningEpoch, W
       // A configuration that a quorum runs must win over one that no quorum runs [ZOOKEEPER-1783].
       membership.propose({ ...membership.current, version: this.epochZxid });
     }
+    this.#passwords.update();
     // This member's own history is durable: it was recovered from disk, or its log was flushed
     // before the election.
     this.#context.enterEpoch(this.epoch, this.#history.choose(this.#agreement));

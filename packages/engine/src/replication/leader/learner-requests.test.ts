@@ -44,7 +44,11 @@ class World {
       config: defaultReplicaConfig,
       ensemble: { ...defaultEnsembleConfig, myId: 1 },
       view,
-      state: { sessions: new SessionTable(2000), onWriteRefused: () => {} },
+      state: {
+        sessions: new SessionTable(2000),
+        passwords: { onReturned() {} },
+        onWriteRefused: () => {},
+      },
       intake: { onSessionEnding: () => {} },
     };
     const pipeline = {

@@ -39,7 +39,9 @@ interface RequestsContext {
   readonly ensemble: Pick<EnsembleConfig, 'myId' | 'limits'>;
   readonly view: QuorumView;
   readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
-  readonly state: Pick<ReplicaState, 'sessions' | 'onWriteRefused'>;
+  readonly state: Pick<ReplicaState, 'sessions' | 'onWriteRefused'> & {
+    readonly passwords: Pick<ReplicaState['passwords'], 'onReturned'>;
+  };
   readonly intake: Pick<MemberContext['intake'], 'onSessionEnding'>;
   readonly recent: Pick<RecentTransactions, 'outstandingBytes' | 'outstandingCount' | 'newestZxid'>;
 }
@@ -126,6 +128,7 @@ export class LearnerRequests {
       intake.onSessionEnding(sessionHi, sessionLo);
       session.heardMs = clock.monotonicMs();
       session.owner = link;
+      state.passwords.onReturned(session);
       state.sessions.expiry.touch(session, session.heardMs, this.#grantedTimeoutMs(timeoutMs));
     }
     this.#proposals.logMove(sessionHi, sessionLo);

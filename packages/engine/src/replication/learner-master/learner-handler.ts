@@ -131,6 +131,8 @@ export class LearnerHandler implements PacketReceiver {
   /** The start of the connection and the numbers of received packets, for monitoring. */
   readonly traffic = { establishedWallMs: 0, packets: 0, requests: 0 };
   readonly isRaw = false;
+  /** Whether it has reported an observer of its own that needs public session passwords. */
+  hasPublicObserver = false;
   readonly #peers: PeerNetwork;
   readonly #events: LearnerHandlerEvents;
   readonly #master: HandlerOwner;
@@ -523,6 +525,9 @@ export class LearnerHandler implements PacketReceiver {
         if (session === null) return this.#refuse(packet, 'a whole REVALIDATE');
         return this.#drop(this.#events.requests?.revalidate(this, session));
       }
+      case PacketType.publicPasswords:
+        this.hasPublicObserver = packet.zxid === 1;
+        return;
       case PacketType.followerInfo:
       case PacketType.observerInfo:
       case PacketType.ackEpoch:

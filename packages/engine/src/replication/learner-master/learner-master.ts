@@ -29,6 +29,8 @@ export interface LearnerMasterRole extends LearnerHandlerEvents {
   onPacketsHandled(): void;
   /** A learner was disconnected. */
   onDisconnected(learner: LearnerHandler): void;
+  /** Whether a learner has to wait until the clients have passwords that it takes. */
+  awaitsPasswords(learner: LearnerHandler): boolean;
   /** No address for learners can be listened on. */
   onListenFailed(failure: ListenFailure): void;
 }
@@ -50,6 +52,8 @@ export class LearnerMaster implements PeerStreamEvents {
   readonly #role: LearnerMasterRole;
   readonly acceptor: LearnerAcceptor;
   readonly #byStream = new Map<PeerStreamId, LearnerHandler>();
+  /** The learners that wait for public passwords, with the call that goes on. */
+  readonly #waiting = new Map<LearnerHandler, () => void>();
 
   constructor(context: MemberContext, role: LearnerMasterRole, options: LearnerMasterOptions) {
     this.#context = context;
@@ -95,6 +99,7 @@ export class LearnerMaster implements PeerStreamEvents {
   #remove(link: LearnerHandler): void {
     assert(this.#byStream.size === this.learners.length, 'each learner has a stream of its own');
     this.#byStream.delete(link.stream);
+    this.#waiting.delete(link);
     this.learners = this.learners.filter((other) => other !== link);
   }
 
@@ -177,6 +182,7 @@ export class LearnerMaster implements PeerStreamEvents {
     const { trust, keeperMembers } = this.#context;
     const refusal = trust.refusalOf(learner.claim, true);
     if (refusal !== null) return this.disconnect(learner, refusal);
+    if (this.#role.awaitsPasswords(learner)) return void this.#waiting.set(learner, resume);
     if (keeperMembers.hearLearner(learner, this.learners)) this.announceHistory();
     const { sid, claim, peerLastZxid } = learner;
     const isLost = trust.needsWholeHistory(
@@ -202,6 +208,14 @@ export class LearnerMaster implements PeerStreamEvents {
     );
   }
 
+  /** Tries again to synchronise the learners that wait for public passwords. Call it in a timer. */
+  resumeWaiting(): void {
+    // A learner that still has to wait is added again.
+    const waiting = [...this.#waiting];
+    for (const [learner, resume] of waiting)
+      if (this.#waiting.delete(learner) && !this.isClosed) this.#context.attempt(resume);
+  }
+
   /**
    * Sends a PING. It tells a learner for how many PINGs this member has not heard it, or was not
    * heard itself. That bounds the hold of a learner without a lease.
@@ -223,12 +237,13 @@ export class LearnerMaster implements PeerStreamEvents {
   /** @param configText the configuration of the NEWLEADER that follows; null when none does */
   #sendHistory(learner: LearnerHandler, configText: string | null): void {
     if (learner.claim === null) return;
-    const { trust, hold, joinTimeout, keeperMembers } = this.#context;
+    const { trust, hold, joinTimeout, keeperMembers, state } = this.#context;
     const capabilities = {
       keeperMembers: keeperMembers.announced,
       logsMoves: hold.areMovesLogged,
       confirmsSyncs: true,
       leaseKey: this.leases.offer(learner),
+      passwords: state.passwords.state,
     };
     const isPadded = configText !== null && joinTimeout.isPadding;
     writeLeaderClaim(learner.outbox, { claim: trust.claim, capabilities }, configText, isPadded);
@@ -273,7 +288,8 @@ export class LearnerMaster implements PeerStreamEvents {
   /** Whether a learner has nothing to say, is not read from, or stores what this member stores. */
   #isExcused(learner: LearnerHandler): boolean {
     const isStoring = this.#context.storage.files.isBusy && learner.stage === LearnerStage.synced;
-    return isStoring || learner.isPaused || this.sync.isSearching(learner);
+    const isWaiting = this.sync.isSearching(learner) || this.#waiting.has(learner);
+    return isStoring || learner.isPaused || isWaiting;
   }
 
   /** Closes a learner's connection, and logs why. Does nothing when it is closed. */

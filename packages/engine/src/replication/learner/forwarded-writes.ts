@@ -80,6 +80,8 @@ export class ForwardedWrites implements WriteRoute {
   readonly preparesSyncs = true;
   /** Whether the master is known to answer a sync only after a quorum has. ZooKeeper is not. */
   doesMasterConfirmSyncs = false;
+  /** Whether the leader has announced the state of the session passwords. */
+  leaderChoosesPasswords = false;
   largeBytes = 0;
   /** Approximate size of the pending requests, bytes. */
   pendingBytes = 0;
@@ -293,6 +295,12 @@ export class ForwardedWrites implements WriteRoute {
 
   reportProgress(): void {
     writeBarePacket(this.#outbox, PacketType.progress, 0);
+  }
+
+  /** Tells the leader whether an observer of this follower needs public session passwords. */
+  reportPublicObserver(hasOne: boolean): void {
+    if (this.leaderChoosesPasswords)
+      writeBarePacket(this.#outbox, PacketType.publicPasswords, Number(hasOne));
   }
 
   /**

@@ -33,6 +33,7 @@ import {
 } from '@meerkat/protocol';
 import type { PeerStreamEvents, PeerStreamId } from '../../base/ports.ts';
 import type { LearnerEndReason, RoleEndReason } from '../../base/role-end-reason.ts';
+import { onlyPublic } from '../../sessions/session-passwords.ts';
 import { identityOf } from '../../storage/files/history-id.ts';
 import type { MemberContext } from '../state/member-context.ts';
 import type { RunningEpoch } from '../trust/trust.ts';
@@ -331,6 +332,8 @@ export class Learner
     const { claim, capabilities } = addition;
     this.#takeover.identity = claim;
     this.#context.keeperMembers.hearLeader(capabilities.keeperMembers);
+    this.#context.state.passwords.adopt(capabilities.passwords ?? onlyPublic);
+    this.#forwardedWrites.leaderChoosesPasswords = capabilities.passwords !== undefined;
     this.#context.hold.areMovesLogged = capabilities.logsMoves;
     // An observer master of 0.7.0 may follow ZooKeeper, and passes syncs on as they are.
     this.#forwardedWrites.doesMasterConfirmSyncs = !this.#isObserver || capabilities.confirmsSyncs;
@@ -399,9 +402,12 @@ export class Learner
 
   /** Handles DIFF, TRUNC or SNAP. */
   #beginSynchronising(packet: ReceivedPacket): void {
-    const { lastZxid, keeperMembers } = this.#context;
+    const { lastZxid, keeperMembers, state } = this.#context;
     // ZooKeeper sends no claim. That of every leader with Keeper's writes allows reports.
-    if (!this.#reports.isAllowed) keeperMembers.hearLeader();
+    if (!this.#reports.isAllowed) {
+      keeperMembers.hearLeader();
+      state.passwords.adopt(onlyPublic);
+    }
     const isUseful = this.snapshotEpoch === null || packet.type === PacketType.snap;
     if (!isUseful || !this.#takeover.begin(packet, lastZxid, this.#epoch)) this.refuse(packet);
   }

@@ -15,6 +15,7 @@ import {
 import { LearnerMaster, type LearnerMasterRole } from '../learner-master/learner-master.ts';
 import { learnerRefusal } from '../learner-master/learner-refusal.ts';
 import type { MemberContext } from '../state/member-context.ts';
+import { takesSecretPasswords } from '../state/password-members.ts';
 import { writeInform } from '../wire/broadcast-packets.ts';
 import type { ReceivedPacket } from '../wire/quorum-packet.ts';
 import type { SessionReport } from '../wire/session-packets.ts';
@@ -34,6 +35,8 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
   /** Observers that are ahead of this follower, and wait for it. */
   readonly #ahead = new Set<LearnerHandler>();
   #timer = 0;
+  /** What the leader was last told by `#reportPublicObserver`. */
+  #hasPublicObserver = false;
 
   /** @param epoch the epoch of the leader */
   constructor(
@@ -122,6 +125,11 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
 
   onPacketsHandled(): void {}
 
+  awaitsPasswords(link: LearnerHandler): boolean {
+    this.#reportPublicObserver();
+    return !takesSecretPasswords(link) && !this.#context.state.passwords.areAllPublic;
+  }
+
   onDisconnected(link: LearnerHandler): void {
     this.#ahead.delete(link);
   }
@@ -189,12 +197,23 @@ export class ObserverMaster implements LearnerMasterRole, TimerListener {
       // truncated.
       if (runningClock.ageMs(link.contact.heardMs) >= waitMs) this.#synchronise(link);
     }
+    this.#reportPublicObserver();
+    this.master.resumeWaiting();
     this.master.disconnectOverdue();
     for (const link of this.master.learners) {
       if (this.#reports.isFarBehind) this.master.disconnect(link, farBehindText);
       else if (link.stage === LearnerStage.serving) this.master.ping(link, state.lastProcessedZxid);
     }
     this.#context.endTurn();
+  }
+
+  /** The leader knows an observer outside its configuration only in this way. */
+  #reportPublicObserver(): void {
+    const hasOne = this.master.learners.some(
+      (link) => link.stage >= LearnerStage.promised && !takesSecretPasswords(link),
+    );
+    if (hasOne !== this.#hasPublicObserver) this.#forwardedWrites.reportPublicObserver(hasOne);
+    this.#hasPublicObserver = hasOne;
   }
 
   #synchronise(link: LearnerHandler): void {

@@ -19,7 +19,11 @@ export function learnerInfoOf(context: MemberContext, isObserver: boolean): Lear
     schemes: schemeList(state),
     addition: {
       claim: trust.claim,
-      capabilities: { takesKeeperWrites, commitsEarly: ensemble.earlyCommits },
+      capabilities: {
+        takesKeeperWrites,
+        commitsEarly: ensemble.earlyCommits,
+        takesSecretPasswords: !config.publicSessionPasswords,
+      },
       priority: ensemble.leaderPriority,
       neededZxid: backoff.isActive ? backoff.neededZxid(context.lastZxid) : undefined,
     },

@@ -48,6 +48,7 @@ import { EpochStore } from './epoch-store.ts';
 import { KeeperMembers } from './keeper-members.ts';
 import { MemberCounters } from './member-counters.ts';
 import { Membership, type MembershipChange } from './membership.ts';
+import { PasswordMembers } from './password-members.ts';
 import { Preference } from './preference.ts';
 import { RecentTransactions } from './recent-transactions.ts';
 
@@ -77,6 +78,7 @@ export class MemberContext implements MemberServices {
   readonly joinTimeout: JoinTimeout = new JoinTimeout(this);
   readonly backoff: Backoff = new Backoff(this);
   readonly keeperMembers: KeeperMembers = new KeeperMembers(this);
+  readonly passwordMembers: PasswordMembers = new PasswordMembers(this);
   readonly preference: Preference;
   readonly recent: RecentTransactions;
   readonly packetLimits: LearnerHandlerLimits;

@@ -18,7 +18,7 @@ function flagsOf(write: (writer: JuteWriter) => void): string[] {
 test('a member announces the extensions that 0.7.0 asks for', () => {
   const learner = {
     claim,
-    capabilities: { takesKeeperWrites: false, commitsEarly: false },
+    capabilities: { takesKeeperWrites: false, commitsEarly: false, takesSecretPasswords: false },
     priority: 0,
     neededZxid: undefined,
   };
@@ -31,6 +31,7 @@ test('a member announces the extensions that 0.7.0 asks for', () => {
     logsMoves: false,
     confirmsSyncs: false,
     leaseKey: undefined,
+    passwords: undefined,
   };
   assert.deepEqual(
     flagsOf((writer) => writeLeaderAddition(writer, { claim, capabilities }, false)),

@@ -3,6 +3,7 @@
  * JSON object with the claim, so a member that does not know a field ignores it.
  */
 import type { JuteReader, JuteWriter } from '@meerkat/protocol';
+import { type PasswordState, passwordStateIn } from '../../sessions/session-passwords.ts';
 import {
   type ClaimFields,
   claimIn,
@@ -17,6 +18,8 @@ export interface LearnerCapabilities {
   readonly takesKeeperWrites: boolean;
   /** It takes offers of early commits (`EarlyCommits`). */
   readonly commitsEarly: boolean;
+  /** It resumes sessions with secret passwords (`PasswordMembers`). */
+  readonly takesSecretPasswords: boolean;
 }
 
 /** The extensions that a leader supports. */
@@ -29,6 +32,8 @@ export interface LeaderCapabilities {
   readonly confirmsSyncs: boolean;
   /** The key with which this learner opens its second stream; absent if it gets no lease. */
   readonly leaseKey: number | undefined;
+  /** The session passwords of the ensemble; absent if the leader knows only public ones. */
+  readonly passwords: PasswordState | undefined;
 }
 
 /** The end of FOLLOWERINFO or OBSERVERINFO. */
@@ -93,6 +98,7 @@ export function learnerAdditionIn(fields: ClaimFields): LearnerAddition | null {
     capabilities: {
       takesKeeperWrites: fields.takesKeeperWrites === true,
       commitsEarly: fields.commitsEarly === true,
+      takesSecretPasswords: fields.takesSecretPasswords === true,
     },
     priority: typeof priority === 'number' ? priority : 0,
     neededZxid: typeof neededZxid === 'number' ? neededZxid : undefined,
@@ -118,6 +124,7 @@ export function readLeaderAddition(reader: JuteReader): LeaderAddition | null {
     // In 0.7.0, moves are logged only under a leader that runs Meerkat.
     confirmsSyncs: fields.confirmsSyncs === true || logsMoves === true,
     leaseKey: Number.isSafeInteger(leaseKey) ? Number(leaseKey) : undefined,
+    passwords: passwordStateIn(fields.passwords) ?? undefined,
   };
   return claim && { claim, capabilities };
 }

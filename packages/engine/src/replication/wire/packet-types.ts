@@ -54,6 +54,8 @@ const toLeader = {
   ping: 5,
   /** The learner has received or stored more. Zxid: 0. No data. */
   progress: 103,
+  /** Zxid: 1 if an observer of this follower needs public passwords, else 0. No data. */
+  publicPasswords: 110,
   /** Asks whether a session lives, and moves it here. Zxid: -1. Data: its id and timeout. */
   revalidate: 6,
 } as const;

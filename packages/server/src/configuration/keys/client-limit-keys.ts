@@ -67,6 +67,13 @@ export const clientLimitKeys: readonly ConfigurationKey[] = [
     'server.replica.watchReplay',
   ),
   supported(
+    'publicSessionPasswords',
+    strictBoolean,
+    'false',
+    "gives sessions ZooKeeper's passwords, which follow from their ids, [before you go back](security.md#sessions) to it without a rolling restart. Only in Meerkat",
+    'server.replica.publicSessionPasswords',
+  ),
+  supported(
     'keeperExtensions',
     strictBoolean,
     'false',

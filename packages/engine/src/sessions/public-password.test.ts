@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isSessionPassword, passwordBytes, writeSessionPassword } from './session-password.ts';
+import { passwordBytes, writePublicPassword } from './public-password.ts';
 
 /** Session ids and their passwords from `java.util.Random` of OpenJDK 17. */
 const pairs = [
@@ -28,29 +28,9 @@ function idOf(hex: string): [number, number] {
 test("passwords equal those of Java's generator", () => {
   for (const [id, password] of pairs) {
     const bytes = new Uint8Array(passwordBytes + 2);
-    writeSessionPassword(...idOf(id), bytes, 1);
+    writePublicPassword(...idOf(id), bytes, 1);
     assert.equal(Buffer.from(bytes.subarray(1, 17)).toString('hex'), password, id);
     assert.equal(bytes[0], 0);
     assert.equal(bytes[17], 0);
   }
-});
-
-test('a password is accepted for its own session only', () => {
-  for (const [id, password] of pairs) {
-    const bytes = Uint8Array.from(Buffer.from(password, 'hex'));
-    assert.ok(isSessionPassword(...idOf(id), bytes), id);
-    for (let at = 0; at < bytes.length; at++) {
-      const wrong = bytes.slice();
-      wrong[at] = (wrong[at] as number) ^ 1;
-      assert.ok(!isSessionPassword(...idOf(id), wrong), id);
-    }
-    assert.ok(!isSessionPassword(...idOf(id), bytes.subarray(0, 15)));
-    assert.ok(!isSessionPassword(...idOf(id), null));
-  }
-});
-
-test('session 0 has no password', () => {
-  const bytes = new Uint8Array(passwordBytes);
-  writeSessionPassword(0, 0, bytes, 0);
-  assert.ok(!isSessionPassword(0, 0, bytes));
 });

@@ -1,6 +1,6 @@
 /**
- * The password of a session: 16 bytes of `java.util.Random`, seeded with the session id. Every
- * member of an ensemble, including Java's, can compute it (`ZooKeeperServer.generatePasswd`).
+ * ZooKeeper's password of a session: 16 bytes of `java.util.Random`, seeded with the session id
+ * (`ZooKeeperServer.generatePasswd`). Anybody can compute it.
  */
 
 /** `superSecret` of `ZooKeeperServer.java`. */
@@ -10,7 +10,7 @@ const secretLo = 0xb3415c00 | 0;
 export const passwordBytes = 16;
 
 /** Writes the password of session `idHi:idLo` to `target[at, at + 16)`. */
-export function writeSessionPassword(
+export function writePublicPassword(
   idHi: number,
   idLo: number,
   target: Uint8Array,
@@ -34,16 +34,7 @@ export function writeSessionPassword(
   }
 }
 
-/** Whether `passwd` is the password of this session. Session 0 has none. */
-export function isSessionPassword(idHi: number, idLo: number, passwd: Uint8Array | null): boolean {
-  if (passwd === null || passwd.length !== passwordBytes) return false;
-  if (idHi === 0 && idLo === 0) return false;
-  writeSessionPassword(idHi, idLo, expected, 0);
-  return expected.every((byte, i) => byte === passwd[i]);
-}
-
 // The multiplier 0x5DEECE66D of java.util.Random, in two halves of 24 bits.
 const multiplierHigh = 0x5de;
 const multiplierLow = 0xece66d;
 const two24 = 0x1000000;
-const expected = new Uint8Array(passwordBytes);
