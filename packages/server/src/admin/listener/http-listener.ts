@@ -13,7 +13,7 @@ import type { ListenResult } from '../channel/server-queries.ts';
 import { startBodyDeadline } from './body-deadline.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { probe } from './probes.ts';
-import { needsTls, RequestRules } from './request-rules.ts';
+import { needsTls, type RequestLink, RequestRules } from './request-rules.ts';
 import {
   endGently,
   refuseMalformed,
@@ -42,7 +42,7 @@ export class HttpListener {
     this.#admin = admin;
     this.#route = route;
     this.#limits = new ConnectionLimits(admin.settings.portDescriptors);
-    this.#rules = new RequestRules(port.kind, admin.settings);
+    this.#rules = new RequestRules(port, admin.settings);
     admin.main.on('memberHosts', (hosts) => this.#rules.setMemberHosts(hosts));
     const { idleTimeoutMs } = admin.settings;
     this.#http = http.createServer({
@@ -91,12 +91,21 @@ export class HttpListener {
   #onConnection(socket: net.Socket): void {
     socket.on('error', () => socket.destroy());
     const { remoteAddress, remotePort: port } = socket;
+    const localAddress = plainAddress(socket.localAddress ?? '');
     if (remoteAddress === undefined || port === undefined) return void socket.destroy();
     const address = plainAddress(remoteAddress);
     const isAdmitted = this.#limits.add(socket, address);
     const serve = (stream: net.Socket, ids: readonly Id[]): void => {
       const secure = stream !== socket;
-      this.#connections.set(stream, { address, port, ids, isAdmitted, secure, unanswered: 0 });
+      this.#connections.set(stream, {
+        address,
+        localAddress,
+        port,
+        ids,
+        isAdmitted,
+        secure,
+        unanswered: 0,
+      });
       // Node calls this after the last response.
       stream.destroySoon = () => endGently(stream);
       this.#http.emit('connection', stream);
@@ -130,6 +139,8 @@ export class HttpListener {
     startBodyDeadline(request, response, settings.idleTimeoutMs);
     if (!connection.isAdmitted) response.setHeader('Connection', 'close');
     if (this.#rules.lacksTls(connection)) return sendError(response, needsTls());
+    const unknownHost = this.#rules.checkHost(request, connection);
+    if (unknownHost !== null) return sendError(response, unknownHost);
     // Probes are exempt from the limits: otherwise a flood would get the server restarted.
     const answer = this.#port.kind === 'admin' ? probe(request, health) : null;
     if (answer !== null) return sendJson(response, answer.status, answer.body);
@@ -142,7 +153,7 @@ export class HttpListener {
   }
 }
 
-interface Connection extends Visitor {
+interface Connection extends Visitor, RequestLink {
   readonly isAdmitted: boolean;
   unanswered: number;
 }

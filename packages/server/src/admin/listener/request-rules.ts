@@ -12,18 +12,22 @@ import { isLoopback, type Visitor } from '../base/visitor.ts';
  */
 export class RequestRules {
   readonly #kind: HttpPort['kind'];
+  readonly #portHost: string;
   readonly #options: RuleOptions;
   #hosts: ReadonlySet<string> = new Set();
 
-  constructor(kind: HttpPort['kind'], options: RuleOptions) {
+  constructor({ kind, host }: Pick<HttpPort, 'kind' | 'host'>, options: RuleOptions) {
     this.#kind = kind;
+    this.#portHost = host;
     this.#options = options;
     this.setMemberHosts([]);
   }
 
   /** Sets the names of the members, which are accepted in `Host`. */
   setMemberHosts(hosts: readonly string[]): void {
-    this.#hosts = new Set([hostname(), ...this.#options.hosts, ...hosts].map(canonical));
+    const [machine, short = ''] = [hostname(), ...hostname().split('.', 1)];
+    const own = ['', 'localhost', machine, short, this.#portHost];
+    this.#hosts = new Set([...own, ...this.#options.hosts, ...hosts].map(canonical));
   }
 
   /** Whether a connection must be refused for want of TLS, before anything is answered. */
@@ -33,7 +37,27 @@ export class RequestRules {
   }
 
   /**
-   * Returns the reason to refuse a request, or null.
+   * Returns the reason to refuse a request for its `Host`, or null. With a name whose address an
+   * attacker controls, the attacker's page would be of this origin.
+   *
+   * Any machine nearby can announce a name without a dot or in `.local`, and point it at loopback.
+   * Loopback therefore answers only under the server's own names. A browser checks the name of a
+   * certificate itself.
+   */
+  checkHost(request: RequestHead, { localAddress, secure }: RequestLink): ApiError | null {
+    const { host = '' } = request.headers;
+    const name = canonical(host.replace(/:\d*$/, ''));
+    const isAddress = isIPv4(name) || /^\[[\da-f:.]+\]$/.test(name);
+    if (isAddress || name.endsWith('.localhost') || this.#hosts.has(name)) return null;
+    const isOnLoopback = isLoopback(localAddress) && !secure;
+    if (!isOnLoopback && /^[^.]*$|\.(local|internal|svc)$/.test(name)) return null;
+    // A proxy beside the server can pass probes and scrapes to loopback, under a service's name.
+    const hasOnlyLoopback = isOnLoopback && !['0.0.0.0', '::'].includes(this.#portHost);
+    return !hasOnlyLoopback && this.#isMonitoring(request) ? null : unknownHost(host);
+  }
+
+  /**
+   * Returns the reason to refuse a request that has passed `checkHost`, or null.
    *
    * @param addresses that of the connection, and the forwarded one
    * @param isCertified whether the connection has proved an identity with a certificate
@@ -46,9 +70,6 @@ export class RequestRules {
     if (this.#kind === 'metrics') return onlyMetrics();
     if (isRead && /^\/health\/[a-z-]+$/.test(path)) return null;
     const { commandPath, openTo } = this.#options;
-    const { host = '' } = headers;
-    const isProbe = isRead && probeCommands.some((name) => path === `${commandPath}/${name}`);
-    if (!isProbe && !this.#isKnownHost(host)) return unknownHost(host);
     if (!isRead && isFromOtherOrigin(headers)) return otherOrigin();
     const isLocal = addresses.every(isLoopback);
     // `meerkat status` works for every user of the machine, who cannot read the member's keys.
@@ -63,16 +84,23 @@ export class RequestRules {
     return method === 'POST' && !bodyTypes.includes(type.trim()) ? badContentType() : null;
   }
 
-  /** With a name whose DNS an attacker controls, the attacker's page would be of this origin. */
-  #isKnownHost(header: string): boolean {
-    const name = canonical(header.replace(/:\d*$/, ''));
-    if (isIPv4(name) || /^\[[\da-f:.]+\]$/.test(name) || !name.includes('.')) return true;
-    return /\.(local|localhost|internal|svc)$/.test(name) || this.#hosts.has(name);
+  #isMonitoring({ method, url = '' }: RequestHead): boolean {
+    if (this.#kind === 'metrics') return true;
+    const [path = ''] = url.split('?', 1);
+    const isProbe = probeCommands.some((name) => path === `${this.#options.commandPath}/${name}`);
+    const isRead = method === 'GET' || method === 'HEAD';
+    return isRead && (isProbe || /^\/(metrics|health\/[a-z-]+)$/.test(path));
   }
 }
 
 /** The settings of the rules. */
 export type RuleOptions = Pick<AdminOptions, 'commandPath' | 'openTo' | 'hosts'>;
+
+/** The server's end of the connection of a request. */
+export interface RequestLink {
+  readonly localAddress: string;
+  readonly secure: boolean;
+}
 
 /** A request without its body. */
 export type RequestHead = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
