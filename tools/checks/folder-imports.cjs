@@ -35,7 +35,7 @@ const engine = {
   connections: ['base', 'rules', 'sessions', 'watches'],
   authentication: ['base', 'access', 'connections', 'transactions'],
   database: ['base', 'access', 'sessions', 'storage', 'transactions', ...tree],
-  'requests/reads': ['base', 'access', 'connections', 'transactions', ...tree, 'watches'],
+  'requests/reads': ['base', 'access', 'connections', 'rules', 'transactions', ...tree, 'watches'],
   'requests/writes': [
     'base',
     'access',

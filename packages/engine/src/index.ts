@@ -54,6 +54,7 @@ export { ClientIntake } from './requests/client-intake.ts';
 export type { CostObserver } from './requests/dispatch-host.ts';
 export { operationName } from './requests/operations.ts';
 export type { ClientRules } from './rules/client-rules.ts';
+export { type Caller, hiddenPrefixLength } from './rules/path-visibility.ts';
 export { recordPath } from './rules/record-path.ts';
 export { reservedPaths } from './rules/reservations.ts';
 export * from './rules/rule-format.ts';

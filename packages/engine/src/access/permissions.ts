@@ -21,6 +21,7 @@ export class Permissions {
   readonly #limits: Thresholds;
   readonly #clients = new WeakMap<readonly Id[], KnownClient>();
   readonly #indexes = new WeakMap<readonly Acl[], AclIndex>();
+  readonly #namedEntries = new WeakMap<readonly Acl[], readonly Acl[]>();
 
   constructor(
     schemes: Schemes,
@@ -57,6 +58,16 @@ export class Permissions {
     let granted = 0;
     for (const { perms } of acl) granted |= perms;
     return (granted & Perms.all & ~this.#cachedPermissions(acl, ids)) !== 0;
+  }
+
+  /** Like `isPermitted`, but without the entries for `world:anyone`. */
+  isPermittedByName(acl: readonly Acl[], perms: number, ids: readonly Id[]): boolean {
+    let named = this.#namedEntries.get(acl);
+    if (named === undefined) {
+      named = acl.filter(({ id }) => !isAnyone(id));
+      this.#namedEntries.set(acl, named);
+    }
+    return named.length > 0 && this.isPermitted(named, perms, ids);
   }
 
   /** Whether no ACL applies to `ids`: they are those of a superuser, or `skipACL` is set. */

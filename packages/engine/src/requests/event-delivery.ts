@@ -6,6 +6,7 @@ import { writeNotification } from '../connections/notification.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
 import type { EventSink } from '../transactions/watch-trigger.ts';
 import type { DispatchHost } from './dispatch-host.ts';
+import { mayLearnPath } from './reads/recursive-events.ts';
 
 /** Delivers watch events to connections, and charges them to the client that has caused them. */
 export class EventDelivery implements EventSink {
@@ -23,7 +24,7 @@ export class EventDelivery implements EventSink {
     this.#connections = connections;
   }
 
-  /** See `EventSink`: sends a watch event, if the client may read the znode. */
+  /** See `EventSink`: sends a watch event, if the client may read the znode and learn its path. */
   deliver(
     watcher: number,
     type: EventType,
@@ -32,6 +33,7 @@ export class EventDelivery implements EventSink {
     end: number,
     zxid: number,
     acl: readonly Acl[],
+    isFromAncestor: boolean,
   ): void {
     this.#count = zxid === this.#zxid ? this.#count + 1 : 1;
     this.#zxid = zxid;
@@ -39,6 +41,9 @@ export class EventDelivery implements EventSink {
     if (connection === null || connection.phase !== ConnectionPhase.open) return;
     if (!this.#state.permissions.isPermitted(acl, Perms.read, connection.authIds)) return;
     if (connection.rules?.mayNotify(type, bytes, start, end) === false) return;
+    if (isFromAncestor && !mayLearnPath(this.#state, connection, type, bytes, start, end, acl)) {
+      return;
+    }
     const writer = this.#host.replies.outbox(connection);
     const before = writer.length;
     writeNotification(writer, type, bytes, start, end, zxid);

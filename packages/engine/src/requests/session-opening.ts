@@ -164,6 +164,7 @@ export class SessionOpening {
         ? sessions.createLocal(sessionTimeoutMs, nowMs)
         : sessions.create(sessionTimeoutMs, nowMs);
     sessions.setCreator(session, address);
+    if (session.isLocal) session.startZxid = this.#state.lastProcessedZxid;
     connection.hasCreatedSession = true;
     this.#host.counters.countOperation(OpCode.createSession);
     this.#host.connections.attach(connection, session);

@@ -23,6 +23,8 @@ export class Session {
    * (`LocalSessionTracker.java`).
    */
   isLocal = false;
+  /** The state in which it has begun; null if that is before the snapshot, or not applied yet. */
+  startZxid: number | null = null;
   /** Sequence number of its newest transaction in the log; 0 for none. */
   newestPendingSequence = 0;
   /** The zxid of its newest create of an ephemeral znode that this replica has prepared, or 0. */

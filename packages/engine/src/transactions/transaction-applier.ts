@@ -174,8 +174,7 @@ export class TransactionApplier {
       case OpCode.setACL:
         return this.#setAcl(reply);
       case OpCode.createSession:
-        this.#state.sessions.restore(this.#sessionHi, this.#sessionLo, this.#reader.readInt());
-        return ErrorCode.ok;
+        return this.#createSession();
       case OpCode.closeSession:
         return this.#closeSession();
       case OpCode.error:
@@ -280,9 +279,19 @@ export class TransactionApplier {
     readPath(this.#reader, change.path);
     change.aclId = this.#readAclId();
     change.version = this.#reader.readInt();
+    change.view = this.#reader.view;
+    this.#watches.beforeAclChange(change);
     const error = tree.setAcl(change);
     if (error === ErrorCode.ok && reply !== null) tree.encoder.writeStat(reply, tree.changedNode);
     return error;
+  }
+
+  #createSession(): ErrorCode {
+    const { sessions } = this.#state;
+    const session = sessions.restore(this.#sessionHi, this.#sessionLo, this.#reader.readInt());
+    // An upgraded session has begun earlier.
+    session.startZxid ??= this.#change.zxid;
+    return ErrorCode.ok;
   }
 
   /** Closes a session: deletes the listed znodes, then all others that it owns. */

@@ -1,7 +1,8 @@
 import { type Acl, EventType, type Zxid } from '@meerkat/protocol';
 import { type NodeId, noNode, rootNode, type ZnodeChange } from '../tree/tree.ts';
 import { openAcl, openAclId } from '../tree/znodes/acl-table.ts';
-import type { AclOf, WatcherId, WatchSink, ZnodeEvent } from '../watches/watch-table.ts';
+import { aclReplaced, type ChangeType } from '../watches/change-block.ts';
+import type { AclOf, WatcherId, WatchSink } from '../watches/watch-table.ts';
 import type { ReplicaState } from './replica-state.ts';
 
 /**
@@ -71,6 +72,12 @@ export class WatchTrigger implements WatchSink {
     this.#keepAcls(node);
   }
 
+  /** Records the ACL that a setACL replaces. It fires no watch. */
+  beforeAclChange({ bytes, view, path, zxid }: ZnodeChange): void {
+    const node = this.#state.tree.znodes.find(bytes, path.start, path.end);
+    if (node !== noNode) this.#record(aclReplaced, node, view, path.start, path.end, zxid);
+  }
+
   /** Fires the watches of a deleted znode and its parent. */
   deleted(path: Uint8Array, start: number, end: number, zxid: Zxid): void {
     const { watches } = this.#state;
@@ -86,10 +93,11 @@ export class WatchTrigger implements WatchSink {
     end: number,
     zxid: number,
     aclOf: AclOf,
+    isFromAncestor: boolean,
   ): void {
     if (++this.#count > this.#state.limits.transactionEventsMax && !this.#admit(watcher)) return;
     const acl = aclOf === 0 ? this.#nodeAcl : this.#parentAcl;
-    this.#events.deliver(watcher, type, bytes, start, end, zxid, acl);
+    this.#events.deliver(watcher, type, bytes, start, end, zxid, acl, isFromAncestor);
   }
 
   /** Disconnects a watcher with too many events. Clients expect to miss events only then. */
@@ -104,7 +112,7 @@ export class WatchTrigger implements WatchSink {
   }
 
   #record(
-    type: ZnodeEvent,
+    type: ChangeType,
     node: NodeId,
     path: DataView,
     start: number,
@@ -114,8 +122,8 @@ export class WatchTrigger implements WatchSink {
     const { recentChanges, tree } = this.#state;
     if (!recentChanges.keeps(zxid)) return;
     const { znodes } = tree;
-    const isOfData = type === EventType.nodeDataChanged;
-    const parentAclId = isOfData ? openAclId : znodes.aclId(znodes.parentOf(node));
+    const changesParent = type === EventType.nodeCreated || type === EventType.nodeDeleted;
+    const parentAclId = changesParent ? znodes.aclId(znodes.parentOf(node)) : openAclId;
     recentChanges.add(type, path, start, end, zxid, znodes.aclId(node), parentAclId);
   }
 
@@ -145,6 +153,7 @@ export interface EventSink {
     end: number,
     zxid: number,
     acl: readonly Acl[],
+    isFromAncestor: boolean,
   ): void;
 }
 

@@ -1,4 +1,5 @@
 import { type Acl, copyBytes } from '@meerkat/protocol';
+import type { ZnodeEvent } from './watch-table.ts';
 
 /**
  * Consecutive changes of znodes in one array. A change is addressed by its offset, and consists of
@@ -54,7 +55,7 @@ export class ChangeBlock {
     return this.#view.getFloat64(at, true);
   }
 
-  /** `nodeCreated`, `nodeDeleted` or `nodeDataChanged`. */
+  /** `nodeCreated`, `nodeDeleted`, `nodeDataChanged` or `aclReplaced`. */
   type(at: number): number {
     return this.#view.getInt32(at + 16, true) & 3;
   }
@@ -69,6 +70,12 @@ export class ChangeBlock {
     return at + changeHeadBytes + (this.#view.getInt32(at + 16, true) >>> 2);
   }
 }
+
+/** The type of a setACL, which has no event. The change has the former ACL. */
+export const aclReplaced = 0;
+
+/** The types of changes. */
+export type ChangeType = ZnodeEvent | typeof aclReplaced;
 
 /** Size of a change without its path, bytes. */
 export const changeHeadBytes = 20;

@@ -1,6 +1,5 @@
 import { type AclTable, openAclId } from '../tree/znodes/acl-table.ts';
-import { ChangeBlock, changeHeadBytes } from './change-block.ts';
-import type { ZnodeEvent } from './watch-table.ts';
+import { ChangeBlock, type ChangeType, changeHeadBytes } from './change-block.ts';
 
 /**
  * The latest changes of the tree as watches see them: zxid, path, type and the ACLs of that moment,
@@ -57,7 +56,7 @@ export class RecentChanges {
 
   /** Adds a change of the znode `path[start, end)`. Its ACLs must still be in the table. */
   add(
-    type: ZnodeEvent,
+    type: ChangeType,
     path: DataView,
     start: number,
     end: number,

@@ -41,6 +41,7 @@ export interface WatchSink {
    * remove watches, but not report changes.
    *
    * @param bytes contains the path in `bytes[start, end)`: the array of the reported change
+   * @param isFromAncestor whether only recursive watches on ancestors of the path have fired
    */
   deliver(
     watcher: WatcherId,
@@ -50,6 +51,7 @@ export interface WatchSink {
     end: number,
     zxid: Zxid,
     aclOf: AclOf,
+    isFromAncestor: boolean,
   ): void;
 }
 
@@ -338,8 +340,9 @@ export class WatchTable {
     if (this.#data.watchCount === 0) return;
     this.#watchers.begin();
     this.#data.take(this.#watchers, this.#pathHash.of(bytes, start, end), bytes, start, end);
+    const ofPathCount = this.#watchers.count;
     this.#data.takeAncestors(this.#watchers, bytes, start, end);
-    this.#deliver(type, bytes, start, end, zxid, AclOf.node, sink);
+    this.#deliver(type, bytes, start, end, zxid, AclOf.node, sink, ofPathCount);
   }
 
   #fireParent(bytes: Uint8Array, start: number, end: number, zxid: Zxid, sink: WatchSink): void {
@@ -352,6 +355,7 @@ export class WatchTable {
     this.#deliver(type, bytes, start, parentEnd, zxid, AclOf.parent, sink);
   }
 
+  /** @param ofPathCount number of the first watchers, which watch the path itself */
   #deliver(
     type: ZnodeEvent,
     bytes: Uint8Array,
@@ -360,6 +364,7 @@ export class WatchTable {
     zxid: Zxid,
     aclOf: AclOf,
     sink: WatchSink,
+    ofPathCount: number = this.#watchers.count,
   ): void {
     assert(!this.#isFiring, 'a sink does not fire watches', start, end);
     const { count, watchers } = this.#watchers;
@@ -367,7 +372,7 @@ export class WatchTable {
     this.firedCounts[type].add(count);
     this.#isFiring = true;
     for (let i = 0; i < count; i++) {
-      sink.deliver(watchers[i] as number, type, bytes, start, end, zxid, aclOf);
+      sink.deliver(watchers[i] as number, type, bytes, start, end, zxid, aclOf, i >= ofPathCount);
     }
     this.#isFiring = false;
   }

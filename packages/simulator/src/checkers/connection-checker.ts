@@ -335,7 +335,10 @@ export class ConnectionChecker implements ConnectionTap {
     this.#onAnswered(expected.sentMs);
     const replay = this.#replay;
     this.#replay = null;
-    if (err === 0 && replay?.isConfirmed(this.name, zxid, this.#host.history.allowances) === true) {
+    if (
+      err === 0 &&
+      replay?.isConfirmed(this.name, zxid, this.#host.history, session.caller) === true
+    ) {
       this.#beginReplay(replay);
       return this.checkEventsUpTo(replay.throughZxid);
     }

@@ -1,8 +1,9 @@
-import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, replayedWatchesZxid } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
-import type { Allowances } from '../allowances/allowances.ts';
 import type { ModelRead } from '../model/model-reads.ts';
+import { type ModelCaller, may } from '../model/model-tree.ts';
 import type { ModelWatches } from '../model/model-watches.ts';
+import type { ModelHistory } from './model-history.ts';
 
 /** The state of a member when a client sends it its persistent watches. */
 export interface ReplayReach {
@@ -56,14 +57,43 @@ export class ReplayChecker {
    * Returns whether a successful reply confirms a replay.
    * @throws Violation when it should, and does not
    */
-  isConfirmed(connection: string, zxid: number, allowances: Allowances): boolean {
+  isConfirmed(
+    connection: string,
+    zxid: number,
+    history: ModelHistory,
+    caller: ModelCaller,
+  ): boolean {
     if (zxid === replayedWatchesZxid) return true;
     const detail = (): string =>
       `${connection} was answered at ${formatZxid(zxid)} for ${formatZxid(this.afterZxid)}`;
     demand(!this.#hasBegun, 'a replay is complete or empty', detail);
     const passes =
-      !this.#isInReach || (this.#hasTightLimits && allowances.allow('no-replay-at-tight-limits'));
+      !this.#isInReach ||
+      history.isLocalAt(history.at(history.indexAt(this.afterZxid)), caller.session) ||
+      this.#meetsClosedAcl(history, caller) ||
+      (this.#hasTightLimits && history.allowances.allow('no-replay-at-tight-limits'));
     demand(passes, 'missed events in reach are replayed', detail);
+    return false;
+  }
+
+  /** Whether a missed change has an event, and its znode or an ancestor has been closed since. */
+  #meetsClosedAcl(history: ModelHistory, caller: ModelCaller): boolean {
+    const { persistent, recursive } = this.#request;
+    const paths: string[] = [];
+    const last = history.indexAt(history.last.zxid);
+    for (let index = history.indexAt(this.afterZxid) + 1; index <= last; index++) {
+      const { changes, tree } = history.at(index);
+      const watched = changes.filter(({ path }) =>
+        [...persistent, ...recursive].some((root) => isInSubtree(path, root)),
+      );
+      if (watched.some(({ ancestorAcls }) => ancestorAcls.some((acl) => !may(acl, 1, caller)))) {
+        return true;
+      }
+      paths.push(...watched.map(({ path }) => path));
+      for (const [closed, { acl }] of tree) {
+        if (!may(acl, 1, caller) && paths.some((path) => isInSubtree(path, closed))) return true;
+      }
+    }
     return false;
   }
 }

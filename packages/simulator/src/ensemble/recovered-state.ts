@@ -3,7 +3,7 @@ import { noNode } from '@meerkat/engine';
 import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
 import { demand, ScriptedClient } from '@meerkat/world';
 import type { ModelHistory, ModelVersion } from '../checkers/model-history.ts';
-import { deleteUnused } from '../model/model-tree.ts';
+import { deleteUnused, may } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
 import { setWatches } from '../model/operations.ts';
 import type { RecoveredCopy } from './recovered-copy.ts';
@@ -22,6 +22,13 @@ export function checkMissedEvents(
   lastZxid: number,
 ): void {
   const client = ScriptedClient.open(copy);
+  const early = client.call(...setWatches(copy.snapshotZxid, { recursive: ['/'] }));
+  const isSkipped = early.zxid !== replayedWatchesZxid;
+  demand(isSkipped, 'a replay has nothing from before its session', () => copy.name);
+  client.takeEvents();
+  // The client stands for one whose session is as old as the history.
+  for (const session of copy.replica.state.sessions.all()) session.startZxid = 0;
+  const { tree } = history.at(history.indexAt(lastZxid));
   const first = Math.max(0, history.indexAt(copy.snapshotZxid) - 1);
   let missed: string[] = [];
   for (let index = history.indexAt(lastZxid); index >= first; index--) {
@@ -36,15 +43,26 @@ export function checkMissedEvents(
     demand(isRight, 'a recovered server replays all missed events, or none', () => {
       return `${copy.name} tells [${told.join()}] after ${formatZxid(version.zxid)}, not [${due.join()}]`;
     });
+    for (const { path } of events) {
+      const acl = tree.get(path)?.acl;
+      const isReadable = acl === undefined || may(acl, 1, anonymous);
+      demand(
+        isReadable,
+        'a replay shows no znode that is closed by now',
+        () => `${copy.name}: ${path}`,
+      );
+    }
     missed = [...eventsOf(version), ...missed];
   }
   client.disconnect();
 }
 
+const anonymous = { session: '', digestId: '' };
+
 function eventsOf({ changes, zxid }: ModelVersion): string[] {
   const watches = new ModelWatches();
   watches.add('recursive', '/');
-  const events = changes.flatMap((change) => watches.fire(change, { session: '', digestId: '' }));
+  const events = changes.flatMap((change) => watches.fire(change, anonymous));
   return events.map((event) => `${event} ${formatZxid(zxid)}`);
 }
 

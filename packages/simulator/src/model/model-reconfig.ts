@@ -2,6 +2,7 @@ import { ErrorCode } from '@meerkat/protocol';
 import { Electorate } from './electorate.ts';
 import { formatMembers, type ModelMembers, readMembers } from './model-members.ts';
 import {
+  aclsAbove,
   type ModelCaller,
   type ModelChange,
   type ModelOutcome,
@@ -50,7 +51,12 @@ export function applyReconfig(
   if (caller.digestId !== superDigest) return refuse(ErrorCode.noAuth);
   const text = formatMembers({ ...after, version: zxid });
   const next = configured(tree, text, timeMs);
-  const change: ModelChange = { kind: 'data', path: configPath, acl: node.acl, parentAcl: [] };
+  const change: ModelChange = {
+    kind: 'data',
+    path: configPath,
+    acl: node.acl,
+    ancestorAcls: aclsAbove(tree, configPath),
+  };
   return {
     err: 0,
     tree: next,

@@ -111,7 +111,8 @@ export interface ModelChange {
   readonly kind: 'create' | 'delete' | 'data';
   readonly path: string;
   readonly acl: readonly Acl[];
-  readonly parentAcl: readonly Acl[];
+  /** The ACLs of its ancestors, from the parent up to the root. */
+  readonly ancestorAcls: readonly (readonly Acl[])[];
 }
 
 /** The client of a write, and the time. */
@@ -338,7 +339,12 @@ function applySetData(
   const raised = raiseTo > node.version ? raiseTo : nextVersion(node.version);
   const next = { ...node, data, version: raised, mzxid: zxid, mtime: timeMs };
   const after = new Map(tree).set(path, next);
-  const change: ModelChange = { kind: 'data', path, acl: node.acl, parentAcl: open };
+  const change: ModelChange = {
+    kind: 'data',
+    path,
+    acl: node.acl,
+    ancestorAcls: aclsAbove(tree, path),
+  };
   return { err: 0, tree: after, changes: [change], body: { stat: statOf(after, path) } };
 }
 
@@ -425,7 +431,12 @@ function applyCreate(
       pzxid: zxid,
     });
   }
-  const change: ModelChange = { kind: 'create', path: name, acl, parentAcl: parent.acl };
+  const change: ModelChange = {
+    kind: 'create',
+    path: name,
+    acl,
+    ancestorAcls: aclsAbove(tree, name),
+  };
   const body = type === OpCode.create ? { path: name } : { path: name, stat: statOf(after, name) };
   return { err: 0, tree: after, changes: [change], body };
 }
@@ -500,8 +511,14 @@ function removeNode(
   after.delete(path);
   return {
     tree: after,
-    changes: [{ kind: 'delete', path, acl: node.acl, parentAcl: parent.acl }],
+    changes: [{ kind: 'delete', path, acl: node.acl, ancestorAcls: aclsAbove(tree, path) }],
   };
+}
+
+/** Returns `ModelChange.ancestorAcls`. */
+export function aclsAbove(tree: ModelTree, path: string): (readonly Acl[])[] {
+  const parent = parentOf(path) as string;
+  return path === '/' ? [] : [(tree.get(parent) as ModelNode).acl, ...aclsAbove(tree, parent)];
 }
 
 /** The Stat of a znode as clients see it. */

@@ -42,7 +42,7 @@ export class ModelWatches {
    * out.
    */
   fire(change: ModelChange, caller: ModelCaller): string[] {
-    const { kind, path, acl, parentAcl } = change;
+    const { kind, path, acl, ancestorAcls } = change;
     const parent = path.slice(0, path.lastIndexOf('/')) || '/';
     const events: string[] = [];
     const emit = (isWatched: boolean, of: typeof acl, event: string): void => {
@@ -50,28 +50,36 @@ export class ModelWatches {
       if (may(of, 1, caller)) events.push(event);
       else this.withheld += 1;
     };
+    const data = this.#takeData(path) || this.#isFiredFromAbove(change, caller);
     if (kind === 'data') {
-      emit(this.#takeData(path), acl, `3 ${path}`);
+      emit(data, acl, `3 ${path}`);
       return events;
     }
-    const data = this.#takeData(path);
     if (kind === 'create') {
       emit(data, acl, `1 ${path}`);
     } else {
       const child = this.#takeChild(path);
       emit(data || child, acl, `2 ${path}`);
     }
-    emit(this.#takeChild(parent), parentAcl, `4 ${parent}`);
+    emit(this.#takeChild(parent), ancestorAcls[0] ?? [], `4 ${parent}`);
     return events;
   }
 
   #takeData(path: string): boolean {
     const once = this.#watches.delete(`data ${path}`);
-    if (this.#watches.has(`persistent ${path}`)) return true;
-    for (let at = path; ; at = at.slice(0, at.lastIndexOf('/')) || '/') {
-      if (this.#watches.has(`recursive ${at}`)) return true;
-      if (at === '/') return once;
+    return once || this.isSet('persistent', path) || this.isSet('recursive', path);
+  }
+
+  /** Whether a recursive watch is on an ancestor below which the caller may learn each name. */
+  #isFiredFromAbove({ path, acl, ancestorAcls }: ModelChange, caller: ModelCaller): boolean {
+    let [at, own] = [path, acl];
+    for (const parentAcl of ancestorAcls) {
+      const named = own.filter(({ id }) => id.scheme !== 'world');
+      if (!may(parentAcl, 1, caller) && !may(named, 1, caller)) return false;
+      [at, own] = [at.slice(0, at.lastIndexOf('/')) || '/', parentAcl];
+      if (this.isSet('recursive', at)) return true;
     }
+    return false;
   }
 
   #takeChild(path: string): boolean {

@@ -60,6 +60,14 @@ export const replayMutants: readonly Mutant[] = [
     replace: 'false &&',
   },
   {
+    name: 'replay-before-session',
+    fault: 'a replay has events from before the session',
+    detectedBy: { violation: 'a replay has nothing from before its session' },
+    file: 'engine/requests/reads/watch-replay.js',
+    find: 'this.#connection.session?.startZxid ?? 0',
+    replace: '0',
+  },
+  {
     name: 'replay-beyond-reach',
     fault: 'a replay starts with the oldest change that is left',
     detectedBy: { violation: 'a recovered server replays all missed events, or none' },

@@ -27,12 +27,11 @@ function start(options: InProcessServerOptions = {}) {
   writer.call(...auth('digest', credentials), SpecialXid.auth);
   const write = (...operations: Operation[]): number =>
     Math.max(...operations.map((operation) => writer.call(...operation).zxid));
+  const sessions = Array.from({ length: 20 }, () => ScriptedClient.open(server).session);
+  /** Reconnects an anonymous client whose session is older than all znodes. */
+  const returning = () => ScriptedClient.open(server, { session: sessions.pop() ?? null });
   const startZxid = write(create('/a'));
-  const replay = (
-    lists: WatchLists,
-    afterZxid = startZxid,
-    client = ScriptedClient.open(server),
-  ) => {
+  const replay = (lists: WatchLists, afterZxid = startZxid, client = returning()) => {
     const { zxid, err } = client.call(...setWatches(afterZxid, lists));
     assert.equal(err, 0);
     const events = client.takeEvents();
@@ -44,7 +43,7 @@ function start(options: InProcessServerOptions = {}) {
     if (!isComplete) assert.deepEqual(events, []);
     return isComplete ? events.map(({ type, path }) => `${type} ${path}`) : null;
   };
-  return { server, writer, write, startZxid, replay, missed };
+  return { server, writer, write, startZxid, returning, replay, missed };
 }
 
 const below: WatchLists = { recursive: ['/a'] };
@@ -67,9 +66,9 @@ test('a replay has the events, the order and the zxids that a connected client h
 });
 
 test('the missed events precede the reply, and later ones follow it', () => {
-  const { server, write, startZxid } = start();
+  const { write, startZxid, returning } = start();
   write(create('/a/b'));
-  const client = ScriptedClient.open(server);
+  const client = returning();
   client.take();
   client.send(...setWatches(startZxid, below));
   write(remove('/a/b'));
@@ -82,13 +81,48 @@ test('the ACLs at the time of a change decide, also after they have left the tre
   write(
     setAcl('/a', secret),
     setData('/a', ''),
-    create('/a/open'),
+    create('/a/closed', { acl: secret }),
     setAcl('/a', acl('world', 'anyone')),
+    create('/a/open'),
   );
   const lists = { ...below, persistent: ['/a'] };
-  assert.deepEqual(missed(lists), ['4 /a', '4 /a', '1 /a/open']);
-  assert.equal(missed(lists, startZxid, writer)?.length, 7);
+  assert.deepEqual(missed(lists), ['4 /a', '4 /a', '1 /a/open', '4 /a']);
+  assert.equal(missed(lists, startZxid, writer)?.length, 9);
 });
+
+test('a new session gets no replay of the time before it', () => {
+  const { server, write, missed, startZxid } = start();
+  write(create('/a/b'));
+  const client = ScriptedClient.open(server);
+  const { zxid } = client.call(...exists('/a'));
+  write(create('/a/c'));
+  assert.equal(missed(below, startZxid, client), null);
+  assert.deepEqual(missed(below, zxid, client), ['1 /a/c']);
+});
+
+const open = acl('world', 'anyone');
+const closedParent = create('/a/b', { acl: secret });
+for (const [reason, operations] of Object.entries({
+  'is closed by now': [create('/a/b'), setAcl('/a/b', secret)],
+  'is below a znode that is closed by now': [create('/a/b'), setAcl('/a', secret)],
+  'was below a closed znode that is open by now': [
+    closedParent,
+    create('/a/b/c'),
+    remove('/a/b/c'),
+    setAcl('/a/b', open),
+  ],
+  'was below a closed znode that is deleted by now': [
+    closedParent,
+    multi([create('/a/b/c'), remove('/a/b/c'), remove('/a/b')]),
+  ],
+})) {
+  test(`only the owner gets a replay with a znode that ${reason}`, () => {
+    const { writer, write, missed, startZxid } = start();
+    write(...operations);
+    assert.equal(missed(), null);
+    assert.equal(missed(below, startZxid, writer)?.[0], '1 /a/b');
+  });
+}
 
 test('a replay over the limit of events or bytes sends nothing, and the watch is set', () => {
   for (const limits of [{ replayEventsMax: 3 }, { replayBytesMax: 110 }]) {
@@ -160,8 +194,13 @@ test('a connection cannot have the changes searched again and again', () => {
 });
 
 /** Lets ten clients ask for a replay. Returns how many get it before a later read is answered. */
-function replaysBeforeRead({ server, writer, startZxid }: ReturnType<typeof start>): number {
-  const clients = Array.from({ length: 10 }, () => ScriptedClient.open(server));
+function replaysBeforeRead({
+  server,
+  writer,
+  startZxid,
+  returning,
+}: ReturnType<typeof start>): number {
+  const clients = Array.from({ length: 10 }, returning);
   const replayed = (): number => clients.filter(({ received }) => received.length > 10).length;
   for (const client of clients) client.send(...setWatches(startZxid, below));
   writer.take();
@@ -189,11 +228,13 @@ test('a read waits for only one replay if that one is slow', (t) => {
 });
 
 test('a server without sessions keeps no changes', () => {
-  const { server, write } = start();
+  const server = new InProcessServer().start();
+  const writer = ScriptedClient.open(server);
+  writer.call(...create('/a'));
   const { recentChanges } = server.replica.state;
   server.advance(1000);
   assert.equal(recentChanges.blocks.length, 1);
-  write([OpCode.closeSession, () => {}]);
+  writer.call(OpCode.closeSession);
   server.advance(1000);
   assert.equal(recentChanges.blocks.length, 0);
 });

@@ -233,9 +233,9 @@ test('a confined client cannot reconfigure, raise, or hide a path behind a malfo
 
 test('the replay of missed events leaves out other subtrees', () => {
   const { server, open, superuser } = start({ kind: 'confine', client, write: ['/a'], read: [] });
+  const confined = open();
   const { lastProcessedZxid } = server.replica.state;
   for (const path of ['/a', '/a/mine', '/b', '/b/secret']) superuser.call(...create(path));
-  const confined = open();
   confined.call(...setWatches(lastProcessedZxid, { recursive: ['/'] }), -8);
   assert.deepEqual(
     confined.takeEvents().map(({ path }) => path),

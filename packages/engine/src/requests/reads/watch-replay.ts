@@ -1,15 +1,30 @@
-import { EventType, type JuteReader, type JuteWriter, Perms, type Zxid } from '@meerkat/protocol';
+import {
+  type Acl,
+  decodeUtf8,
+  EventType,
+  type JuteReader,
+  type JuteWriter,
+  Perms,
+  type Zxid,
+} from '@meerkat/protocol';
 import type { ClientConnection } from '../../connections/client-connection.ts';
 import { writeNotification } from '../../connections/notification.ts';
+import { endOfParent } from '../../rules/path-visibility.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
-import { type ChangeBlock, changeHeadBytes } from '../../watches/change-block.ts';
+import { noNode } from '../../tree/tree.ts';
+import { aclReplaced, type ChangeBlock, changeHeadBytes } from '../../watches/change-block.ts';
 import { AclOf, type WatchSink, type WatchTable } from '../../watches/watch-table.ts';
+import { mayRead } from './read-operations.ts';
+import { mayLearnPath } from './recursive-events.ts';
 import { forEachPath, skipLists } from './watch-operations.ts';
 
 /**
  * Writes the events that the persistent watches of one setWatches2 have missed: all of them, or
  * none. The recent changes fire a table that has only these watches, so the events and their order
  * are those that a connected client gets.
+ *
+ * A replay shows nothing that is hidden from the client by now. It also knows the ancestors of a
+ * znode only as they are now. If an event is in doubt for either reason, there is no replay.
  */
 export class WatchReplay implements WatchSink {
   /** Number of written events. */
@@ -24,6 +39,9 @@ export class WatchReplay implements WatchSink {
   readonly #start: number;
   /** The common start of the watched paths, which rules out most changes; null without paths. */
   #prefix: Uint8Array | null = null;
+  /** The ancestors of the paths in the events of recursive watches. */
+  readonly #ancestors = new Set<string>();
+  #hasHiddenEvent = false;
   // The change that is firing.
   #block: ChangeBlock | null = null;
   #at = 0;
@@ -45,12 +63,13 @@ export class WatchReplay implements WatchSink {
   /**
    * @param reader positioned at a valid SetWatches2 record
    * @returns false, with nothing written, when the changes do not reach back to its `relativeZxid`
-   *   or exceed a limit
+   *   or exceed a limit, when that is before the session, or when an event may be hidden
    */
   run(reader: JuteReader): boolean {
     const { completeAfterZxid, blocks } = this.#state.recentChanges;
     const afterZxid = reader.readLongAsDouble();
     if (afterZxid < completeAfterZxid) return false;
+    if (afterZxid < (this.#connection.session?.startZxid ?? 0)) return false;
     const missed = blocks.filter(({ lastZxid }) => lastZxid > afterZxid);
     if (missed.length === 0) return true;
     this.#addWatches(reader);
@@ -69,14 +88,37 @@ export class WatchReplay implements WatchSink {
     end: number,
     zxid: Zxid,
     aclOf: AclOf,
+    isFromAncestor: boolean,
   ): void {
     const acl = this.#block?.acl(this.#at, aclOf === AclOf.parent);
-    const { authIds } = this.#connection;
-    if (acl !== undefined && !this.#state.permissions.isPermitted(acl, Perms.read, authIds)) return;
-    if (this.#connection.rules?.mayNotify(type, bytes, start, end) === false) return;
+    const state = this.#state;
+    const connection = this.#connection;
+    if (this.#isDenied(acl) || connection.rules?.mayNotify(type, bytes, start, end) === false)
+      return;
+    const node = state.tree.znodes.find(bytes, start, end);
+    if (node !== noNode && !mayRead(state, connection, node)) this.#hasHiddenEvent = true;
+    if (isFromAncestor) {
+      this.#hasHiddenEvent ||= !mayLearnPath(state, connection, type, bytes, start, end, acl);
+      this.#addAncestors(bytes, start, end);
+    }
     writeNotification(this.#events, type, bytes, start, end, zxid);
     this.eventCount++;
     this.units += unitsPerEvent;
+  }
+
+  #isDenied(acl: readonly Acl[] | undefined): boolean {
+    const { authIds } = this.#connection;
+    return acl !== undefined && !this.#state.permissions.isPermitted(acl, Perms.read, authIds);
+  }
+
+  #addAncestors(bytes: Uint8Array, start: number, end: number): void {
+    for (let at = end; at > start && !this.#isOverLimit; ) {
+      at = endOfParent(bytes, start, at);
+      const path = decodeUtf8(bytes, start, at) || '/';
+      if (this.#ancestors.has(path)) return;
+      this.#ancestors.add(path);
+      this.units += (at - start) / firedBytesPerUnit;
+    }
   }
 
   #addWatches(reader: JuteReader): void {
@@ -92,7 +134,7 @@ export class WatchReplay implements WatchSink {
     }
   }
 
-  /** Returns false at a limit. */
+  /** Returns false at a limit, or at a hidden event. */
   #replayBlock(block: ChangeBlock, afterZxid: number): boolean {
     const prefix = this.#prefix;
     if (prefix === null) return true;
@@ -102,7 +144,7 @@ export class WatchReplay implements WatchSink {
       end = block.next(at);
       if (!startsWith(block.bytes, at + changeHeadBytes, end, prefix)) continue;
       if (block.zxid(at) > afterZxid) this.#fire(block, at, end);
-      if (this.#isOverLimit) return false;
+      if (this.#isOverLimit || this.#hasHiddenEvent) return false;
     }
     return !this.#isOverLimit;
   }
@@ -115,6 +157,12 @@ export class WatchReplay implements WatchSink {
     const watches = this.#watches;
     this.#at = at;
     this.units += (end - at) / firedBytesPerUnit;
+    const losesAcl = type === aclReplaced || type === EventType.nodeDeleted;
+    if (losesAcl && this.#isDenied(block.acl(at, false))) {
+      // That ACL may have hidden the names in earlier events.
+      this.#hasHiddenEvent ||= this.#ancestors.has(decodeUtf8(bytes, start, end));
+    }
+    if (type === aclReplaced) return;
     if (type === EventType.nodeCreated) watches.nodeCreated(bytes, start, end, zxid, this);
     else if (type === EventType.nodeDeleted) watches.nodeDeleted(bytes, start, end, zxid, this);
     else watches.nodeDataChanged(bytes, start, end, zxid, this);
