@@ -159,7 +159,7 @@ export class Server implements RunningServer {
     this.#files = new FileWatch(clock, this.replica);
     this.#view = new ReplicaView(this.replica, this.#clock, backups);
     const words = this.#createWordContext();
-    this.#words = new FourLetterWords(words, log, this.replica.state.rules);
+    this.#words = new FourLetterWords(words, log, this.replica.state);
     const desk = new InquiryDesk(this.#peers, words, (order) =>
       stepDown(this.replica.member, log, order),
     );

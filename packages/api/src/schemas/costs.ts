@@ -75,5 +75,8 @@ export const CostList = Type.Object({
   unmeasured: Type.Array(Type.String(), {
     description: 'The names of the members that have reported no rates',
   }),
+  hidesPaths: Type.Optional(
+    Type.Boolean({ description: 'True if some znodes are closed to the visitor, and left out' }),
+  ),
 });
 export type CostList = Static<typeof CostList>;

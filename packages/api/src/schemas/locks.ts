@@ -62,5 +62,8 @@ export const LockList = Type.Object({
   next: nullable(Type.String({ description: 'Null on the last page' })),
   locks: Type.Array(Lock),
   unlistedMembers: Type.Array(UnlistedMember),
+  hidesPaths: Type.Optional(
+    Type.Boolean({ description: 'True if some znodes are closed to the visitor, and left out' }),
+  ),
 });
 export type LockList = Static<typeof LockList>;

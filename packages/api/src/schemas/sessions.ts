@@ -89,6 +89,9 @@ const paging = {
 };
 
 const page = {
+  hidesPaths: Type.Optional(
+    Type.Boolean({ description: 'With `path`: true if some znodes are closed to the visitor' }),
+  ),
   nowMs: TimeMs,
   total: Type.Integer({ description: 'Number of matches on all pages' }),
   next: nullable(Type.String({ description: 'Null on the last page' })),

@@ -99,3 +99,11 @@ export function laxMemberText({ name, reason }: LaxMember, language: Language): 
     },
   }[reason][language];
 }
+
+/** Says that a list lacks the znodes that the visitor may not see. */
+export function hiddenPathsText(language: Language): string {
+  return {
+    en: 'Znodes that are closed to you are left out. A superuser sees all of them.',
+    zh: '未列出你无权查看的 znode。超级用户可以查看全部。',
+  }[language];
+}

@@ -3,7 +3,7 @@ import { bytesText, causeText, countText, percentText, unmeasuredText } from '@m
 import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
 import { costGroups } from './options.ts';
-import { rateText } from './session-lines.ts';
+import { hiddenLines, rateText } from './session-lines.ts';
 
 /** Returns a table each for the addresses, the users and the subtrees, unless it has no rows. */
 export function costLines(list: CostList, display: Display): string[] {
@@ -15,7 +15,12 @@ export function costLines(list: CostList, display: Display): string[] {
   const { unmeasured } = list;
   const note =
     unmeasured.length > 0 ? proseLines(unmeasuredText(unmeasured, 'en'), display, 'dim') : [];
-  return joinBlocks(...tables, tableLines(sizeColumns, list.largest ?? [], display), note);
+  return joinBlocks(
+    ...tables,
+    tableLines(sizeColumns, list.largest ?? [], display),
+    note,
+    hiddenLines(list, display),
+  );
 }
 
 function optional(title: string, cell: (cost: Cost) => string): Column<Cost> {

@@ -12,13 +12,22 @@ import {
 } from '@meerkat/api/text';
 import { joinBlocks, proseLines } from '../base/terminal/prose.ts';
 import { type Column, type Display, tableLines } from '../base/terminal/table.ts';
-import { heardCell, omittedLines, timeoutCell, unlistedLines } from './session-lines.ts';
+import {
+  heardCell,
+  hiddenLines,
+  omittedLines,
+  timeoutCell,
+  unlistedLines,
+} from './session-lines.ts';
 
 /** Returns a table of locks; or the queue of the only lock, if a `path` was asked for. */
 export function lockLines(list: LockList, display: Display, path?: string): string[] {
   const { locks, nowMs } = list;
   const unlisted = unlistedLines(list.unlistedMembers, display);
-  if (path !== undefined && list.total === 0) return proseLines(`No locks in ${path}.`, display);
+  const hidden = hiddenLines(list, display);
+  if (path !== undefined && list.total === 0) {
+    return joinBlocks(proseLines(`No locks in ${path}.`, display), hidden);
+  }
   if (path !== undefined && list.total === 1 && locks[0] !== undefined) {
     return joinBlocks(queueLines(locks[0], nowMs, display), unlisted);
   }
@@ -33,6 +42,7 @@ export function lockLines(list: LockList, display: Display, path?: string): stri
     list.next === null ? [] : [display.style('dim', `Only the first ${locks.length} are shown.`)],
     warnings,
     unlisted,
+    hidden,
   );
 }
 

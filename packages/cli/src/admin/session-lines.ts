@@ -16,6 +16,7 @@ import {
   explainSession,
   explainSessionEnd,
   explainUnlistedMember,
+  hiddenPathsText,
   latencyText,
   localWording,
   percentText,
@@ -33,6 +34,7 @@ export function sessionLines(list: SessionList, display: Display): string[] {
     sessionTable(list.sessions, display),
     omittedLines(list.total - list.sessions.length, display),
     unlistedLines(list.unlistedMembers, display),
+    hiddenLines(list, display),
   );
 }
 
@@ -47,6 +49,7 @@ export function endedSessionLines(list: EndedSessionList, display: Display): str
     [display.style('bold', sessionsSummary(list.total, true, 'en'))],
     tableLines([...clientColumns, ...endedColumns(list.nowMs)], list.sessions, display),
     omittedLines(list.total - list.sessions.length, display),
+    hiddenLines(list, display),
   );
 }
 
@@ -72,6 +75,11 @@ export function unlistedLines(members: readonly UnlistedMember[], display: Displ
   return members.flatMap((member) =>
     proseLines(explainUnlistedMember(member, 'en'), display, 'dim'),
   );
+}
+
+/** Returns a note if a list leaves out znodes because of the identity of the command. */
+export function hiddenLines({ hidesPaths }: { hidesPaths?: boolean }, display: Display): string[] {
+  return hidesPaths === true ? proseLines(hiddenPathsText('en'), display, 'dim') : [];
 }
 
 /** Returns a line that counts the rows that a table lacks; none for 0. */

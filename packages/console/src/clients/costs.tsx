@@ -1,5 +1,5 @@
 import type { Cost, CostList, CostsQuery } from '@meerkat/api';
-import { causeText, percentText, unmeasuredText } from '@meerkat/api/text';
+import { causeText, hiddenPathsText, percentText, unmeasuredText } from '@meerkat/api/text';
 import { limits } from '../base/limits.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { linkTo, withQuery } from '../base/route.ts';
@@ -34,6 +34,7 @@ export function Costs() {
                 </Section>
               ),
           )}
+          {list.hidesPaths && <small>{hiddenPathsText(language.value)}</small>}
           {list.unmeasured.length > 0 && (
             <small>{unmeasuredText(list.unmeasured, language.value)}</small>
           )}

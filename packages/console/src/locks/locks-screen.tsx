@@ -1,5 +1,5 @@
 import type { Lock, LockList } from '@meerkat/api';
-import { locksSummary } from '@meerkat/api/text';
+import { hiddenPathsText, locksSummary } from '@meerkat/api/text';
 import { limits } from '../base/limits.ts';
 import { route, setParameters } from '../base/navigation.ts';
 import { normalisePath } from '../base/paths.ts';
@@ -77,6 +77,7 @@ export function LocksScreen() {
             <div class="card">{content(list)}</div>
             <Pager next={list.next} />
             <UnlistedMembers members={list.unlistedMembers} />
+            {list.hidesPaths && <small>{hiddenPathsText(language.value)}</small>}
           </div>
         )}
       </Loaded>

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { InProcessServer } from '@meerkat/world/node';
 import type { ClientStream } from '../base/client-stream.ts';
 import { emptyDraft } from '../configuration/settings/draft.ts';
 import type { ServerConfig } from '../configuration/settings/server-config.ts';
@@ -176,6 +177,7 @@ function setUp(options: {
       traceMask: 306n,
     },
     silentLog,
+    new InProcessServer().start().replica.state,
   );
   return {
     words,

@@ -4,6 +4,7 @@ import type { ClientConnection, ClientPeer } from '../listener/client-connection
 import type { WordAnswer } from '../listener/long-answers.ts';
 import type { WordListener } from '../listener/node-network.ts';
 import type { Log } from '../logging/log.ts';
+import { type PathFilter, senderFilter } from './hidden-paths.ts';
 import { conf, dirs, envi, gtmk, hash, isro, ruok } from './machine-words.ts';
 import { mntr } from './monitor-word.ts';
 import { cons, crst, peerText, srst, srvr, stat } from './status-words.ts';
@@ -37,8 +38,11 @@ type WordPeer = ClientPeer & { readonly stream: Partial<ClientConnection['stream
 /** The words that change something. */
 const adminWords: readonly string[] = ['crst', 'srst', 'stmk'];
 
-/** The words that a rule takes away: those, and the ones that list paths. */
-const restrictedWords: readonly string[] = [...adminWords, 'dump', 'wchc', 'wchp'];
+/** The words that list paths. */
+const pathWords: readonly string[] = ['dump', 'wchc', 'wchp'];
+
+/** The words that a rule takes away. */
+const restrictedWords: readonly string[] = [...adminWords, ...pathWords];
 
 /** The bytes that telnet sends when it is closed. They get no answer. */
 const telnetClose = 0xfff4fffd | 0;
@@ -52,11 +56,11 @@ names.set(telnetClose, telnetCloseName);
 export class FourLetterWords implements WordListener {
   readonly #context: WordContext;
   readonly #log: Log;
-  readonly #rules: ReplicaState['rules'] | null;
+  readonly #state: ReplicaState;
   readonly #isAllowed: (word: string) => boolean;
 
-  constructor(context: WordContext, log: Log, rules: ReplicaState['rules'] | null = null) {
-    this.#rules = rules;
+  constructor(context: WordContext, log: Log, state: ReplicaState) {
+    this.#state = state;
     this.#context = context;
     this.#log = log;
     const { words, replica } = context.config;
@@ -93,7 +97,8 @@ export class FourLetterWords implements WordListener {
     this.#log.debug('four-letter word', { word: name, peer: peerText(connection) });
     if (code === setTraceMask) this.#context.traceMask = argument;
     try {
-      const answer = word(this.#context, connection.portKind);
+      const maySee = pathWords.includes(name) ? this.#filterOf(connection) : undefined;
+      const answer = word(this.#context, connection.portKind, maySee);
       return typeof answer === 'string' ? answer : this.#guarded(name, answer);
     } catch (error) {
       this.#logFailure(name, error);
@@ -101,11 +106,16 @@ export class FourLetterWords implements WordListener {
     }
   }
 
+  #filterOf({ address, port, stream }: WordPeer): PathFilter {
+    const sender = { address, port, secure: stream.secure === true };
+    return senderFilter(this.#state, sender, stream.identities ?? []);
+  }
+
   /** A word has no sign-in, so only the address and the certificate are known. */
   #isRestricted({ address, stream: { identities = [] } }: WordPeer): boolean {
     const { x509Superuser } = this.#context.config.replica.access;
     if (identities.some(({ id }) => id === x509Superuser)) return false;
-    const rules = this.#rules?.inForce.of([{ scheme: 'ip', id: address }, ...identities]);
+    const rules = this.#state.rules.inForce.of([{ scheme: 'ip', id: address }, ...identities]);
     return rules?.isBlocked === true || rules?.isConfined === true;
   }
 

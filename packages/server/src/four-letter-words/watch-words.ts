@@ -1,8 +1,11 @@
 import { formatLong } from '@meerkat/protocol';
 import { Phase } from '../listener/client-connection.ts';
+import { type PathFilter, pathMasker } from './hidden-paths.ts';
 import type { ExpiringSessions, ServerView, SessionIdView, TrackedSession } from './server-view.ts';
 import { peerText } from './status-words.ts';
 import { type Word, type WordContext, whenServing } from './word-context.ts';
+
+const none: PathFilter = () => false;
 
 /** `wchs`: the numbers of connections, paths and watches. */
 export const wchs: Word = whenServing(({ view }) => {
@@ -11,29 +14,25 @@ export const wchs: Word = whenServing(({ view }) => {
 });
 
 /** `wchc`: the watched paths of each session. */
-export const wchc: Word = whenServing(function* ({ view }) {
-  yield* tree(view.watchesBySession(), sessionText, (path) => path);
+export const wchc: Word = whenServing(function* ({ view }, _port, maySee = none) {
+  yield* tree(view.watchesBySession(), sessionText, pathMasker(maySee));
   yield '\n';
 });
 
 /** `wchp`: the watching sessions of each path. */
-export const wchp: Word = whenServing(function* ({ view }) {
-  yield* tree(view.watchesByPath(), (path) => path, sessionText);
+export const wchp: Word = whenServing(function* ({ view }, _port, maySee = none) {
+  yield* tree(view.watchesByPath(), pathMasker(maySee), sessionText);
   yield '\n';
 });
 
 /** `dump`: sessions by their expiry, and their ephemerals. */
-export const dump: Word = whenServing(function* (context) {
+export const dump: Word = whenServing(function* (context, _port, maySee = none) {
   const { view } = context;
   yield 'SessionTracker dump:\n';
   yield* trackedSessions(context);
   yield 'ephemeral nodes dump:\n';
   yield `Sessions with Ephemerals (${view.sessionsWithEphemerals}):\n`;
-  yield* tree(
-    view.ephemerals(),
-    (id) => `${sessionText(id)}:`,
-    (path) => path,
-  );
+  yield* tree(view.ephemerals(), (id) => `${sessionText(id)}:`, pathMasker(maySee));
   yield 'Connections dump:\n';
   yield* connectionSets(context);
 });

@@ -2,6 +2,7 @@ import type { PortKind, ServerConfig } from '../configuration/settings/server-co
 import type { ClientConnection, ClientPeer } from '../listener/client-connection.ts';
 import type { ListenerCounters } from '../listener/listener-counters.ts';
 import type { WordAnswer } from '../listener/long-answers.ts';
+import type { PathFilter } from './hidden-paths.ts';
 import type { ServerView } from './server-view.ts';
 
 /** The fields of a connection that words show. */
@@ -38,15 +39,18 @@ export interface WordContext {
 /** `ZooTrace.java`: client requests, sessions and warnings. It is only reported, never used. */
 export const defaultTraceMask = 306n;
 
-/** Answers one word that has arrived on a port. The text is sent unchanged. */
-export type Word = (context: WordContext, port: PortKind) => WordAnswer;
+/**
+ * Answers one word that has arrived on a port. The text is sent unchanged. Without `maySee`, it
+ * has no paths.
+ */
+export type Word = (context: WordContext, port: PortKind, maySee?: PathFilter) => WordAnswer;
 
 /** The answer to most words while the server does not serve. */
 export const notServing = 'This ZooKeeper instance is not currently serving requests';
 
 /** Makes a word answer `notServing` and a newline while the server does not serve. */
 export function whenServing(word: Word): Word {
-  return (context, port) => (context.view.serving ? word(context, port) : `${notServing}\n`);
+  return (context, ...rest) => (context.view.serving ? word(context, ...rest) : `${notServing}\n`);
 }
 
 /** Returns the whole answer to a short word. */

@@ -51,6 +51,7 @@ export class TestServerWords {
         traceMask: defaultTraceMask,
       },
       silentLog,
+      replica.state,
     );
   }
 

@@ -27,6 +27,23 @@ export function requireOperator(context: AdminContext, visitor: Visitor, command
 }
 
 /**
+ * Checks that an operator may have the whole database, or replace it. The ACL of `/` says nothing
+ * about other znodes, and every client can add itself to it while it is open.
+ *
+ * @throws ApiError
+ */
+export function requireAllZnodes(context: AdminContext, visitor: Visitor, command: string): void {
+  const withHashes = true;
+  if (context.access.mayReadAll(visitor, withHashes)) return;
+  auditCommand(context, visitor, command, 'failure');
+  throw new ApiError(
+    'NOAUTH',
+    `${command} concerns all znodes and their ACLs, and some of them may be closed to you.`,
+    'Sign in as a superuser. An ensemble without one gets it from DigestAuthenticationProvider.superDigest, or from meerkat adopt.',
+  );
+}
+
+/**
  * Returns the name of a superuser.
  *
  * @param action what the command does, as in "step down"

@@ -1,5 +1,6 @@
 import {
   type ClientRules,
+  hiddenPrefixLength,
   type NodeId,
   noNode,
   type Replica,
@@ -7,7 +8,7 @@ import {
   rootNode,
   type TreeObserver,
 } from '@meerkat/engine';
-import { type Acl, Perms, parentOf, utf8 } from '@meerkat/protocol';
+import { type Acl, isInSubtree, Perms, parentOf, utf8 } from '@meerkat/protocol';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import { ApiError } from '../base/api-error.ts';
@@ -108,18 +109,51 @@ export class VisitorAccess implements TreeObserver {
     return this.#grants(this.aclOf(node), Perms.read, visitor);
   }
 
-  /** Whether the visitor may see the name of the znode that had a path after `zxid`. */
-  mayReadPast(visitor: Visitor, path: string, zxid: number): boolean {
-    return this.visibility(visitor, path, zxid) !== 'nothing';
+  /**
+   * Whether an answer may show a path to the visitor. Every path that the visitor has not sent
+   * needs this check; see `hiddenPrefixLength`.
+   *
+   * @param named the path in the request, whose names are no secret to its sender
+   */
+  maySeePath(visitor: Visitor, path: string, named = '/'): boolean {
+    if (this.refusalOf(visitor) !== null || !this.commits.areAclsCommitted) return false;
+    const bytes = utf8(path);
+    const caller = { authIds: visitor.ids, rules: this.#rulesOf(visitor) };
+    const hidden = hiddenPrefixLength(this.#state, caller, bytes, 0, bytes.length);
+    return hidden === 0 || (isInSubtree(path, named) && hidden <= utf8(named).length);
+  }
+
+  /** Whether the visitor may see the path of a znode, and read it. */
+  maySeeZnode(visitor: Visitor, path: string, named = '/'): boolean {
+    return this.mayRead(visitor, path) && this.maySeePath(visitor, path, named);
+  }
+
+  /**
+   * Whether the visitor is known to have READ on every znode.
+   *
+   * @param withHashes whether it also needs ADMIN where an ACL has the hash of a password
+   */
+  mayReadAll(visitor: Visitor, withHashes = false): boolean {
+    if (this.refusalOf(visitor) !== null || this.hasHiddenPaths(visitor)) return false;
+    const { tree, permissions } = this.#state;
+    if (permissions.isUnrestricted(visitor.ids)) return true;
+    if (tree.acls.size > adminLimits.checkedAclsMax) return false;
+    return [...tree.acls.all()].every((acl) => {
+      const needsAdmin = withHashes && acl.some(({ id }) => id.scheme === 'digest');
+      const has = (perms: number): boolean => this.#grants(acl, perms, visitor);
+      return has(Perms.read) && (!needsAdmin || has(Perms.admin));
+    });
   }
 
   /**
    * Returns how much the visitor may see of the znode that had a path after `zxid`. It needs READ
    * in every ACL that the path has had since. For a deleted znode, the same holds for its ancestors
    * up to the nearest one that has survived.
+   *
+   * @param named as for `maySeePath`
    */
-  visibility(visitor: Visitor, path: string, zxid: number): Visibility {
-    if (!this.commits.areAclsCommitted || this.isHidden(visitor, path)) return 'nothing';
+  visibility(visitor: Visitor, path: string, zxid: number, named = '/'): Visibility {
+    if (this.isHidden(visitor, path) || !this.maySeePath(visitor, path, named)) return 'nothing';
     const { znodes } = this.#state.tree;
     for (const each of lineage(path)) {
       const node = znodes.findString(each);

@@ -8,7 +8,12 @@ import { systemErrorText } from '../../base/system-error-text.ts';
 import { NodeDisk } from '../../ports/node-disk.ts';
 import { MemoryShortError, SecondTree } from '../../runtime/second-tree.ts';
 import type { AdminContext } from '../access/admin-context.ts';
-import { auditCommand, requireOperator, requireServing } from '../access/operator-actions.ts';
+import {
+  auditCommand,
+  requireAllZnodes,
+  requireOperator,
+  requireServing,
+} from '../access/operator-actions.ts';
 import { ApiError } from '../base/api-error.ts';
 import { TaskThread } from '../base/task-thread.ts';
 import type { Visitor } from '../base/visitor.ts';
@@ -53,6 +58,7 @@ export class BackupAnswers {
     // An ensemble that needs a restore may have no leader.
     if (command === 'snapshot' || !this.#context.view.isUp) requireServing(this.#context);
     requireOperator(this.#context, visitor, command);
+    requireAllZnodes(this.#context, visitor, command);
     this.#checkLimits(command);
     const directory = join(this.#dataDir, temporaryName, String(++this.#runCount));
     this.#disk.makeDirectory(directory);
@@ -78,9 +84,12 @@ export class BackupAnswers {
         file = await this.#copy(run, { kind: 'own', file, throughZxid });
       }
       this.#lastSnapshotMs = clock.wallMs();
+      // A private znode may have been created meanwhile.
+      requireAllZnodes(this.#context, run.visitor, run.command);
       run.hasSucceeded = true;
       return file;
     } catch (error) {
+      if (error instanceof ApiError && error.code === 'NOAUTH') throw error;
       // The replica counts only the failures of its own writing, not those of the copy.
       if (counters.snapshotFailures === failures) counters.snapshotFailures++;
       throw failure('SYSTEMERROR', 'Cannot write the snapshot', error, seeLog);

@@ -167,6 +167,8 @@ export const adminLimits = {
   formerAclBytesMax: 4_194_304,
   /** Number of ACLs up to which the main thread checks whether all znodes are public. */
   publicAclsMax: 16,
+  /** Number of ACLs up to which it checks whether one visitor may read all znodes. */
+  checkedAclsMax: 1000,
   /** Number of sessions, lock nodes or events of sessions in one message between the threads. */
   sessionPartMax: 200,
   /** Time for which the main thread collects events of sessions, ms. */

@@ -63,13 +63,18 @@ export class ChangeAnswers {
     );
   }
 
-  *visibilities(visitor: Visitor, znodes: readonly PastZnode[]): Sliced<Visibility[]> {
+  /** @param named the path in the request */
+  *visibilities(
+    visitor: Visitor,
+    znodes: readonly PastZnode[],
+    named: string,
+  ): Sliced<Visibility[]> {
     const { access, commits } = this.#context;
     access.requireAdmitted(visitor);
     const results: Visibility[] = [];
     for (const [path, zxid] of znodes) {
       commits.requireCommittedAcls();
-      results.push(access.visibility(visitor, path, zxid));
+      results.push(access.visibility(visitor, path, zxid, named));
       yield;
     }
     return results;

@@ -5,7 +5,7 @@ import type { Visibility, Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import type { LogHead, PastZnode } from './answers.ts';
 
-/** Asks the main thread which changes a visitor may see. */
+/** Asks the main thread which changes a visitor may see. `named` is the path in its request. */
 export class ChangeFilter {
   readonly #main: MainThread;
   /** One query at a time, so that streams leave room for other requests. */
@@ -16,14 +16,24 @@ export class ChangeFilter {
   }
 
   /** Returns the entries whose names an admitted visitor may see. */
-  async visible(visitor: Visitor, head: LogHead, entries: readonly Entry[]): Promise<Entry[]> {
-    const visibilities = await this.visibilities(visitor, head, entries);
+  async visible(
+    visitor: Visitor,
+    head: LogHead,
+    entries: readonly Entry[],
+    named: string,
+  ): Promise<Entry[]> {
+    const visibilities = await this.visibilities(visitor, head, entries, named);
     return entries.filter((_, index) => visibilities[index] !== 'nothing');
   }
 
   /** Returns a result for each entry. */
-  visibilities(visitor: Visitor, head: LogHead, entries: readonly Entry[]): Promise<Visibility[]> {
-    return this.ofZnodes(visitor, head, entries.map(znodeOf));
+  visibilities(
+    visitor: Visitor,
+    head: LogHead,
+    entries: readonly Entry[],
+    named: string,
+  ): Promise<Visibility[]> {
+    return this.ofZnodes(visitor, head, entries.map(znodeOf), named);
   }
 
   /** Returns a result for each znode. Without restrictive ACLs, it needs no query. */
@@ -31,12 +41,14 @@ export class ChangeFilter {
     visitor: Visitor,
     head: LogHead,
     znodes: readonly PastZnode[],
+    named: string,
   ): Promise<Visibility[]> {
     if (znodes.every(([, zxid]) => zxid >= head.publicSinceZxid)) return znodes.map(() => 'data');
     const results: Visibility[] = [];
     while (results.length < znodes.length) {
       const batch = znodes.slice(results.length, results.length + adminLimits.checkedPathsMax);
-      const ask = (): Promise<Visibility[]> => this.#main.ask('visibilities', visitor, batch);
+      const ask = (): Promise<Visibility[]> =>
+        this.#main.ask('visibilities', visitor, batch, named);
       results.push(...(await this.#queries.run(ask)));
     }
     return results;

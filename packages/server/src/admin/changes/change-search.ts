@@ -82,7 +82,12 @@ export class ChangeSearch {
       if (bytesLeft <= 0 || isOver()) return onEnd(cursorAt(block.lastZxid + 1, 0));
       bytesLeft -= block.end - block.start;
       const transactions = await this.#log.read(block, selection.afterZxid, selection.path);
-      const entries = await this.#filter.visible(visitor, head, selection.select(transactions));
+      const entries = await this.#filter.visible(
+        visitor,
+        head,
+        selection.select(transactions),
+        selection.path,
+      );
       const needsAll = (query.address ?? query.user) !== undefined;
       const listed = entries
         .filter((entry) => needsAll || hasType(entry, query))
@@ -104,7 +109,7 @@ export class ChangeSearch {
     const head = await this.#log.settledHead();
     const transaction = await this.#log.find(head, zxid);
     const entry = transaction && entriesOf([transaction], () => true)[index];
-    const [visibility] = await this.#filter.visibilities(visitor, head, entry ? [entry] : []);
+    const [visibility] = await this.#filter.visibilities(visitor, head, entry ? [entry] : [], '/');
     if (entry === undefined || visibility === 'nothing') {
       throw new ApiError(
         'NOTFOUND',

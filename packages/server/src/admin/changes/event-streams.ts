@@ -74,7 +74,10 @@ export class EventStreams {
       for (const block of step.blocks) {
         const transactions = await this.#feed.read(step, block);
         const entries = entriesOf(transactions, (changed) => isInSubtree(changed, path));
-        await writer.write(await this.#filter.visible(visitor, step.head, entries), block.lastZxid);
+        await writer.write(
+          await this.#filter.visible(visitor, step.head, entries, path),
+          block.lastZxid,
+        );
         if (!writer.isOpen) return;
       }
       await writer.write([], step.head.zxid);

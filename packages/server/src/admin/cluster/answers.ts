@@ -50,9 +50,8 @@ export class ClusterAnswers {
     const { access, replica } = this.#context;
     const { znodes } = replica.state.tree;
     const list = znodes.largestChildList();
-    return list !== null && access.mayReadNode(visitor, list.node)
-      ? znodes.pathOf(list.node)
-      : null;
+    const path = list && znodes.pathOf(list.node);
+    return path !== null && access.maySeeZnode(visitor, path) ? path : null;
   }
 
   /** Throws unless the visitor is on this machine, or a superuser. */

@@ -1,12 +1,14 @@
 /** The commands about connections, sessions and watches. Their lists are read in steps. */
 
 import type { PortKind } from '../../configuration/settings/server-config.ts';
+import { pathMasker } from '../../four-letter-words/hidden-paths.ts';
 import type { SessionIdView, SessionStatistics } from '../../four-letter-words/server-view.ts';
 import { interestOps } from '../../four-letter-words/status-words.ts';
 import { formatAddress } from '../../listener/listening-socket.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { Entries, type JsonObject } from '../base/jackson.ts';
 import type { Sliced } from '../base/query-types.ts';
+import type { Visitor } from '../base/visitor.ts';
 import type { Command } from './command.ts';
 
 /** `connections`, and the end of `stats`. */
@@ -40,21 +42,26 @@ export const dump: Command = ({ view, access }, { visitor }) => {
     expiry_time_to_session_ids: new Entries(
       map(sets, (set) => [set.expiresWallMs, map(set.sessions, idOf)]),
     ),
-    session_id_to_ephemeral_paths: bySession(view.ephemerals()),
+    session_id_to_ephemeral_paths: bySession(view.ephemerals(), maskerOf(access, visitor)),
   };
 };
 
 /** `watches`. */
 export const watches: Command = ({ view, access }, { visitor }) => {
   access.requireUnconfined(visitor);
-  return { session_id_to_watched_paths: bySession(view.watchesBySession()) };
+  return {
+    session_id_to_watched_paths: bySession(view.watchesBySession(), maskerOf(access, visitor)),
+  };
 };
 
 /** `watches_by_path`. */
 export const watchesByPath: Command = ({ view, access }, { visitor }) => {
   access.requireUnconfined(visitor);
   const paths = view.watchesByPath();
-  return { path_to_session_ids: new Entries(map(paths, ([path, ids]) => [path, map(ids, idOf)])) };
+  const mask = maskerOf(access, visitor);
+  return {
+    path_to_session_ids: new Entries(map(paths, ([path, ids]) => [mask(path), map(ids, idOf)])),
+  };
 };
 
 /** `watch_summary`. */
@@ -98,8 +105,15 @@ function sessionFields(session: SessionStatistics): JsonObject {
   };
 }
 
-function bySession(sessions: Iterable<readonly [SessionIdView, Iterable<string>]>): Entries {
-  return new Entries(map(sessions, ([id, paths]) => [idOf(id), paths]));
+function maskerOf(access: AdminContext['access'], visitor: Visitor): (path: string) => string {
+  return pathMasker((path) => access.maySeePath(visitor, path));
+}
+
+function bySession(
+  sessions: Iterable<readonly [SessionIdView, Iterable<string>]>,
+  mask: (path: string) => string,
+): Entries {
+  return new Entries(map(sessions, ([id, paths]) => [idOf(id), map(paths, mask)]));
 }
 
 /** A session id as Java's signed number. */

@@ -25,12 +25,17 @@ export class CostAnswers {
     return (yield* largestSubtrees(this.#context, visitor)).slice(0, limit);
   }
 
+  /** Whether lists of paths can lack some that the visitor may not see. */
+  hidesPaths(visitor: Visitor): boolean {
+    return !this.#context.access.mayReadAll(visitor);
+  }
+
   /** Returns the first `limit` of the paths that the visitor can read. */
   *readablePaths(visitor: Visitor, paths: readonly string[], limit: number): Sliced<string[]> {
     const readable: string[] = [];
     for (const path of paths) {
       if (readable.length === limit) break;
-      if (this.#context.access.mayRead(visitor, path)) readable.push(path);
+      if (this.#context.access.maySeeZnode(visitor, path)) readable.push(path);
       yield;
     }
     return readable;

@@ -52,6 +52,7 @@ export class EnsembleCosts {
       subtree: subtrees.filter(({ name }) => readable.has(name)),
       ...(by === 'subtree' && { largest: await this.#main.ask('largestSubtrees', visitor, limit) }),
       unmeasured,
+      ...((await this.#main.ask('hidesPaths', visitor)) && { hidesPaths: true }),
     };
   }
 

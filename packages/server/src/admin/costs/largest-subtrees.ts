@@ -33,7 +33,7 @@ export function* largestSubtrees(context: AdminContext, visitor: Visitor): Slice
     if (!znodes.isLive(parent)) continue;
     if (childWeightMax >= Math.max(weightMin, mostShare * weightOf(parent))) continue;
     const path = znodes.pathOf(parent);
-    if (!context.access.mayRead(visitor, path)) continue;
+    if (!context.access.maySeeZnode(visitor, path)) continue;
     const [descendants, bytes] = [znodes.allChildrenCount(parent), znodes.allChildrenBytes(parent)];
     found.push({ size: { path, descendants, bytes }, weight: weightOf(parent) });
   }

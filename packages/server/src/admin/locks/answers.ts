@@ -39,7 +39,7 @@ export class LockAnswers {
     const part: LockNode[] = [];
     let pathLengths = 0;
     for (const node of search.nodes) {
-      const found = this.#isStillThere(node, search) ? this.#describe(visitor, node) : null;
+      const found = this.#isStillThere(node, search) ? this.#describe(visitor, node, prefix) : null;
       if (found !== null && isBelow(found.path, prefix)) {
         part.push(found);
         pathLengths += found.path.length;
@@ -99,12 +99,13 @@ export class LockAnswers {
   }
 
   /** An unreadable node keeps its place in a readable queue, or a waiter would seem to hold. */
-  #describe(visitor: Visitor, node: NodeId): LockNode | null {
+  #describe(visitor: Visitor, node: NodeId, named: string): LockNode | null {
     const { access, replica } = this.#context;
     const { znodes } = replica.state.tree;
     const parent = znodes.parentOf(node);
     if (!access.mayReadNode(visitor, parent)) return null;
     const path = znodes.pathOf(node);
+    if (!access.maySeePath(visitor, path, named)) return null;
     // Without the znode of their leader, standbys would seem to have none.
     const isStandby = parseApplicationPath(path)?.role === 'standby';
     if (isStandby && !access.mayReadNode(visitor, znodes.parentOf(parent))) return null;

@@ -49,6 +49,7 @@ export function lockRoutes(
       ...counts,
       locks,
       unlistedMembers: clients?.unlistedMembers ?? [],
+      ...((await main.ask('hidesPaths', visitor)) && { hidesPaths: true }),
     };
   };
   const slots = new Slots(adminLimits.lockRequestsMax, 'searches for locks');

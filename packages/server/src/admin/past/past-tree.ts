@@ -65,16 +65,23 @@ export class PastTree {
     if (!isSet(query.stat)) return page;
     const first = names.indexOf(page.children[0] ?? '');
     const znodes = page.children.map((name) => [joinPaths(path, `/${name}`), zxid] as const);
-    const stats = (await this.#filter.ofZnodes(visitor, head, znodes)).map((visibility, at) => {
-      const isEphemeral = level.ephemerals[first + at] === 1;
-      const hasHadChildren = level.parents[first + at] === 1;
-      return visibility === 'data' ? { isEphemeral, hasHadChildren } : null;
-    });
+    const stats = (await this.#filter.ofZnodes(visitor, head, znodes, path)).map(
+      (visibility, at) => {
+        const isEphemeral = level.ephemerals[first + at] === 1;
+        const hasHadChildren = level.parents[first + at] === 1;
+        return visibility === 'data' ? { isEphemeral, hasHadChildren } : null;
+      },
+    );
     return { ...page, stats };
   }
 
   async #readable(visitor: Visitor, path: string, point: CommittedPoint): Promise<PastLevel> {
-    const [visibility] = await this.#filter.ofZnodes(visitor, point.head, [[path, point.zxid]]);
+    const [visibility] = await this.#filter.ofZnodes(
+      visitor,
+      point.head,
+      [[path, point.zxid]],
+      path,
+    );
     if (visibility === 'nothing') throw unreadable(path);
     const level = found(path, (await this.#loads.run(() => this.#load(path, point))) ?? 'missing');
     if (visibility !== 'data') throw unreadable(path);

@@ -72,8 +72,9 @@ export class SessionAnswers {
     for (const { hi, lo } of tree.ephemerals.sessions()) {
       for (const node of tree.ephemerals.of(hi, lo)) {
         yield;
-        if (!tree.znodes.isEphemeralOf(node, hi, lo) || !this.#isVisible(visitor, node)) continue;
+        if (!tree.znodes.isEphemeralOf(node, hi, lo)) continue;
         if (!isInSubtree(tree.znodes.pathOf(node), path)) continue;
+        if (!this.#isVisible(visitor, node, path)) continue;
         owners.add(formatLong(hi, lo));
         break;
       }
@@ -107,7 +108,9 @@ export class SessionAnswers {
     const { access } = this.#context;
     const readable: string[][] = [];
     for (const { zxid, paths } of closings) {
-      readable.push(paths.filter((path) => access.mayReadPast(visitor, path, zxid - 1)));
+      readable.push(
+        paths.filter((path) => access.visibility(visitor, path, zxid - 1) !== 'nothing'),
+      );
       yield;
     }
     return readable;
@@ -122,15 +125,10 @@ export class SessionAnswers {
     return searchWatches(this.#context, visitor, search);
   }
 
-  /** A client learns the name of a znode from its parent, so both have to be readable. */
-  #isVisible(visitor: Visitor, node: NodeId): boolean {
+  #isVisible(visitor: Visitor, node: NodeId, named = '/'): boolean {
     const { access, replica } = this.#context;
-    const parent = replica.state.tree.znodes.parentOf(node);
-    return (
-      access.commits.isTreeCommitted &&
-      access.mayReadNode(visitor, node) &&
-      access.mayReadNode(visitor, parent)
-    );
+    const path = replica.state.tree.znodes.pathOf(node);
+    return access.commits.isTreeCommitted && access.maySeeZnode(visitor, path, named);
   }
 }
 

@@ -23,7 +23,11 @@ export function sessionRoutes(api: Api, admin: Admin, lists: SessionLists): void
   api.get('/sessions', { schema: listSchema }, async ({ visitor, query }) => {
     if (query.path !== undefined) validPath(query.path);
     await admin.main.ask('admitToSessions', visitor);
-    return isSet(query.ended) ? lists.ended(visitor, query) : lists.open(visitor, query);
+    const list = await (isSet(query.ended)
+      ? lists.ended(visitor, query)
+      : lists.open(visitor, query));
+    const hidesPaths = query.path !== undefined && (await admin.main.ask('hidesPaths', visitor));
+    return { ...list, ...(hidesPaths && { hidesPaths }) };
   });
 
   api.get('/sessions/:id', { schema: detailSchema }, async ({ visitor, params }) => {

@@ -23,7 +23,7 @@ export function* searchWatches(
     for (const watch of candidate === null ? [] : watchesOf(replica, candidate)) {
       if (
         watch.session !== (search.session ?? watch.session) ||
-        !access.mayRead(visitor, watch.path)
+        !access.maySeeZnode(visitor, watch.path, search.path === undefined ? '/' : watch.path)
       )
         continue;
       if (total++ < search.offset || watches.length === search.limit || lengthLeft <= 0) continue;
