@@ -4,6 +4,7 @@ import { loadConfig } from '@smithy/core/config';
 import { ArchiveError } from '../base/archive-error.ts';
 import { plainHost } from './proxy-variables.ts';
 import { RequestHandler } from './request-handler.ts';
+import { withoutCredentials } from './url-credentials.ts';
 
 /** The place of a bucket, the credentials for it, and the way there. */
 export interface S3Settings {
@@ -51,7 +52,7 @@ async function configuredEndpoint(region: string): Promise<URL | undefined> {
   const url = URL.parse(text);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
   throw new ArchiveError(
-    `Cannot open the store: the endpoint of S3 is ${JSON.stringify(text)}, expected a URL such as ` +
+    `Cannot open the store: the endpoint of S3 is ${JSON.stringify(withoutCredentials(text))}, expected a URL such as ` +
       'https://s3.example.org. Correct AWS_ENDPOINT_URL, or endpoint_url in the AWS profile.',
   );
 }

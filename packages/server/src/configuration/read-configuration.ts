@@ -23,6 +23,7 @@ import {
 import { checkMisreadPaths } from './misread-paths.ts';
 import { type PropertiesFile, readPropertiesFile } from './properties-file.ts';
 import { peerTypeWarning, resolveEnsemble } from './resolve-ensemble.ts';
+import { checkSwallowedSecrets } from './secret-keys.ts';
 import { ConfigurationError, formatPlace, ValueError } from './settings/configuration-error.ts';
 import { type ConfigurationDraft, emptyDraft } from './settings/draft.ts';
 import { resolveRequiredSchemes } from './settings/sasl-settings.ts';
@@ -68,6 +69,7 @@ export function readConfigurationFile(
   // Otherwise the value in the file would pass for the garbled name of the new one.
   const replacement = dataDir === undefined ? '' : `\n\ndataDir=${escapeValue(dataDir)}`;
   const file = { path, properties, javaText: read.javaText + replacement };
+  checkSwallowedSecrets(file);
   const warnings = unexpandedPathWarnings(withDefaults(file.properties, defaults), path);
   try {
     const { config, notices } = configurationOf(file, environment, defaults);
