@@ -45,7 +45,7 @@ export function createReplicaState(
     quotas: { data: new DataQuota(), acl: new DataQuota() },
     signIns: events.signIns ?? ignoredSignIns,
     identityConnections: new IdentityConnections(config.limits.identityConnectionsMax),
-    audit: audit === undefined ? null : new AuditTrail(audit, ports.clock),
+    audit: audit === undefined ? null : new AuditTrail(audit, ports.clock, schemes),
     authors,
     tree,
     watches: new WatchTable(config.limits, tree.hashSeed, (bytes, isRestored) =>

@@ -3,7 +3,7 @@ export { addressMatches, isValidAddressExpression } from './access/addresses.ts'
 export type { AuthClient, AuthProvider } from './access/auth-provider.ts';
 export type { DigestHash } from './access/digest-scheme.ts';
 export { isDistinguishedName } from './access/distinguished-name.ts';
-export { maskedEntry, userName } from './access/masking.ts';
+export { maskedEntry, publicId, userName } from './access/masking.ts';
 export { builtInSchemes, type SchemeHost } from './access/scheme-table.ts';
 export type { SessionClient, SignInEvents } from './access/sign-in-events.ts';
 export * from './audit/audit-records.ts';
@@ -11,6 +11,7 @@ export { type AuthorSink, AuthorTracker, type SessionAuthor } from './audit/auth
 export type * from './authentication/authenticator.ts';
 export { identify } from './authentication/identify.ts';
 export * from './base/access-config.ts';
+export { Budget } from './base/budget.ts';
 export { adler32, crc32 } from './base/checksums.ts';
 export * from './base/ensemble-config.ts';
 export { LateTimer } from './base/late-timer.ts';

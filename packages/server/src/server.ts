@@ -1,11 +1,17 @@
 import { resolve as resolvePath } from 'node:path';
-import { AuthorTracker, type DiskError, Replica, type ReplicaEvents } from '@meerkat/engine';
+import {
+  AuthorTracker,
+  type DiskError,
+  publicId,
+  Replica,
+  type ReplicaEvents,
+} from '@meerkat/engine';
+import type { Id } from '@meerkat/protocol';
 import { AdminServer } from './admin/admin-server.ts';
 import { httpPorts } from './admin/http-ports.ts';
 import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { hasUsersOfInit } from './base/init-certificates.ts';
-import { publicName } from './base/public-name.ts';
 import { Turn } from './base/turn.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
@@ -137,7 +143,7 @@ export class Server implements RunningServer {
     this.#process = new ProcessMemory(config.memoryLimitBytes);
     const { connectionThrottle, dataLogDir } = config.replica;
     this.#authors = config.recordsAuthors
-      ? new AuthorLog(dataLogDir, this.#clock, log, (id) => publicName(this.replica.state, id))
+      ? new AuthorLog(dataLogDir, this.#clock, log, (id) => this.#publicId(id).id)
       : null;
     this.#throttle = new ConnectionThrottle(connectionThrottle, this.#clock, this.#random);
     this.#network = this.#createNetwork();
@@ -432,11 +438,16 @@ export class Server implements RunningServer {
     };
   }
 
+  #publicId(id: Id): Id {
+    return publicId(this.replica.state.schemes, id);
+  }
+
   #createEvents(): ReplicaEvents {
     const { serverId } = this.#config.replica;
     const reconfiguration = new Reconfiguration(this.#config, this.#listener, this.#log);
     return logReplica(this.#log, {
       onLogFailed: (error) => this.#onLogFailed(error),
+      publicId: (id) => this.#publicId(id),
       ensemble: logEnsemble(this.#log, serverId, {
         onRole: (role, detail) => {
           this.#view.member?.onRole(role, detail);

@@ -1,3 +1,4 @@
+import { publicId } from '@meerkat/engine';
 import { createAuditLog } from './audit/create-audit-log.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { lockDataDirectories } from './directory-lock/lock-directories.ts';
@@ -48,7 +49,8 @@ export async function startServer(
       security.clientSasl !== null,
       log,
     );
-    await audit?.open();
+    const { schemes } = server.replica.state;
+    await audit?.open((id) => publicId(schemes, id));
     await server.start(start);
     audit?.recordStart('success');
     return server;

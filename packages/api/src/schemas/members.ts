@@ -145,6 +145,11 @@ export const ClusterMember = Type.Object({
   hasUnusableFiles: Type.Optional(
     Type.Boolean({ description: 'True if its TLS files are damaged, missing or not valid yet' }),
   ),
+  droppedAuditEvents: Type.Optional(
+    Type.Integer({
+      description: 'Missing in its audit log since its start. The level ignores that',
+    }),
+  ),
   acceptsLoss: Type.Optional(
     Type.Boolean({ description: 'True if it has acceptLossAutomatically. The level ignores that' }),
   ),

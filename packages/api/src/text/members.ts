@@ -206,6 +206,24 @@ export function acceptsLossText(
   }[language];
 }
 
+/** Says which members have left events out of their audit logs; null if none has. */
+export function droppedAuditText(
+  members: readonly Pick<ClusterMember, 'name' | 'droppedAuditEvents'>[],
+  language: Language,
+): string | null {
+  const lacking = members.filter(({ droppedAuditEvents = 0 }) => droppedAuditEvents > 0);
+  if (lacking.length === 0) return null;
+  const names = namesText(
+    lacking.map(({ name }) => name),
+    language,
+  );
+  const count = countText(lacking.reduce((sum, each) => sum + (each.droppedAuditEvents ?? 0), 0));
+  return {
+    en: `Events are missing in the audit log of ${names}: ${count} since the start. Its lines eventsDropped mark the gaps. Check its disk, and look for a flood of refused clients.`,
+    zh: `${names} 的审计日志自启动以来缺少 ${count} 个事件，缺口以 eventsDropped 行标出。请检查其磁盘，并查看是否有大量被拒绝的客户端。`,
+  }[language];
+}
+
 /** Whether a member acknowledges late, or is far behind. */
 export function isSlow({ slow, isBehind }: ClusterMember): boolean {
   return slow !== null || isBehind === true;

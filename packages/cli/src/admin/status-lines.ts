@@ -2,6 +2,7 @@ import type { Cluster, ClusterMember } from '@meerkat/api';
 import {
   acceptsLossText,
   busyClientText,
+  droppedAuditText,
   eventText,
   findingText,
   healthFindings,
@@ -71,7 +72,7 @@ export function overviewLines(cluster: Cluster, display: Display): string[] {
       ...heavyClients.flatMap((cost) =>
         proseLines(completeCommands(busyClientText(cost, 'en')), display, 'yellow'),
       ),
-      ...[loss, curator].flatMap((text) =>
+      ...[loss, droppedAuditText(cluster.members, 'en'), curator].flatMap((text) =>
         text === null ? [] : proseLines(text, display, tones.warning),
       ),
     ],

@@ -2,6 +2,7 @@ import type { Cluster } from '@meerkat/api';
 import {
   acceptsLossText,
   busyClientText,
+  droppedAuditText,
   findingText,
   healthFindings,
   summaryText,
@@ -28,6 +29,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
   const observers = cluster.members.flatMap(({ voter, address }) => (!voter && address) || []);
   const connectString = observers.join(',') || cluster.connectString;
   const loss = acceptsLossText(cluster.members, language.value);
+  const dropped = droppedAuditText(cluster.members, language.value);
   return (
     <div class="screen">
       <div class={`card ensemble ${level}`}>
@@ -53,6 +55,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         </div>
       </div>
       {loss !== null && <Notice tone="warning">{loss}</Notice>}
+      {dropped !== null && <Notice tone="warning">{dropped}</Notice>}
       <Backup cluster={cluster} />
       {healthFindings(cluster, language.value).map((finding) => (
         <Notice key={finding.text} tone={finding.level}>

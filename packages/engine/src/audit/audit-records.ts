@@ -14,6 +14,11 @@ export interface AuditSink {
   onRecorded(start: number, count: number): void;
   /** Whether no more requests may be read, because too many records wait. */
   readonly isBlocking: boolean;
+  /**
+   * Size of the further records with which it is behind, so that clients which cause many have to
+   * wait, bytes. Infinity while it makes no progress, because they would wait in vain.
+   */
+  readonly roomBytes: number;
 }
 
 /** The types of records. All others are changes, with the operation code of their request. */

@@ -7,9 +7,13 @@ import {
   OpCode,
   writeId,
 } from '@meerkat/protocol';
+import { publicId } from '../access/masking.ts';
+import type { Schemes } from '../access/scheme.ts';
 import type { SessionClient } from '../access/sign-in-events.ts';
+import { auditLimits } from '../base/limits.ts';
 import type { Clock } from '../base/ports.ts';
 import { Queue } from '../base/queue.ts';
+import { type AuditedClient, AuditFlood } from './audit-flood.ts';
 import {
   AuditField,
   type AuditSink,
@@ -29,7 +33,9 @@ import { beginChange, recordRequest } from './record-request.ts';
  * form a run, which shares one origin and is passed on in one copy.
  */
 export class AuditTrail {
+  readonly flood: AuditFlood;
   readonly #sink: AuditSink;
+  readonly #schemes: Schemes;
   readonly #clock: Clock;
   /** Records: passed on before `#passedEnd`, complete before `#completeEnd`, then pending. */
   readonly #buffer = new JuteWriter();
@@ -51,8 +57,13 @@ export class AuditTrail {
   readonly #endedSession = new JuteWriter(12);
   #isServing = false;
 
-  constructor(sink: AuditSink, clock: Clock) {
+  constructor(sink: AuditSink, clock: Clock, schemes: Schemes) {
+    this.flood = new AuditFlood(
+      () => this.#isBehind,
+      () => clock.monotonicMs(),
+    );
     this.#sink = sink;
+    this.#schemes = schemes;
     this.#clock = clock;
   }
 
@@ -67,7 +78,7 @@ export class AuditTrail {
   }
 
   /** The write route has accepted a request. `request` is positioned at its record. */
-  onSubmitted(client: Writer, type: OpCode, request: JuteReader): void {
+  onSubmitted(client: AuditedClient, type: OpCode, request: JuteReader): void {
     if (!isAudited(type) || !this.#isServing) return;
     if (client.authIds !== this.#newestIds) {
       this.#newestIds = client.authIds;
@@ -75,7 +86,14 @@ export class AuditTrail {
       this.#runClients.push(this.#encode(client));
     }
     this.#submitted++;
+    const at = this.#buffer.length;
     recordRequest(this.#buffer, type, request);
+    if (this.#isBehind) this.#charge(client, this.#buffer.length - at);
+  }
+
+  /** A client asks for a sign-in, which the server records as a line of its own. */
+  onSignIn(client: AuditedClient): void {
+    if (this.#isBehind) this.flood.charge(client, signInLines * auditLimits.lineBytes);
   }
 
   /** The oldest submitted request was applied. Its connection may be closed. */
@@ -98,6 +116,7 @@ export class AuditTrail {
     const at = records.length;
     recordRequest(records, type, request);
     records.view.setInt32(at + AuditField.error, error);
+    if (this.#isBehind) this.#charge(client, records.length - at);
     this.#sink.onRecorded(start, 1);
   }
 
@@ -141,6 +160,16 @@ export class AuditTrail {
     this.#completeEnd = 0;
   }
 
+  get #isBehind(): boolean {
+    return this.#buffer.length - this.#passedEnd >= this.#sink.roomBytes;
+  }
+
+  /** Each of the changes in the records can become a line with all identities of the client. */
+  #charge(client: AuditedClient, recordBytes: number): void {
+    const lineBytes = auditLimits.lineBytes + this.#encode(client).length;
+    this.flood.charge(client, (recordBytes / AuditField.path) * lineBytes);
+  }
+
   #completeOldest(): void {
     if (this.#runStarts.length > 0 && this.#runStarts.first === this.#completed) {
       this.#passOn();
@@ -170,21 +199,22 @@ export class AuditTrail {
     return at;
   }
 
-  #encode({ session, authIds }: Writer): Uint8Array {
+  #encode({ session, authIds }: AuditedClient): Uint8Array {
     const known = this.#encodedClients.get(authIds);
     if (known !== undefined) return known;
     assert(session !== null, 'a client that writes has a session');
     const writer = new JuteWriter(64);
     writer.writeLong(session.idHi, session.idLo);
     writer.writeInt(authIds.length);
-    for (const id of authIds) writeId(writer, id);
+    for (const id of authIds) writeId(writer, publicId(this.#schemes, id));
     const encoded = writer.written();
     this.#encodedClients.set(authIds, encoded);
     return encoded;
   }
 }
 
-type Writer = Pick<SessionClient, 'session' | 'authIds'>;
+/** The line of a sign-in has long digest names. */
+const signInLines = 4;
 
 /** Whether a request that goes through the write route can change znodes by itself. */
 function isAudited(type: OpCode): boolean {

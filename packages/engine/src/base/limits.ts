@@ -605,3 +605,17 @@ export const epochsAheadDoublingsMax = 8;
  * seen. Less than the 50 that a restore skips.
  */
 export const forkSkippedEpochs = 40;
+
+/** The shares of clients while the audit log is behind (`AuditFlood`). */
+export const auditLimits = {
+  /** Estimated size of the lines that a user may cause, bytes per ms. */
+  userBytesPerMs: 2048,
+  /** The same for a session whose user has exceeded its share. */
+  sessionBytesPerMs: 64,
+  /** Time for which a share can be saved up, ms. */
+  burstMs: 1000,
+  /** Size of the unread requests of a connection from which on they can be a flood, bytes. */
+  largeInputBytes: 16_384,
+  /** Estimated size of a line without its path and its identities, bytes. */
+  lineBytes: 160,
+} as const;

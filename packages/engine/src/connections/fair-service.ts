@@ -6,7 +6,7 @@ import { WriteWindow } from './write-window.ts';
 
 /**
  * Decides which connections have to wait (`docs/reference/limits.md`). A request is never
- * interrupted or refused: it runs, and the next one of its connection waits. There are three
+ * interrupted or refused: it runs, and the next one of its connection waits. There are four
  * reasons to wait.
  *
  * **The thread.** Work is counted in the cost units of `operations.ts`. A connection is *light*
@@ -19,6 +19,8 @@ import { WriteWindow } from './write-window.ts';
  * **The disks and links.** Large writes wait for room in the `WriteWindow`.
  *
  * **A rule** limits the rate of the client.
+ *
+ * **The audit log** is behind, and the client causes many of its events (`AuditFlood`).
  */
 export class FairService {
   readonly #limits: Limits;
@@ -36,14 +38,17 @@ export class FairService {
   /** The moving average of the pauses between light requests, ms. */
   #pauseMs = 0;
   readonly #onOverQuota: (connection: ClientConnection) => void;
+  readonly #flood: Flood | null;
 
   /** @param onOverQuota called when a connection has to wait for others, for longer than a turn */
   constructor(
     limits: Limits,
     clock: { readonly nowMs: number },
     turn: TurnBudget,
+    flood: Flood | null,
     onOverQuota: (connection: ClientConnection) => void,
   ) {
+    this.#flood = flood;
     this.#limits = limits;
     this.#clock = clock;
     this.#turn = turn;
@@ -112,6 +117,26 @@ export class FairService {
     if (account.deadlineMs !== never && this.#clock.nowMs >= account.deadlineMs) return;
     this.#hold(account);
     this.#onOverQuota(connection);
+  }
+
+  /**
+   * Lets a connection wait if it floods the audit log.
+   *
+   * @param newBytes size of the input that it is about to run
+   */
+  holdFlooder(connection: ClientConnection, newBytes: number): void {
+    if (this.#flood?.isActive !== true || connection.isOverQuota) return;
+    if (!this.#floods(connection, newBytes)) return;
+    const account = this.#accountOf(connection);
+    account.deadlineMs = never;
+    this.#hold(account);
+    this.#onOverQuota(connection);
+  }
+
+  #floods(connection: ClientConnection, unreadBytes: number): boolean {
+    const inputBytes = connection.frames.partialBytes + unreadBytes;
+    const mustWait = this.#flood?.mustWait(connection, inputBytes) === true;
+    return mustWait && connection.phase === ConnectionPhase.open;
   }
 
   /** Starts a turn: releases the connections that have paid, or are no longer in the way. */
@@ -211,6 +236,8 @@ export class FairService {
 
   #mustWait({ connection, address, dueMs, deadlineMs, limitedUntilMs }: Account): boolean {
     const { nowMs } = this.#clock;
+    // No deadline: many connections would otherwise overflow the log with one request each.
+    if (this.#floods(connection, connection.backlog?.length ?? 0)) return true;
     if (nowMs >= deadlineMs) return false;
     if (nowMs < limitedUntilMs && connection.rules !== null) return true;
     if (this.#window.isFullFor(connection) && this.#quota > 0) return true;
@@ -259,6 +286,12 @@ export class FairService {
 
 const { activeMs, averagedPauses, burstMs, debtMsMax, lightDivisor } = fairServiceLimits;
 const never = Number.NEGATIVE_INFINITY;
+
+/** See `AuditFlood`. */
+interface Flood {
+  readonly isActive: boolean;
+  mustWait(connection: ClientConnection, inputBytes: number): boolean;
+}
 
 interface Account {
   readonly connection: ClientConnection;

@@ -99,7 +99,8 @@ export class ClientIntake implements ReplySink, DispatchHost, OpeningHost, Reply
     this.turn = new TurnBudget(host.clock, state.limits);
     this.unsent = new UnsentReplies(host.network, state, (each, why) => this.#cut(each, why));
     this.queues = new WaitingConnections(state.limits, this.unsent);
-    this.fairService = new FairService(state.limits, this.clock, this.turn, (connection) => {
+    const flood = state.audit?.flood ?? null;
+    this.fairService = new FairService(state.limits, this.clock, this.turn, flood, (connection) => {
       this.counters.fairServiceWaits++;
       if (connection.waitedMs >= fairServiceLimits.reportedWaitMs) host.onOverQuota(connection);
     });

@@ -63,6 +63,7 @@ export class RequestFlow implements FrameReceiver {
    */
   run(connection: ClientConnection, bytes: Uint8Array, start: number, end: number): number {
     this.#host.fairService.holdLargeWriter(connection);
+    this.#host.fairService.holdFlooder(connection, end - start);
     if (connection.isOverQuota) return start;
     this.#current = connection;
     this.#hasRequests = false;
@@ -138,6 +139,11 @@ export class RequestFlow implements FrameReceiver {
       if (connection.speaksKeeper)
         this.#dispatcher.reads.keeper.shorten(connection, request, mayKeep);
       if (connection.phase !== ConnectionPhase.closed) this.#onRequest(connection, request);
+      const { audit } = this.#state;
+      if (audit !== null) {
+        if (request.type === OpCode.auth) audit.onSignIn(connection);
+        this.#host.fairService.holdFlooder(connection, 0);
+      }
     }
     const { phase, isOverQuota } = connection;
     if (phase === ConnectionPhase.closed || isOverQuota || connection.isHandshakeHeld) return false;

@@ -15,6 +15,7 @@ async function open(config: Partial<AuditConfig>) {
   });
   const output = {
     waitingBytes: 0,
+    isStalled: false,
     open: () => Promise.resolve(),
     write: (records: Uint8Array) => printer.print(records),
     close: () => Promise.resolve(),
@@ -24,7 +25,7 @@ async function open(config: Partial<AuditConfig>) {
     { ...defaultAuditConfig, ...config },
     { output, clock, log: silentLog, serverUser: 'zk' },
   );
-  await audit.open();
+  await audit.open((id) => id);
   audit.recordStart('success');
   /** Returns the operations that were written since the last call. */
   const take = (): string[] => {
@@ -66,6 +67,18 @@ for (const [overflow, expected] of [
     assert.deepEqual(take(), ['event']);
   });
 }
+
+test('clients wait for a log that is behind, but not for one that makes no progress', async () => {
+  const { audit, output, take } = await open({});
+  const roomAt = (state: Partial<typeof output>) => {
+    Object.assign(output, state);
+    take();
+    return audit.writes?.roomBytes;
+  };
+  assert.equal(roomAt({ waitingBytes: serverLimits.auditBehindBytes }), 0);
+  assert.equal(roomAt({ isStalled: true }), Infinity);
+  assert.equal(roomAt({ isStalled: false, waitingBytes: 0 }), serverLimits.auditBehindBytes);
+});
 
 test('a flood of refused connections is counted, and hides no other events', async () => {
   const { audit, clock, take } = await open({ events: ['refused-connections', 'failed-sign-ins'] });

@@ -1,5 +1,5 @@
 import type { AuditSink, Clock } from '@meerkat/engine';
-import { formatLong } from '@meerkat/protocol';
+import { formatLong, type Id } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import type { AuditConfig } from '../configuration/settings/audit-config.ts';
 import {
@@ -10,7 +10,7 @@ import {
 } from '../logging/auditor.ts';
 import type { Log } from '../logging/log.ts';
 import { AuditQueue, type RecordOutput } from './audit-queue.ts';
-import { field, type LineFormat, lineFormats, quoted } from './line-format.ts';
+import { eventLine, type LineFormat, lineFormats } from './line-format.ts';
 
 /** The services that an audit log uses. */
 export interface AuditHost {
@@ -33,6 +33,7 @@ export class AuditLog implements Auditor {
   readonly #counts = new Map<AuditEventKind, number>();
   #second = 0;
   #isOpen = false;
+  #publicId = (id: Id): Id => id;
   #closed: Promise<void> | null = null;
 
   constructor(config: AuditConfig, host: AuditHost) {
@@ -56,9 +57,11 @@ export class AuditLog implements Auditor {
   /**
    * Opens the file. The server has to hold the lock of its data directory.
    *
+   * @param publicId removes the secrets from an identity
    * @throws ConfigurationError
    */
-  async open(): Promise<void> {
+  async open(publicId: (id: Id) => Id): Promise<void> {
+    this.#publicId = publicId;
     await this.#host.output.open();
     this.#isOpen = true;
   }
@@ -92,22 +95,14 @@ export class AuditLog implements Auditor {
   }
 
   #line({ operation, result, client, details = {} }: AuditEvent): string {
-    const format = this.#format;
     const session = typeof client === 'object' ? client.session : null;
     const ids = typeof client === 'string' ? [{ scheme: 'ip', id: client }] : client?.authIds;
-    const origin = format.origin({
+    const origin = {
       session: session === null ? null : formatLong(session.idHi, session.idLo),
-      user: ids ?? this.#host.serverUser,
-    });
-    const fields = Object.entries({ ...details, result });
-    const rest = fields.map(([name, value]) => field(format, name, value)).join('');
-    return (
-      format.begin(this.#host.clock.wallMs()) +
-      origin +
-      quoted(format, operation) +
-      rest +
-      format.end
-    );
+      user: ids?.map(this.#publicId) ?? this.#host.serverUser,
+    };
+    const fields = { ...details, result };
+    return eventLine(this.#format, this.#host.clock.wallMs(), origin, operation, fields);
   }
 }
 

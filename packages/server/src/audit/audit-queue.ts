@@ -16,6 +16,8 @@ import type { Log } from '../logging/log.ts';
 export interface RecordOutput {
   /** Size of the records that are not written yet, bytes. */
   readonly waitingBytes: number;
+  /** Whether writing fails, or has made no progress for `auditStalledMs`. */
+  readonly isStalled: boolean;
   /** Call it first. Rejects with a ConfigurationError. */
   open(): Promise<void>;
   /** Accepts whole records, which are valid during the call. */
@@ -35,12 +37,14 @@ export interface AuditQueueOptions {
 }
 
 /**
- * Collects records into batches, and applies `audit.overflow` when too many of them wait. Each
- * event becomes one line, or is counted as dropped.
+ * Collects records into batches. When many of them wait, the engine slows the clients that cause
+ * most. If that does not help, as with a full disk, `audit.overflow` applies. Each event becomes
+ * one line, or is counted as dropped.
  */
 export class AuditQueue implements AuditSink, TimerListener {
   readonly records: JuteWriter = new JuteWriter();
   isBlocking = false;
+  roomBytes: number = serverLimits.auditBehindBytes;
   /** Number of events that were dropped since the start. */
   droppedCount = 0;
   readonly #options: AuditQueueOptions;
@@ -81,7 +85,7 @@ export class AuditQueue implements AuditSink, TimerListener {
   onTimer(): void {
     this.#timer = null;
     this.#flush();
-    if (this.#isFull) this.#schedule();
+    if (this.#options.output.waitingBytes > 0 || this.#isFull) this.#schedule();
   }
 
   /** Writes all records and a last line. */
@@ -94,7 +98,11 @@ export class AuditQueue implements AuditSink, TimerListener {
   }
 
   #schedule(): void {
-    this.#timer ??= this.#options.clock.startTimer(serverLimits.auditBatchMs, this, 0);
+    this.#timer ??= this.#options.clock.startTimer(
+      this.roomBytes <= 0 ? serverLimits.auditBehindCheckMs : serverLimits.auditBatchMs,
+      this,
+      0,
+    );
   }
 
   #flush(): void {
@@ -104,6 +112,15 @@ export class AuditQueue implements AuditSink, TimerListener {
     this.records.clear();
     this.#isFull = output.waitingBytes >= serverLimits.auditWaitingBytesMax;
     this.isBlocking = this.#isFull && overflow === 'pause';
+    this.roomBytes = output.isStalled
+      ? Infinity
+      : serverLimits.auditBehindBytes - output.waitingBytes;
+    if (this.roomBytes <= 0) {
+      log.warnRateLimited(
+        'audit-behind',
+        'the audit log is behind, so the clients that cause most events wait. Find them with `meerkat top`',
+      );
+    }
     if (!this.#isFull) return;
     log.warnRateLimited(
       'audit-overflow',

@@ -9,7 +9,7 @@ import {
 } from '../configuration/settings/configuration-error.ts';
 import type { Log } from '../logging/log.ts';
 import type { RecordOutput } from './audit-queue.ts';
-import type { RotationOptions } from './rotating-file.ts';
+import type { Removal, RotationOptions } from './rotating-file.ts';
 
 /** The settings of the thread. */
 export interface AuditThreadOptions extends RotationOptions {
@@ -20,10 +20,18 @@ export interface AuditThreadOptions extends RotationOptions {
   readonly place: SettingPlace;
 }
 
+/** The data that the thread starts with. */
+export interface WorkerData extends AuditThreadOptions {
+  /** One shared number, which is 1 when the server stops. */
+  readonly closing: Int32Array;
+}
+
 /** A message of the thread. It receives records, and null at the end. */
 export type WorkerReport =
   | { readonly kind: 'opened' }
+  /** Lines were written. `bytes` is the size of the records that are complete with them. */
   | { readonly kind: 'written'; readonly bytes: number }
+  | { readonly kind: 'removed'; readonly how: Removal }
   | { readonly kind: 'failed'; readonly reason: string };
 
 /**
@@ -35,11 +43,19 @@ export class AuditThread implements RecordOutput {
   readonly #options: AuditThreadOptions;
   readonly #log: Log;
   #worker: Worker | null = null;
+  readonly #closing = new Int32Array(new SharedArrayBuffer(4));
   #isFailing = false;
+  /** When the thread was last idle or has written lines, monotonic ms. */
+  #progressMs = 0;
 
   constructor(options: AuditThreadOptions, log: Log) {
     this.#options = options;
     this.#log = log;
+  }
+
+  get isStalled(): boolean {
+    if (this.waitingBytes === 0) return false;
+    return this.#isFailing || performance.now() - this.#progressMs > serverLimits.auditStalledMs;
   }
 
   async open(): Promise<void> {
@@ -47,7 +63,8 @@ export class AuditThread implements RecordOutput {
     const threads = await import('node:worker_threads');
     // The path is also right in the bundle, whose folder is beside this one.
     const program = new URL('../audit/audit-worker.js', import.meta.url);
-    const worker = new threads.Worker(program, { workerData: this.#options, execArgv: [] });
+    const workerData: WorkerData = { ...this.#options, closing: this.#closing };
+    const worker = new threads.Worker(program, { workerData, execArgv: [] });
     try {
       await once(worker, 'message');
     } catch (error) {
@@ -61,6 +78,7 @@ export class AuditThread implements RecordOutput {
   }
 
   write(records: Uint8Array): void {
+    if (this.waitingBytes === 0) this.#progressMs = performance.now();
     this.waitingBytes += records.length;
     // Copied, not transferred: after the first transfer, V8 checks for detached buffers in all
     // accesses to typed arrays, also in those of the engine.
@@ -69,6 +87,7 @@ export class AuditThread implements RecordOutput {
 
   async close(): Promise<void> {
     if (this.#worker === null) return;
+    Atomics.store(this.#closing, 0, 1);
     this.#worker.postMessage(null);
     const { auditRetryMs, auditCloseTimeoutMs } = serverLimits;
     const signal = AbortSignal.timeout(this.#isFailing ? 2 * auditRetryMs : auditCloseTimeoutMs);
@@ -84,7 +103,9 @@ export class AuditThread implements RecordOutput {
 
   #onReport(report: WorkerReport): void {
     const file = this.#options.path;
+    if (report.kind === 'removed') return this.#log.warn(removalTexts[report.how], { file });
     if (report.kind === 'written') {
+      this.#progressMs = performance.now();
       this.waitingBytes -= report.bytes;
       if (this.#isFailing) this.#log.info('the audit log is written again', { file });
     } else if (report.kind === 'failed' && !this.#isFailing) {
@@ -96,3 +117,10 @@ export class AuditThread implements RecordOutput {
     this.#isFailing = report.kind === 'failed';
   }
 }
+
+const removalTexts: Readonly<Record<Removal, string>> = {
+  deleted:
+    'the audit log was deleted, and is created again. Its events are lost unless it was copied, as by logrotate',
+  truncated:
+    'the audit log was truncated, so its last lines are written again. In logrotate, use create in place of copytruncate',
+};

@@ -2,16 +2,21 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { serverLimits } from '../base/limits.ts';
 import { systemErrorText } from '../base/system-error-text.ts';
-import type { AuditThreadOptions, WorkerReport } from './audit-thread.ts';
-import { lineFormats } from './line-format.ts';
+import type { WorkerData, WorkerReport } from './audit-thread.ts';
+import { eventLine, lineFormats } from './line-format.ts';
+import { RecentLines } from './recent-lines.ts';
 import { RecordPrinter } from './record-printer.ts';
 import { RotatingFile } from './rotating-file.ts';
+import { RotationPace } from './rotation-pace.ts';
 
 const port = parentPort as MessagePort;
-const options = workerData as AuditThreadOptions;
+const options = workerData as WorkerData;
 const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 const file = new RotatingFile(options);
-const printer = new RecordPrinter(lineFormats[options.format], options.serverUser, writeAll);
+const format = lineFormats[options.format];
+const printer = new RecordPrinter(format, options.serverUser, writeBatch);
+const recent = new RecentLines();
+const pace = new RotationPace(options);
 
 port.on('message', (records: Uint8Array | null) => {
   if (records === null) return close();
@@ -20,11 +25,40 @@ port.on('message', (records: Uint8Array | null) => {
 });
 report({ kind: 'opened' });
 
-/** Tries until it succeeds. Meanwhile records wait, and `audit.overflow` limits them. */
+function writeBatch(lines: Uint8Array): void {
+  markRemoval();
+  writeAll(lines);
+  recent.add(lines, Date.now());
+  report({ kind: 'written', bytes: 0 });
+  const waitMs = file.isRotated ? pace.spend(lines.length, performance.now()) : 0;
+  // The last lines of a server that stops do not wait.
+  if (waitMs > 0) Atomics.wait(options.closing, 0, 0, waitMs);
+}
+
+/** Begins the new file with a line that says what has happened to the former one. */
+function markRemoval(): void {
+  const removal = persistently(() => file.follow());
+  if (removal === null) return;
+  report({ kind: 'removed', how: removal.how });
+  const isTruncated = removal.how === 'truncated';
+  const lines = isTruncated ? recent.before(removal.atMs) : Buffer.alloc(0);
+  const repeated = lines.toString('latin1').split('\n').length - 1;
+  const origin = { session: null, user: options.serverUser };
+  const fields = { ...(isTruncated && { repeated }), result: 'failure' };
+  const operation = isTruncated ? 'fileTruncated' : 'fileDeleted';
+  writeAll(Buffer.from(eventLine(format, Date.now(), origin, operation, fields)));
+  writeAll(lines);
+}
+
 function writeAll(lines: Uint8Array): void {
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length; ) at += persistently(() => file.write(lines.subarray(at)));
+}
+
+/** Tries until it succeeds. Meanwhile records wait, and `audit.overflow` limits them. */
+function persistently<Result>(attempt: () => Result): Result {
+  for (;;) {
     try {
-      at += file.write(lines.subarray(at));
+      return attempt();
     } catch (error) {
       const isPipeFull = (error as NodeJS.ErrnoException).code === 'EAGAIN';
       if (!isPipeFull) report({ kind: 'failed', reason: systemErrorText(error) });

@@ -36,6 +36,19 @@ export function field(format: LineFormat, name: string, value: string | number):
   return format.key(name) + (typeof value === 'number' ? value : quoted(format, value));
 }
 
+/** Returns the line of an event that is no write. */
+export function eventLine(
+  format: LineFormat,
+  timeMs: number,
+  origin: Origin,
+  operation: string,
+  fields: Readonly<Record<string, string | number>>,
+): string {
+  const rest = Object.entries(fields).map(([name, value]) => field(format, name, value));
+  const start = format.begin(timeMs) + format.origin(origin);
+  return start + quoted(format, operation) + rest.join('') + format.end;
+}
+
 /** Returns a text as a value. */
 export function quoted(format: LineFormat, text: string): string {
   return format.quote + format.escape(text) + format.quote;

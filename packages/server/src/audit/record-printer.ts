@@ -26,7 +26,7 @@ export class RecordPrinter {
   readonly #templates = new Array<ChangeTemplate | undefined>(AuditType.line);
   #bytes: Uint8Array = new Uint8Array(0);
   #view: DataView = new DataView(this.#bytes.buffer);
-  #lastAcl = { bytes: Buffer.alloc(0), entries: [] as readonly string[] };
+  #lastAcl = { bytes: Buffer.alloc(0), isValid: false, entries: [] as readonly string[] };
 
   /**
    * @param serverUser the account that runs the server
@@ -122,7 +122,7 @@ export class RecordPrinter {
     const hasZxid = view.getFloat64(at + AuditField.zxid) > 0;
     const showsAcl = this.#format.isDetailed || type === OpCode.setACL;
     const aclAt = at + AuditField.path + ((pathLength + 3) & ~3);
-    const acl = showsAcl ? this.#readAcl(aclAt, this.#endOf(at)) : null;
+    const acl = showsAcl ? this.#readAcl(aclAt, this.#endOf(at), error === ErrorCode.ok) : null;
     const last = this.#templates[type];
     if (last?.error === error && last.flags === flags && last.acl === acl) {
       if (last.hasPath === hasPath && last.hasZxid === hasZxid) return last;
@@ -133,18 +133,23 @@ export class RecordPrinter {
   }
 
   /** Returns the same list as before for the same ACL, so that its template is used again. */
-  #readAcl(start: number, end: number): readonly string[] | null {
+  #readAcl(start: number, end: number, isValid: boolean): readonly string[] | null {
     if (start === end) return null;
-    if (this.#lastAcl.bytes.compare(this.#bytes, start, end) === 0) return this.#lastAcl.entries;
+    const last = this.#lastAcl;
+    if (last.isValid === isValid && last.bytes.compare(this.#bytes, start, end) === 0)
+      return last.entries;
     const acl = readAclVector(this.#reader.reset(this.#bytes, start, end)) ?? [];
     const entries = acl.map(({ perms, id: { scheme, id } }) => {
       // A hash is masked under any scheme, because `digest` may be misspelled.
       const text = (id ?? '').replace(/:[A-Za-z\d+/]{22,86}==?$/, ':x');
       // The id of `auth` has no meaning, but users often put their password there.
       const shown = { scheme: scheme ?? '', id: scheme === 'auth' ? '' : text };
+      // An ACL that is not known to be valid can have a password in place of any id.
+      if (!isValid && !publicSchemes.includes(shown.scheme))
+        shown.id = text.replace(/^([^:]*:)?.*/s, '$1x');
       return formatAcl(maskedEntry({ perms, id: shown }));
     });
-    this.#lastAcl = { bytes: Buffer.from(this.#bytes.subarray(start, end)), entries };
+    this.#lastAcl = { bytes: Buffer.from(this.#bytes.subarray(start, end)), isValid, entries };
     return entries;
   }
 
@@ -158,4 +163,5 @@ export class RecordPrinter {
   }
 }
 
+const publicSchemes: readonly string[] = ['world', 'auth', 'ip', 'x509', 'sasl'];
 const checks: readonly number[] = [OpCode.check, OpCode.checkNotExists, OpCode.checkStat];

@@ -1,5 +1,13 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
@@ -11,6 +19,7 @@ function open(t: TestContext, path = join(temporaryDirectory(t), 'audit', 'log')
   t.after(() => file.close());
   const directory = dirname(path);
   const write = (text: string): void => {
+    file.follow();
     for (let at = 0; at < text.length; ) at += file.write(Buffer.from(text.slice(at)));
   };
   const files = () =>
@@ -60,6 +69,20 @@ test('a deleted file is created again, also after a failed attempt', (t) => {
   rmSync(directory);
   write('a\n');
   assert.deepEqual(files(), { log: 'a\n' });
+});
+
+test('after a rotation by another program, lines go to the file at the path', (t) => {
+  const direct = join(temporaryDirectory(t), 'log');
+  const link = join(temporaryDirectory(t), 'link');
+  symlinkSync('log', link);
+  for (const path of [direct, link]) {
+    const { directory, write, files } = open(t, path);
+    write('a\n');
+    renameSync(join(directory, 'log'), join(directory, 'log.1'));
+    writeFileSync(join(directory, 'log'), '');
+    write('b\n');
+    assert.deepEqual([files()['log.1'], files().log], ['a\n', 'b\n']);
+  }
 });
 
 test('a symbolic link, such as /dev/stdout, is never renamed', (t) => {

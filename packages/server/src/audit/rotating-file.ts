@@ -1,7 +1,6 @@
 import {
   closeSync,
   constants,
-  existsSync,
   fchmodSync,
   fstatSync,
   fsyncSync,
@@ -12,6 +11,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -24,10 +24,14 @@ export interface RotationOptions {
   readonly filesMax: number;
 }
 
+/** The ways in which another program can remove lines. A renamed file keeps them. */
+export type Removal = 'deleted' | 'truncated';
+
 /**
  * A file of lines that only its owner can read. When it is full or a day (UTC) has ended, it is
  * renamed to `<path>.<day>.<number>`. Numbers increase, and the lowest ones are deleted. A line is
- * never split between files. A device, a pipe or a symbolic link is not rotated.
+ * never split between files. A device, a pipe or a symbolic link is not rotated. Another
+ * program, such as logrotate, may rotate the file too; see `follow`.
  *
  * All methods block, and throw the errors of the system. They can be called again after an error.
  * Blocking keeps a hanging audit disk out of Node's thread pool, which the transaction log needs.
@@ -36,8 +40,12 @@ export class RotatingFile {
   readonly #options: RotationOptions;
   readonly #wallMs: () => number;
   #fd: number | null = null;
+  /** Whether the path itself is a file. */
   #isRegular = false;
+  /** The size that counts for the rotation. */
   #sizeBytes = 0;
+  /** The size that the open file has at least, also behind a link. */
+  #endBytes = 0;
   /** The day of the last write, since 1970. */
   #day = 0;
   #isInLine = false;
@@ -48,20 +56,44 @@ export class RotatingFile {
     this.#open();
   }
 
+  /** Whether the file is rotated here. */
+  get isRotated(): boolean {
+    return this.#isRegular;
+  }
+
+  /**
+   * Leaves a file that is no longer at the path, so that the next write opens the path again. Call
+   * it before each batch of lines.
+   *
+   * @returns how lines were removed since the last write, and the time of a truncation; else null
+   */
+  follow(): { readonly how: Removal; readonly atMs: number } | null {
+    if (this.#fd === null || this.#isInLine) return null;
+    const own = fstatSync(this.#fd, { bigint: true });
+    if (!own.isFile()) return null;
+    const isTruncated = own.size < this.#endBytes;
+    const isDeleted = own.nlink === 0n && this.#isRegular;
+    const named = isDeleted
+      ? undefined
+      : statSync(this.#options.path, { bigint: true, throwIfNoEntry: false });
+    if (isTruncated || named?.ino !== own.ino || named.dev !== own.dev) this.#closeDescriptor();
+    if (!isTruncated && !isDeleted) return null;
+    return { how: isTruncated ? 'truncated' : 'deleted', atMs: Number(own.mtimeMs) };
+  }
+
   /** Appends the start of `lines`, and returns its length. Call it again with the rest. */
   write(lines: Uint8Array): number {
     const today = dayOf(this.#wallMs());
     const firstLineBytes = lines.indexOf(lineFeed) + 1;
     if (!this.#isInLine && this.#isRegular && this.#fd !== null) {
       const isDue = today !== this.#day || firstLineBytes > this.#roomBytes;
-      // Lines in a file that was deleted would be lost unnoticed.
-      if (!existsSync(this.#options.path)) this.#closeDescriptor();
-      else if (isDue && this.#sizeBytes > 0) this.#rotate();
+      if (isDue && this.#sizeBytes > 0) this.#rotate();
     }
     const fd = this.#fd ?? this.#open();
     const fittingBytes = lines.subarray(0, this.#roomBytes).lastIndexOf(lineFeed) + 1;
     const count = writeSync(fd, lines, 0, Math.max(firstLineBytes, fittingBytes));
     if (this.#isRegular) this.#sizeBytes += count;
+    this.#endBytes += count;
     this.#day = today;
     this.#isInLine = lines[count - 1] !== lineFeed;
     return count;
@@ -87,6 +119,7 @@ export class RotatingFile {
     const stats = fstatSync(fd);
     this.#isRegular = lstatSync(path).isFile();
     this.#sizeBytes = this.#isRegular ? stats.size : 0;
+    this.#endBytes = stats.size;
     this.#day = dayOf(stats.mtimeMs);
     if (this.#isRegular && (stats.mode & 0o007) !== 0) fchmodSync(fd, 0o600);
     // A crash or a full disk can leave a part of a line.

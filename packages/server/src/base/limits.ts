@@ -221,6 +221,18 @@ export interface ServerLimits {
   readonly auditBatchMs: number;
   /** Number of clients whose formatted identities are cached for the audit log. */
   readonly auditClientsMax: number;
+  /** Size of the unwritten audit records at which the clients that cause most wait, bytes. */
+  readonly auditBehindBytes: number;
+  /** Pause between checks whether they may go on, ms. */
+  readonly auditBehindCheckMs: number;
+  /** Time without a written line after which no client waits for the audit log, ms. */
+  readonly auditStalledMs: number;
+  /** Size of the rotated files for which the audit log is paced at least, bytes. */
+  readonly auditPacedBytesMin: number;
+  /** Age of the lines that are written again after their file was truncated, ms. */
+  readonly auditRepeatedMs: number;
+  /** Their size, bytes. */
+  readonly auditRepeatedBytesMax: number;
   /** Size of the unwritten audit records at which `audit.overflow` applies, bytes. */
   readonly auditWaitingBytesMax: number;
   /** Number of audit events per second and kind that clients without admission can cause. */
@@ -421,6 +433,12 @@ export const serverLimits: ServerLimits = {
   auditBatchBytes: 256 * 1024,
   auditBatchMs: 50,
   auditClientsMax: 1000,
+  auditBehindBytes: 2 * 1024 * 1024,
+  auditBehindCheckMs: 2,
+  auditStalledMs: 2000,
+  auditPacedBytesMin: 2900 * 1024 * 1024,
+  auditRepeatedMs: 10_000,
+  auditRepeatedBytesMax: 4 * 1024 * 1024,
   auditWaitingBytesMax: 8 * 1024 * 1024,
   auditRefusalsPerSecond: 100,
   auditDigestNamesMax: 2,

@@ -1,5 +1,5 @@
 import type { DiskError, EnsembleEvents, ReplicaEvents } from '@meerkat/engine';
-import { formatLong, formatZxid } from '@meerkat/protocol';
+import { formatLong, formatZxid, type Id } from '@meerkat/protocol';
 import type { Log } from '../logging/log.ts';
 import { withDiskAdvice } from './disk-advice.ts';
 import { logSignIns } from './sign-in-log.ts';
@@ -9,6 +9,8 @@ export interface ReplicaListener {
   readonly ensemble: EnsembleEvents;
   /** The transaction log has failed: the server must stop. */
   onLogFailed(error: DiskError): void;
+  /** The engine's `publicId`, with the schemes of the replica. */
+  publicId(id: Id): Id;
 }
 
 /** Logs the events of a replica. */
@@ -78,7 +80,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
     onWriteRefused(reason) {
       log.warnRateLimited('write-refused', 'write rejected', { reason });
     },
-    signIns: logSignIns(log),
+    signIns: logSignIns(log, (id) => listener.publicId(id)),
     ensemble: listener.ensemble,
   };
 }

@@ -1,16 +1,17 @@
-import { type SessionClient, type SignInEvents, userName } from '@meerkat/engine';
+import type { SessionClient, SignInEvents } from '@meerkat/engine';
 import type { Id } from '@meerkat/protocol';
 import { serverLimits } from '../base/limits.ts';
 import { isLoopback } from '../base/loopback.ts';
 import type { Log } from '../logging/log.ts';
 
 /** Writes sign-ins to the log and the audit log. */
-export function logSignIns(log: Log): SignInEvents {
+export function logSignIns(log: Log, publicId: (id: Id) => Id): SignInEvents {
+  const shown = (id: Id): Id => shortenId(publicId(id));
   let hasWarnedOfClearText = false;
   return {
     onSignIn(client, id, isSuperuser) {
       const { address } = client;
-      const details = { scheme: id.scheme, id: userName(shortenId(id)) };
+      const details = { scheme: id.scheme, id: shown(id).id };
       // Every client can make up digest ids, at any rate.
       const provesNothing = id.scheme === 'digest' && !isSuperuser;
       const level = provesNothing ? 'debug' : 'info';
@@ -30,7 +31,7 @@ export function logSignIns(log: Log): SignInEvents {
       log.audit?.record('sign-ins', {
         operation: 'signIn',
         result: 'success',
-        client: shortenClient(client),
+        client: shortenClient(client, shown),
         details,
         isLimited: provesNothing && client.mustSignIn === true,
       });
@@ -40,12 +41,16 @@ export function logSignIns(log: Log): SignInEvents {
       log.audit?.record('failed-sign-ins', {
         operation: 'signIn',
         result: 'failure',
-        client: shortenClient(client),
+        client: shortenClient(client, shown),
         details,
       });
     },
     onRefused(client, reason) {
-      const event = { operation: 'connect', client: shortenClient(client), details: { reason } };
+      const event = {
+        operation: 'connect',
+        client: shortenClient(client, shown),
+        details: { reason },
+      };
       log.audit?.record('refused-connections', { ...event, result: 'failure' });
     },
   };
@@ -55,12 +60,15 @@ export function logSignIns(log: Log): SignInEvents {
  * Keeps only the newest digest names. A client can make up kilobytes of them, which the thread that
  * serves all clients would have to escape again for each short auth request.
  */
-function shortenClient({ address, port, secure, session, authIds }: SessionClient): SessionClient {
+function shortenClient(
+  { address, port, secure, session, authIds }: SessionClient,
+  shown: (id: Id) => Id,
+): SessionClient {
   const newest = authIds
     .filter(({ scheme }) => scheme === 'digest')
     .slice(-serverLimits.auditDigestNamesMax);
   const kept = authIds.filter((id) => id.scheme !== 'digest' || newest.includes(id));
-  return { address, port, secure, session, authIds: kept.map(shortenId) };
+  return { address, port, secure, session, authIds: kept.map(shown) };
 }
 
 function shortenId(id: Id): Id {

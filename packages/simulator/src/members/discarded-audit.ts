@@ -8,6 +8,7 @@ import { JuteWriter } from '@meerkat/protocol';
 export const discardedAudit: AuditSink = {
   records: new JuteWriter(),
   isBlocking: false,
+  roomBytes: Number.POSITIVE_INFINITY,
   onRecorded() {
     this.records.clear();
   },

@@ -11,6 +11,7 @@ class TextSink implements AuditSink {
   readonly records = new JuteWriter();
   readonly changes: string[] = [];
   isBlocking = false;
+  roomBytes = Number.POSITIVE_INFINITY;
 
   onRecorded(): void {
     const { view, bytes, length } = this.records;
@@ -94,4 +95,50 @@ test('while the audit log blocks, clients are not read from and new ones are ref
   audit.isBlocking = false;
   server.advance(1000);
   assert.equal(audit.changes.length, 2);
+});
+
+test('digest credentials without a colon are not recorded', () => {
+  const { audit, client } = start();
+  client.call(...auth('digest', 'password'), -4);
+  client.call(...create('/a'));
+  assert.deepEqual(audit.changes, ['*** /a OK']);
+});
+
+const long = remove(`/${'x'.repeat(900_000)}`);
+
+test('while the audit log is behind, only the connections of a flood wait', () => {
+  const { audit, server, client, other } = start();
+  const open = () => ScriptedClient.open(server, {}, '::1');
+  const [flooders, neighbour] = [[client, open(), open(), open()], open()];
+  server.advance(100);
+  audit.roomBytes = 0;
+  for (const each of flooders) each.send(...long);
+  server.advance(100);
+  assert.equal(audit.changes.length, 1);
+  for (const each of [other, neighbour]) {
+    for (let i = 0; i < 20; i++) each.send(...remove('/missing'));
+  }
+  server.advance(100);
+  assert.equal(audit.changes.length, 41);
+  audit.roomBytes = Number.POSITIVE_INFINITY;
+  server.advance(1000);
+  assert.equal(audit.changes.length, 44);
+});
+
+test('a flood of sign-ins waits while the audit log is behind, and keeps its session', () => {
+  const { audit, server, client } = start();
+  audit.roomBytes = 0;
+  client.take();
+  for (let i = 0; i < 10_000; i++) client.send(...auth('digest', 'ann:a'), -4);
+  server.advance(200);
+  assert.ok(client.received.length < 5000, `${client.received.length}`);
+  server.advance(3000);
+  assert.deepEqual([client.received.length, client.isClosed], [10_000, false]);
+});
+
+test('no client waits for an audit log that keeps up', () => {
+  const { audit, server, client } = start();
+  audit.roomBytes = 2_000_000;
+  for (let i = 0; i < 5; i++) client.call(...long);
+  assert.deepEqual([audit.changes.length, server.replica.state.audit?.flood.isActive], [5, false]);
 });

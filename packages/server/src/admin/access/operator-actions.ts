@@ -1,5 +1,5 @@
+import { publicId } from '@meerkat/engine';
 import { Perms } from '@meerkat/protocol';
-import { publicName } from '../../base/public-name.ts';
 import { ApiError } from '../base/api-error.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { AdminContext } from './admin-context.ts';
@@ -56,7 +56,7 @@ export function requireSuperuser(
   action: string,
 ): string {
   const id = visitor.ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
-  const name = id && `${id.scheme}:${publicName(context.replica.state, id)}`;
+  const name = id && `${id.scheme}:${publicId(context.replica.state.schemes, id).id}`;
   const refusal = context.access.refusalOf(visitor);
   if (refusal === null && isSuperuser(visitor)) return name ?? visitor.address;
   auditCommand(context, visitor, command, 'failure');

@@ -22,6 +22,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
     const isBehind =
       member !== leader && isServing(state) && (lag ?? 0) > adminLimits.lagTransactionsMax;
     const syncOverdueMs = Math.round(1000 * (figure('meerkat_sync_overdue_seconds') ?? 0));
+    const droppedAuditEvents = figure('meerkat_audit_dropped_events') ?? 0;
     const sync = syncOf(member, leader);
     const validSeconds = figure('meerkat_certificate_expires_seconds');
     const { usesExpired, hasUnusableFiles, hasRenewedFiles } = linkProspects(member, survey);
@@ -59,6 +60,7 @@ export function describeMembers(survey: Survey): ClusterMember[] {
       ...(syncOverdueMs > 0 && { syncOverdueMs }),
       ...(survey.operations?.joining.includes(id) === true && { isJoining: true }),
       ...(hidden.some((line) => line.id === id) && { isHiddenFromCurator: true }),
+      ...(droppedAuditEvents > 0 && { droppedAuditEvents }),
       ...(figure('meerkat_accepts_loss') === 1 && { acceptsLoss: true }),
     };
   });

@@ -1,5 +1,5 @@
 import type { SignInState } from '@meerkat/api';
-import { builtInSchemes, identify, userName } from '@meerkat/engine';
+import { builtInSchemes, identify, publicId } from '@meerkat/engine';
 import type { Id } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { isSuperuser } from '../access/visitor-access.ts';
@@ -32,7 +32,7 @@ export class IdentityAnswers {
     const proved = yield* isProved(context, visitor);
     const refusal = writeRefusal(context, visitor, proved);
     return {
-      identity: identityOf(visitor),
+      identity: identityOf(context, visitor),
       address: visitor.address,
       superuser: proved && isSuperuser(visitor),
       proved,
@@ -71,10 +71,11 @@ export interface Credential {
 }
 
 /** The scheme digest accepts every password. Only an ACL can tell that it was the right one. */
-function* isProved({ access, replica }: AdminContext, visitor: Visitor): Sliced<boolean> {
+function* isProved(context: AdminContext, visitor: Visitor): Sliced<boolean> {
+  const { access, replica } = context;
   if (access.refusalOf(visitor) !== null) return false;
   if (isSuperuser(visitor)) return true;
-  if (identityOf(visitor) === null) return false;
+  if (identityOf(context, visitor) === null) return false;
   for (const acl of replica.state.tree.acls.all()) {
     if (acl.some((entry) => entry.id.scheme !== 'ip' && access.names(entry, visitor))) return true;
     yield;
@@ -91,7 +92,7 @@ function writeRefusal(context: AdminContext, visitor: Visitor, proved: boolean):
     return new ApiError('FORBIDDEN', 'This server accepts no changes over HTTP.', hint);
   }
   if (proved) return null;
-  const identity = identityOf(visitor);
+  const identity = identityOf(context, visitor);
   if (identity === null) {
     return new ApiError(
       'NOTSIGNEDIN',
@@ -104,7 +105,9 @@ function writeRefusal(context: AdminContext, visitor: Visitor, proved: boolean):
 }
 
 /** The newest identity: that of the credential, or else that of the certificate. */
-function identityOf({ ids }: Visitor): SignInState['identity'] {
+function identityOf({ replica }: AdminContext, { ids }: Visitor): SignInState['identity'] {
   const id = ids.findLast(({ scheme }) => scheme !== 'ip' && scheme !== 'super');
-  return id === undefined ? null : { scheme: id.scheme, user: userName(id) };
+  return id === undefined
+    ? null
+    : { scheme: id.scheme, user: publicId(replica.state.schemes, id).id };
 }

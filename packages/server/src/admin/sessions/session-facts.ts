@@ -1,6 +1,6 @@
 import type { Client } from '@meerkat/api';
 import type { ClientConnection, ObservedClient, Replica, Session } from '@meerkat/engine';
-import { publicName } from '../../base/public-name.ts';
+import { publicId } from '@meerkat/engine';
 import { adminLimits } from '../base/limits.ts';
 
 /** Returns the session with an id in hexadecimal. */
@@ -20,7 +20,10 @@ export function usersOf(replica: Replica, authIds: ObservedClient['authIds']): s
     .filter(({ scheme }) => scheme !== 'ip' && scheme !== 'super')
     .slice(0, adminLimits.sessionUsersMax)
     .map((id) =>
-      `${id.scheme}:${publicName(replica.state, id)}`.slice(0, adminLimits.userNameLengthMax),
+      `${id.scheme}:${publicId(replica.state.schemes, id).id}`.slice(
+        0,
+        adminLimits.userNameLengthMax,
+      ),
     );
 }
 

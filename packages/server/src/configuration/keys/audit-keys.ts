@@ -58,7 +58,7 @@ export const auditKeys: readonly ConfigurationKey[] = [
     'audit.overflow',
     oneOf({ drop: 'drop', pause: 'pause' } as const),
     'drop',
-    'whether events are lost or clients wait when the file does not keep up; only in Meerkat',
+    'whether events are lost or clients wait when the file cannot be written; only in Meerkat',
     'server.audit.overflow',
   ),
   supported(

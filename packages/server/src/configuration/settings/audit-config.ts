@@ -10,7 +10,7 @@ export interface AuditConfig {
   readonly format: 'zookeeper' | 'json';
   /** `audit.events`; null means ZooKeeper's events in its format, and all events in JSON. */
   readonly events: readonly AuditEventKind[] | null;
-  /** Whether events are lost or clients wait when the file does not keep up. `audit.overflow`. */
+  /** Whether events are lost or clients wait when the file cannot be written. `audit.overflow`. */
   readonly overflow: 'drop' | 'pause';
   /** Size at which the file is rotated, bytes. `audit.maxFileSizeInKb`. */
   readonly fileBytesMax: number;
