@@ -13,6 +13,7 @@ import { LastEvents } from './admin/sampling/last-events.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { hasUsersOfInit } from './base/init-certificates.ts';
 import { Turn } from './base/turn.ts';
+import { CertificateBlocks } from './certificate-blocks.ts';
 import type { ServerConfig } from './configuration/settings/server-config.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
 import {
@@ -92,6 +93,7 @@ export class Server implements RunningServer {
   readonly #turn = new Turn(
     () => {
       this.replica.onTurnEnd();
+      this.#blocks.refresh();
       this.#memoryWatch.onWork();
     },
     () => this.replica.intake.isServing,
@@ -105,6 +107,7 @@ export class Server implements RunningServer {
   readonly #view: ReplicaView;
   readonly #words: FourLetterWords;
   readonly #admin: AdminServer | null;
+  readonly #blocks: CertificateBlocks;
   readonly #syncs: SyncWatch;
   readonly #files: FileWatch;
   readonly #process: ProcessMemory;
@@ -160,6 +163,7 @@ export class Server implements RunningServer {
       security.members,
     );
     this.replica = this.#createReplica();
+    this.#blocks = this.#createBlocks();
     const warningMs = config.replica.txnLog.fsyncWarningThresholdMs;
     this.#syncs = new SyncWatch(clock, log, () => this.replica.diskBusyMs, warningMs);
     this.#files = new FileWatch(clock, this.replica);
@@ -172,8 +176,7 @@ export class Server implements RunningServer {
     const inquirer = new Inquirer(this.#peers, this.replica);
     this.#backup = this.#createBackup(words, inquirer);
     this.#quotas = new MemberQuotas(this.replica, this.#process, inquirer);
-    const [replica, quotas] = [this.replica, this.#quotas];
-    this.#memoryWatch = new MemoryWatch({ replica, process: this.#process, quotas, clock, log });
+    this.#memoryWatch = this.#createMemoryWatch();
     this.#losses = this.#createLossAcceptor(inquirer);
     this.#answerAt(desk);
     this.#connectPeers(desk);
@@ -219,6 +222,9 @@ export class Server implements RunningServer {
       if (this.#isDirectoryLost) throw new DirectoryLockedError(this.#config.replica.dataDir, null);
       this.#hasStarted = true;
       const report = this.replica.start();
+      // A removed member may dial before the first turn has ended.
+      this.replica.state.rules.refresh(this.#clock.wallMs());
+      this.#blocks.refresh();
       const storedZxid = () => this.#backup.storedZxid();
       this.#purge = new PurgeTask(
         { clock: this.#clock, disk: this.#disk, replica: this.replica, storedZxid },
@@ -295,6 +301,21 @@ export class Server implements RunningServer {
     this.#admin?.onStateChange();
   }
 
+  #createBlocks(): CertificateBlocks {
+    const onChange = (clients: readonly string[]): void => {
+      this.#security.members?.blocked.replace(clients);
+      this.#admin?.publishBlocked(clients);
+      for (const connection of this.#network.connections.values())
+        if (this.#blocks.refuses(connection)) this.#network.destroy(connection.id);
+    };
+    return new CertificateBlocks({ replica: this.replica, log: this.#log, onChange });
+  }
+
+  #createMemoryWatch(): MemoryWatch {
+    const [replica, quotas, clock, log] = [this.replica, this.#quotas, this.#clock, this.#log];
+    return new MemoryWatch({ replica, process: this.#process, quotas, clock, log });
+  }
+
   #createBackup(words: WordContext, inquirer: Inquirer): MemberBackup {
     const [replica, clock, log] = [this.replica, this.#clock, this.#log];
     const leaderId = () => this.#events.leaderId;
@@ -347,6 +368,7 @@ export class Server implements RunningServer {
         argumentBytes: (code) => this.#words.argumentBytes(code),
         onWord: (connection, code, argument) => this.#words.onWord(connection, code, argument),
       },
+      refuses: (connection) => this.#blocks.refuses(connection),
       isCongested: () => this.#tls?.threads.isCongested === true || this.#placement.isCongested,
       handshakeTimeoutMs: this.#config.listener.handshakeTimeoutMs,
       onClosed: (connection) => this.#listener.onClosed(connection),

@@ -5,7 +5,7 @@ import { connect, type ZooKeeper } from '@meerkat/client';
 import type { ProgramOptions } from '../../harness/child-processes.ts';
 import { temporaryDirectory } from '../../harness/paths.ts';
 import { freePort } from '../../harness/ports.ts';
-import { RunningProgram } from '../../harness/running-program.ts';
+import { type Command, RunningProgram } from '../../harness/running-program.ts';
 import { patienceMs } from '../../harness/until.ts';
 
 /** The ids of the members. */
@@ -23,18 +23,23 @@ export class InitEnsemble {
   readonly ports: number[][] = [];
   readonly members = new Map<number, RunningProgram>();
 
-  /** Creates the files and starts the members. @param settings additional lines of zoo.cfg */
-  async start(settings = ''): Promise<void> {
+  /**
+   * Creates the files and starts the members.
+   *
+   * @param settings additional lines of zoo.cfg
+   * @param release runs `meerkat init` and the members, in place of this build
+   */
+  async start(settings = '', release?: Command): Promise<void> {
     while (this.ports.length < memberIds.length) {
       this.ports.push([await freePort(), await freePort(), await freePort(), await freePort()]);
     }
     const members = this.ports.map((ports) => ['127.0.0.1', ...ports].join(':'));
-    await this.run('init', '--members', members.join(), '--user', 'orders');
+    await this.runWith(release, 'init', '--members', members.join(), '--user', 'orders');
     for (const id of memberIds) {
       cpSync(join(this.folder, `zk${id}`), this.machine(id), { recursive: true });
       appendFileSync(join(this.machine(id), 'zoo.cfg'), settings);
     }
-    await Promise.all(memberIds.map((id) => this.restart(id)));
+    await Promise.all(memberIds.map((id) => this.restart(id, release)));
   }
 
   /** Starts a command for the folder. */
@@ -43,16 +48,21 @@ export class InitEnsemble {
   }
 
   /** Runs a command for the folder, which must succeed, and returns its output. */
-  async run(...args: string[]): Promise<string> {
-    const run = this.begin(...args);
+  run(...args: string[]): Promise<string> {
+    return this.runWith(undefined, ...args);
+  }
+
+  /** Like `run`, with the command of a release. */
+  async runWith(release: Command | undefined, ...args: string[]): Promise<string> {
+    const run = new RunningProgram([...args, '--folder', 'cluster'], this.#root, release);
     assert.equal(await run.exitCode, 0, run.output);
     return run.output;
   }
 
   /** Stops a member if it runs, starts it, and waits until it serves clients. */
-  async restart(id: number): Promise<void> {
+  async restart(id: number, release?: Command): Promise<void> {
     await this.members.get(id)?.close();
-    const member = new RunningProgram(['server', 'zoo.cfg'], this.machine(id));
+    const member = new RunningProgram(['server', 'zoo.cfg'], this.machine(id), release);
     this.members.set(id, member);
     await member.printed(/serves clients/);
   }

@@ -16,6 +16,12 @@ export const ClusterHealth = Type.Object({
   votersNeeded: nullable(Type.Integer(), 'The size of a quorum; null with groups and weights'),
   spare: Type.Integer({ description: 'Serving voters that can be stopped together' }),
   leaderlessSinceMs: nullable(TimeMs, 'The time at which the answering member lost its leader'),
+  access: Type.Optional(
+    Type.Enum(['noUsers', 'removedMember'], {
+      description:
+        'Present if the data has lost the users of meerkat init, or a key of a removed member may still work',
+    }),
+  ),
   wait: Type.Optional(
     Type.Object(
       {

@@ -47,11 +47,35 @@ export function healthText(
     ? { en: 'TLS files cannot be used.', zh: '有 TLS 文件不可用。' }[language]
     : null;
   const files = members.map((member) => tlsFilesText(member, language));
+  const [alarm = null, remedy = null] = cluster.health.access
+    ? accessTexts[cluster.health.access][language]
+    : [];
   return {
-    headline: paragraph([headline, certificateAlarm(cluster, language), unusable], language),
-    detail: paragraph([...details, ...files], language),
+    headline: paragraph([headline, certificateAlarm(cluster, language), unusable, alarm], language),
+    detail: paragraph([...details, ...files, remedy], language),
   };
 }
+
+/** The problem, and its remedy. */
+const accessTexts = {
+  noUsers: {
+    en: [
+      'Only superusers can use the data.',
+      'It has lost its users: run `meerkat folder update`.',
+    ],
+    zh: ['只有超级用户可以使用数据。', '数据中的用户已丢失，请运行 `meerkat folder update`。'],
+  },
+  removedMember: {
+    en: [
+      'A removed member may still have access.',
+      'To lock it out, run `meerkat folder update`, and follow its advice.',
+    ],
+    zh: [
+      '已移除的成员可能仍有访问权限。',
+      '请运行 `meerkat folder update` 并按其提示操作，以将其拒之门外。',
+    ],
+  },
+} as const;
 
 /** The level of the whole answer: the worst of its own and those of its parts. */
 export function clusterLevel(cluster: Assessed): Level {

@@ -64,6 +64,8 @@ export const memberChangeLimits = {
   replacedValuesMax: 1000,
   /** Attempts of a reconfiguration that meets an election or another reconfiguration. */
   reconfigAttemptsMax: 10,
+  /** Time for which a repeated `member replace` keeps the new keys of an interrupted one. */
+  continuedReplacementMsMax: 86_400_000,
   /** Time for which a command waits after a reconfiguration, until the members serve again. */
   settleMsMax: 30_000,
   /** Transactions that an observer may lack when it counts as caught up. */

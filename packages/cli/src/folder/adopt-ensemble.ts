@@ -28,8 +28,16 @@ import { addressesOf, addressLines, clientProperties } from './client-properties
 import { EnsembleRecord } from './ensemble-record.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { isLoopback, type Manifest, type Member, memberOfLine, superuser } from './manifest.ts';
+import {
+  isLoopback,
+  type Manifest,
+  type Member,
+  memberOfLine,
+  superuser,
+  withNewKeys,
+} from './manifest.ts';
 import { type MemberModel, modelIn, writeMemberDirectory } from './member-files.ts';
+import { keysIn } from './removed-members.ts';
 import { parseSettings, readSettings, type Setting, settingOf, valuesOf } from './settings-file.ts';
 import {
   fitsFile,
@@ -80,7 +88,10 @@ export async function adoptEnsemble(
   const [options, dataDir] = [Object.fromEntries(start.options), valuesOf(inForce).get('dataDir')];
   const { config } = readConfigurationFile(resolve(file), {}, options, dataDir);
   requireSignIn(config, connection);
-  const members = await membersOf(config, hasAuthorities, connection);
+  const listed = await membersOf(config, hasAuthorities, connection);
+  // Without a record, the members are those of `meerkat init`, whose keys share their tag.
+  const tag = hasAuthorities ? keysIn(beside('tools.pem'))?.split('-')[1] : undefined;
+  const members = tag === undefined ? listed : withNewKeys(listed, tag);
   const found = modelIn(file, hasAuthorities ? readSettings(file) : inForce);
   const identity = hasAuthorities ? toolsIdentity(beside) : identityOf(connection);
   const access = accessOf(valuesOf(inForce));

@@ -35,3 +35,7 @@ export function storeAdvice(store: string | undefined): string[] {
 export function dayOf(date: Date): string {
   return date.toISOString().slice(0, 10);
 }
+
+/** Meerkat has issued none of the keys of an adopted member, so it cannot block them. */
+export const adoptedRemovalAdvice =
+  "The old machine keeps the superuser's credentials, and its access to the ports between members. Erase its files, or see docs/reference/ensemble-folder.md#removed-members";

@@ -15,6 +15,8 @@ export interface CertificateRequest {
   readonly commonName: string;
   /** Host names and IP addresses. */
   readonly hosts: readonly string[];
+  /** A further alternative name. */
+  readonly uri?: string | undefined;
   readonly usages: readonly ('serverAuth' | 'clientAuth')[];
   readonly expires: Date;
 }
@@ -30,10 +32,10 @@ export function issueCertificate(
     critical(pki.id_KeyUsage, digitalSignature),
     extension(pki.id_ExtKeyUsage, new pki.ExtKeyUsage({ keyPurposes }).toSchema()),
   ];
-  if (request.hosts.length > 0) {
-    const names = new pki.GeneralNames({ names: request.hosts.map(generalNameOf) });
-    extensions.push(extension(pki.id_SubjectAltName, names.toSchema()));
-  }
+  const names = request.hosts.map(generalNameOf);
+  if (request.uri !== undefined) names.push(new pki.GeneralName({ type: 6, value: request.uri }));
+  if (names.length > 0)
+    extensions.push(extension(pki.id_SubjectAltName, new pki.GeneralNames({ names }).toSchema()));
   return certify(request.commonName, request.expires, extensions, authority);
 }
 

@@ -12,7 +12,14 @@ import { certificatesIn } from './certificates.ts';
 import { addressesOf, updateAddresses } from './client-properties.ts';
 import { InitError } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { type Manifest, type Member, parseMembers, superuser } from './manifest.ts';
+import {
+  formerOf,
+  type Manifest,
+  type Member,
+  parseMembers,
+  superuser,
+  withNewKeys,
+} from './manifest.ts';
 import {
   clientPartLike,
   memberStores,
@@ -80,7 +87,7 @@ export function newMembers(
   while (existsSync(folder.member(id))) id++;
   const [first] = members as [Member];
   const { adopted, clientPort, quorumPort, electionPort, adminPort = 8080 } = first;
-  if (adopted === undefined) return parseMembers(text, others, id, subject);
+  if (adopted === undefined) return withNewKeys(parseMembers(text, others, id, subject));
   const ports = { clientPort, quorumPort, electionPort, adminPort };
   return parseMembers(text, others, id, subject, ports).map((member) => ({
     ...member,
@@ -130,7 +137,7 @@ export async function setMembers(
   const isStaying = ({ id }: Pick<Member, 'id'>) => members.some((member) => member.id === id);
   const former = [...(before.former ?? []), ...before.members]
     .filter((member) => !isStaying(member))
-    .map(({ id, host }) => ({ id, host }));
+    .map(formerOf);
   const manifest = { ...(rest ?? { ...before, ...(former.length > 0 && { former }) }), members };
   for (const { id } of before.members) await updateMemberLines(folder, id, members);
   for (const own of members) {

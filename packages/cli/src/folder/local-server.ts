@@ -3,7 +3,7 @@
 import { Cluster, type ClusterMember, type MemberState, type StopAdvice } from '@meerkat/api';
 import { isServing, stopText } from '@meerkat/api/text';
 import { NoAuthError } from '@meerkat/client';
-import { askWord, parseSrvr } from '@meerkat/server/members';
+import { askWord, memberClient, parseSrvr } from '@meerkat/server/members';
 import { AdminClient, AdminError } from '../admin/admin-client.ts';
 import { askToStop } from '../admin/ask-to-stop.ts';
 import { type HostAndPort, parseHosts } from '../base/dial.ts';
@@ -152,6 +152,19 @@ export class LocalServer {
       if (error instanceof InitError) throw error;
       return null;
     });
+  }
+
+  /** Whether a member says that a rule blocks these tools. The client port gives no reason. */
+  async isBlocked(): Promise<boolean> {
+    const connection = this.#connection();
+    const { tls } = connection;
+    if (tls === undefined) return false;
+    const ask = (url: string) =>
+      answerOf(new AdminClient({ urls: [url], tls }).get('/cluster', Cluster));
+    const answers = await Promise.all(connection.adminUrls(true).map(ask));
+    return answers.some(
+      (each) => each instanceof AdminError && each.message.includes(memberClient('')),
+    );
   }
 
   /**

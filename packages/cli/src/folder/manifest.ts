@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { isIP, isIPv6 } from 'node:net';
 import {
   formatMember,
@@ -20,7 +21,9 @@ export interface Manifest {
   /** The latest step of a replacement of the authorities; null when none is in progress. */
   readonly rotation: Rotation | null;
   /** The members that were removed. Their ids are not used again. */
-  readonly former?: readonly Pick<Member, 'id' | 'host'>[];
+  readonly former?: readonly FormerMember[];
+  /** The names of the keys that members had before their machines were replaced. */
+  readonly replacedKeys?: readonly string[];
   /** Counts the changes that the ensemble has recorded. Default: 0. */
   readonly revision?: number;
 }
@@ -36,6 +39,10 @@ export interface Member {
   readonly adminPort?: number;
   /** Host names and addresses that its certificates have besides `host`. */
   readonly otherNames: readonly string[];
+  /** Part of `keysNameOf`. Absent for the members of earlier releases, and for adopted ones. */
+  readonly keysTag?: string | undefined;
+  /** Since when `meerkat member replace` waits for a machine with these keys, ms since 1970. */
+  readonly awaitedSinceMs?: number | undefined;
   /** Absent for a voter. */
   readonly isObserver?: boolean | undefined;
   /**
@@ -47,6 +54,30 @@ export interface Member {
   readonly adopted?: 'plain' | 'tls' | undefined;
   /** The end of an adopted member's line, from the first `;` on. It may be empty. */
   readonly clientPart?: string | undefined;
+}
+
+export type FormerMember = Pick<Member, 'id' | 'host' | 'keysTag'>;
+
+export function formerOf({ id, host, keysTag }: FormerMember): FormerMember {
+  return { id, host, ...(keysTag !== undefined && { keysTag }) };
+}
+
+/** The name in all certificates of a member, by which a rule blocks them. A renewal keeps it. */
+export function keysNameOf({ id, keysTag }: Pick<Member, 'id' | 'keysTag'>): string {
+  return keysTag === undefined ? `${id}` : `${id}-${keysTag}`;
+}
+
+/**
+ * Gives members a name for new keys. It is random, because a backup can bring the rules of another
+ * ensemble with the same ids.
+ *
+ * @param keysTag an earlier one, to repeat its names
+ */
+export function withNewKeys(
+  members: readonly Member[],
+  keysTag: string = randomBytes(4).toString('hex'),
+): Member[] {
+  return members.map((member) => ({ ...member, keysTag }));
 }
 
 /** A step whose files have been written. */
@@ -253,6 +284,7 @@ export function checkNewUsers(names: readonly string[], existing: readonly strin
 export function parseManifest(text: string): Manifest {
   const { format, ...fields } = fieldsOf(JSON.parse(text));
   const { members, users, subtrees, rotation, removed = [], former = [], revision = 0 } = fields;
+  const { replacedKeys = [] } = fields;
   if (typeof format === 'string') throw new Error('the field "format" is no number');
   const problem = format === observersFormat ? null : unknownFormatText(format, adoptedFormat);
   if (problem !== null) throw new InitError(`ensemble.json ${problem}. Upgrade Meerkat`);
@@ -262,7 +294,11 @@ export function parseManifest(text: string): Manifest {
     removed: Array.isArray(removed) && removed.every(isUserName),
     subtrees: Object.values(fieldsOf(subtrees)).every(isSubtree),
     rotation: rotation === null || isBetween(fieldsOf(rotation).step, 1, 3),
-    former: Array.isArray(former) && former.every((each) => isHost(fieldsOf(each).host)),
+    former:
+      Array.isArray(former) &&
+      former.every((each) => isHost(fieldsOf(each).host) && hasValidTag(each)),
+    replacedKeys:
+      Array.isArray(replacedKeys) && replacedKeys.every((keys) => /^\d+(-\w+)?$/.test(`${keys}`)),
     revision: isBetween(revision, 0, Infinity),
   };
   const invalid = Object.entries(isValid).find(([, valid]) => !valid);
@@ -305,10 +341,16 @@ function isMember(value: unknown): boolean {
     typeof clientPart === 'string' &&
     /^(;[\w.:[\]-]*){0,2}$/.test(clientPart) &&
     isHost(host) &&
+    hasValidTag(value) &&
     ports.every((port) => isBetween(port, 1, 65_535)) &&
     Array.isArray(otherNames) &&
     otherNames.every(isHost)
   );
+}
+
+function hasValidTag(member: unknown): boolean {
+  const { keysTag } = fieldsOf(member);
+  return keysTag === undefined || (typeof keysTag === 'string' && /^\w+$/.test(keysTag));
 }
 
 /** A number is no host: `--members 3` is a likely mistake. */

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { isWildcardHost } from '@meerkat/engine';
 import { fileLimits, readBytesSync } from '@meerkat/protocol/node';
+import { ownerUri } from '@meerkat/server/members';
 import { escapeValue } from '@meerkat/server/offline';
 import { plainKey } from './access-settings.ts';
 import { accountName } from './account-file.ts';
@@ -13,6 +14,7 @@ import {
   adminPortOf,
   formatAddress,
   isLoopback,
+  keysNameOf,
   listedOf,
   type Manifest,
   type Member,
@@ -182,10 +184,12 @@ export async function writeMemberCertificates(
   authorities: Authorities,
   expires: Date,
 ): Promise<void> {
+  const uri = ownerUri(keysNameOf(member));
   for (const { keyStore, authority } of memberStores) {
     const { key, cert } = await issueCertificate(authorities[authority], {
       commonName: `Meerkat server ${member.id}`,
       hosts: [...new Set([member.host, ...member.otherNames])],
+      uri,
       // Members dial each other. The certificate of the client port must not pass as a user's.
       usages: authority === 'members' ? ['serverAuth', 'clientAuth'] : ['serverAuth'],
       expires,
@@ -193,7 +197,13 @@ export async function writeMemberCertificates(
     await writePrivateFile(folder.member(member.id, keyStore), key + cert);
   }
   // The tools repair private znodes. The key beside theirs can already write as any identity.
-  const request = { commonName: superuser, hosts: [], usages: ['clientAuth'], expires } as const;
+  const request = {
+    commonName: superuser,
+    hosts: [],
+    uri,
+    usages: ['clientAuth'],
+    expires,
+  } as const;
   const { key, cert } = await issueCertificate(authorities.clients, request);
   await writePrivateFile(folder.member(member.id, 'tools.pem'), key + cert);
 }

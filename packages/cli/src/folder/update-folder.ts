@@ -15,6 +15,7 @@ import { InitError } from './init-error.ts';
 import type { InitFolder } from './init-folder.ts';
 import {
   formatManifest,
+  formerOf,
   isSameHost,
   type Manifest,
   type Member,
@@ -22,6 +23,7 @@ import {
   revisionOf,
 } from './manifest.ts';
 import { modelOf, writeMemberDirectory } from './member-files.ts';
+import { blockRemovedMembers } from './removed-members.ts';
 import { readSettings, valuesOf, writeSettings } from './settings-file.ts';
 import {
   outdatedKeys,
@@ -63,7 +65,7 @@ export async function updateFolder(
     ({ id, stage }) => stored !== null || stage === 'joining' || config.members.has(id),
   );
   const removed = latest.members.filter(({ id }) => !members.some((each) => each.id === id));
-  const former = [...(latest.former ?? []), ...removed.map(({ id, host }) => ({ id, host }))];
+  const former = [...(latest.former ?? []), ...removed.map(formerOf)];
   const manifest = { ...latest, members, ...(former.length > 0 && { former }) };
   await updateDirectories(folder, record, { own, manifest }, change);
   if (!isEqual(manifest, own)) {
@@ -75,6 +77,8 @@ export async function updateFolder(
     else await folder.writeManifest(manifest);
   } else if (isBehind) await folder.writeManifest(manifest);
   await publish(folder, record, stored, change);
+  const manifests = [manifest, own, stored?.manifest ?? own] as const;
+  await blockRemovedMembers(folder, record.zk, { manifests, config }, change);
 }
 
 /** @throws InitError when another operator has made a change since `updateFolder` */
@@ -161,7 +165,7 @@ function withRunning({ members, former = [] }: Manifest, config: QuorumConfig): 
       `${hostAsJavaPrintsIt(host)}:${quorumPort}:${electionPort}`;
     if (running === null) continue;
     if (known === undefined || addressOf(known) !== addressOf(running))
-      result.set(line.id, running);
+      result.set(line.id, { ...running, ...(known?.keysTag && { keysTag: known.keysTag }) });
     // `meerkat member` completes an unfinished addition.
     else if (known.stage !== 'joining')
       result.set(line.id, { ...known, isObserver: running.isObserver });

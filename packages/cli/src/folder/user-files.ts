@@ -2,12 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { shellWord } from '@meerkat/protocol';
 import { fileLimits, passwordIn, readBytesSync } from '@meerkat/protocol/node';
+import { ownerUri } from '@meerkat/server/members';
 import { naming } from '../base/read-text.ts';
 import type { Authorities } from './authorities.ts';
 import { issueCertificate } from './certificates.ts';
 import { addressesOf, clientProperties } from './client-properties.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
-import { type Manifest, subtreeOf } from './manifest.ts';
+import { type Manifest, subtreeOf, superuser } from './manifest.ts';
 import { encodePkcs12 } from './pkcs12.ts';
 
 /** Writes a new key and certificate of a user, as PEM and as PKCS#12. The password stays. */
@@ -24,7 +25,8 @@ export async function writeUserCertificate(
   const password = naming(passwordPath, () =>
     passwordIn(readBytesSync(passwordPath, fileLimits.valueBytesMax)),
   );
-  const request = { commonName: name, hosts: [], usages: ['clientAuth'], expires } as const;
+  const uri = name === superuser ? ownerUri(null) : undefined;
+  const request = { commonName: name, hosts: [], uri, usages: ['clientAuth'], expires } as const;
   const credential = await issueCertificate(authorities.clients, request);
   const store = await encodePkcs12(credential, name, password);
   await writePrivateFile(folder.user(name, 'client.pem'), credential.key + credential.cert);

@@ -26,6 +26,7 @@ export class AdminServer {
   readonly #exitListeners: (() => void)[] = [];
   readonly #closeListeners: (() => void)[] = [];
   #ports: readonly HttpPort[];
+  #blocked: readonly string[] = [];
   #thread: AdminThread | null = null;
   #heartbeat: NodeJS.Timeout | undefined;
   #restart: NodeJS.Timeout | undefined;
@@ -101,6 +102,12 @@ export class AdminServer {
     );
   }
 
+  /** Sends the list of `BlockedCertificates` to the thread, and to those that replace it. */
+  publishBlocked(clients: readonly string[]): void {
+    this.#blocked = clients;
+    this.#context.notify('blockedCertificates', clients);
+  }
+
   /** Ends the thread. Idempotent. */
   close(): Promise<void> {
     clearInterval(this.#heartbeat);
@@ -165,6 +172,7 @@ export class AdminServer {
     const thread = new AdminThread(this.#settings(), this.#answers, log);
     this.#thread = thread;
     this.publishMembers();
+    this.publishBlocked(this.#blocked);
     void thread.ended.then((reason) => {
       this.#thread = null;
       for (const listener of this.#exitListeners) listener();

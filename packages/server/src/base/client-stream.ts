@@ -12,6 +12,8 @@ export interface ClientStream {
   readonly identities: readonly Id[];
   /** Of the certificate behind these identities, if one can expire. Final at the same time. */
   readonly expiry?: Expiry | undefined;
+  /** See `clientOfCertificate`. Final at the same time. */
+  readonly certificateClient?: string | undefined;
   /**
    * Number of bytes that wait to be sent. It includes those in an I/O thread, so that a client that
    * does not read is disconnected wherever its socket is.

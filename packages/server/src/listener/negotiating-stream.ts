@@ -22,6 +22,10 @@ export class NegotiatingStream implements ClientStream {
     return this.#negotiation.stream.expiry;
   }
 
+  get certificateClient(): string | undefined {
+    return this.#negotiation.stream.certificateClient;
+  }
+
   get unsentBytes(): number {
     return this.#negotiation.stream.unsentBytes;
   }

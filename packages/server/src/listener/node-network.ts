@@ -51,6 +51,8 @@ export interface NodeNetworkOptions {
   readonly words: WordListener;
   /** See `Network`. Default: never. */
   readonly isCongested?: () => boolean;
+  /** Whether a connection is closed at its first bytes, be they a word. Default: never. */
+  readonly refuses?: (connection: ClientConnection) => boolean;
   /** Time limit for the connect request, ms. */
   readonly handshakeTimeoutMs: number;
   /** Called after a connection was closed. */
@@ -226,7 +228,8 @@ export class NodeNetwork implements Network, ConnectionEvents {
     const at = takeHead(connection, bytes, 0, end);
     if (connection.missingBytes > 0) return;
     const code = connection.head;
-    const { words, events, turn } = this.#options;
+    const { words, events, turn, refuses } = this.#options;
+    if (refuses?.(connection) === true) return this.destroy(connection.id);
     if (words.isWord(code)) {
       connection.phase = Phase.wordArgument;
       connection.missingBytes = words.argumentBytes(code);

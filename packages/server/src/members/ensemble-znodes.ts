@@ -2,8 +2,11 @@
  * The znodes in which an ensemble keeps what its operators do. `docs/internals/formats.md` has
  * them.
  */
-import { noNode, parseFields, recordPath, type Tree } from '@meerkat/engine';
+import type { ClusterHealth } from '@meerkat/api';
+import { noNode, parseFields, type ReplicaState, recordPath, type Tree } from '@meerkat/engine';
 import { decodeUtf8 } from '@meerkat/protocol';
+import { removedClients } from '../base/blocked-certificates.ts';
+import { memberClient, unnamedKeys } from '../base/init-certificates.ts';
 
 /** Has the settings of a member. */
 export function settingsPath(id: number): string {
@@ -72,6 +75,23 @@ export function operationsIn(tree: Tree): Operations {
         (member?.stage === 'joining' ? numberOf(member.id) : null) ?? [],
     ),
   };
+}
+
+/** Returns the step that the users or members of `meerkat init` need; undefined for none. */
+export function accessProblemIn({ tree, rules }: ReplicaState): ClusterHealth['access'] {
+  const { isolation } = rules.inForce;
+  if (isolation !== 'subtrees') return isolation === 'everything' ? 'noUsers' : undefined;
+  const { former } = fieldsOf(tree, tree.znodes.findString(recordPath));
+  const left = (Array.isArray(former) ? former : []).map(
+    (member: { id?: number; keysTag?: string } | null) =>
+      memberClient([member?.id, ...(member?.keysTag ? [member.keysTag] : [])].join('-')),
+  );
+  const blocked = removedClients(rules.stored.rules).filter((client) =>
+    client.startsWith(memberClient('')),
+  );
+  if (left.length + blocked.length === 0) return undefined;
+  const isClosed = [...left, memberClient(unnamedKeys)].every((client) => blocked.includes(client));
+  return isClosed ? undefined : 'removedMember';
 }
 
 /** Returns the last permit; null if none was ever granted. */

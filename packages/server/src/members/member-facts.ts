@@ -12,6 +12,8 @@ export interface MemberFacts {
   readonly leaderlessSinceMs: number | null;
   /** The reasons of its wait; absent while it is listed and has a leader. */
   readonly wait?: ClusterHealth['wait'];
+  /** Absent while it does not serve. */
+  readonly access?: ClusterHealth['access'];
   /** The address of its client port; null for all addresses. */
   readonly clientHost: string | null;
   readonly clientPort: number | null;

@@ -134,6 +134,7 @@ export class IoThread<Types extends ProgramTypes> implements TimerListener {
     stream.secure = notice.secure;
     stream.identities = notice.identities;
     stream.expiry = notice.expiry;
+    stream.certificateClient = notice.certificateClient;
   }
 
   /** Ends a stuck thread. It counts checks instead of time, so a pause of the process ends none. */

@@ -56,6 +56,7 @@ export type Notice<Report> =
       readonly secure: boolean;
       readonly identities: readonly Id[];
       readonly expiry?: Expiry | undefined;
+      readonly certificateClient?: string | undefined;
     }
   | { readonly type: 'report'; readonly report: Report };
 

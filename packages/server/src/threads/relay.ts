@@ -73,8 +73,15 @@ export class Relay implements StreamReceiver {
     const stream = this.#stream as ClientStream;
     if (!this.#isPeerKnown) {
       this.#isPeerKnown = true;
-      const { secure, identities, expiry } = stream;
-      this.#link.post({ type: 'peer', stream: this.#id, secure, identities, expiry });
+      const { secure, identities, expiry, certificateClient } = stream;
+      this.#link.post({
+        type: 'peer',
+        stream: this.#id,
+        secure,
+        identities,
+        expiry,
+        certificateClient,
+      });
     }
     this.#link.send(Kind.bytes, this.#id, bytes, end);
     this.#receivedBytes += Math.max(end, ioRecordBytesMin);

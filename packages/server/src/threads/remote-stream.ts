@@ -19,6 +19,7 @@ export class RemoteStream implements ClientStream {
   secure = false;
   identities: readonly Id[] = [];
   expiry: Expiry | undefined;
+  certificateClient: string | undefined;
   /** Set if the socket is lent. Otherwise a stream whose socket does not arrive is closed. */
   lender: Lender | null = null;
   readonly #id: number;

@@ -12,6 +12,7 @@ import {
   parseUsers,
   subtreeOf,
   superuser,
+  withNewKeys,
 } from '../../folder/manifest.ts';
 import { changeFolder } from '../../folder/open-folder.ts';
 import { memberResults, userResults } from '../../folder/results.ts';
@@ -41,7 +42,7 @@ export function runInit(options: InitOptions): Promise<void> {
 async function create(folder: InitFolder, change: Change, options: InitOptions): Promise<object> {
   const { name = basename(resolve(folder.path)), backup, days } = options;
   const users = parseUsers(options.user ?? []);
-  const members = membersOf(options);
+  const members = withNewKeys(membersOf(options));
   const manifest = { members, ...users, rotation: null };
   const settings = [
     settingOf('admin.clusterName', name),

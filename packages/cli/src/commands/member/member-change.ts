@@ -6,6 +6,7 @@
  * 3. The operator sets its machine up, and it catches up.
  * 4. One reconfiguration gives it its vote, and removes the member that it replaces.
  * 5. All files get the new list, and the manifest has it as `joined`.
+ * 6. A rule blocks the keys of the member that has left.
  *
  * Each step first looks whether it is done, so the same command continues after an interruption. A
  * dry run makes the checks up to the first step that is not done.
@@ -22,11 +23,24 @@ import { ErrorCode } from '@meerkat/protocol';
 import type { Change } from '../../base/change.ts';
 import { memberChangeLimits } from '../../base/limits.ts';
 import { poll } from '../../base/poll.ts';
-import { addressAdvice, setUpAdvice, tierAdvice } from '../../folder/advice.ts';
+import {
+  addressAdvice,
+  adoptedRemovalAdvice,
+  setUpAdvice,
+  tierAdvice,
+} from '../../folder/advice.ts';
 import { memberWriter, newMembers, setMembers } from '../../folder/change-ensemble.ts';
 import type { InitFolder } from '../../folder/init-folder.ts';
-import { hasPorts, isSameHost, type Member, parseMembers } from '../../folder/manifest.ts';
+import {
+  hasPorts,
+  isSameHost,
+  keysNameOf,
+  type Member,
+  parseMembers,
+  withNewKeys,
+} from '../../folder/manifest.ts';
 import { memberLine } from '../../folder/member-files.ts';
+import { keysIn, requireOtherIdentity } from '../../folder/removed-members.ts';
 import { completionOf, type LineChange, requestOf, withAddressesLike } from './client-addresses.ts';
 import {
   checkAddress,
@@ -87,6 +101,7 @@ export class MemberChange {
       return this.#context.change.print(`${await this.#nameOf(id)} was already removed.`);
     }
     requireMajorities(state.config);
+    this.#requireOtherIdentity(state, id);
     await this.#reconfigure(async (config) => {
       if (!config.members.has(id)) return null;
       if (isVoter(config, id)) await this.#requireQuorum(config, undefined, id);
@@ -102,6 +117,7 @@ export class MemberChange {
     const state = await this.#read(id);
     const { config, members } = state;
     const old = members.find((each) => each.id === id);
+    this.#requireOtherIdentity(state, id);
     const successor = host === undefined ? old : findMember(members, host);
     if (!config.members.has(id)) {
       // The manifest has the old member until the last step.
@@ -184,24 +200,59 @@ export class MemberChange {
     const { print } = change;
     const { id } = member;
     await checkAddress(member, true, [], resolve);
-    await this.#writeDirectory(member, members);
     if ((await ensemble.serving(config)).has(id)) {
+      await this.#writeDirectory(member, withoutWait(members, id));
       return print(
         `Member ${id} serves. To replace its disk or machine, first run on ${member.host}: systemctl stop meerkat`,
       );
     }
+    await this.#replaceKeys(member, members);
     if (change.isDryRun) return print(`Would wait for the set-up of ${member.host}.`);
+    await ensemble.updateFolder();
     print(`${folder.member(id)}: ${setUpAdvice(member)}`);
     await this.#untilCaughtUp(id);
+    // Other commands may have changed the folder meanwhile.
+    await ensemble.updateFolder();
+    await this.#writeLists(withoutWait((await folder.readManifest()).members, id));
     print(`Member ${id} has caught up, and serves on ${member.host}.`);
+    if (member.adopted) print(adoptedRemovalAdvice);
   }
 
-  /** Brings the lists up to date, and issues certificates if the member has no directory. */
+  /**
+   * Gives a member new keys, so that those of its old machine can be blocked. A run that continues
+   * an interrupted one keeps them, because the operator may have copied them already.
+   */
+  async #replaceKeys(member: Member, members: readonly Member[]): Promise<void> {
+    const { folder, days, change } = this.#context;
+    const waitedMs = Date.now() - (member.awaitedSinceMs ?? 0);
+    if (member.adopted || waitedMs < memberChangeLimits.continuedReplacementMsMax)
+      return this.#writeDirectory(member, members);
+    const manifest = await folder.readManifest();
+    // Fails without the authorities, before anything has changed.
+    await memberWriter(folder, manifest, days);
+    const [renewed] = withNewKeys([{ ...member, awaitedSinceMs: Date.now() }]) as [Member];
+    const all = members.with(members.indexOf(member), renewed);
+    const replacedKeys = [...(manifest.replacedKeys ?? []), keysNameOf(member)];
+    await change.step(`block the present keys of member ${member.id}`, () =>
+      folder.updateManifest({ members: all, replacedKeys }),
+    );
+    await this.#writeDirectory(renewed, all);
+  }
+
+  #requireOtherIdentity({ members }: State, leaving: number): void {
+    const member = members.find(({ id }) => id === leaving);
+    if (member && !member.adopted) requireOtherIdentity(this.#context.folder, keysNameOf(member));
+  }
+
+  /**
+   * Brings the lists up to date, and issues certificates if the directory lacks the member's keys.
+   */
   async #writeDirectory(member: Member, members: readonly Member[]): Promise<void> {
     const { folder, days, change } = this.#context;
     const manifest = await folder.readManifest();
-    const isComplete =
-      folder.hasMember(member.id) && existsSync(folder.member(member.id, 'tools.pem'));
+    const keys = keysIn(folder.member(member.id, 'tools.pem'));
+    const hasKeys = member.keysTag === undefined ? keys !== null : keys === keysNameOf(member);
+    const isComplete = folder.hasMember(member.id) && hasKeys;
     const write = isComplete ? null : await memberWriter(folder, manifest, days);
     // First the manifest, so that the next run finds the id of an incomplete directory.
     await this.#writeLists(members);
@@ -239,9 +290,11 @@ export class MemberChange {
       return;
     }
     if (leaving !== undefined) {
+      await ensemble.updateFolder();
       print(
         `${await this.#nameOf(leaving)} is removed. On its machine, run: systemctl disable --now meerkat`,
       );
+      if (members[0]?.adopted) print(adoptedRemovalAdvice);
     }
     if (change.hasChange)
       for (const line of [addressAdvice(members), ...tierAdvice(members)]) print(line);
@@ -380,6 +433,11 @@ function findMember(members: readonly Member[], text: string): Member | undefine
     (member) =>
       isSameHost(member.host, host) && (!hasPorts(text) || member.quorumPort === quorumPort),
   );
+}
+
+/** Notes that `meerkat member replace` no longer waits for a member. */
+function withoutWait(members: readonly Member[], id: number): Member[] {
+  return members.map((each) => (each.id === id ? { ...each, awaitedSinceMs: undefined } : each));
 }
 
 /** A hierarchical quorum can only be replaced as a whole. */

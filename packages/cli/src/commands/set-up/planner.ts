@@ -73,6 +73,8 @@ export class Planner {
   readonly #server: LocalServer;
   /** With one that works before it, also if the directory has older keys, or none. */
   readonly #presentServer: LocalServer;
+  /** With the tools of the directory. */
+  readonly #directoryServer: LocalServer;
   readonly #isRunning = isActive();
   /** The change of the service. */
   readonly #action: 'start' | 'restart' | 'need no restart' | 'stay stopped';
@@ -100,7 +102,8 @@ export class Planner {
         access.hasAdminServer,
       );
     this.#server = serverWith(home);
-    this.#presentServer = serverWith(hasOwnTools ? home : directory.path);
+    this.#directoryServer = serverWith(directory.path);
+    this.#presentServer = hasOwnTools ? serverWith(home) : this.#directoryServer;
     this.#isCurrent =
       isUpdate &&
       changedKeys.length === 0 &&
@@ -263,7 +266,7 @@ export class Planner {
   async #compareWithEnsemble(): Promise<Outlook> {
     const installation = this.#installation;
     const { id, config } = this.#directory;
-    const running = await this.#presentServer.withRecord(async (record) => ({
+    const running = await this.#readRecord(async (record) => ({
       settings: await record.settings(id),
       membership: await this.#membershipIn(record),
     }));
@@ -283,6 +286,20 @@ export class Planner {
     const needsRecord =
       running?.membership === 'listed' && recorded !== formatRevision(installation.record);
     return { mustServe, awaitsAddition, backup, obstacle, needsRecord };
+  }
+
+  /** The members refuse the tools of a machine that was removed or replaced. */
+  async #readRecord<T>(action: (record: EnsembleRecord) => Promise<T>): Promise<T | null> {
+    const { id, config } = this.#directory;
+    const result = await this.#presentServer.withRecord(action);
+    if (result !== null || (await findLeader(config)) === null) return result;
+    if (await this.#directoryServer.isBlocked()) {
+      this.#refuse(
+        `the ensemble does not list member ${id} with these keys, and blocks them. If it was removed or replaced, run systemctl disable --now meerkat; meerkat member add makes a new member. Otherwise copy its directory from the latest ensemble folder`,
+      );
+    }
+    const hasOtherTools = this.#presentServer !== this.#directoryServer;
+    return hasOtherTools ? this.#directoryServer.withRecord(action) : null;
   }
 
   /**

@@ -7,6 +7,8 @@ export interface Notices {
   ping: null;
   /** The host names in the current configuration of the ensemble. */
   memberHosts: readonly string[];
+  /** See `BlockedCertificates`. */
+  blockedCertificates: readonly string[];
   /** The files of the TLS keys with a prefix have changed, and are valid. */
   tlsReloaded: { readonly prefix: string; readonly files: 'certificates' | 'revocation lists' };
   /** The record needs `migrateRecord`. Repeated with each heartbeat. */

@@ -2,7 +2,7 @@ import { conf } from '../../four-letter-words/machine-words.ts';
 import { notes } from '../../four-letter-words/monitor-word.ts';
 import { srvr } from '../../four-letter-words/status-words.ts';
 import { answerText } from '../../four-letter-words/word-context.ts';
-import { type Operations, operationsIn } from '../../members/ensemble-znodes.ts';
+import { accessProblemIn, type Operations, operationsIn } from '../../members/ensemble-znodes.ts';
 import type { MemberFacts } from '../../members/member-facts.ts';
 import type { AdminContext } from '../access/admin-context.ts';
 import { auditCommand, requireSuperuser } from '../access/operator-actions.ts';
@@ -31,9 +31,10 @@ export class ClusterAnswers {
    * members.
    */
   ownReport(): OwnReport {
-    const { monitor, words, replica } = this.#context;
+    const { monitor, words, replica, view } = this.#context;
+    const access = view.serving ? accessProblemIn(replica.state) : undefined;
     return {
-      facts: monitor.facts(),
+      facts: { ...monitor.facts(), ...(access && { access }) },
       operations: operationsIn(replica.state.tree),
       srvr: answerText(srvr, words) + answerText(notes, words),
       figures: new Map([...words.featureMetrics(), ...monitor.figures()]),

@@ -21,13 +21,19 @@ export function clusterHealth(
   const ofFiles = members.some(({ hasUnusableFiles }) => hasUnusableFiles) ? 'warning' : 'ok';
   return {
     state,
-    level: worstLevel([{ level }, { level: ofFiles }, ...certificates]),
+    level: worstLevel([
+      { level },
+      { level: ofFiles },
+      { level: facts.access ? 'warning' : 'ok' },
+      ...certificates,
+    ]),
     voters: voters.length,
     votersAnswering: voters.filter((voter) => !['unreachable', 'unknown'].includes(voter.state))
       .length,
     votersNeeded,
     spare: serving.some(({ stop }) => stop.safe) ? surplus : 0,
     leaderlessSinceMs: facts.leaderlessSinceMs,
+    ...(facts.access && { access: facts.access }),
     ...(facts.wait && { wait: facts.wait }),
   };
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import * as http from 'node:http';
 import * as net from 'node:net';
 import type { Id } from '@meerkat/protocol';
+import { BlockedCertificates, blockRemedy } from '../../base/blocked-certificates.ts';
 import { hasProxyHeader } from '../../base/proxy-header.ts';
 import { plainAddress, withBothFamilies } from '../../base/socket-addresses.ts';
 import type { HttpPort } from '../base/admin-settings.ts';
@@ -32,6 +33,7 @@ export class HttpListener {
   readonly #route: http.RequestListener;
   readonly #rules: RequestRules;
   readonly #limits: ConnectionLimits;
+  readonly #blocked = new BlockedCertificates();
   readonly #connections = new WeakMap<object, Connection>();
   /** It does not listen itself, because a port can have both plain and encrypted connections. */
   readonly #http: http.Server;
@@ -44,6 +46,7 @@ export class HttpListener {
     this.#limits = new ConnectionLimits(admin.settings.portDescriptors);
     this.#rules = new RequestRules(port, admin.settings);
     admin.main.on('memberHosts', (hosts) => this.#rules.setMemberHosts(hosts));
+    admin.main.on('blockedCertificates', (clients) => this.#blocked.replace(clients));
     const { idleTimeoutMs } = admin.settings;
     this.#http = http.createServer({
       maxHeaderSize: adminLimits.headerBytesMax,
@@ -95,17 +98,19 @@ export class HttpListener {
     if (remoteAddress === undefined || port === undefined) return void socket.destroy();
     const address = plainAddress(remoteAddress);
     const isAdmitted = this.#limits.add(socket, address);
-    const serve = (stream: net.Socket, ids: readonly Id[]): void => {
+    const serve = (stream: net.Socket, ids: readonly Id[], client?: string): void => {
       const secure = stream !== socket;
       this.#connections.set(stream, {
         address,
         localAddress,
         port,
         ids,
+        client,
         isAdmitted,
         secure,
         unanswered: 0,
       });
+      this.#blocked.watch(stream, client);
       // Node calls this after the last response.
       stream.destroySoon = () => endGently(stream);
       this.#http.emit('connection', stream);
@@ -145,6 +150,7 @@ export class HttpListener {
     const answer = this.#port.kind === 'admin' ? probe(request, health) : null;
     if (answer !== null) return sendJson(response, answer.status, answer.body);
     if (!connection.isAdmitted) return sendError(response, tooManyConnections(this.#limits));
+    if (this.#blocked.has(connection.client)) return sendError(response, blocked(connection));
     const visitor = recordVisitor(request, connection, settings.usesForwardedFor);
     const addresses = [connection.address, visitor.address];
     const refusal = this.#rules.check(request, addresses, connection.ids.length > 0);
@@ -154,8 +160,18 @@ export class HttpListener {
 }
 
 interface Connection extends Visitor, RequestLink {
+  /** See `clientOfCertificate`. */
+  readonly client: string | undefined;
   readonly isAdmitted: boolean;
   unanswered: number;
+}
+
+function blocked({ client }: Connection): ApiError {
+  return new ApiError(
+    'FORBIDDEN',
+    `A rule blocks your certificate as ${client}.`,
+    `${blockRemedy(client)}.`,
+  );
 }
 
 function tooManyConnections({ connectionsMax }: ConnectionLimits): ApiError {

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { type Id, Secret } from '@meerkat/protocol';
 import { Revocation, TlsContext, type TlsSettings } from '@meerkat/security/tls';
+import { clientOfCertificate } from '../../base/init-certificates.ts';
 import { hasProxyHeader } from '../../base/proxy-header.ts';
 import type { AdminLog } from '../base/admin-log.ts';
 import type { PortTls } from '../base/admin-settings.ts';
@@ -49,9 +50,9 @@ export class TlsGate {
   /** Calls `serve` with the stream for HTTP and the proved identities, or closes the socket. */
   accept(socket: Socket, serve: Serve): void {
     const deadline = setTimeout(() => socket.destroy(), adminLimits.headersTimeoutMs);
-    const finish: Serve = (stream, ids) => {
+    const finish: Serve = (stream, ids, client) => {
       clearTimeout(deadline);
-      serve(stream, ids);
+      serve(stream, ids, client);
       stream.resume();
     };
     socket.once('close', () => clearTimeout(deadline));
@@ -80,12 +81,13 @@ export class TlsGate {
     }
     if (socket.destroyed) return;
     const isIdentity = certificate !== null && this.#tls.provesIdentities;
-    serve(socket, isIdentity ? [{ scheme: 'x509', id: certificate.subject }] : []);
+    const ids = isIdentity ? [{ scheme: 'x509', id: certificate.subject }] : [];
+    serve(socket, ids, clientOfCertificate(certificate));
   }
 }
 
-/** Receives a connection that is ready for HTTP. */
-export type Serve = (stream: Socket, ids: readonly Id[]) => void;
+/** Receives a connection that is ready for HTTP. @param client see `clientOfCertificate` */
+export type Serve = (stream: Socket, ids: readonly Id[], client?: string) => void;
 
 /** The first byte of TLS. */
 const handshakeRecord = 0x16;

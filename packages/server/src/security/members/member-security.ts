@@ -8,6 +8,8 @@ import {
 } from '@meerkat/engine';
 import { quorumAuthFirstByte } from '@meerkat/protocol';
 import type { PeerCertificate } from '@meerkat/security/tls';
+import { BlockedCertificates, blockedReason } from '../../base/blocked-certificates.ts';
+import { clientOfCertificate } from '../../base/init-certificates.ts';
 import { serverLimits } from '../../base/limits.ts';
 import { hasProxyHeader, proxyHeaderReason } from '../../base/proxy-header.ts';
 import type { MemberSecurityConfig } from '../../configuration/settings/member-security-config.ts';
@@ -43,6 +45,8 @@ export class MemberSecurity implements PeerSecurity {
   readonly sasl: MemberSasl | null;
   /** The members whose certificate had expired at the last dial, with its end in ms since 1970. */
   readonly expiredMembers: Map<number, number> = new Map();
+  /** The certificates of removed members. */
+  readonly blocked: BlockedCertificates = new BlockedCertificates();
   readonly #config: MemberSecurityConfig;
   readonly #log: Log;
   readonly #pending: PendingPeers;
@@ -234,10 +238,16 @@ export class MemberSecurity implements PeerSecurity {
       if (end) this.expiredMembers.set(dialledId, Math.min(Date.parse(end), Date.now()));
       else this.expiredMembers.delete(dialledId);
     }
-    if (refusal === null) return;
+    if (refusal === null) return this.#requireUnblocked(handshake, certificate);
     throw new Error(
       certificate === null ? refusal.reason : `${certificate.subject}: ${refusal.reason}`,
     );
+  }
+
+  #requireUnblocked({ socket }: PeerHandshake, certificate: PeerCertificate | null): void {
+    const client = clientOfCertificate(certificate);
+    if (this.blocked.has(client)) throw new Error(blockedReason(client));
+    this.blocked.watch(socket, client);
   }
 
   #release(handshake: PeerHandshake, link: Link): AuthenticatedPeer {

@@ -26,6 +26,11 @@ export class PeerHandshake {
     this.#attach(socket);
   }
 
+  /** The given socket, or the TLS socket above it. */
+  get socket(): Socket {
+    return this.#socket;
+  }
+
   /** Whether another part of this server has closed the socket, because it is not needed. */
   get isCancelled(): boolean {
     return this.#isCancelled;

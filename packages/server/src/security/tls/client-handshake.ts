@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { PeerCertificate, Refusal } from '@meerkat/security/tls';
 import { type ClientStream, type StreamReceiver, tlsFirstByte } from '../../base/client-stream.ts';
+import { clientOfCertificate } from '../../base/init-certificates.ts';
 import { serverLimits } from '../../base/limits.ts';
 import type { DeadlineQueue } from '../../listener/deadline-queue.ts';
 import type { Negotiation } from '../../listener/negotiating-stream.ts';
@@ -112,6 +113,7 @@ export class ClientHandshake implements Negotiation, StreamReceiver, QueuedHands
     this.#phase = 'open';
     const lifetime = certificate && this.#host.handshaker.context.lifetimeOf(socket, certificate);
     if (lifetime !== null) stream.expiry = clientExpiryOf(lifetime, Date.now());
+    stream.certificateClient = clientOfCertificate(certificate);
     stream.admit(this.#receiver, subject === undefined ? [] : [{ scheme: 'x509', id: subject }]);
   }
 

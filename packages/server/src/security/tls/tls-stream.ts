@@ -10,6 +10,7 @@ export class TlsStream extends SocketStream implements ClientStream, StreamRecei
   override readonly secure: boolean = true;
   override identities: readonly Id[] = [];
   expiry: Expiry | undefined;
+  certificateClient: string | undefined;
   #receiver: StreamReceiver | null = null;
   /** Node decrypts all of a read even if the socket is paused meanwhile. The rest waits here. */
   readonly #held: Uint8Array[] = [];
