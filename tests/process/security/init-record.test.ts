@@ -57,6 +57,35 @@ test('an older copy neither loses a new user nor renews a removed one', async ()
   assert.deepEqual(usersOf('cluster'), ['billing', 'stock']);
 });
 
+test('an edited setting stays if another operator has replaced the same value', async () => {
+  const own = copy('edited');
+  const path = join(cwd, own, 'zk1/zoo.cfg');
+  const setSyncLimit = (value: number): void =>
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/^syncLimit=.*/m, `syncLimit=${value}`));
+  const { values } = JSON.parse(readFileSync(`${path}.revision`, 'utf8')) as { values: object };
+  const replaced = [
+    [2, 'syncLimit', '5'],
+    [3, 'syncLimit', '6'],
+    [3, 'initLimit', '10'],
+  ];
+  const later = { ...values, syncLimit: '7', initLimit: '20' };
+  const admin = await ensemble.connect('admin', 1);
+  const record = JSON.stringify({ format: 1, revision: 3, values: later, replaced });
+  await admin.create('/zookeeper/ensemble/server.1', record);
+  setSyncLimit(6);
+  for (let run = 0; run < 2; run++) {
+    assert.match(
+      await meerkat('folder update', own),
+      /^Conflict: syncLimit .* stays "6".* got "7"/m,
+    );
+    assert.match(readFileSync(path, 'utf8'), /^initLimit=20\nsyncLimit=6$/m);
+  }
+  setSyncLimit(7);
+  assert.doesNotMatch(await meerkat('folder update', own), /Conflict/);
+  assert.match(readFileSync(`${path}.revision`, 'utf8'), /"revision":3/);
+  await admin.delete('/zookeeper/ensemble/server.1');
+});
+
 test('users can read the record but not change it, and it has no key', async () => {
   await meerkat('user add reader', 'cluster');
   const [reader, admin] = [await ensemble.connect('reader', 1), await ensemble.connect('admin', 1)];

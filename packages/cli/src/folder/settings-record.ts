@@ -67,6 +67,20 @@ export function outdatedKeys(
   );
 }
 
+/**
+ * Returns the outdated keys that an operator has edited. Nothing tells whether the edit was applied
+ * and then replaced, or is still waiting, so only the operator may give it up.
+ */
+export function conflictingKeys(
+  record: SettingsRecord,
+  settings: readonly Setting[],
+  base: SettingsRecord | null,
+): string[] {
+  if (base === null) return [];
+  const edited = keysUnlike(base, recordedValues(settings));
+  return outdatedKeys(record, settings, base).filter((key) => edited.includes(key));
+}
+
 /** Gives keys their values of the record. A secret stays, since the record has only its hash. */
 export function withRecorded(
   settings: readonly Setting[],

@@ -26,6 +26,7 @@ import { modelOf, writeMemberDirectory } from './member-files.ts';
 import { blockRemovedMembers } from './removed-members.ts';
 import { readSettings, valuesOf, writeSettings } from './settings-file.ts';
 import {
+  conflictingKeys,
   outdatedKeys,
   readRevision,
   type SettingsRecord,
@@ -184,12 +185,21 @@ async function updateSettings(
   const path = folder.member(id, 'zoo.cfg');
   const settings = readSettings(path);
   const recorded = new Map(Object.entries(record.values));
-  const keys = outdatedKeys(record, settings, base);
+  const conflicts = conflictingKeys(record, settings, base);
+  const keys = outdatedKeys(record, settings, base).filter((key) => !conflicts.includes(key));
+  const valuesAt = (key: string) =>
+    [valuesOf(settings), recorded].map((each) => valueText(key, each.get(key)));
+  for (const key of conflicts) {
+    const [own, now] = valuesAt(key);
+    change.print(
+      `Conflict: ${key} in ${path} stays ${own}, as you have edited it, but the member has since got ${now}. Put that value into the file, or apply yours with meerkat set-up --revert ${key}`,
+    );
+  }
   if (keys.length > 0 && !change.isDryRun)
     await writeSettings(path, withRecorded(settings, record, keys));
   const secrets = keys.filter((key) => isSecretKey(key) && recorded.has(key));
   for (const key of keys) {
-    const [old, now] = [valuesOf(settings), recorded].map((each) => valueText(key, each.get(key)));
+    const [old, now] = valuesAt(key);
     if (!secrets.includes(key)) change.mark();
     change.print(
       secrets.includes(key)
@@ -197,8 +207,9 @@ async function updateSettings(
         : `${change.isDryRun ? 'Would update' : 'Updated'} ${key} in ${path}: ${old} -> ${now}`,
     );
   }
-  // With the old copy, `meerkat set-up` refuses the outdated secret.
-  if (secrets.length === 0 && !change.isDryRun) await writeRevision(folder.member(id), record);
+  // With the old copy, `meerkat set-up` refuses the outdated secret, and the conflicting value.
+  if (secrets.length + conflicts.length === 0 && !change.isDryRun)
+    await writeRevision(folder.member(id), record);
 }
 
 function isEqual(one: Manifest, other: Manifest): boolean {
