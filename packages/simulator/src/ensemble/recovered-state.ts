@@ -3,7 +3,7 @@ import { noNode } from '@meerkat/engine';
 import { formatZxid, replayedWatchesZxid } from '@meerkat/protocol';
 import { demand, ScriptedClient } from '@meerkat/world';
 import type { ModelHistory, ModelVersion } from '../checkers/model-history.ts';
-import { deleteUnused, may } from '../model/model-tree.ts';
+import { deleteUnused, type ModelCaller, may } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
 import { setWatches } from '../model/operations.ts';
 import type { RecoveredCopy } from './recovered-copy.ts';
@@ -28,6 +28,23 @@ export function checkMissedEvents(
   client.takeEvents();
   // The client stands for one whose session is as old as the history.
   for (const session of copy.replica.state.sessions.all()) session.startZxid = 0;
+  checkReplays(copy, client, anonymous, history, lastZxid);
+  // Closed ACLs rule out many of those replays, but none of a superuser.
+  for (const connection of copy.replica.intake.connections.all()) {
+    connection.authIds = [...connection.authIds, { scheme: 'super', id: '' }];
+    connection.replayUnits = 0;
+  }
+  checkReplays(copy, client, { ...anonymous, isSuperuser: true }, history, lastZxid);
+  client.disconnect();
+}
+
+function checkReplays(
+  copy: RecoveredCopy,
+  client: ScriptedClient,
+  caller: ModelCaller,
+  history: ModelHistory,
+  lastZxid: number,
+): void {
   const { tree } = history.at(history.indexAt(lastZxid));
   const first = Math.max(0, history.indexAt(copy.snapshotZxid) - 1);
   let missed: string[] = [];
@@ -45,24 +62,23 @@ export function checkMissedEvents(
     });
     for (const { path } of events) {
       const acl = tree.get(path)?.acl;
-      const isReadable = acl === undefined || may(acl, 1, anonymous);
+      const isReadable = acl === undefined || may(acl, 1, caller);
       demand(
         isReadable,
         'a replay shows no znode that is closed by now',
         () => `${copy.name}: ${path}`,
       );
     }
-    missed = [...eventsOf(version), ...missed];
+    missed = [...eventsOf(version, caller), ...missed];
   }
-  client.disconnect();
 }
 
 const anonymous = { session: '', digestId: '' };
 
-function eventsOf({ changes, zxid }: ModelVersion): string[] {
+function eventsOf({ changes, zxid }: ModelVersion, caller: ModelCaller): string[] {
   const watches = new ModelWatches();
   watches.add('recursive', '/');
-  const events = changes.flatMap((change) => watches.fire(change, anonymous));
+  const events = changes.flatMap((change) => watches.fire(change, caller));
   return events.map((event) => `${event} ${formatZxid(zxid)}`);
 }
 
