@@ -17,14 +17,15 @@ const put = (path: string, framing: string): string =>
   `PUT /api/v1/znodes${path} HTTP/1.1\r\nHost: localhost\r\nIf-None-Match: *\r\n` +
   `Content-Type: application/octet-stream\r\n${framing}\r\n\r\n`;
 
-test('a foreign host name gets 421, except from probes and metrics', async () => {
+test('a foreign host name gets 421 on loopback, also from probes and metrics', async () => {
   const headers = { host: 'evil.example' };
   const refused = await request(`${url}/api/v1/cluster`, { headers });
   assert.equal(refused.status, 421);
   assert.deepEqual(Object.keys(refused.json()), ['code', 'message', 'hint']);
   assert.equal((await request(`${url}/commands/conf`, { headers })).status, 421);
   for (const path of ['/health/live', '/metrics', '/commands/ruok']) {
-    assert.equal((await request(url + path, { headers })).status, 200);
+    assert.equal((await request(url + path, { headers })).status, 421);
+    assert.equal((await request(url + path)).status, 200);
   }
   const known = await request(`${url}/api/v1/cluster`, { headers: { host: 'ZK.example:80' } });
   assert.equal(known.status, 200);
