@@ -63,7 +63,10 @@ function settingsOf(ensemble: InitEnsemble, user: string, chroot: string) {
 async function assertHidden(ensemble: InitEnsemble): Promise<void> {
   const paths = ['/kafka/controller', '/apps/solr/live_nodes'];
   const as = (user: string) => settingsOf(ensemble, user, '');
-  await withClient(as('orders'), (zk) => Promise.all(paths.map((path) => zk.getData(path))));
+  await withClient(as('admin'), (zk) => Promise.all(paths.map((path) => zk.getData(path))));
+  await withClient(as('orders'), async (zk) => {
+    for (const path of paths) await assert.rejects(zk.getData(path), NoAuthError);
+  });
   await withClient(as('noisy'), async (zk) => {
     for (const path of [...paths, '/', '/apps']) {
       await assert.rejects(zk.getData(path), NoAuthError);

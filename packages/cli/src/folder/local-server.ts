@@ -161,7 +161,7 @@ export class LocalServer {
     if (tls === undefined) return false;
     const ask = (url: string) =>
       answerOf(new AdminClient({ urls: [url], tls }).get('/cluster', Cluster));
-    const answers = await Promise.all(connection.adminUrls(true).map(ask));
+    const answers = await Promise.all(connection.adminUrls().map(ask));
     return answers.some(
       (each) => each instanceof AdminError && each.message.includes(memberClient('')),
     );

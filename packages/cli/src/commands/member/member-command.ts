@@ -40,6 +40,7 @@ Examples:
 
 const removeHelp = `
 Refuses a removal after which the voters that serve would be no quorum. Afterwards, stop the member.
+Unless the ensemble was adopted, a rule blocks its keys.
 ${exitHelp}
 
 Examples:
@@ -49,7 +50,8 @@ Examples:
 
 const replaceHelp = `
 Waits for you to run meerkat set-up on the machine, and until the member has caught up.
-The set-up writes myid into the empty dataDir. Copy no data there: the leader sends it.
+The set-up writes myid into the empty dataDir. Copy no data there: the leader sends it. Unless the
+ensemble was adopted, the member gets new keys, so the folder needs its directory authority.
 ${exitHelp}
 
 Examples:
