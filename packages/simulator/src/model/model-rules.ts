@@ -58,6 +58,11 @@ export class ModelConfinement {
     return /^[12]/.test(event) ? this.#maySee(path) : this.#mayRead(path);
   }
 
+  /** See `ModelCaller`. The rules name the way to their subtrees. */
+  knowsChildOf(path: string): boolean {
+    return this.#rules.length > 0 && !this.#mayRead(path);
+  }
+
   /** Like `answerRead`. A hidden path looks like a znode that no client may read. */
   answer(
     tree: ModelTree,

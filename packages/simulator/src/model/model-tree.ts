@@ -127,6 +127,8 @@ export interface ModelCaller {
   readonly isSuperuser?: boolean;
   /** Whether its server isolates users, so that it cannot delete the private znodes of others. */
   readonly isIsolated?: boolean;
+  /** Whether it knows a child of a path from the rule that confines it. Default: never. */
+  readonly knowsChildOf?: (path: string) => boolean;
 }
 
 /** The result of a write. */

@@ -75,8 +75,9 @@ export class ModelWatches {
     let [at, own] = [path, acl];
     for (const parentAcl of ancestorAcls) {
       const named = own.filter(({ id }) => id.scheme !== 'world');
-      if (!may(parentAcl, 1, caller) && !may(named, 1, caller)) return false;
       [at, own] = [at.slice(0, at.lastIndexOf('/')) || '/', parentAcl];
+      const isKnown = caller.knowsChildOf?.(at) === true;
+      if (!isKnown && !may(parentAcl, 1, caller) && !may(named, 1, caller)) return false;
       if (this.isSet('recursive', at)) return true;
     }
     return false;

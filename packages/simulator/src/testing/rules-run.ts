@@ -6,7 +6,7 @@ import {
   rulesPath,
   rulesRoot,
 } from '@meerkat/engine';
-import { ErrorCode, OpCode, openAclUnsafe, Secret } from '@meerkat/protocol';
+import { type Acl, ErrorCode, OpCode, openAclUnsafe, Perms, Secret } from '@meerkat/protocol';
 import { pick, type Reply, ScriptedClient, SeededRandom, textOf } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
 import { KeeperWorkload } from '../clients/keeper-workload.ts';
@@ -21,7 +21,7 @@ import {
   newTree,
 } from '../model/model-tree.ts';
 import { ModelWatches } from '../model/model-watches.ts';
-import { auth } from '../model/operations.ts';
+import { acl, auth } from '../model/operations.ts';
 import { credentials, digestId, drawRequest, encodeRequest } from '../model/random-requests.ts';
 
 interface User {
@@ -93,6 +93,7 @@ export class RulesRun {
       const choice = random.below(100);
       if (choice < 3) this.#changeRules(superuser);
       else if (choice < 4 && !this.#rules.some(({ kind }) => kind === 'block')) this.#restart();
+      else if (choice >= 97) this.#contendForZnode();
       else this.#request(pick(random, this.#users), choice < 25);
     }
   }
@@ -186,6 +187,20 @@ export class RulesRun {
     }
   }
 
+  /** One user creates a znode with an ACL for itself and one for all. Another one deletes it. */
+  #contendForZnode(): void {
+    const random = this.#random;
+    const [creator, other] = [pick(random, this.#users), pick(random, this.#users)];
+    if (creator.client.isClosed || other.client.isClosed) return;
+    const path = pick(random, ['/private', '/a/private']);
+    const entries = [
+      ...acl('auth', '', pick(random, [Perms.read, Perms.all])),
+      ...acl('world', 'anyone', pick(random, [0, Perms.read, Perms.write])),
+    ];
+    this.#write(creator, creation(path, null, entries));
+    for (const user of [other, creator]) this.#write(user, { kind: 'delete', path, version: -1 });
+  }
+
   #read(user: User, read: ModelRead): void {
     const { caller, watches, client, speaksKeeper } = user;
     const expected = this.#confinementOf(user).answer(
@@ -238,7 +253,9 @@ export class RulesRun {
     }
     this.#tree = tree;
     for (const each of this.#users.filter((other) => !this.#isBlocked(other))) {
-      const fired = changes.flatMap((change) => each.watches.fire(change, each.caller));
+      const knowsChildOf = (path: string): boolean => this.#confinementOf(each).knowsChildOf(path);
+      const caller = { ...each.caller, knowsChildOf };
+      const fired = changes.flatMap((change) => each.watches.fire(change, caller));
       const expected = fired.filter((event) => this.#confinementOf(each).mayGet(event));
       this.counts.withheldEvents += fired.length - expected.length;
       assert.deepEqual(eventsOf(each.client), expected, `the events of ${each.address}`);
@@ -289,8 +306,12 @@ function drawRule(random: SeededRandom): Rule {
 
 const subtrees = ['/', '/a', '/a/x', '/a/x/1', '/b/e', '/猫', '/k0', '/k1/k0', '/k'];
 
-function creation(path: string, data: string | null): ModelWrite {
-  return { kind: 'create', type: OpCode.create, path, data, acl: openAclUnsafe, flags: 0 };
+function creation(
+  path: string,
+  data: string | null,
+  entries: readonly Acl[] = openAclUnsafe,
+): ModelWrite {
+  return { kind: 'create', type: OpCode.create, path, data, acl: entries, flags: 0 };
 }
 
 function isWrite(request: ModelRead | ModelWrite): request is ModelWrite {
