@@ -6,6 +6,7 @@ import { BackupCounters } from './four-letter-words/backup-counters.ts';
 import { loadSecurity, type Security } from './load-security.ts';
 import { type Log, withAudit } from './logging/log.ts';
 import type { BackupStart } from './member-backup.ts';
+import { closeDataFiles } from './ports/close-data.ts';
 import type { RunningServer } from './running-server.ts';
 import { checkRequiredSchemes } from './security/sasl/required-schemes.ts';
 import { Server } from './server.ts';
@@ -40,6 +41,12 @@ export async function startServer(
   });
   let security: Security | null = null;
   try {
+    for (const directory of closeDataFiles([config.replica.dataDir, config.replica.dataLogDir])) {
+      log.warn(
+        "other users of this machine can read the data, and the server cannot change that; give the directory and its files to the server's user, on a disk with file modes",
+        { directory },
+      );
+    }
     security = await loadSecurity(config, log);
     server = new Server(config, log, security, audit, locks, backups);
     if (isLost) server.onDirectoryLost();
