@@ -6,6 +6,7 @@ import { onUnsyncableDirectory, readText } from '@meerkat/protocol/node';
 import { HttpPortError } from './admin/http-ports.ts';
 import { serverLimits } from './base/limits.ts';
 import type { Defaults } from './configuration/defaults.ts';
+import { propertiesOfImage } from './configuration/java-flags.ts';
 import { formatMemberIds } from './configuration/membership.ts';
 import {
   type LoadedConfiguration,
@@ -68,7 +69,10 @@ export async function runServer(
   // The server continues when the reader of its output has exited.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
   try {
-    const { config, notices } = readConfiguration(args, options.define);
+    const { config, notices } = readConfiguration(args, {
+      ...propertiesOfImage(process.env),
+      ...options.define,
+    });
     // On a terminal, the messages of an ensemble are useful: they show its leader.
     const isQuiet = format === 'pretty' && config.replica.ensemble === null;
     log = createLog({ format, level: options.logLevel ?? (isQuiet ? 'warn' : 'info') });

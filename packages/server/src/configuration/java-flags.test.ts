@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { readZooCfg } from '../testing/configuration-files.ts';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { propertiesOfImage } from './java-flags.ts';
 import { readConfigurationArguments } from './read-configuration.ts';
 
 function warnings(t: TestContext, environment: NodeJS.ProcessEnv, lines = '', script = ''): string {
@@ -52,4 +56,59 @@ test('a flag with a separate trust store prevents the start if the common one wo
 test('an unknown flag of ZooKeeper that concerns security is reported', (t) => {
   const JVMFLAGS = '-Dzookeeper.ssl.clientauth=need -Dcom.sun.management.jmxremote.ssl=false';
   assert.match(warnings(t, { JVMFLAGS }), /no effect .*: zookeeper.ssl.clientauth$/);
+});
+
+const required = '-Dzookeeper.sessionRequireClientSASLAuth=true';
+const ofKafka = ['HEAP', 'JVM_PERFORMANCE', 'GC_LOG', 'JMX', 'LOG4J'].map((n) => `KAFKA_${n}_OPTS`);
+/** In the order of Java's command line, between the variables that the JVM reads. */
+const ofImage = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', ...ofKafka].concat(
+  ['KAFKA_OPTS', 'EXTRA_ARGS'],
+  ['SERVER_JVMFLAGS', 'JVMFLAGS', '_JAVA_OPTIONS'],
+);
+
+function flagFile(t: TestContext, text: string): string {
+  const path = join(temporaryDirectory(t), 'flags');
+  writeFileSync(path, text);
+  return path;
+}
+
+test('a flag that requires a sign-in or TLS is refused in every variable for flags', (t) => {
+  for (const name of [...ofImage, 'JAVA_OPTS', 'HBASE_OPTS', 'KAFKA_SASL_OPTS']) {
+    for (const flag of [required, '-Dzookeeper.admin.forceHttps=true'])
+      assert.throws(() => warnings(t, { [name]: `-Xmx1g ${flag}` }), new RegExp(`in ${name} have`));
+    assert.equal(warnings(t, { [name]: required }, 'sessionRequireClientSASLAuth=false'), '');
+  }
+});
+
+test('such a flag is also found within quotes, and in the files that flags name', (t) => {
+  const options = `-XX:VMOptionsFile=${flagFile(t, required)}`;
+  const continued = flagFile(t, '-Xmx1g # heap\n"-Dzookeeper.enforce.\\\n  auth.enabled=true"');
+  const files = [options, `@${flagFile(t, options)}`, `@${continued}`];
+  for (const flags of [`"${required}"`, required.replace('true', "'true'"), ...files]) {
+    assert.throws(() => warnings(t, { JDK_JAVA_OPTIONS: flags }), /required authentication/, flags);
+  }
+  assert.throws(() => warnings(t, {}, '', `JVMFLAGS="@${continued}"`), /required authentication/);
+});
+
+test('the flags of other programs, comments and missing files cause no message', (t) => {
+  const environment = {
+    HADOOP_OPTS: '-Djute.maxbuffer=4000000',
+    CLIENT_JVMFLAGS: required,
+    SUDO_COMMAND: required,
+    JVMFLAGS: `@${flagFile(t, `# ${required}`)} @/missing`,
+  };
+  assert.equal(warnings(t, environment), '');
+});
+
+test("the image applies the flags of all variables, in Java's order", (t) => {
+  const inImage = { MEERKAT_APPLY_JAVA_FLAGS: 'true' };
+  const environment: NodeJS.ProcessEnv = { ...inImage };
+  for (const name of ofImage) {
+    environment[name] = `-Dother=a -Dzookeeper.superUser=first -Dzookeeper.superUser="${name} b"`;
+    assert.deepEqual(propertiesOfImage(environment), { 'zookeeper.superUser': `${name} b` });
+  }
+  assert.deepEqual(propertiesOfImage({ JVMFLAGS: required }), {});
+  const JVMFLAGS = `${required.replace('true', 'false')} @${flagFile(t, required)}`;
+  assert.deepEqual(Object.values(propertiesOfImage({ ...inImage, JVMFLAGS })), ['true']);
+  assert.throws(() => propertiesOfImage({ ...inImage, JVMFLAGS: '@/missing' }), /remove its name/);
 });
