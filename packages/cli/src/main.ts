@@ -1,7 +1,7 @@
 // Entry point of the `meerkat` command. `meerkat server` without options skips the command-line
 // parser, so that the server starts faster.
-import { commandName, launcherArguments } from './base/invocation.ts';
 import { yieldMemory } from './base/yield-memory.ts';
+import { startServer } from './commands/server/start-server.ts';
 
 // npx puts a shell between itself and this process. A signal to npx ends that shell and goes no
 // further, so the end of the shell is taken for the signal.
@@ -17,8 +17,7 @@ if (process.env.npm_lifecycle_event === 'npx') {
 
 const [command, ...args] = process.argv.slice(2);
 if (command === 'server' && args.every((arg) => !arg.startsWith('-'))) {
-  const { runServer } = await import('@meerkat/server/run-server');
-  process.exit(await runServer(args, { commandName, launcher: launcherArguments }));
+  await startServer(args);
 }
 // Operators run these beside a full server, where even their own code may not fit.
 if (

@@ -44,7 +44,10 @@ peerTest(
     assert.match(await run(`systemctl stop meerkat; ! ${setUp}`), isOpen);
     await run(`sed -i /skipACL=no/d cluster/zk1/zoo.cfg; ${setUp} --open-reconfig; ${setUp}`);
     const file = '/var/lib/meerkat/zoo.cfg';
-    assert.match(await run(`! meerkat doctor ${file}`), /^warning +security +with skipACL/m);
+    const findings = await run(`! meerkat doctor ${file}`);
+    assert.match(findings, /^warning +security +with skipACL/m);
+    assert.match(findings, /can replace .etc.meerkat.backup.env/);
+    assert.doesNotMatch(await run(`chown root /etc/meerkat; ! meerkat doctor`), /backup.env/);
 
     await run(`until meerkat history show / --source /mnt/backup/zk; do sleep 1; done
       meerkat backup join ${file}; meerkat backup now ${file}; meerkat backup drill --store /mnt/backup/zk
@@ -68,9 +71,14 @@ peerTest(
     await edit('backup.store=/var/lib/link/zk');
     await run(`${setUp} --no-start; test $(stat -c %U /etc/of-root/zk) = zookeeper`);
 
-    await run(`echo digest root:secret >/etc/of-root/auth
+    await run(`echo digest root:secret >/etc/of-root/auth; chmod 600 /etc/of-root/auth
       echo meerkat.authFile=link/auth >>/var/lib/meerkat/client.properties`);
-    assert.match(await run('! meerkat shell ls /'), /root does not send it/);
+    assert.match(await run('! meerkat shell ls /'), /Cannot read meerkat.authFile.*EACCES/);
+    await run('ln -sf /etc/of-root/auth /var/lib/meerkat/zoo.cfg.set-up');
+    assert.match(
+      await run(`! ${setUp} --no-start`),
+      /permission denied.*zoo.cfg.set-up|zoo.cfg.set-up.*(EACCES|permission)/i,
+    );
   },
   { timeoutMs: 300_000 },
 );

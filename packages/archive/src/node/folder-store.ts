@@ -1,12 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { lchown, link, mkdir, open, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
-import { syncDirectoryLater } from '@meerkat/protocol/node';
 import { storeLimits } from '../base/limits.ts';
 import type { Chunks, ObjectStore } from '../store/ports.ts';
 import { StoreError } from '../store/store-errors.ts';
 import { download, hasCode } from './failures.ts';
+import { backgroundFiles, type FolderFiles } from './folder-files.ts';
 
 /**
  * A store in an existing folder, local or on NFS. An object is written to a temporary file and then
@@ -14,11 +12,13 @@ import { download, hasCode } from './failures.ts';
  */
 export class FolderStore implements ObjectStore {
   readonly address: string;
+  readonly #files: FolderFiles;
   #hasRemovedLeftovers = false;
 
   /** @param folder an absolute path */
-  constructor(folder: string) {
+  constructor(folder: string, files: FolderFiles = backgroundFiles) {
     this.address = folder;
+    this.#files = files;
   }
 
   async putIfAbsent(key: string, content: Chunks): Promise<boolean> {
@@ -26,25 +26,25 @@ export class FolderStore implements ObjectStore {
     const temporary = join(this.address, `${temporaryPrefix}${randomUUID()}`);
     try {
       await this.#removeLeftovers();
-      await writeDurably(temporary, content);
+      await this.#files.create(temporary, content);
       await this.#setOwner(temporary);
       await this.#makeFolder(dirname(key));
-      const isNew = (await link(temporary, path).catch(nullOn('EEXIST'))) !== null;
-      await syncFolder(dirname(path));
+      const isNew = (await this.#files.link(temporary, path).catch(nullOn('EEXIST'))) !== null;
+      await this.#files.syncFolder(dirname(path));
       return isNew;
     } catch (cause) {
       throw new StoreError(`write ${path}`, cause);
     } finally {
-      await rm(temporary, { force: true }).catch(() => {});
+      await this.#files.remove(temporary).catch(() => {});
     }
   }
 
   async get(key: string): Promise<Chunks | null> {
     const path = join(this.address, key);
     try {
-      const file = await open(path).catch(nullOn('ENOENT'));
-      if (file !== null) return download(path, file.createReadStream());
-      await stat(this.address);
+      const file = await this.#files.read(path).catch(nullOn('ENOENT'));
+      if (file !== null) return download(path, file);
+      await this.#files.stat(this.address);
       return null;
     } catch (cause) {
       throw new StoreError(`read ${path}`, cause);
@@ -61,13 +61,13 @@ export class FolderStore implements ObjectStore {
 
   async remove(key: string): Promise<void> {
     const path = join(this.address, key);
-    await rm(path, { force: true }).catch((cause: unknown) => {
+    await this.#files.remove(path).catch((cause: unknown) => {
       throw new StoreError(`remove ${path}`, cause);
     });
   }
 
   async *#walk(folder: string, prefix: string, afterKey: string): AsyncGenerator<string> {
-    const keys = (await readdir(join(this.address, folder), { withFileTypes: true }))
+    const keys = (await this.#files.list(join(this.address, folder)))
       .filter(({ name }) => !name.startsWith('.'))
       .map((entry) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`);
     for (const key of keys.sort()) {
@@ -84,44 +84,33 @@ export class FolderStore implements ObjectStore {
     if (folder === '.') return;
     await this.#makeFolder(dirname(folder));
     const path = join(this.address, folder);
-    if ((await mkdir(path, 0o700).catch(nullOn('EEXIST'))) === null) return;
+    if ((await this.#files.makeFolder(path).catch(nullOn('EEXIST'))) === null) return;
     await this.#setOwner(path);
-    await syncFolder(dirname(path));
+    await this.#files.syncFolder(dirname(path));
   }
 
   /** A command that runs as root must not lock the archivers out. */
   async #setOwner(path: string): Promise<void> {
     if (process.getuid?.() !== 0) return;
-    const { uid, gid } = await stat(this.address);
+    const { uid, gid } = await this.#files.stat(this.address);
     // NFS usually gives root no privileges.
-    await lchown(path, uid, gid).catch(nullOn('EPERM'));
+    await this.#files.setOwner(path, uid, gid).catch(nullOn('EPERM'));
   }
 
   /** Removes the temporary files of killed processes. */
   async #removeLeftovers(): Promise<void> {
     if (this.#hasRemovedLeftovers) return;
-    for (const name of await readdir(this.address)) {
+    for (const { name } of await this.#files.list(this.address)) {
       if (!name.startsWith(temporaryPrefix)) continue;
       const path = join(this.address, name);
-      const { mtimeMs = Infinity } = (await stat(path).catch(nullOn('ENOENT'))) ?? {};
-      if (Date.now() - mtimeMs > storeLimits.temporaryFileAgeMsMax) await rm(path, { force: true });
+      const { mtimeMs = Infinity } = (await this.#files.stat(path).catch(nullOn('ENOENT'))) ?? {};
+      if (Date.now() - mtimeMs > storeLimits.temporaryFileAgeMsMax) await this.#files.remove(path);
     }
     this.#hasRemovedLeftovers = true;
   }
 }
 
 const temporaryPrefix = '.unfinished-';
-const syncFolder = promisify(syncDirectoryLater);
-
-async function writeDurably(path: string, content: Chunks): Promise<void> {
-  const file = await open(path, 'wx', 0o600);
-  try {
-    await writeFile(file, content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-}
 
 function nullOn(code: string): (error: unknown) => null {
   return (error) => {

@@ -18,7 +18,9 @@ import {
   readClientFile,
   serverKey,
 } from '../lookup/client-file.ts';
+import { kerberosConfigKey } from '../lookup/sasl-properties.ts';
 import { Target } from '../lookup/target.ts';
+import { readAsMember } from '../machine/member-owner.ts';
 import { serviceOf } from '../machine/service.ts';
 import { environmentPath, type Service, usualAccount } from '../machine/unit-properties.ts';
 import { type AccessSettings, accessOf, openReconfigText, plainKey } from './access-settings.ts';
@@ -84,16 +86,19 @@ export async function adoptEnsemble(
   const beside = (name: string): string => join(dirname(file), name);
   const hasAuthorities = ['tools.pem', 'members-ca.pem'].map(beside).every(existsSync);
   const start = { options: new Map<string, string>(), workingDirectory: '.', ...service, file };
-  const inForce = readSettingsInForce(start);
+  const asMember = <T>(read: () => T): T => readAsMember(file, read);
+  const [inFile, inForce] = asMember(() => [readSettings(file), readSettingsInForce(start)]);
   const [options, dataDir] = [Object.fromEntries(start.options), valuesOf(inForce).get('dataDir')];
-  const { config } = readConfigurationFile(resolve(file), {}, options, dataDir);
+  const { config } = asMember(() => readConfigurationFile(resolve(file), {}, options, dataDir));
   requireSignIn(config, connection);
   const listed = await membersOf(config, hasAuthorities, connection);
   // Without a record, the members are those of `meerkat init`, whose keys share their tag.
-  const tag = hasAuthorities ? keysIn(beside('tools.pem'))?.split('-')[1] : undefined;
+  const tag = hasAuthorities
+    ? asMember(() => keysIn(beside('tools.pem')))?.split('-')[1]
+    : undefined;
   const members = tag === undefined ? listed : withNewKeys(listed, tag);
-  const found = modelIn(file, hasAuthorities ? readSettings(file) : inForce);
-  const identity = hasAuthorities ? toolsIdentity(beside) : identityOf(connection);
+  const found = asMember(() => modelIn(file, hasAuthorities ? inFile : inForce));
+  const identity = hasAuthorities ? asMember(() => toolsIdentity(beside)) : identityOf(connection);
   const access = accessOf(valuesOf(inForce));
   const added = hasAuthorities ? [] : missingSettings(inForce, config, identity, connection);
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
@@ -126,7 +131,7 @@ export async function adoptEnsemble(
   const own = folder.member(config.replica.serverId, 'zoo.cfg');
   const written = change.isDryRun ? model.settings : readSettings(own);
   const notes = [
-    ...notesOnOptions(start, written),
+    ...notesOnOptions(start, inFile, written),
     ...notesOn(access),
     ...notesOnAdminPort(config, members),
   ];
@@ -223,20 +228,29 @@ function toolsIdentity(beside: (name: string) => string): Map<string, Uint8Array
 }
 
 /** Returns the files that the operator signs in with, by their names. */
-function identityOf({ file, auth }: Target): Map<string, Uint8Array> {
-  const paths = [...(file === undefined ? [] : readClientFile(file))].flatMap(([key, value]) =>
+function identityOf(connection: Target): Map<string, Uint8Array> {
+  const { auth } = connection;
+  const read = (path: string): Uint8Array => connection.files.read(path, () => readFileSync(path));
+  const paths = propertiesOf(connection).flatMap(([key, value]) =>
     pathKeys.test(key) && key !== authFileKey && value !== '' ? value : [],
   );
-  const files = new Map(paths.map((path) => [basename(path), readFileSync(path) as Uint8Array]));
+  const files = new Map(paths.map((path) => [basename(path), read(path)]));
   return auth === undefined ? files : files.set(authName, Buffer.from(`${auth}\n`));
+}
+
+/** The copy belongs to root, so it must not bring a Kerberos configuration of another account. */
+function propertiesOf({ file, files }: Target): [string, string][] {
+  return [...(file === undefined ? [] : readClientFile(file))].filter(
+    ([key, value]) => key !== kerberosConfigKey || !files.isForeign(value),
+  );
 }
 
 function addProperties(
   identity: Map<string, Uint8Array>,
-  { file }: Target,
+  connection: Target,
   members: readonly Member[],
 ): void {
-  const lines = [...(file === undefined ? [] : readClientFile(file))]
+  const lines = propertiesOf(connection)
     .filter(([key]) => ![serverKey, adminUrlKey, authFileKey].includes(key))
     .map(([key, value]) => `${key}=${escapeValue(pathKeys.test(key) ? basename(value) : value)}\n`);
   const auth = identity.has(authName) ? `${authFileKey}=${authName}\n` : '';
@@ -282,13 +296,14 @@ function missingSettings(
 
 /** @param written the member's zoo.cfg in the folder, which may be that of the record */
 function* notesOnOptions(
-  { file, options }: ServerStart,
+  { options }: ServerStart,
+  inFile: readonly Setting[],
   written: readonly Setting[],
 ): Generator<string> {
   const keysBeside = (settings: readonly Setting[]) =>
     optionLines(options, settings).map(({ key }) => key);
   const missing = [...keysBeside(written), ...[...options.keys()].filter((key) => !fitsFile(key))];
-  const taken = keysBeside(readSettings(file)).filter((key) => !missing.includes(key));
+  const taken = keysBeside(inFile).filter((key) => !missing.includes(key));
   if (taken.length > 0)
     yield `Its zoo.cfg files have these options of the service: ${taken.join(', ')}.`;
   if (missing.length > 0) {

@@ -5,6 +5,7 @@ import { parseHosts } from '../base/dial.ts';
 import { ExitCode } from '../base/exit-codes.ts';
 import { checkClientAddresses } from '../lookup/find-admin.ts';
 import { findTarget } from '../lookup/find-target.ts';
+import { requireOwnDirectory } from '../machine/file-owner.ts';
 import { EnsembleRecord, unrecordedText } from './ensemble-record.ts';
 import type { FolderOptions } from './folder-options.ts';
 import { InitError, reasonOf } from './init-error.ts';
@@ -27,6 +28,7 @@ export async function changeFolder(
   change: Change,
   action: FolderAction,
 ): Promise<object> {
+  requireOwnDirectory(folder.path);
   try {
     return { folder: folder.path, ...(await action(folder, change)) };
   } catch (error) {

@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errorText } from '@meerkat/protocol';
 import { FileContentError, nearestKey, readText } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, parseProperties } from '@meerkat/shell';
+import { asOwnerOf, ownerOf } from '../machine/file-owner.ts';
 
 /** The variables of the process. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -70,7 +71,7 @@ function readProperties(file: string): Map<string, string> {
     throw new CliError(message, invalidInvocation);
   }
   try {
-    return parseProperties(readText(file));
+    return parseProperties(asOwnerOf(file, () => readText(file)));
   } catch (error) {
     const isExported = file === process.env.MEERKAT_CLIENT_CONFIGURATION;
     const source = isExported ? 'MEERKAT_CLIENT_CONFIGURATION' : '-client-configuration';
@@ -105,7 +106,7 @@ function misspeltKey(name: string): string | undefined {
 /** Whether a file names servers. One that this user may not read, like a member's, names none. */
 function namesServers(file: string): boolean {
   try {
-    return [...parseProperties(readText(file)).keys()].some(
+    return [...parseProperties(asOwnerOf(file, () => readText(file))).keys()].some(
       (name) => misspeltKey(name) === serverKey,
     );
   } catch (error) {
@@ -134,7 +135,8 @@ export function isEnsembleFolder(path: string): boolean {
 
 /** Returns the ensemble folder that has a user's `client.properties`. */
 export function folderOfFile(file: string): string | undefined {
-  const users = resolve(realpathSync(file), '../..');
+  // A link of another account must not lead root into a folder of that account's choice.
+  const users = resolve(ownerOf(file) === null ? realpathSync(file) : file, '../..');
   const folder = dirname(users);
   return basename(users) === 'clients' && isEnsembleFolder(folder) ? folder : undefined;
 }

@@ -2,6 +2,7 @@ import type { ConnectOptions, TlsOptions, TlsStore } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import { fileLimits, keyBeside, passwordIn, readBytesSync } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { NamedFiles } from './named-files.ts';
 import { warnOnce } from './warn-once.ts';
 
 /**
@@ -13,7 +14,10 @@ import { warnOnce } from './warn-once.ts';
  * @throws CliError with exit code 2 for a security property that is not supported: connecting
  * without it would be less secure than requested
  */
-export function clientOptionsOf(properties: ReadonlyMap<string, string>): ConnectOptions {
+export function clientOptionsOf(
+  properties: ReadonlyMap<string, string>,
+  files: NamedFiles = new NamedFiles(),
+): ConnectOptions {
   const timeoutMs = Number(properties.get('zookeeper.request.timeout'));
   const watchReset = properties.get('zookeeper.disableAutoWatchReset');
   const isSecure = properties.get('zookeeper.client.secure')?.toLowerCase() === 'true';
@@ -21,7 +25,7 @@ export function clientOptionsOf(properties: ReadonlyMap<string, string>): Connec
     ...(timeoutMs > 0 ? { requestTimeoutMs: timeoutMs } : {}),
     ...(watchReset === undefined ? {} : { rearmWatches: watchReset !== 'true' }),
     ...sizeLimitsOf(properties.get('jute.maxbuffer')),
-    ...(isSecure ? { tls: tlsOf(properties) } : {}),
+    ...(isSecure ? { tls: tlsOf(properties, files) } : {}),
   };
 }
 
@@ -38,7 +42,7 @@ function sizeLimitsOf(maxBuffer = ''): ConnectOptions {
   };
 }
 
-function tlsOf(properties: ReadonlyMap<string, string>): TlsOptions {
+function tlsOf(properties: ReadonlyMap<string, string>, files: NamedFiles): TlsOptions {
   for (const name of ['crl', 'ocsp', 'context.supplier.class']) {
     const value = properties.get(prefix + name);
     if (value === undefined || value === 'false') continue;
@@ -49,39 +53,53 @@ function tlsOf(properties: ReadonlyMap<string, string>): TlsOptions {
     if (!value || value === 'false' || properties.get(prefix + own)) continue;
     throw unusableProperty(key, value, `which only a JVM reads; set ${prefix}${own}`);
   }
-  const keyStore = storeOf(properties, 'client.keyStore') ?? storeOf(properties, 'keyStore');
-  const trustStore = storeOf(properties, 'trustStore');
+  const find = (name: string) => storeOf(properties, name, files);
+  const keyStore = find('client.keyStore') ?? find('keyStore');
+  const trustStore = find('trustStore');
   const ciphers = properties.get(`${prefix}ciphersuites`);
   const hostnameVerification = properties.get(`${prefix}hostnameVerification`) !== 'false';
   return {
     hostnameVerification,
     minVersion: oldestProtocol(properties),
-    ...(keyStore === null ? {} : identityIn(keyStore)),
-    ...(trustStore === null ? {} : { trustStore }),
+    ...(keyStore === null ? {} : identityIn(keyStore, files)),
+    ...(trustStore === null
+      ? {}
+      : { trustStore: { ...trustStore, store: files.forTls(trustStore.store) } }),
     ...(ciphers === undefined ? {} : { ciphers: cipherList(ciphers) }),
   };
 }
 
-function identityIn(keyStore: TlsStore): TlsOptions {
-  const { store, ...password } = keyStore;
-  const key = typeof store === 'string' ? keyBeside(store) : null;
-  return key === null ? { keyStore } : { cert: store, key, ...password };
+type StoreFile = TlsStore & { readonly store: string };
+
+function identityIn({ store: path, ...password }: StoreFile, files: NamedFiles): TlsOptions {
+  const store = files.forTls(path);
+  const key = files.read(path, () => keyBeside(path));
+  if (key === null) return { keyStore: { store, ...password } };
+  return { cert: store, key: files.forTls(key, path), ...password };
 }
 
-function storeOf(properties: ReadonlyMap<string, string>, name: string): TlsStore | null {
+function storeOf(
+  properties: ReadonlyMap<string, string>,
+  name: string,
+  files: NamedFiles,
+): StoreFile | null {
   const store = properties.get(`${prefix}${name}.location`);
   if (store === undefined || store === '') return null;
-  const passphrase = passphraseOf(properties, name);
+  const passphrase = passphraseOf(properties, name, files);
   return passphrase === undefined ? { store } : { store, passphrase };
 }
 
 /** The password, or the content of the password file. As in Java, the file has precedence. */
-function passphraseOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {
+function passphraseOf(
+  properties: ReadonlyMap<string, string>,
+  name: string,
+  files: NamedFiles,
+): string | undefined {
   const key = `${prefix}${name}.passwordPath`;
   const file = properties.get(key);
   if (file === undefined || file === '') return properties.get(`${prefix}${name}.password`);
   try {
-    return passwordIn(readBytesSync(file, fileLimits.valueBytesMax));
+    return passwordIn(files.read(file, () => readBytesSync(file, fileLimits.valueBytesMax)));
   } catch (error) {
     throw unusableProperty(key, file, errorText(error));
   }

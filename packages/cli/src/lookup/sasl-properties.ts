@@ -1,6 +1,7 @@
 import type { ConnectOptions } from '@meerkat/client';
 import { type ClientLogin, JaasError, JaasFile } from '@meerkat/security/sasl';
 import { CliError, invalidInvocation } from '@meerkat/shell';
+import { NamedFiles } from './named-files.ts';
 import { warnOnce } from './warn-once.ts';
 
 /**
@@ -9,26 +10,71 @@ import { warnOnce } from './warn-once.ts';
  *
  * @throws CliError with exit code 2 when the JAAS file cannot be used
  */
-export function saslOptionsOf(properties: ReadonlyMap<string, string>): ConnectOptions {
-  const login = readLogin(properties);
+export function saslOptionsOf(
+  properties: ReadonlyMap<string, string>,
+  files: NamedFiles = new NamedFiles(),
+): ConnectOptions {
+  const location = properties.get('java.security.auth.login.config') ?? '';
+  const login = readLogin(location, properties, files);
   if (login === null) return {};
   if (login.mechanism === 'DIGEST-MD5') {
     return { sasl: { username: login.username, password: login.password.reveal() } };
   }
-  const kerberosConfig = properties.get('java.security.krb5.conf');
-  if (kerberosConfig !== undefined) process.env.KRB5_CONFIG = kerberosConfig;
+  useKerberosConfig(properties.get(kerberosConfigKey), files);
   const service = properties.get('zookeeper.sasl.client.username');
-  return {
-    sasl: { ...login, service, serverPrincipal: properties.get('zookeeper.server.principal') },
-  };
+  const serverPrincipal = properties.get('zookeeper.server.principal');
+  const own = credentialFilesOf(login, location, files);
+  const other = [service, serverPrincipal].find(
+    (name) => files.isForeignValue(name) && !/^zookeeper(\/|$)/.test(name ?? ''),
+  );
+  // The receiver of a ticket for another service could sign in there with it.
+  if (other !== undefined && own.keytab === undefined && own.ticketCache === undefined) {
+    throw new CliError(
+      `Cannot use the tickets of root for ${other}: another user can change the file that names this service. Name a file of root with --client-configuration.`,
+      invalidInvocation,
+    );
+  }
+  return { sasl: { ...login, ...own, service, serverPrincipal } };
 }
 
-function readLogin(properties: ReadonlyMap<string, string>): ClientLogin | null {
-  const location = properties.get('java.security.auth.login.config') ?? '';
+/** The key of a file that can make the Kerberos library load any other library. */
+export const kerberosConfigKey = 'java.security.krb5.conf';
+
+function useKerberosConfig(path: string | undefined, files: NamedFiles): void {
+  if (path === undefined) return;
+  if (!files.isForeign(path)) process.env.KRB5_CONFIG = path;
+  else if (process.env.KRB5_CONFIG === undefined) {
+    warnOnce(
+      `root uses /etc/krb5.conf, because another user can change ${path} or its name; to use a copy of root, name it in KRB5_CONFIG`,
+    );
+  }
+}
+
+/** Returns the keytab and the ticket cache that a JAAS file names. */
+function credentialFilesOf(
+  { keytab, ticketCache }: Extract<ClientLogin, { mechanism: 'GSSAPI' }>,
+  location: string,
+  files: NamedFiles,
+): { keytab?: string; ticketCache?: string } {
+  const open = (name: string): string =>
+    files.userFor(location) === null
+      ? name
+      : files.forLibrary(name.replace(/^FILE:/, ''), location);
+  if (keytab !== undefined) return { keytab: open(keytab) };
+  return ticketCache === undefined ? {} : { ticketCache: open(ticketCache) };
+}
+
+function readLogin(
+  location: string,
+  properties: ReadonlyMap<string, string>,
+  files: NamedFiles,
+): ClientLogin | null {
   if (location === '' || properties.get('zookeeper.sasl.client') === 'false') return null;
   const section = properties.get('zookeeper.sasl.clientconfig');
   try {
-    const file = new JaasFile(location, properties);
+    // A name or password can be a variable, and the variables of root are not for another account.
+    const variables = files.isForeign(location) ? {} : process.env;
+    const file = files.read(location, () => new JaasFile(location, properties, variables));
     // JVMFLAGS often names the file of a server. Java's client then connects without SASL, too.
     const isUsed = section !== undefined || file.sections.includes('Client');
     const login = isUsed ? file.clientLogin(section ?? 'Client') : null;

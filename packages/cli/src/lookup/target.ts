@@ -1,8 +1,10 @@
 import { type ConnectOptions, type TlsOptions, tlsDialerOf } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
+import { fileLimits } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { adminOrigin, isLoopbackUrl } from '../admin/admin-origin.ts';
 import { type Dial, dialPlain } from '../base/dial.ts';
+import { readNamedText } from '../base/read-text.ts';
 import {
   type AddressSource,
   firstSourceWith,
@@ -12,7 +14,6 @@ import {
   sourceInOptions,
   sourceInVariables,
 } from './address-sources.ts';
-import { readAuthFile } from './auth-file.ts';
 import {
   authFileKey,
   type Environment,
@@ -24,6 +25,7 @@ import {
 } from './client-file.ts';
 import { clientOptionsOf } from './client-properties.ts';
 import { withKafkaKeys } from './kafka-properties.ts';
+import { NamedFiles } from './named-files.ts';
 import { saslOptionsOf } from './sasl-properties.ts';
 import type { TargetOptions } from './target-options.ts';
 import { checkUnknownProperties } from './unknown-properties.ts';
@@ -56,6 +58,8 @@ export class Target {
   readonly sources: AddressSource[];
   /** The zoo.cfg of the member on this machine, if it names the ensemble. `findTarget` sets it. */
   memberFile: string | undefined;
+  /** Opens the files that the properties name. */
+  readonly files: NamedFiles;
   readonly #namedFolder: string | undefined;
   readonly #searchesFile: boolean;
   readonly #environment: Environment;
@@ -78,6 +82,7 @@ export class Target {
     this.#namedFolder = folder;
     const { file = '' } = this;
     const configured = this.file === undefined ? new Map() : readClientFile(file);
+    this.files = new NamedFiles(this.file, configured.values());
     // As in Java, the file has precedence over the flags.
     this.#properties = withPlainBooleans(withKafkaKeys([...flags, ...configured]));
     checkUnknownProperties(this.#properties).forEach(warnOnce);
@@ -150,7 +155,7 @@ export class Target {
 
   /** The stores and rules for TLS; undefined without TLS. */
   get tls(): TlsOptions | undefined {
-    const { tls } = clientOptionsOf(this.#properties);
+    const { tls } = clientOptionsOf(this.#properties, this.files);
     return typeof tls === 'object' ? tls : undefined;
   }
 
@@ -168,7 +173,7 @@ export class Target {
     const source = firstSourceWith(['server', 'url'], this.sources);
     if (source !== this.#inFile && this.#inFile.rank !== 'option') return undefined;
     try {
-      return readAuthFile(path, this.file ?? '');
+      return this.files.read(path, () => readNamedText(path, fileLimits.valueBytesMax)).trim();
     } catch (error) {
       const message = `Cannot read ${authFileKey} of ${this.file}: ${errorText(error)}`;
       throw new CliError(message, invalidInvocation);
@@ -177,7 +182,10 @@ export class Target {
 
   /** The options of `connect`: TLS, SASL and `auth`. */
   clientOptions(usesCredential = true): ConnectOptions {
-    const client = { ...clientOptionsOf(this.#properties), ...saslOptionsOf(this.#properties) };
+    const client = {
+      ...clientOptionsOf(this.#properties, this.files),
+      ...saslOptionsOf(this.#properties, this.files),
+    };
     const credential = usesCredential ? this.auth : undefined;
     if (credential === undefined) return client;
     const [, scheme, auth] = /^(\S+) (.+)$/s.exec(credential) ?? [];

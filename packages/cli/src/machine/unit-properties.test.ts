@@ -149,6 +149,6 @@ test('an EnvironmentFile may have comments in Latin-1, but no such values', (t) 
 test('root takes only the variables for the store from the service', () => {
   const text = 'AWS_REGION=a\nAWS_ACCESS_KEY_ID=b\nhttps_proxy=c\nLD_PRELOAD=d\nNODE_OPTIONS=e';
   const environment = { AWS_REGION: 'own' };
-  useVariables(parse('', { '/etc/meerkat/backup.env': text }), environment);
+  useVariables(parse('', { '/etc/meerkat/backup.env': text }), true, environment);
   assert.deepEqual(environment, { AWS_REGION: 'own', AWS_ACCESS_KEY_ID: 'b', https_proxy: 'c' });
 });

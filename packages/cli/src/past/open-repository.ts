@@ -11,7 +11,9 @@ import {
   type Source,
   StoreError,
 } from '@meerkat/archive';
-import { AesCipher, isBucket, nodeCodec, openStore, temporaryFile } from '@meerkat/archive/node';
+import { AesCipher, isBucket, nodeCodec, temporaryFile } from '@meerkat/archive/node';
+import { asOwnerOf } from '../machine/file-owner.ts';
+import { storeAt } from './owned-files.ts';
 import { storeCommand } from './store-commands.ts';
 
 /**
@@ -24,7 +26,7 @@ export async function openRepository(
   address: string,
   keyFile?: string | null,
 ): Promise<Repository> {
-  return Repository.open(await openStore(address), openCodec(keyFile));
+  return Repository.open(await storeAt(address), openCodec(keyFile));
 }
 
 /**
@@ -104,7 +106,7 @@ export function isStore(place: string): boolean {
 
 /** @param keyFile null for no encryption; default: `MEERKAT_KEY_FILE` */
 export function openCodec(keyFile: string | null = process.env.MEERKAT_KEY_FILE ?? null): Codec {
-  return nodeCodec(keyFile ? AesCipher.fromFile(keyFile) : null);
+  return nodeCodec(keyFile ? asOwnerOf(keyFile, () => AesCipher.fromFile(keyFile)) : null);
 }
 
 /** Splits `<store>/000002` into the store and the number of the line, which may be absent. */

@@ -2,9 +2,9 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
-import { NodeDisk } from '@meerkat/server/offline';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
 import { isStore, namedSource, openLine } from './open-repository.ts';
+import { diskOf } from './owned-files.ts';
 
 /**
  * Opens the value of `--source`.
@@ -20,7 +20,7 @@ export async function openSource(place: string | undefined, keyFile?: string): P
     );
   }
   if (isStore(place)) return namedSource(await openLine(place, keyFile));
-  return folderSource(new NodeDisk(), dataFolders(place));
+  return folderSource(diskOf(place), dataFolders(place));
 }
 
 /**

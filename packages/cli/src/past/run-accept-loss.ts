@@ -12,7 +12,7 @@ import {
   StorageError,
 } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { NodeDisk, readConfigurationArguments } from '@meerkat/server';
+import { NodeDisk, readConfigurationArguments, type ServerConfig } from '@meerkat/server';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { MemoryShortError } from '@meerkat/server/offline';
 import type { Change } from '../base/change.ts';
@@ -21,7 +21,9 @@ import { cliLimits } from '../base/limits.ts';
 import { printNote } from '../base/run-operation.ts';
 import { memberFileOr } from '../lookup/this-member.ts';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
+import { ownerOfMember, readAsMember } from '../machine/member-owner.ts';
 import { findOwnServer } from '../machine/running-members.ts';
+import { asUser } from '../machine/service-user.ts';
 import { LocalMember } from './backup/local-member.ts';
 import { probeDataFiles, probeSalvage } from './files/data-files.ts';
 
@@ -40,17 +42,29 @@ export async function runAcceptLoss(
   change: Change,
 ): Promise<{ effect: string; atNextStart: boolean }> {
   const file = memberFileOr(argument);
-  const cannot = isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
   const isDirectory = statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
   if (isDirectory && existsSync(`${file}/myid`)) {
     throw new Error(
-      `${cannot}: ${file} belongs to a member. Pass its zoo.cfg. For a standalone server without one, remove ${file}/myid first.`,
+      `${cannotText(isDiscard)}: ${file} belongs to a member. Pass its zoo.cfg. For a standalone server without one, remove ${file}/myid first.`,
     );
   }
-  const path = resolve(file);
   const { config } = isDirectory
-    ? readConfigurationArguments(['0', file], process.env)
-    : readBesideFile(path);
+    ? readAsMember(file, () => readConfigurationArguments(['0', file], process.env))
+    : readBesideFile(resolve(file));
+  const owner = ownerOfMember(file) ?? ownerOfMember(config.replica.dataDir);
+  return asUser(owner, () => decide({ file, isDirectory, config }, isDiscard, change));
+}
+
+function cannotText(isDiscard: boolean): string {
+  return isDiscard ? 'Cannot discard the data' : 'Cannot accept a loss';
+}
+
+async function decide(
+  { file, isDirectory, config }: { file: string; isDirectory: boolean; config: ServerConfig },
+  isDiscard: boolean,
+  change: Change,
+): Promise<{ effect: string; atNextStart: boolean }> {
+  const path = resolve(file);
   const { replica } = config;
   const isRunning = (await findOwnServer(config)) !== null;
   const beganMs = Date.now();
@@ -58,7 +72,7 @@ export async function runAcceptLoss(
   const result = { effect, atNextStart: !isRunning };
   const doctor = isDirectory ? 'the doctor' : `\`${commandLine(['doctor', file])}\``;
   const refusal = new Error(
-    `${cannot}: the server has a leader, or runs ZooKeeper. ` +
+    `${cannotText(isDiscard)}: the server has a leader, or runs ZooKeeper. ` +
       `Check it with ${doctor}. Nothing was changed.`,
   );
   const marker = lossMarkerPath(resolve(replica.dataDir), isDiscard ? 'discard' : 'accept');

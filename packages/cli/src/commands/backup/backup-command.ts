@@ -109,9 +109,11 @@ function run(): Command {
     .addHelpText('after', examples('run'))
     .action((argument: string | undefined, options: RunOptions) =>
       onMember(argument, options, (place) =>
-        runOperation({ ...options, member: place }, async () =>
-          (await import('./run-archiver.ts')).runArchiver(place, options),
-        ),
+        runOperation({ ...options, member: place }, async () => {
+          const { runArchiver } = await import('./run-archiver.ts');
+          const { asService } = await import('../../machine/as-service.ts');
+          await asService(place, () => runArchiver(place, options));
+        }),
       ),
     );
 }

@@ -28,8 +28,9 @@ import { NodeClock, NodeDisk, NodeRandom } from '@meerkat/server';
 import { printJson, printLine } from '../../base/run-operation.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
 import { stampJson } from '../../base/time-text.ts';
+import { asUserWith, ownerOf } from '../../machine/file-owner.ts';
 import type { ListOptions } from '../../past/backup/list-backups.ts';
-import { openLine, storeSource } from '../../past/open-repository.ts';
+import { openLine, splitPlace, storeSource } from '../../past/open-repository.ts';
 import { pointText } from '../../past/points.ts';
 import { storeCommand } from '../../past/store-commands.ts';
 import { refusingUnverified, type UnverifiedOptions } from '../../past/unverified.ts';
@@ -42,7 +43,14 @@ export interface GetOptions extends ListOptions, UnverifiedOptions {
 /**
  * Writes one snapshot and one log. The folder `version-2` appears only when their tree is checked.
  */
-export async function getBackup(folder: string, options: GetOptions): Promise<void> {
+export function getBackup(folder: string, options: GetOptions): Promise<void> {
+  const owner = ownerOf(folder);
+  if (owner === null) return writeBackup(folder, options);
+  const named = [splitPlace(options.store).address, ...(options.keyFile ? [options.keyFile] : [])];
+  return asUserWith(owner, named, () => writeBackup(folder, options));
+}
+
+async function writeBackup(folder: string, options: GetOptions): Promise<void> {
   const target = join(folder, versionDirectory);
   if (existsSync(target)) {
     throw new ArchiveError(
@@ -118,8 +126,9 @@ async function writeFiles(
   zxid: Zxid,
   folder: string,
 ): Promise<void> {
+  const mode = 0o600;
   const snapshotPath = join(folder, snapshotFileName(backup.zxid, 'none'));
-  await writeFile(snapshotPath, line.readSnapshot(backup), { flush: true });
+  await writeFile(snapshotPath, line.readSnapshot(backup), { flush: true, mode });
   let logPath: string | undefined;
   for await (const whole of range.chain.segments(backup.zxid, zxid)) {
     const segment = sliceSegment(whole, backup.zxid, zxid);
@@ -128,7 +137,7 @@ async function writeFiles(
       logPath = join(folder, logFileName(segment.firstZxid));
       const header = new JuteWriter();
       writeLogHeader(header);
-      await writeFile(logPath, header.written());
+      await writeFile(logPath, header.written(), { mode });
     }
     const flush = segment.end.zxid === zxid;
     await writeFile(logPath, segment.bytes.subarray(fileHeaderBytes), { flag: 'a', flush });

@@ -11,6 +11,8 @@ import { Target } from '../../lookup/target.ts';
 import type { TargetOptions } from '../../lookup/target-options.ts';
 import { asService } from '../../machine/as-service.ts';
 import { readConfigurationInForce } from '../../machine/configuration-in-force.ts';
+import { ownerOfMember } from '../../machine/member-owner.ts';
+import { asUser, asUserSync } from '../../machine/service-user.ts';
 import { probeDataFiles } from '../../past/files/data-files.ts';
 import { findOwnSource } from '../../past/own-files.ts';
 import { checkAgreement } from './checks/agreement.ts';
@@ -87,8 +89,15 @@ async function prepareChecks(
     return { configuration: () => [critical(reasonOf(error), 'Correct that first.')] };
   }
   const health = await probeHealth(survey, local?.config ?? null, admins);
-  return followingHealth(health, allChecks(local, survey, health, admins, connection.file));
+  const owner = local?.config.file ? ownerOfMember(local.config.file) : null;
+  const checks = asUserSync(owner, () => allChecks(local, survey, health, admins, connection.file));
+  for (const [name, check] of Object.entries(checks))
+    if (checksOfFiles.includes(name)) checks[name] = () => asUser(owner, check);
+  return followingHealth(health, checks);
 }
+
+/** The checks that use the files of the member. That of the backup then gives up root for good. */
+const checksOfFiles = ['log disk', 'room', 'data files', 'configuration'];
 
 function allChecks(
   local: LoadedConfiguration | null,

@@ -11,7 +11,6 @@ import {
   storedAuthors,
 } from '@meerkat/archive';
 import { historyDirectory } from '@meerkat/engine';
-import { NodeDisk } from '@meerkat/server/offline';
 import { printNote } from '../../base/run-operation.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
 import type { TargetOptions } from '../../lookup/target-options.ts';
@@ -20,6 +19,7 @@ import { openIndexes } from '../../past/open-indexes.ts';
 import { isStore, namedSource, openLine } from '../../past/open-repository.ts';
 import { openSource } from '../../past/open-source.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
+import { diskOf } from '../../past/owned-files.ts';
 import { PastMembers } from '../../past/past-client.ts';
 import { notingUnverified } from '../../past/unverified.ts';
 
@@ -50,7 +50,8 @@ async function openPast(options: PastOptions): Promise<Past> {
       ? await storeFiles(place)
       : await withStore(await memberFiles(place), options.store);
   const source = notingUnverified(files);
-  const indexes = source.dataLogDir === undefined ? undefined : openIndexes(source.dataLogDir);
+  const indexes =
+    place && source.dataLogDir ? openIndexes(source.dataLogDir, diskOf(place)) : undefined;
   const authors = withMemberAuthors(new Authors(notes), place);
   return { source, search: await LogSearch.open(source, indexes), authors };
 }
@@ -87,8 +88,9 @@ async function memberFiles(place: string | undefined): Promise<Files> {
     throw new ArchiveError(`${source.name} has no snapshot or log. Check --source.`);
   }
   const { dataLogDir } = source;
+  const disk = diskOf(place ?? source.name);
   const read = async (name: string) =>
-    dataLogDir ? new NodeDisk().readSmallFile(join(dataLogDir, historyDirectory, name)) : null;
+    dataLogDir ? disk.readSmallFile(join(dataLogDir, historyDirectory, name)) : null;
   return { source, notes: authorFilesOf(read) };
 }
 

@@ -14,6 +14,7 @@ import { writeFirstDatabase } from '../../folder/root-acl.ts';
 import type { Setting } from '../../folder/settings-file.ts';
 import { revised, writeRevision } from '../../folder/settings-record.ts';
 import { writeUserCertificate, writeUserDirectory } from '../../folder/user-files.ts';
+import { requireOwnDirectory } from '../../machine/file-owner.ts';
 
 /**
  * Creates the folder of a new ensemble. It gets its name only when it is complete.
@@ -45,6 +46,7 @@ export async function createEnsemble(
 /** @throws InitError when the folder exists or a user is invalid */
 export function checkCreation(folder: InitFolder, { users }: Manifest): void {
   checkNewUsers(users, []);
+  requireOwnDirectory(folder.path);
   if (!existsSync(resolve(folder.path))) return;
   throw new InitError(
     `Cannot create ${folder.path}: it exists, and is never overwritten. Use another --folder, or change its ensemble with \`meerkat user\`, \`meerkat member\` or \`meerkat certificates\``,

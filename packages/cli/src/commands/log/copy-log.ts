@@ -13,6 +13,7 @@ import { ArchiveError } from '@meerkat/archive';
 import { adler32, follows, listLogs, zxidIn } from '@meerkat/engine';
 import { asZxid, epochOf, formatZxid, type Zxid } from '@meerkat/protocol';
 import { printNote } from '../../base/run-operation.ts';
+import { asOwnerOf } from '../../machine/file-owner.ts';
 import type { ToolTerminal } from '../../past/files/tool-terminal.ts';
 import { transactionText } from '../../past/files/transaction-text.ts';
 import { endLine, type LogFile, PartialRecordError } from './log-file.ts';
@@ -103,7 +104,8 @@ async function writeCopy(
   fill: (append: (bytes: Uint8Array) => void) => Promise<void>,
 ): Promise<void> {
   if (existsSync(path)) throw new ArchiveError(`${path} already exists. Move it away first.`);
-  const file = openSync(path, 'wx', statSync(log.path).mode);
+  const mode = statSync(log.path).mode & 0o666;
+  const file = asOwnerOf(dirname(path), () => openSync(path, 'wx', mode));
   try {
     writeFileSync(file, log.header);
     await fill((bytes) => writeFileSync(file, bytes));
@@ -113,7 +115,7 @@ async function writeCopy(
       warnOfLogName(path);
       throw new ArchiveError(`${error.message} ${path} has the transactions before it.`);
     }
-    rmSync(path);
+    asOwnerOf(dirname(path), () => rmSync(path));
     throw new ArchiveError(`${(error as Error).message} No copy was written.`, { cause: error });
   } finally {
     closeSync(file);

@@ -9,12 +9,12 @@ import {
 } from '@meerkat/archive';
 import { fileHeaderBytes, logsFrom } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import { NodeDisk } from '@meerkat/server/offline';
 import { transactionJson } from '../../past/files/file-json.ts';
 import { singleFile } from '../../past/files/single-file.ts';
 import { ToolTerminal } from '../../past/files/tool-terminal.ts';
 import { transactionText } from '../../past/files/transaction-text.ts';
 import { openSource } from '../../past/open-source.ts';
+import { diskOf } from '../../past/owned-files.ts';
 import { chopLog, type RecoverOptions, recoverLog } from './copy-log.ts';
 import { endLine, LogFile, PartialRecordError, type RawRecord } from './log-file.ts';
 import { type LogFilter, type LogFilters, logFilter } from './log-filter.ts';
@@ -41,7 +41,7 @@ export function runLog(places: readonly string[], options: LogOptions): Promise<
 
 function openFile(path: string): LogFile {
   if (singleFile(path) === null) throw new ArchiveError(`${path} is no log file. Check the path.`);
-  return new LogFile(openLogFile(new NodeDisk(), path), path);
+  return new LogFile(openLogFile(diskOf(path), path), path);
 }
 
 /** Yields the logs that can have transactions between the two points. */

@@ -8,6 +8,7 @@ import { formatAddress } from '../../folder/manifest.ts';
 import { valuesOf } from '../../folder/settings-file.ts';
 import { readSettingsInForce } from '../../folder/settings-in-force.ts';
 import { Target } from '../../lookup/target.ts';
+import { readAsMember } from '../../machine/member-owner.ts';
 import { adminAddressOf, hostOr } from '../../machine/own-address.ts';
 import { findService, isActive, systemctl } from '../../machine/service.ts';
 import type { Service } from '../../machine/unit-properties.ts';
@@ -25,7 +26,7 @@ export function runRestart(options: RestartOptions): Promise<void> {
   return runChange(options, async (change) => {
     const service = requireService();
     // A mistake in the file must show while the member still runs.
-    const config = configurationOf(service);
+    const config = readAsMember(service.file, () => configurationOf(service));
     const { serverId: id } = config.replica;
     printNote(`Ensemble: that of the member on this machine, from ${service.file}.`);
     const hasAdminServer = config.admin.enabled !== false;

@@ -1,5 +1,10 @@
-import { ConfigurationError, readConfigurationFile } from '@meerkat/server/offline';
+import {
+  ConfigurationError,
+  propertiesOfImage,
+  readConfigurationFile,
+} from '@meerkat/server/offline';
 import { invalidInvocation } from '@meerkat/shell';
+import { readAsMember } from '../../machine/member-owner.ts';
 
 /**
  * Prints a line `<key> <host> <port>` for each client port that a server with this zoo.cfg opens.
@@ -13,7 +18,10 @@ export function printClientPorts(
   defaults?: Readonly<Record<string, string>>,
 ): number {
   try {
-    const { listener } = readConfigurationFile(file, process.env, defaults).config;
+    const all = { ...propertiesOfImage(process.env), ...defaults };
+    const { listener } = readAsMember(file, () =>
+      readConfigurationFile(file, process.env, all),
+    ).config;
     const ports = { clientPort: listener, secureClientPort: listener.secure };
     for (const [key, address] of Object.entries(ports)) {
       if (address?.port)

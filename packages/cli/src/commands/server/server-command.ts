@@ -1,8 +1,9 @@
+import { resolve } from 'node:path';
 import type { RunServerOptions } from '@meerkat/server';
 import { Command, Option } from 'commander';
-import { keyValue } from '../../base/argument-parsers.ts';
-import { commandName, launcherArguments } from '../../base/invocation.ts';
+import { keyValue, wholeNumber } from '../../base/argument-parsers.ts';
 import { guardOutput } from '../../base/output.ts';
+import { startServer } from './start-server.ts';
 
 const serverHelp = `
 The arguments are those of zkServer: a configuration file (zoo.cfg), or the client port and
@@ -16,6 +17,12 @@ Examples:
   meerkat server zoo.cfg
   meerkat server 2181 ./data
 `;
+
+/** The hidden options for the scripts of the image. No server starts with them. */
+interface ImageOptions {
+  readonly printClientPorts?: true;
+  readonly giveFoldersTo?: number;
+}
 
 /** `meerkat server`. */
 export function serverCommand(): Command {
@@ -41,15 +48,25 @@ export function serverCommand(): Command {
       ).choices(['silent', 'fatal', 'error', 'warn', 'info', 'debug']),
     )
     .addOption(new Option('--print-client-ports').hideHelp())
+    .addOption(new Option('--give-folders-to <uid>').argParser(wholeNumber(1, 2 ** 31)).hideHelp())
     .addHelpText('after', serverHelp)
     .on('beforeHelp', guardOutput)
-    .action(async (args: string[], options: RunServerOptions & { printClientPorts?: true }) => {
+    .action(async (args: string[], options: RunServerOptions & ImageOptions) => {
+      if (options.giveFoldersTo !== undefined) {
+        const { handOver } = await import('../../machine/hand-over.ts');
+        const { isInside } = await import('../../machine/service.ts');
+        // An empty variable would name the working directory, which has the programs of root.
+        const folders = args.filter((path) => !isInside(process.execPath, resolve(path)));
+        // A volume may be read-only. The start says so if that matters.
+        process.exitCode =
+          handOver(folders, { uid: options.giveFoldersTo, gid: -1 }) === null ? 0 : 1;
+        return;
+      }
       if (options.printClientPorts) {
         const { printClientPorts } = await import('./print-client-ports.ts');
         process.exitCode = printClientPorts(args[0] ?? '', options.define);
         return;
       }
-      const { runServer } = await import('@meerkat/server/run-server');
-      process.exit(await runServer(args, { ...options, commandName, launcher: launcherArguments }));
+      await startServer(args, options);
     });
 }

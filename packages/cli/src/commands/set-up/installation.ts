@@ -19,7 +19,6 @@ import { optionLines, type ServerStart } from '../../folder/settings-in-force.ts
 import {
   differingKeys,
   isMembersKey,
-  readRevision,
   revised,
   revisionName,
   type SettingsRecord,
@@ -76,7 +75,7 @@ export class Installation {
   compare(recorded: SettingsRecord | null, consent: Consent): void {
     const last = this.present.formerOwner === null ? this.present.settingsIn(lastName) : [];
     // Earlier releases have kept no revisions.
-    const own = last.length === 0 ? null : (readRevision(this.present.home) ?? revised(null, last));
+    const own = last.length === 0 ? null : (this.present.revision() ?? revised(null, last));
     const known = [own, recorded, this.#source.base].filter((each) => each !== null);
     const [latest = null] = known.sort((a, b) => b.revision - a.revision);
     this.#refuse(refusalOfSettings(this.#source, this.present.settings(), latest, consent));

@@ -2,7 +2,7 @@
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorText, shellWord } from '@meerkat/protocol';
-import { runTool } from '../../machine/run-tool.ts';
+import { handOver } from '../../machine/hand-over.ts';
 import { confinementOf, isActive, isInside, realPathOf, remedyFor } from '../../machine/service.ts';
 import { asUser, createUser, findUser, nameOf, type User } from '../../machine/service-user.ts';
 import { doubtOfCreation } from '../../machine/store-folder.ts';
@@ -176,11 +176,12 @@ export class Machine {
     return `${first}chown -R ${user}: ${shellWord(path)}`;
   }
 
-  /** Links in the directory are not followed. */
   #handOver(): void {
-    const { uid, gid } = this.user;
-    fs.mkdirSync(home, { recursive: true, mode: 0o750 });
-    runTool('chown', '-R', `${uid}:${gid}`, fs.realpathSync(home));
+    const failure = handOver([home], this.user);
+    if (failure === null) return;
+    throw new Error(
+      `Cannot give ${home} to its user: ${failure.message}. Check its files, and run: ${this.#chownCommand(home)}`,
+    );
   }
 }
 

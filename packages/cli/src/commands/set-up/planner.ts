@@ -12,7 +12,7 @@ import { printNote } from '../../base/run-operation.ts';
 import type { EnsembleRecord } from '../../folder/ensemble-record.ts';
 import { LocalServer, toolsIn } from '../../folder/local-server.ts';
 import { formatRevision } from '../../folder/settings-record.ts';
-import { asService, useVariables } from '../../machine/as-service.ts';
+import { useVariables } from '../../machine/as-service.ts';
 import { slowTlsText } from '../../machine/node-advice.ts';
 import { findLeader, findOwnServer, findRunningVoters } from '../../machine/running-members.ts';
 import { isActive, systemctl } from '../../machine/service.ts';
@@ -189,7 +189,7 @@ export class Planner {
         await restoreLatest(zooCfg, wait * 1000);
       };
       const text = `Restore the latest state in ${installation.store}, unless a leader runs.`;
-      yield { text, run: () => asService(zooCfg, restore) };
+      yield this.#userStep(text, restore);
     }
     // With --no-start, a reboot before a restore by hand must not start the member.
     if (start && !this.#service.isEnabled)
@@ -352,7 +352,7 @@ export class Planner {
   }
 
   #readBackup(store: string): Promise<StoredBackup | null> {
-    useVariables(this.#service);
+    useVariables(this.#service, true);
     return readBackup(store, this.#directory, this.#machine.user);
   }
 

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { formatMember, parseMember, type QuorumMember, readCurrentEpoch } from '@meerkat/engine';
-import { isSameDirectory, NodeDisk } from '@meerkat/server/offline';
+import { isSameDirectory } from '@meerkat/server/offline';
 import { plainKey } from '../../folder/access-settings.ts';
 import { certificatesIn } from '../../folder/certificates.ts';
 import {
@@ -15,8 +15,12 @@ import {
   withSetting,
 } from '../../folder/settings-file.ts';
 import { readSettingsInForce, type ServerStart } from '../../folder/settings-in-force.ts';
-import { isMembersKey } from '../../folder/settings-record.ts';
+import { isMembersKey, readRevision, type SettingsRecord } from '../../folder/settings-record.ts';
 import { hasWildcard, withHostOf } from '../../folder/wildcard-hosts.ts';
+import { ownerOf } from '../../machine/file-owner.ts';
+import { readAsMember } from '../../machine/member-owner.ts';
+import { asUserSync, type User } from '../../machine/service-user.ts';
+import { diskOf } from '../../past/owned-files.ts';
 import { directoriesOf, hasDatabase } from './data-directories.ts';
 import type { MemberDirectory } from './member-directory.ts';
 
@@ -26,6 +30,8 @@ export const lastName = 'zoo.cfg.set-up';
 export class PresentMember {
   readonly home: string;
   readonly #source: MemberDirectory;
+  /** The account that can change the files in `home`, with whose permissions root reads them. */
+  readonly #owner: User | null;
   /** The member or ensemble that the files here belong to, if that is another one. */
   readonly formerOwner: string | null;
   /** The start with a zoo.cfg elsewhere, which an adopted member has until its first set-up. */
@@ -40,9 +46,10 @@ export class PresentMember {
     const { file, options } = service;
     this.home = home;
     this.#source = source;
+    this.#owner = ownerOf(home);
     [this.dataDirectory, this.logDirectory] = directoriesOf(home, source.settings);
     const isElsewhere = file !== this.path('zoo.cfg') && existsSync(file);
-    const [data] = isElsewhere ? directoriesOf(dirname(file), readSettingsInForce(service)) : [];
+    const [data] = isElsewhere ? directoriesOf(dirname(file), settingsOf(service)) : [];
     const isSame = data !== undefined && isSameDirectory(data, this.dataDirectory);
     const isOther = data !== undefined && !isSame && hasDatabase(data);
     this.otherServer = isOther ? file : null;
@@ -58,7 +65,7 @@ export class PresentMember {
   /** The settings that this member has now. */
   settings(): Setting[] {
     if (this.formerOwner !== null) return [];
-    return this.former === null ? this.settingsIn('zoo.cfg') : readSettingsInForce(this.former);
+    return this.former === null ? this.settingsIn('zoo.cfg') : settingsOf(this.former);
   }
 
   get settingsName(): string {
@@ -69,7 +76,7 @@ export class PresentMember {
 
   /** Whether the data has taken part in an ensemble, so that a quorum may depend on it. */
   get hasJoined(): boolean {
-    return readCurrentEpoch(new NodeDisk(), join(this.dataDirectory, 'version-2')) > 0;
+    return readCurrentEpoch(diskOf(this.dataDirectory), join(this.dataDirectory, 'version-2')) > 0;
   }
 
   hasData(): boolean {
@@ -131,11 +138,21 @@ export class PresentMember {
   }
 
   settingsIn(name: string): Setting[] {
-    return existsSync(this.path(name)) ? readSettings(this.path(name)) : [];
+    return this.#read(name, readSettings) ?? [];
   }
 
   read(name: string): Buffer | null {
-    return existsSync(this.path(name)) ? readFileSync(this.path(name)) : null;
+    return this.#read(name, (path) => readFileSync(path));
+  }
+
+  /** The revision of the last set-up; null if an earlier release has made that. */
+  revision(): SettingsRecord | null {
+    return this.#read('.', readRevision);
+  }
+
+  #read<T>(name: string, read: (path: string) => T): T | null {
+    const path = this.path(name);
+    return existsSync(path) ? asUserSync(this.#owner ?? ownerOf(path), () => read(path)) : null;
   }
 
   path(name: string): string {
@@ -165,4 +182,8 @@ export class PresentMember {
       pem === undefined ? undefined : new X509Certificate(pem),
     );
   }
+}
+
+function settingsOf(start: ServerStart): Setting[] {
+  return readAsMember(start.file, () => readSettingsInForce(start));
 }

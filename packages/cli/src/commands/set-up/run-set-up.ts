@@ -1,4 +1,5 @@
 import { runChange } from '../../base/change.ts';
+import { requireOwnDirectory } from '../../machine/file-owner.ts';
 import { findService } from '../../machine/service.ts';
 import { readMemberDirectory } from './member-directory.ts';
 import { Planner, type SetUpOptions } from './planner.ts';
@@ -16,6 +17,7 @@ export function runSetUp(path: string, options: SetUpOptions): Promise<void> {
         'Cannot set this machine up: that needs systemd, and systemctl show meerkat fails. Without it, let your supervisor run: meerkat server <directory>/zoo.cfg',
       );
     }
+    requireOwnDirectory(path);
     const directory = readMemberDirectory(path, service.options);
     const plan = await new Planner(directory, service, options).plan();
     const { steps, forecast, report } = plan;

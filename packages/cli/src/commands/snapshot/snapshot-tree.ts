@@ -9,10 +9,10 @@ import {
 } from '@meerkat/archive';
 import { hashOfString, inBucketOrder } from '@meerkat/engine';
 import { parentOf, znodeName } from '@meerkat/protocol';
-import { NodeDisk } from '@meerkat/server/offline';
 import { cliLimits } from '../../base/limits.ts';
 import { singleFile } from '../../past/files/single-file.ts';
 import { openSource } from '../../past/open-source.ts';
+import { diskOf } from '../../past/owned-files.ts';
 
 /** A znode with the size of its subtree. */
 export interface TreeNode {
@@ -56,7 +56,7 @@ export class SnapshotTree implements SnapshotVisitor {
   async load(place: string): Promise<SourceFile> {
     const single = singleFile(place);
     const file = single
-      ? { ...single, open: async () => new NodeDisk() }
+      ? { ...single, open: async () => diskOf(place) }
       : (await (await openSource(place)).snapshots()).at(-1);
     if (file === undefined) throw new ArchiveError(`${place} has no snapshot. Check the path.`);
     await loadSnapshot(file, new SnapshotDecoder(this, this.#rootPath));

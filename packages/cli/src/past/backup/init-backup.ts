@@ -1,6 +1,6 @@
 /** The commands that connect a member with a store: `init`, `join` and `now`. */
 
-import { statSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -25,7 +25,7 @@ import {
   requireJoined,
   writeIdentity,
 } from '@meerkat/archive/member-files';
-import { isBucket, openStore, temporaryFile } from '@meerkat/archive/node';
+import { isBucket, temporaryFile } from '@meerkat/archive/node';
 import { counterOf } from '@meerkat/protocol';
 import type { Change } from '../../base/change.ts';
 import { commandLine } from '../../base/command-line.ts';
@@ -33,7 +33,10 @@ import { archiverLimits } from '../../base/limits.ts';
 import { printLine } from '../../base/run-operation.ts';
 import { terminalProgress } from '../../base/terminal/progress.ts';
 import { asService } from '../../machine/as-service.ts';
+import { userFor } from '../../machine/file-owner.ts';
+import { asUserSync } from '../../machine/service-user.ts';
 import { hasRepository, openCodec, openRepository } from '../open-repository.ts';
+import { storeAt } from '../owned-files.ts';
 import { type ListOptions, printLines } from './list-backups.ts';
 import { LocalMember, lowerPriority } from './local-member.ts';
 import { filesOfMembers } from './other-members.ts';
@@ -55,21 +58,26 @@ export interface InitOptions extends JoinOptions {
 export interface NowOptions extends JoinOptions {}
 
 /**
- * Lets root use the `backup.store` of the service as its archiver does, which could not use files
- * of root. The command keeps its user with a store, key or identity of its own, and if the data
- * belongs to another user.
+ * Lets root use the files of a member as its archiver does, which could not use files of root. A
+ * store, key or identity that the operator names keeps the permissions of the operator.
  */
 export function asArchiver<Result>(
-  place: string | undefined,
+  place: string,
   { store, keyFile, clientConfiguration }: JoinOptions,
   action: () => Promise<Result>,
 ): Promise<Result> {
-  const member = place ? new LocalMember(place) : null;
-  const hasClientFile = clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION;
-  if (!member?.configured || keyFile || hasClientFile) return action();
-  const isSameStore = store === undefined || store === member.configured.store;
-  const owner = statSync(member.dataDir, { throwIfNoEntry: false })?.uid;
-  return isSameStore ? asService(place, action, owner) : action();
+  const isOtherFolder =
+    store !== undefined && !isBucket(store) && store !== new LocalMember(place).configured?.store;
+  const named = [
+    isOtherFolder && store,
+    keyFile,
+    clientConfiguration || process.env.MEERKAT_CLIENT_CONFIGURATION,
+  ];
+  return asService(
+    place,
+    action,
+    named.flatMap((path) => path || []),
+  );
 }
 
 /**
@@ -92,7 +100,7 @@ export async function initBackup(
     return { store, line: line?.number ?? null };
   }
   if (change.isDryRun) {
-    const opened = await openStore(store);
+    const opened = await storeAt(store);
     openCodec(settings.keyFile);
     if (await hasRepository(opened)) throw existingBackupError(opened);
     await change.step(`create a backup store in ${store}`, () => {});
@@ -235,7 +243,10 @@ export function settingsOf(member: LocalMember, options: JoinOptions): Settings 
 /** Creates the folder of a new store. */
 export async function makeFolder({ address }: ObjectStore): Promise<void> {
   if (isBucket(address)) return;
-  await mkdir(address, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+  const [user, options] = [userFor(address), { recursive: true, mode: 0o700 }];
+  const create = async () =>
+    user === null ? mkdir(address, options) : asUserSync(user, () => mkdirSync(address, options));
+  await create().catch((cause: unknown) => {
     const advice = "Create the folder, and give it to the server's user.";
     throw new StoreError(`create ${address}`, cause, advice);
   });
@@ -246,7 +257,7 @@ async function createRepository(
   settings: Settings,
   { packing = 'gzip', onlyFrom }: InitOptions = {},
 ): Promise<Repository> {
-  const store = await openStore(settings.store);
+  const store = await storeAt(settings.store);
   const codec = openCodec(settings.keyFile);
   await makeFolder(store);
   const repository = await Repository.create(store, codec, {

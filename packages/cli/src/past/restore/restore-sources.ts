@@ -15,9 +15,9 @@ import {
 } from '@meerkat/archive';
 import { compressionOf, listSnapshots, readHistoryId } from '@meerkat/engine';
 import { asZxid } from '@meerkat/protocol';
-import { NodeDisk } from '@meerkat/server';
 import { isStore, openRepository, splitPlace, storeSource } from '../open-repository.ts';
 import { dataFolders, openSource } from '../open-source.ts';
+import { diskOf } from '../owned-files.ts';
 import { pointOf } from '../points.ts';
 import { chooseLine, type StoredLine } from './choose-line.ts';
 import type { RestoreOptions } from './restore-options.ts';
@@ -68,7 +68,7 @@ export async function replacedId(
 ): Promise<string | null> {
   if (repository === null) {
     if (!source || !existsSync(source) || isSnapshot(source)) return null;
-    return readHistoryId(new NodeDisk(), dataFolders(source).snapshots).id;
+    return readHistoryId(diskOf(source), dataFolders(source).snapshots).id;
   }
   for (const line of (await repository.lines()).reverse()) {
     const id = line.origin.name === `r${epoch}` ? null : await line.historyId();
@@ -86,7 +86,7 @@ export function snapshotFile(path: string): SourceSnapshot {
     name,
     zxid,
     timeMs: statSync(path).mtimeMs,
-    open: async () => new NodeDisk(),
+    open: async () => diskOf(path),
   };
 }
 
@@ -117,6 +117,6 @@ async function openFiles(place: string): Promise<Source> {
 
 function isSnapshot(path: string): boolean {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  const magic = Buffer.from(new NodeDisk().readRange(path, 0, 4)).toString();
+  const magic = Buffer.from(diskOf(path).readRange(path, 0, 4)).toString();
   return magic === 'ZKSN' || compressionOf(path) !== 'none';
 }

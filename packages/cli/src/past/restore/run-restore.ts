@@ -1,4 +1,4 @@
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   ArchiveError,
@@ -137,7 +137,8 @@ async function restoreFirst(restore: Restore): Promise<Outcome> {
 async function restoreFurther(restore: Restore, name: string): Promise<Outcome> {
   const { member, repository, options } = restore;
   const line = /^r\d+$/.test(name) ? await lineNamed(repository, name) : null;
-  if (line === null && !existsSync(name)) {
+  // Unlike `existsSync`, this reports a file that the user of the service cannot reach.
+  if (line === null && statSync(name, { throwIfNoEntry: false }) === undefined) {
     throw new ArchiveError(
       `Cannot restore: --as is ${name}, expected a name like r100 or the path of a snapshot. The first member has printed it.`,
     );

@@ -20,6 +20,7 @@ import {
   startOfJournal,
 } from '@meerkat/archive';
 import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
+import { requireOwnDirectory } from '../../machine/file-owner.ts';
 import type { ShownPlan } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';
 
@@ -40,6 +41,7 @@ export class PlanFolder implements JournalFolder {
 
   /** @param subject a path, or a range of zxids */
   constructor({ journal, server }: Pick<WritingOptions, 'journal' | 'server'>, subject: string) {
+    if (journal !== undefined) requireOwnDirectory(journal);
     const parent = journal ?? stateFolder();
     this.path = join(parent, `plan-${checksum(`${server} ${subject}`).toString('hex', 0, 8)}`);
   }

@@ -33,10 +33,14 @@ export class JaasFile {
    * @param location the value of `java.security.auth.login.config`: a path, optionally after `=`
    * or `file:`
    * @param properties values for `${name}`, besides Java's properties for the user and its
-   * directories, and the environment
+   * directories, and `variables`
    * @throws JaasError
    */
-  constructor(location: string, properties: ReadonlyMap<string, string | Secret> = new Map()) {
+  constructor(
+    location: string,
+    properties: ReadonlyMap<string, string | Secret> = new Map(),
+    variables: NodeJS.ProcessEnv = process.env,
+  ) {
     this.path = JaasFile.pathOf(location);
     try {
       const stats = statSync(this.path);
@@ -45,7 +49,7 @@ export class JaasFile {
       }
       const text = plainBytes(readBytesSync(this.path, jaasBytesMax)).toString();
       const property = (name: string): string | undefined => {
-        const value = properties.get(name) ?? systemProperty(name);
+        const value = properties.get(name) ?? systemProperty(name, variables);
         return typeof value === 'object' ? value.reveal() : value;
       };
       this.#sections = parseJaas(text, property, (line) => this.#pasted.add(line));
@@ -147,7 +151,7 @@ function kerberosLogin(modules: readonly JaasModule[]): KerberosLogin | null {
   };
 }
 
-function systemProperty(name: string): string | undefined {
+function systemProperty(name: string, variables: NodeJS.ProcessEnv): string | undefined {
   switch (name) {
     case '/':
     case 'file.separator':
@@ -161,6 +165,6 @@ function systemProperty(name: string): string | undefined {
     case 'java.io.tmpdir':
       return tmpdir();
     default:
-      return Object.hasOwn(process.env, name) ? process.env[name] : undefined;
+      return Object.hasOwn(variables, name) ? variables[name] : undefined;
   }
 }

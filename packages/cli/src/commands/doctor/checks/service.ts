@@ -9,7 +9,7 @@ import {
   serviceOf,
 } from '../../../machine/service.ts';
 import { findUser, nameOf } from '../../../machine/service-user.ts';
-import type { Service } from '../../../machine/unit-properties.ts';
+import { backupEnvironmentPath, type Service } from '../../../machine/unit-properties.ts';
 import { unitWord } from '../../../machine/unit-text.ts';
 import { type Finding, warning } from './finding.ts';
 
@@ -36,6 +36,18 @@ export function* checkService({ file, replica, backup }: ServerConfig): Generato
     );
   }
   yield* checkOwner(service, resolve(replica.dataDir, 'version-2'));
+  yield* checkVariables(service);
+}
+
+/** systemd reads the file as root, also through a link, and gives its lines to the service. */
+function* checkVariables(service: Service): Generator<Finding> {
+  const folder = dirname(backupEnvironmentPath);
+  const uid = statSync(folder, { throwIfNoEntry: false })?.uid ?? 0;
+  if (uid === 0 || uid !== findUser(service)?.uid) return;
+  yield warning(
+    `the service meerkat can replace ${backupEnvironmentPath}, which systemd reads as root`,
+    `Give ${folder} and that file to root. With reconfigEnabled, first move zoo.cfg as in docs/reference/packages.md.`,
+  );
 }
 
 function isMigrating({ unitFile }: Service): boolean {

@@ -10,6 +10,8 @@ import {
 } from '@meerkat/api/transfer';
 import { decodeText, readBytes } from '@meerkat/protocol/node';
 import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
+import { ownerOf } from '../../../../machine/file-owner.ts';
+import { asUser } from '../../../../machine/service-user.ts';
 import { clientTree } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
 import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';
@@ -34,9 +36,9 @@ export const exportCommand: FriendlyCommand = {
     // The escapes of `write` are those of JSON, so the output has the same values as a file.
     if (file === undefined) context.write(text);
     else
-      await writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch(
-        failTo('write', file),
-      );
+      await asUser(ownerOf(file), () =>
+        writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }),
+      ).catch(failTo('write', file));
     context.err(`Exported ${counted(subtree.znodes.length, 'znode')}.`);
     reportEphemerals(subtree, context);
     if (
@@ -80,7 +82,7 @@ export const importCommand: FriendlyCommand = {
 
 /** Reads and validates a whole export. The file may be a pipe, and compressed with gzip. */
 export async function readExportFile(file: string): Promise<ExportedZnode[]> {
-  const text = await readBytes(file, shellLimits.subtreeBytesMax)
+  const text = await asUser(ownerOf(file), () => readBytes(file, shellLimits.subtreeBytesMax))
     .then(withoutGzip)
     .then((bytes) => decodeText(bytes, null))
     .catch(failTo('read', file));
