@@ -36,7 +36,7 @@ ENV ZOO_CONF_DIR=/conf \
 
 VOLUME /data /datalog /logs
 EXPOSE 2181 2888 3888 8080
-# Loading a large database from disk can take minutes.
+# Loading a large database from disk can take minutes. The script changes to user 1000 first.
 HEALTHCHECK --interval=10s --timeout=15s --start-period=10m --retries=6 CMD ["zkServer.sh", "live"]
 # It starts as root, gives new volumes to user 1000, and runs the server as that user.
 ENTRYPOINT ["/docker-entrypoint.sh"]

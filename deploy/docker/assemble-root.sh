@@ -43,6 +43,8 @@ mkdir "$root"
 mkdir -p "$root"/{dev,etc,proc,sys,usr/{bin,lib,lib64},var/lib/dpkg/status.d}
 ln -s usr/{bin,lib,lib64} "$root/"
 install -d -m 1777 "$root"/{tmp,var/tmp}
+# Programs read files such as .bashrc and .curlrc from the home, so that of root is not /tmp.
+install -d -m 700 "$root/root"
 # OpenShift runs containers with an arbitrary user of the group 0.
 install -d -m 775 -o 1000 -g 0 "$root"/{conf,data,datalog,logs}
 
@@ -59,12 +61,9 @@ for name in $(busybox --list); do
   [[ -e $root/usr/bin/$name ]] || ln -s busybox "$root/usr/bin/$name"
 done
 
-printf '%s\n' root:x:0:0::/tmp:/bin/bash zookeeper:x:1000:1000::/tmp:/bin/bash >"$root/etc/passwd"
+printf '%s\n' root:x:0:0::/root:/bin/bash zookeeper:x:1000:1000::/tmp:/bin/bash >"$root/etc/passwd"
 printf '%s\n' root:x:0: zookeeper:x:1000: >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
-
-# With this copy, root becomes user 1000 without any capability. It gives no other right.
-install -D -o 1000 -g 0 -m 4550 /usr/bin/setpriv "$root/usr/libexec/setpriv"
 
 install "$scripts"/{docker-entrypoint,other-images}.sh "$root/"
 install "$scripts/meerkat.sh" "$root/usr/bin/meerkat"

@@ -51,13 +51,27 @@ write_configuration_to_volume() (
   mv "$file.new" "$file"
 )
 
+# tini forwards signals and reaps orphans.
+run() {
+  if (($$ == 1)); then exec tini -- "$@"; fi
+  exec "$@"
+}
+
+is_server() { [[ ${1##*/} == zkServer.sh || "${1##*/} $2" == 'meerkat server' ]]; }
+
+# Root writes nothing where user 1000 can leave a link. For a command such as a shell, that user
+# prepares the files as far as it can. A server that the command starts then comes here again.
+if ((EUID == 0)) && ! is_server "$@"; then
+  as-zookeeper "$0" true &>/dev/null || true
+  run "$@"
+fi
+
 [[ -f $ZOO_CONF_DIR/zoo.cfg ]] || find_other_volumes
 
 # A server does not run as root. New volumes belong to root, so their owner is changed first. That
 # may fail without capabilities, and a later step says so if it matters.
-if ((EUID == 0)) && [[ ${1##*/} == zkServer.sh || "$1 $2" == 'meerkat server' ]]; then
-  folders=("$ZOO_DATA_DIR" "$ZOO_LOG_DIR" "$data" "$logs")
-  { mkdir -p "${folders[@]}" || true; chown -RH zookeeper "${folders[@]}" || true; } 2>/dev/null
+if ((EUID == 0)); then
+  /meerkat/meerkat server --give-folders-to 1000 -- "$ZOO_DATA_DIR" "$ZOO_LOG_DIR" "$data" "$logs" || true
   exec as-zookeeper "$0" "$@"
 fi
 
@@ -97,6 +111,4 @@ if [[ ! -w ${TMPDIR:-/tmp} && -w $ZOO_DATA_DIR ]]; then
   export TMPDIR=$ZOO_DATA_DIR/tmp
   mkdir -p "$TMPDIR"
 fi
-# tini forwards signals and reaps orphans.
-if (($$ == 1)); then exec tini -- "$@"; fi
-exec "$@"
+run "$@"

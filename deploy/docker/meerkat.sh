@@ -1,8 +1,10 @@
 #!/bin/bash
-# The command meerkat in the image. `docker exec` and the health check start as root, although the
-# server has changed its user. They follow it, so that it can read the files that they write.
+# The command meerkat in the image. `docker exec` starts as root, although the server has changed its
+# user. It follows the server, which can change the files that the command uses. Without a server,
+# the command stays root, and uses each file with the permissions of its owner.
 PATH=/meerkat:$PATH
-if ((EUID == 0)) && [[ $(find /proc -maxdepth 1 -user zookeeper 2>/dev/null) ]]; then
-  exec as-zookeeper meerkat "$@"
+if ((EUID == 0)); then
+  [[ $1 == server ]] && exec /docker-entrypoint.sh meerkat "$@"
+  [[ $(find /proc -maxdepth 1 -user zookeeper 2>/dev/null) ]] && exec as-zookeeper meerkat "$@"
 fi
 exec meerkat "$@"

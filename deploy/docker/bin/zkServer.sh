@@ -1,15 +1,24 @@
 #!/bin/bash
 # The commands of ZooKeeper's zkServer.sh that containers use, and the health check of the image.
 
+# In the image, user 1000 can write the files that follow. The entry script gives it the volumes.
+if ((EUID == 0)) && [[ $0 -ef /meerkat/bin/zkServer.sh ]]; then
+  [[ " $* " == *' start-foreground '* ]] && exec /docker-entrypoint.sh "$0" "$@"
+  exec as-zookeeper "$0" "$@"
+fi
+
 directory=${ZOOCFGDIR:-$ZOO_CONF_DIR}
 if [[ $1 == --config ]]; then
   directory=$2
   shift 2
 fi
+# The server reads the variables of these scripts, which need not export them.
+set -o allexport
 for script in zookeeper-env.sh java.env; do
   # shellcheck source=/dev/null
   if [[ -f $directory/$script ]]; then source "$directory/$script"; fi
 done
+set +o allexport
 configuration=${2:-${ZOOCFG:-zoo.cfg}}
 [[ $configuration == */* ]] || configuration=$directory/$configuration
 # The entry script writes this file if the directory for zoo.cfg is read-only.
@@ -21,21 +30,13 @@ set -o noglob
 # In a clone of the repository, the command is not on the path.
 type meerkat &>/dev/null || PATH=$PATH:$(dirname "$0")/../../../node_modules/.bin
 
-# The system properties that Java's server reads, without the flags of the JVM. Confluent's image
-# has them in KAFKA_OPTS.
-properties=()
-for flag in $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $KAFKA_OPTS $SERVER_JVMFLAGS $JVMFLAGS; do
-  case $flag in
-    -Dzookeeper.*=* | -Djute.*=* | -Dznode.*=* | -Dfsync.*=* | -Dreadonlymode.enabled=* | \
-      -Dcom.sun.net.ssl.checkRevocation=* | \
-      -Djava.security.auth.login.config=* | -Djava.security.krb5.conf=*) properties+=("$flag") ;;
-  esac
-done
+# The server takes the system properties from JVMFLAGS and the other variables that Java would get.
+export MEERKAT_APPLY_JAVA_FLAGS=true
 
 # Sets key, host and port to the first client port of the server, which is the one without TLS.
 find_port() {
   local ports
-  ports=$(meerkat server --print-client-ports "${properties[@]}" "$configuration") || exit 1
+  ports=$(meerkat server --print-client-ports "$configuration") || exit 1
   read -r key host port <<<"$ports"
 }
 
@@ -70,7 +71,7 @@ live() {
 }
 
 case $1 in
-  start-foreground) exec meerkat server "${properties[@]}" "$configuration" ;;
+  start-foreground) exec meerkat server "$configuration" ;;
   status) status ;;
   live) live ;;
   version) exec meerkat --version ;;

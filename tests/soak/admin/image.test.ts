@@ -1,15 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, runProgramOk, track } from '../../harness/child-processes.ts';
@@ -19,11 +11,17 @@ import { peerTest, zooKeeperClassPath } from '../../harness/peers.ts';
 import { freePort } from '../../harness/ports.ts';
 import { until } from '../../harness/until.ts';
 
-/* Runs the scripts of the image with the variables of the Dockerfile, without a container. */
+/*
+ * Runs the scripts of the image with the variables of the Dockerfile, without a container. Their
+ * steps as root need one, and are tested in tests/release/image/.
+ */
 
 const peers = ['bash', 'nc', 'util-linux'] as const;
 const dockerfile = readFileSync(join(repositoryRoot, 'deploy/Dockerfile'), 'utf8');
 const imageCommand = JSON.parse(/^CMD (.*)/m.exec(dockerfile)?.[1] ?? '') as string[];
+
+/** Makes root look like another user, who can still read the repository. */
+const asUser = process.getuid?.() === 0 ? ['unshare', '--map-user=1000', '--map-group=1000'] : [];
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -45,7 +43,10 @@ class Container {
 
   /** Like `docker run`, for a command that ends. */
   run(...command: string[]) {
-    return runProgramOk(this.#entrypoint, command, { env: this.#env, cwd: this.root });
+    return runProgramOk('env', [...asUser, this.#entrypoint, ...command], {
+      env: this.#env,
+      cwd: this.root,
+    });
   }
 
   /** Like `docker exec`. */
@@ -53,12 +54,11 @@ class Container {
     return runProgram(command, args, { env: this.#env });
   }
 
-  /**
-   * Starts a server, waits until it serves, and returns a function that stops it. With `env` before
-   * the command the user stays the same: another one may be unable to read the repository.
-   */
+  /** Starts a server, waits until it serves, and returns a function that stops it. */
   async start(t: TestContext, port: number, command = imageCommand) {
-    const child = track(spawn(this.#entrypoint, ['env', ...command], { env: this.#env }));
+    const child = track(
+      spawn('env', [...asUser, this.#entrypoint, ...command], { env: this.#env }),
+    );
     const exited = once(child, 'exit');
     let log = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (log += text));
@@ -263,18 +263,6 @@ peerTest('the image does not start with a setting that it cannot obey', peers, a
     assert.ok(!existsSync(`${container.root}/conf/zoo.cfg`));
     writeFileSync(`${container.root}/conf/zoo.cfg`, 'mounted');
     await container.run('true');
-  }
-});
-
-// Debian's package of ZooKeeper creates the user `zookeeper`.
-peerTest('the server owns its volumes and is not root', [...peers, 'zkCli.sh'], async () => {
-  const container = new Container();
-  for (const path of ['', '/conf']) chmodSync(container.root + path, 0o777);
-  writeFileSync(`${container.root}/bin/meerkat`, '#!/bin/sh\nid -u', { mode: 0o755 });
-  const user = Number((await container.run(...imageCommand)).stdout);
-  assert.notEqual(user, 0);
-  for (const path of ['/data', '/datalog', '/logs', '/data/myid']) {
-    assert.equal(statSync(container.root + path).uid, user);
   }
 });
 

@@ -60,13 +60,15 @@ engineTest('Docker builds and runs the image', addStages, async (machine, t) => 
     assert.equal(await machine.run('stat -c %u /srv/{a,b}/version-2'), '1000\n1000');
   });
 
-  await step('compose.yaml keeps a write, also without its line `user`', async () => {
+  await step('compose.yaml keeps a write, and asks for its line `user`', async () => {
     await machine.run(guide('The image', 2));
     assert.deepEqual(await untilServing(2181, 2182, 2183), ensemble);
     await write(2182);
-    // The file of earlier releases has no user, and drops all capabilities.
+    // Without capabilities, root cannot change its user.
     await machine.run(`sed /user:/d deploy/compose.yaml >compose.yaml
-      docker compose kill; docker compose down; docker compose up --wait`);
+      docker compose kill; docker compose down; docker compose up -d`);
+    await machine.until('docker compose logs zoo1 | grep -e "--user 1000:1000"');
+    await machine.run('cp deploy/compose.yaml .; docker compose down; docker compose up --wait');
     await untilServing(2181, 2182, 2183);
     await isKept(2183);
     await machine.run(guide('By changing an image name'));

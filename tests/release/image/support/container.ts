@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, runProgramOk } from '../../../harness/child-processes.ts';
@@ -13,6 +13,10 @@ export interface RunOptions {
   readonly variables?: Readonly<Record<string, string>>;
   /** `uid:gid`. */
   readonly user?: string;
+  /** `--group-add`. */
+  readonly groups?: readonly number[];
+  /** `--cap-drop ALL`. */
+  readonly dropsCapabilities?: boolean;
   readonly isReadOnly?: boolean;
   /** Each is a path in the container, or `<folder of this machine>:<path>`. */
   readonly volumes?: readonly string[];
@@ -60,8 +64,10 @@ export class Container {
     const { user = image.user, volumes = image.volumes, variables = {} } = options;
     const [uid, gid] = user.split(':');
     this.#prefix = [
-      `/bin/setpriv --reuid=${uid} --regid=${gid} --clear-groups --pdeathsig=keep`.split(' '),
-      ['/bin/env', '-i', ...image.variables],
+      `/bin/setpriv --reuid=${uid} --regid=${gid} --pdeathsig=keep`.split(' '),
+      options.groups ? `--groups=${options.groups.join()}` : '--clear-groups',
+      options.dropsCapabilities ? ['--bounding-set=-all', '--inh-caps=-all'] : [],
+      ['/bin/env', '-i', `HOME=${this.#homeOf(uid)}`, ...image.variables],
       Object.entries(variables).map((entry) => entry.join('=')),
     ].flat();
     const command = [
@@ -96,6 +102,12 @@ export class Container {
   stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     process.kill(Number(this.#pid), signal);
     return this.daemon.exited;
+  }
+
+  /** Docker takes it from the image's file of users. */
+  #homeOf(uid: string | undefined): string {
+    const users = readFileSync(`${this.root}/etc/passwd`, 'utf8').split('\n');
+    return users.map((line) => line.split(':')).find((fields) => fields[2] === uid)?.[5] ?? '/';
   }
 
   /** The id of process 1 on this machine; undefined until the mounts exist. */
