@@ -226,13 +226,7 @@ export function addWatch({ random, model }: OperationSource): Operation {
   const path = random.oneIn(3) ? model.watchedPath() : model.path();
   model.noteWatch(path);
   const mode = random.oneIn(50) ? 7 : random.pick(Object.values(AddWatchMode));
-  const mayDiffer = mode === AddWatchMode.persistentRecursive && hasAclsBelow(path);
-  return pathAndInt(OpCode.addWatch, path, mayDiffer ? AddWatchMode.persistent : mode, 'mode');
-}
-
-/** Java's recursive watches tell the names below a znode without READ, and Meerkat's do not. */
-function hasAclsBelow(path: string): boolean {
-  return path === '/' || path.startsWith('/acl');
+  return pathAndInt(OpCode.addWatch, path, mode, 'mode');
 }
 
 export function removeOrCheckWatches({ random, model }: OperationSource): Operation {
@@ -256,10 +250,7 @@ export function setWatches({ random, model, zxid }: OperationSource): Operation 
       // For Meerkat, a znode without READ has always changed; Java keeps the watch
       // of an unchanged one.
       // Sequential creates of /acl give its ACLs to siblings as well.
-      const mayDiffer =
-        kind === 'recursive'
-          ? hasAclsBelow(path)
-          : kind === 'standard' && path.startsWith('/acl') && relativeZxid > 0;
+      const mayDiffer = kind === 'standard' && path.startsWith('/acl') && relativeZxid > 0;
       if (!mayDiffer) paths.push(path);
     }
     return paths;

@@ -41,9 +41,9 @@ export class EventDelivery implements EventSink {
     if (connection === null || connection.phase !== ConnectionPhase.open) return;
     if (!this.#state.permissions.isPermitted(acl, Perms.read, connection.authIds)) return;
     if (connection.rules?.mayNotify(type, bytes, start, end) === false) return;
-    if (isFromAncestor && !mayLearnPath(this.#state, connection, type, bytes, start, end, acl)) {
-      return;
-    }
+    // ZooKeeper asks only the znode's own ACL, and its clients may rely on that.
+    const mayBeHidden = isFromAncestor && this.#state.config.access.isolatesUsers;
+    if (mayBeHidden && !mayLearnPath(this.#state, connection, type, bytes, start, end, acl)) return;
     const writer = this.#host.replies.outbox(connection);
     const before = writer.length;
     writeNotification(writer, type, bytes, start, end, zxid);

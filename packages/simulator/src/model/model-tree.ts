@@ -125,7 +125,7 @@ export interface ModelCaller {
   /** That of its certificate; none by default. */
   readonly subject?: string | undefined;
   readonly isSuperuser?: boolean;
-  /** Whether its server isolates users, so that it cannot delete the private znodes of others. */
+  /** Whether its server isolates users, as in an ensemble of `meerkat init`. */
   readonly isIsolated?: boolean;
   /** Whether it knows a child of a path from the rule that confines it. Default: never. */
   readonly knowsChildOf?: (path: string) => boolean;

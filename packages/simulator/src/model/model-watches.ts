@@ -70,13 +70,13 @@ export class ModelWatches {
     return once || this.isSet('persistent', path) || this.isSet('recursive', path);
   }
 
-  /** Whether a recursive watch is on an ancestor below which the caller may learn each name. */
+  /** Whether a recursive watch is on an ancestor. Isolated users must see each name below it. */
   #isFiredFromAbove({ path, acl, ancestorAcls }: ModelChange, caller: ModelCaller): boolean {
     let [at, own] = [path, acl];
     for (const parentAcl of ancestorAcls) {
       const named = own.filter(({ id }) => id.scheme !== 'world');
       [at, own] = [at.slice(0, at.lastIndexOf('/')) || '/', parentAcl];
-      const isKnown = caller.knowsChildOf?.(at) === true;
+      const isKnown = caller.isIsolated !== true || caller.knowsChildOf?.(at) === true;
       if (!isKnown && !may(parentAcl, 1, caller) && !may(named, 1, caller)) return false;
       if (this.isSet('recursive', at)) return true;
     }

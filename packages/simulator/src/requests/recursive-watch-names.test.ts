@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AddWatchMode, OpCode, SpecialXid } from '@meerkat/protocol';
+import { defaultReplicaConfig } from '@meerkat/engine';
+import { AddWatchMode, OpCode, Secret, SpecialXid } from '@meerkat/protocol';
 import { ScriptedClient } from '@meerkat/world';
 import { InProcessServer } from '@meerkat/world/node';
 import {
@@ -12,15 +13,22 @@ import {
   type Operation,
   onPathWith,
   remove,
+  setAcl,
   setData,
 } from '../model/operations.ts';
 import { credentials, digestId } from '../model/random-requests.ts';
 
 /** Starts a server with the private znode /p, and an anonymous recursive watch on `/`. */
-function start() {
-  const server = new InProcessServer().start();
+function start(isolatesUsers = true) {
+  const { access, digestAuth } = defaultReplicaConfig;
+  const config = {
+    access: { ...access, isolatesUsers },
+    digestAuth: { ...digestAuth, superDigest: new Secret(digestId) },
+  };
+  const server = new InProcessServer({ config }).start();
   const owner = ScriptedClient.open(server);
   owner.call(...auth('digest', credentials), SpecialXid.auth);
+  owner.call(...setAcl('/', acl('world', 'anyone')));
   owner.call(...create('/p', { acl: acl('digest', digestId) }));
   const watcher = ScriptedClient.open(server);
   const watch = (path: string) =>
@@ -33,7 +41,12 @@ function start() {
   return { watcher, watch, eventsOf };
 }
 
-test('a recursive watch does not tell the open znodes below a private one', () => {
+test('as in ZooKeeper, a recursive watch tells the open znodes below a private one', () => {
+  const { eventsOf } = start(false);
+  assert.deepEqual(eventsOf(create('/p/a'), setData('/p', '')), ['1 /p/a']);
+});
+
+test('among isolated users, a recursive watch does not tell the open znodes below a private one', () => {
   const { eventsOf } = start();
   const changes = [create('/p/a'), create('/p/a/b'), setData('/p/a/b', ''), remove('/p/a/b')];
   assert.deepEqual(eventsOf(...changes, create('/open')), ['1 /open']);
