@@ -25,7 +25,7 @@ const sites = { init: startInit, adopted: startAdopted, plain: startPlain };
 const entitled: Who[] = ['owner', 'service', 'superuser'];
 const superusers: Who[] = ['service', 'superuser'];
 const everywhere = (who: Who[]) => ({ init: who, adopted: who, plain: who });
-/** ZooKeeper asks only for DELETE on the parent, and `/` is open there. */
+/** Those that an open ACL admits. For a deletion, ZooKeeper asks only that of the parent. */
 const asInZooKeeper: Who[] = ['anonymous', 'user', ...entitled];
 /** Without TLS or SASL, members bring no secret. */
 const all: Who[] = [...asInZooKeeper, 'confined user', 'removed user'];
@@ -34,6 +34,7 @@ const table: Record<keyof typeof doors, Record<keyof typeof sites, Who[]>> = {
   'reads on the client port': everywhere(entitled),
   'writes on the client port': everywhere(entitled),
   'deletion of a private child of /': { ...everywhere(asInZooKeeper), init: entitled },
+  "the quota of the owner's subtree": { ...everywhere(asInZooKeeper), init: superusers },
   'a recursive watch': everywhere(entitled),
   'the replay of events': everywhere(entitled),
   'the replay of events from before the session': everywhere([]),

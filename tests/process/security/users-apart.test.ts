@@ -82,6 +82,14 @@ before(async () => {
 });
 after(stop);
 
+test('the quota of a confined subtree shows no name to another user', async () => {
+  await runMeerkatOk(['shell', '--folder', 'cluster', 'setquota', '-N', '9', '/billing/key'], {
+    cwd,
+  });
+  assert.deepEqual(await admin.getChildren('/zookeeper/quota/billing'), ['key']);
+  await assertShutOut(reports, '/zookeeper/quota/billing');
+});
+
 test('only its user or a superuser deletes a private znode, whatever the ACL of its parent', async () => {
   await orders.create('/open');
   await orders.create('/taken');

@@ -23,7 +23,8 @@ export class Reservations {
   constructor(rules: readonly Rule[]) {
     const ofUsers = rules.filter(isOfCertificate);
     this.#rules = new Map(ofUsers.map((rule) => [rule.client, rule]));
-    this.#paths = reservedPaths(ofUsers);
+    // The znodes of a quota repeat the path that it limits.
+    this.#paths = reservedPaths(ofUsers).flatMap((path) => [path, `/zookeeper/quota${path}`]);
     this.#reserved = new Subtrees(this.#paths);
   }
 

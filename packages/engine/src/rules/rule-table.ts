@@ -1,4 +1,5 @@
 import { ErrorCode, type Id, utf8 } from '@meerkat/protocol';
+import { quotaPath } from '../tree/quotas/quota-roots.ts';
 import { noNode, rootNode, type Tree } from '../tree/tree.ts';
 import { parseRules, rulesPath, rulesRoot, type StoredRules } from './rule-format.ts';
 import { type Isolation, isSuperuser, RuleSet } from './rule-set.ts';
@@ -40,14 +41,17 @@ export class RuleTable {
     return this.#tree.znodes.aversion(rootNode) === 0 ? 'everything' : 'subtrees';
   }
 
-  /** Whether `bytes[start, end)` is a path in the subtree of the rules. */
+  /**
+   * Whether `bytes[start, end)` is a path in the subtree of the rules, or among isolated users
+   * that of a quota. zkCli creates the znodes of a quota with an open ACL.
+   */
   covers(bytes: Uint8Array, start: number, end: number): boolean {
-    const { length } = rootPath;
-    if (end - start < length || (end - start > length && bytes[start + length] !== slash)) {
-      return false;
-    }
-    for (let at = 1; at < length; at++) if (bytes[start + at] !== rootPath[at]) return false;
-    return true;
+    if (isWithin(rootPath, bytes, start, end)) return true;
+    return (
+      this.#isolatesUsers &&
+      end - start > quotaPath.length &&
+      isWithin(quotaPath, bytes, start, end)
+    );
   }
 
   /** Whether only a superuser may change a path, and `ids` are not those of one. */
@@ -62,6 +66,15 @@ export class RuleTable {
     const isInvalid = isTable && parseRules(data).problem !== null;
     return isInvalid ? ErrorCode.badArguments : ErrorCode.ok;
   }
+}
+
+function isWithin(root: Uint8Array, bytes: Uint8Array, start: number, end: number): boolean {
+  const { length } = root;
+  if (end - start < length || (end - start > length && bytes[start + length] !== slash)) {
+    return false;
+  }
+  for (let at = 1; at < length; at++) if (bytes[start + at] !== root[at]) return false;
+  return true;
 }
 
 const noRules: StoredRules = { rules: [], problem: null };

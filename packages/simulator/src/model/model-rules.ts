@@ -18,7 +18,8 @@ export class ModelConfinement {
     const isOfCertificate = ({ client }: ConfineRule): boolean => client.startsWith('x509:');
     const written = all.filter(isOfCertificate).flatMap(({ write }) => write);
     this.#rules = rules;
-    this.#reserved = [...new Set(written)].filter((path) => path !== '/').sort();
+    const roots = [...new Set(written)].filter((path) => path !== '/').sort();
+    this.#reserved = roots.flatMap((root) => [root, `/zookeeper/quota${root}`]);
     this.#own = rules.find(isOfCertificate) ?? { write: [], read: [] };
   }
 

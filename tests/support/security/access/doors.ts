@@ -27,6 +27,7 @@ type Door = (vault: Vault, caller: Caller) => Promise<boolean>;
 
 const { create, getData, getChildren, onPath, remove } = operations;
 const acl = operations.acl('auth', '');
+const quota = '/zookeeper/quota/vault';
 const secret = { acl, data: 'hidden-value' };
 
 export async function openVault(site: Site): Promise<Vault> {
@@ -63,6 +64,20 @@ export const doors = {
   'deletion of a private child of /': inSession(async (client, { owner }) => {
     await owner.call(create('/leaf', secret));
     return (await client.call(remove('/leaf'))).err === 0;
+  }),
+
+  "the quota of the owner's subtree": inSession(async (client, { site }) => {
+    // As zkCli does, with an open ACL.
+    const maker = await open(site, site.callers.superuser ?? site.callers.owner);
+    await maker.pipeline([
+      create(quota),
+      create(`${quota}/zookeeper_limits`, { data: 'count=99' }),
+    ]);
+    await maker.close();
+    await client.call(onPath(OpCode.sync, '/'));
+    return (
+      (await client.call(operations.setData(`${quota}/zookeeper_limits`, 'count=100'))).err === 0
+    );
   }),
 
   'a recursive watch': inSession(async (client, { owner }) => {
