@@ -1,4 +1,4 @@
-import { formatZxid, isInSubtree, replayedWatchesZxid } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, parentOf, replayedWatchesZxid } from '@meerkat/protocol';
 import { demand } from '@meerkat/world';
 import type { ModelRead } from '../model/model-reads.ts';
 import { type ModelCaller, may } from '../model/model-tree.ts';
@@ -76,22 +76,33 @@ export class ReplayChecker {
     return false;
   }
 
-  /** Whether a missed change has an event, and its znode or an ancestor has been closed since. */
+  /**
+   * Whether a missed change has an event, and its znode has been closed since. For a recursive
+   * watch, the ancestors from the watched one down count too.
+   */
   #meetsClosedAcl(history: ModelHistory, caller: ModelCaller): boolean {
     const { persistent, recursive } = this.#request;
     const paths: string[] = [];
+    const isBelowWatch = (path: string): boolean =>
+      recursive.some((root) => isInSubtree(path, root));
     const last = history.indexAt(history.last.zxid);
     for (let index = history.indexAt(this.afterZxid) + 1; index <= last; index++) {
       const { changes, tree } = history.at(index);
-      const watched = changes.filter(({ path }) =>
-        [...persistent, ...recursive].some((root) => isInSubtree(path, root)),
-      );
-      if (watched.some(({ ancestorAcls }) => ancestorAcls.some((acl) => !may(acl, 1, caller)))) {
-        return true;
+      for (const { path, ancestorAcls } of changes) {
+        const parent = parentOf(path);
+        if (persistent.includes(parent)) paths.push(parent);
+        if (persistent.includes(path) || isBelowWatch(path)) paths.push(path);
+        let at = path;
+        for (const acl of ancestorAcls) {
+          at = parentOf(at);
+          if (isBelowWatch(at) && !may(acl, 1, caller)) return true;
+        }
       }
-      paths.push(...watched.map(({ path }) => path));
       for (const [closed, { acl }] of tree) {
-        if (!may(acl, 1, caller) && paths.some((path) => isInSubtree(path, closed))) return true;
+        if (may(acl, 1, caller)) continue;
+        const isAffected = (path: string): boolean =>
+          isBelowWatch(closed) ? isInSubtree(path, closed) : path === closed;
+        if (paths.some(isAffected)) return true;
       }
     }
     return false;

@@ -29,7 +29,7 @@ const undrawn: Record<string, string> = {
   'Simulated clients use neither TLS nor SASL, and the model has one digest scheme': `
     digestAuth.enabled digestAuth.algorithm digestAuth.superDigest access.x509Enabled access.x509Superuser
     access.certificateScheme access.saslEnabled access.saslSuperusers access.anySaslUserId access.ensembleNames
-    access.requiredSchemes access.isRequiredByOlderKey access.allowSaslFailedClients limits.signInTimeoutMs`,
+    access.isolatesUsers access.requiredSchemes access.isRequiredByOlderKey access.allowSaslFailedClients limits.signInTimeoutMs`,
   'Nothing else listens on the address of a simulated member':
     'ensemble.election.listenAttemptsMax',
   'The operator of a seed sets it': 'ensemble.leaderPriority',
