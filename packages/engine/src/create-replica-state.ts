@@ -53,7 +53,11 @@ export function createReplicaState(
     ),
     recentChanges: new RecentChanges(tree.acls, changesBytesMax),
     sessions,
-    passwords: new SessionPasswords(sessions, signer),
+    passwords: new SessionPasswords(
+      sessions,
+      signer,
+      config.ensemble?.localSessionsEnabled ? config.maxSessionTimeoutMs : 0,
+    ),
     outstanding: new OutstandingChanges(tree, config.digestEnabled, config.limits),
     longLists: new LongLists(tree.znodes, tree.walks, config.limits),
     onSoftQuotaExceeded: (path) => events.onSoftQuotaExceeded(path),

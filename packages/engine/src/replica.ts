@@ -169,7 +169,8 @@ export class Replica implements TimerListener {
 
   #startPasswords(report: RecoveryReport): void {
     const { passwords } = this.state;
-    loadPasswords(this.#ports.disk, report, passwords);
+    const warning = loadPasswords(this.#ports.disk, report, passwords);
+    if (warning !== null) this.#events.onStorageNotice?.(warning);
     const isAlone = this.member === null && report.lastZxid >= 0;
     if (isAlone) passwords.choose(this.config.publicSessionPasswords);
     this.#storage.storePasswords();

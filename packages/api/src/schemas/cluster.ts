@@ -17,9 +17,9 @@ export const ClusterHealth = Type.Object({
   spare: Type.Integer({ description: 'Serving voters that can be stopped together' }),
   leaderlessSinceMs: nullable(TimeMs, 'The time at which the answering member lost its leader'),
   access: Type.Optional(
-    Type.Enum(['noUsers', 'removedMember'], {
+    Type.Enum(['noUsers', 'removedMember', 'publicPasswords'], {
       description:
-        'Present if the data has lost the users of meerkat init, or a key of a removed member may still work',
+        'Present if the data has lost the users of meerkat init, a key of a removed member may still work, or sessions have public passwords although no member is known to need them',
     }),
   ),
   wait: Type.Optional(

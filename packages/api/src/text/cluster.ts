@@ -75,6 +75,16 @@ const accessTexts = {
       '请运行 `meerkat folder update` 并按其提示操作，以将其拒之门外。',
     ],
   },
+  publicPasswords: {
+    en: [
+      'A client can take the session of another.',
+      'Sessions get secret passwords when each member has run this release, without publicSessionPasswords. Start or remove a member that is down.',
+    ],
+    zh: [
+      '客户端可以接管其他客户端的会话。',
+      '每个成员都运行过此版本且未设置 publicSessionPasswords 后，会话才会获得保密的密码。请启动或移除已停止的成员。',
+    ],
+  },
 } as const;
 
 /** The level of the whole answer: the worst of its own and those of its parts. */

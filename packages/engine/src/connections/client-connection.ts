@@ -43,8 +43,8 @@ export class ClientConnection {
   connectRequest: Uint8Array | null = null;
   /** Whether the client's ConnectRequest has the read-only field. The response then has it, too. */
   hasReadOnlyField = false;
-  /** Whether its handshake was answered with a public password; null before the answer. */
-  hasPublicPassword: boolean | null = null;
+  /** The `secretInUse` of the answer to its handshake; undefined before that answer. */
+  passwordSecret: string | null | undefined = undefined;
   /** The client's identities: its address, then what it has proved. */
   authIds: readonly Id[];
   /** The rules for its identities; null if there are none. */

@@ -2,6 +2,7 @@
 import { utf8 } from '@meerkat/protocol';
 import type { Disk, SmallFile } from '../base/ports.ts';
 import {
+  onlyPublic,
   type PasswordState,
   passwordStateIn,
   type SessionPasswords,
@@ -25,22 +26,29 @@ export function passwordFileOf(versionDirectory: string, state: PasswordState): 
 }
 
 /**
- * Gives `passwords` the stored state. A damaged file counts as none, so that the next leader
- * replaces it.
+ * Gives `passwords` the stored state.
  *
+ * @returns a warning if the file is damaged; else null
  * @throws StorageError `formatUnknown`
  */
 export function loadPasswords(
   disk: Disk,
   report: RecoveryReport,
   passwords: SessionPasswords,
-): void {
+): string | null {
   const path = `${report.directories.snapshots}/${sessionSecretFile}`;
-  const fields = parseFields(readSideFile(disk, path) ?? '');
+  const text = readSideFile(disk, path);
+  if (text === null) return null;
+  const fields = parseFields(text);
   requireKnownFormat(path, fields?.format ?? 1);
   const stored = passwordStateIn(fields);
-  if (stored === null) return;
+  if (stored === null) {
+    // Public passwords would open the sessions to all but their owners.
+    passwords.adopt({ ...onlyPublic, isPublic: false });
+    return `${path} is damaged. A leader sends its own. If this server leads instead, the clients lose their sessions when they reconnect`;
+  }
   // A program that has written logs beside the chain has given its clients public passwords.
   const mayBePublic = !stored.isPublic && recordedChain(report) === null;
   passwords.adopt({ ...stored, isChanging: stored.isChanging || mayBePublic });
+  return null;
 }

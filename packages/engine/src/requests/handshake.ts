@@ -84,9 +84,9 @@ function checkSession(
   }
   // ZooKeeper closes the session's other connection before it checks the password. Here a client
   // without the password cannot do that.
-  const kind = state.passwords.kindOf(sessionIdHi, sessionIdLo, request.passwd);
-  if (kind === null) return { kind: 'expired' };
-  if (kind === 'public' && !state.passwords.acceptsPublic(session)) {
+  const verdict = state.passwords.check(sessionIdHi, sessionIdLo, request.passwd);
+  if (verdict === 'wrong') return { kind: 'expired' };
+  if (verdict === 'public') {
     // The session's owner tries again: this member may not have heard of a change yet.
     return session === undefined ? { kind: 'expired' } : { kind: 'refused', reason: computedText };
   }

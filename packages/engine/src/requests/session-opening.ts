@@ -299,7 +299,7 @@ export class SessionOpening {
       connection.session,
       this.#host.isReadOnly,
     );
-    connection.hasPublicPassword = this.#state.passwords.state.isPublic;
+    connection.passwordSecret = this.#state.passwords.secretInUse;
     this.#state.passwords.onReturned(connection.session);
     connection.stats.sent++;
     this.#host.replies.framesSent++;

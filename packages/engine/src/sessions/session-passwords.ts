@@ -3,11 +3,12 @@
  * that the leader gives to its learners. A *public* one is ZooKeeper's, which anybody can compute
  * from the id. ZooKeeper accepts no other, so passwords are public while a member runs it.
  *
- * A client takes its password from each handshake. So the leader can change the kind:
+ * A client takes its password from each handshake. So the leader can change the kind, and also the
+ * secret after a member that knows it was removed:
  *
- * 1. It announces the new kind, with `isChanging`. Each member answers handshakes with that kind,
- *    and closes the connections that have got the other (`requests/password-change.ts`).
- * 2. The sessions of that moment are *outdated*. They can still be resumed with a public password.
+ * 1. It announces the new state, with `isChanging`. Each member answers handshakes with the new
+ *    passwords, and closes the connections that have an old one (`requests/password-change.ts`).
+ * 2. The sessions of that moment are *outdated*. They can still be resumed with their old password.
  * 3. The change ends when each of them has returned or expired. Until then, a member that runs
  *    ZooKeeper waits for its history, because it would call their sessions expired.
  */
@@ -30,18 +31,35 @@ export interface PasswordState {
   readonly secret: string | null;
   /** Whether handshakes are answered with public passwords. */
   readonly isPublic: boolean;
-  /** Whether clients may still have the other kind. */
+  /** Whether clients may still have old passwords. */
   readonly isChanging: boolean;
+  /** The secret of the old passwords, while they change; null if they are public. */
+  readonly formerSecret: string | null;
+  /** The number of removed members whose keys were blocked when `secret` was drawn. */
+  readonly removedCount: number;
 }
 
 /** The state of a server without a secret, and of a leader that announces none. */
-export const onlyPublic: PasswordState = { secret: null, isPublic: true, isChanging: false };
+export const onlyPublic: PasswordState = {
+  secret: null,
+  isPublic: true,
+  isChanging: false,
+  formerSecret: null,
+  removedCount: 0,
+};
 
 /** Returns the state in parsed JSON; null if it has none. */
 export function passwordStateIn(value: unknown): PasswordState | null {
-  const { secret, isPublic, isChanging }: Record<string, unknown> = { ...(value as object) };
+  const fields: Record<string, unknown> = { ...(value as object) };
+  const { secret, formerSecret, removedCount } = fields;
   if (secret !== null && typeof secret !== 'string') return null;
-  return { secret, isPublic: isPublic === true, isChanging: isChanging === true };
+  return {
+    secret,
+    isPublic: fields.isPublic === true,
+    isChanging: fields.isChanging === true,
+    formerSecret: typeof formerSecret === 'string' ? formerSecret : null,
+    removedCount: typeof removedCount === 'number' ? removedCount : 0,
+  };
 }
 
 export class SessionPasswords {
@@ -49,6 +67,7 @@ export class SessionPasswords {
   onChanged: (before: PasswordState) => void = () => {};
   readonly #sessions: SessionTable;
   readonly #signer: PasswordSigner;
+  readonly #localTimeoutMs: number;
   readonly #id = new DataView(new ArrayBuffer(8));
   readonly #password = new Uint8Array(passwordBytes);
   #state: PasswordState = onlyPublic;
@@ -56,7 +75,9 @@ export class SessionPasswords {
   /** The time in which each outdated session returns or expires, ms. */
   #leftMs = 0;
 
-  constructor(sessions: SessionTable, signer: PasswordSigner) {
+  /** @param localTimeoutMs the longest timeout of the local sessions of others; 0 without any */
+  constructor(sessions: SessionTable, signer: PasswordSigner, localTimeoutMs: number) {
+    this.#localTimeoutMs = localTimeoutMs;
     this.#sessions = sessions;
     this.#signer = signer;
   }
@@ -71,50 +92,73 @@ export class SessionPasswords {
     return this.#state.isPublic && !this.#state.isChanging;
   }
 
+  /** The secret with which handshakes are answered; null for public passwords. */
+  get secretInUse(): string | null {
+    return this.#state.isPublic ? null : this.#state.secret;
+  }
+
   /** Returns the password for the answer to a handshake. It is valid until the next call. */
   passwordOf({ idHi, idLo }: Pick<Session, 'idHi' | 'idLo'>): Uint8Array {
-    return this.#compute(this.#state.isPublic ? null : this.#state.secret, idHi, idLo);
+    return this.#compute(this.secretInUse, idHi, idLo);
   }
 
-  /** Tells which of its session's passwords a client has sent; null for neither. */
-  kindOf(idHi: number, idLo: number, password: Uint8Array | null): 'secret' | 'public' | null {
-    const { secret } = this.#state;
-    if (password?.length !== passwordBytes) return null;
-    if (secret !== null && isEqual(password, this.#compute(secret, idHi, idLo))) return 'secret';
-    return isEqual(password, this.#compute(null, idHi, idLo)) ? 'public' : null;
-  }
-
-  /** Whether a public password resumes a session. Undefined is one that this server lacks. */
-  acceptsPublic(session: Session | undefined): boolean {
-    const { isPublic, isChanging } = this.#state;
-    return isPublic || (isChanging && session !== undefined && this.#outdated.has(session));
+  /**
+   * Checks the password for a session. `public` is one that follows from the id, and does not count
+   * at present.
+   */
+  check(idHi: number, idLo: number, password: Uint8Array | null): 'valid' | 'public' | 'wrong' {
+    if (password?.length !== passwordBytes) return 'wrong';
+    const { secret, formerSecret, isPublic, isChanging } = this.#state;
+    const isOf = (key: string | null): boolean => isEqual(password, this.#compute(key, idHi, idLo));
+    if (secret !== null && isOf(secret)) return 'valid';
+    const session = this.#sessions.get(idHi, idLo);
+    const isOutdated = isChanging && session !== undefined && this.#outdated.has(session);
+    if (isOutdated && isOf(formerSecret)) return 'valid';
+    if (!isOf(null)) return 'wrong';
+    return isPublic ? 'valid' : 'public';
   }
 
   /** Takes the state of the file, or of the leader. */
   adopt(state: PasswordState): void {
     const before = this.#state;
-    const { isPublic, isChanging } = state;
-    const secret = state.secret ?? before.secret;
-    const isSameStep = isPublic === before.isPublic && isChanging === before.isChanging;
-    if (isSameStep && secret === before.secret) return;
-    this.#state = { secret, isPublic, isChanging };
+    const next = state.secret === null ? { ...state, secret: before.secret } : state;
+    if (fieldNames.every((name) => next[name] === before[name])) return;
+    this.#state = next;
     this.restartChange();
     this.onChanged(before);
   }
 
   /**
-   * Decides the kind, as a leader or a standalone server.
+   * Decides the kind and the secret, as a leader or a standalone server.
    *
    * @param isPublic null keeps the kind. A new ensemble begins with secret passwords then
+   * @param removedCount see `PasswordState`
    */
-  choose(isPublic: boolean | null): void {
+  choose(isPublic: boolean | null, removedCount = 0): void {
     const before = this.#state;
-    const hasSessions = this.#sessions.count > 0;
-    const chosen = isPublic ?? (before.secret === null ? hasSessions : before.isPublic);
+    const isNew = before.secret === null;
+    const hasSessions = this.#sessions.count > 0 || (!isNew && this.#localTimeoutMs > 0);
+    const chosen = isPublic ?? (before.isPublic && (hasSessions || !isNew));
+    if (chosen !== before.isPublic || isNew) {
+      return this.adopt({
+        secret: before.secret ?? this.#signer.drawSecret(),
+        isPublic: chosen,
+        isChanging: hasSessions && chosen !== before.isPublic,
+        // On the way to public passwords, a former secret still counts.
+        formerSecret: chosen ? before.formerSecret : null,
+        removedCount: isNew ? removedCount : before.removedCount,
+      });
+    }
+    // Only one old password counts, so a new secret waits for the end of another change.
+    if (chosen || (before.isChanging && hasSessions)) return;
+    const isKnown = removedCount > before.removedCount;
+    const isChanging = isKnown && hasSessions;
     this.adopt({
-      secret: before.secret ?? this.#signer.drawSecret(),
-      isPublic: chosen,
-      isChanging: hasSessions && (before.isChanging || chosen !== before.isPublic),
+      secret: isKnown ? this.#signer.drawSecret() : before.secret,
+      isPublic: false,
+      isChanging,
+      formerSecret: isChanging ? before.secret : null,
+      removedCount,
     });
   }
 
@@ -125,7 +169,7 @@ export class SessionPasswords {
     this.#outdated = new WeakSet(sessions);
     const timeoutMs = sessions.reduce(
       (longest, each) => Math.max(longest, each.timeoutMs, each.connectionTimeoutMs),
-      0,
+      this.#localTimeoutMs,
     );
     const closingMs = (1000 * sessions.length) / passwordLimits.closedPerSecond;
     this.#leftMs = closingMs + timeoutMs + passwordLimits.answerMs;
@@ -144,7 +188,10 @@ export class SessionPasswords {
   advance(elapsedMs: number): void {
     if (!this.#state.isChanging) return;
     this.#leftMs -= elapsedMs;
-    if (this.#leftMs <= 0) return this.adopt({ ...this.#state, isChanging: false });
+    if (this.#leftMs <= 0)
+      return this.adopt({ ...this.#state, isChanging: false, formerSecret: null });
+    // The local sessions of other members are unknown here.
+    if (this.#localTimeoutMs > 0 && !this.#state.isPublic) return;
     for (const session of this.#sessions.all()) if (this.#outdated.has(session)) return;
     this.#leftMs = Math.min(this.#leftMs, passwordLimits.answerMs);
   }
@@ -160,6 +207,8 @@ export class SessionPasswords {
     return this.#password;
   }
 }
+
+const fieldNames = Object.keys(onlyPublic) as (keyof PasswordState)[];
 
 /** Takes the same time wherever the two differ. */
 function isEqual(a: Uint8Array, b: Uint8Array): boolean {

@@ -40,7 +40,7 @@ export function logReplica(log: Log, listener: ReplicaListener): ReplicaEvents {
       )
         return;
       const kind = isPublic ? 'public passwords, as ZooKeeper needs them' : 'secret passwords';
-      log.info(isChanging ? `clients reconnect once to get ${kind}` : `sessions have ${kind}`);
+      log.info(isChanging ? `clients reconnect once to get new ${kind}` : `sessions have ${kind}`);
     },
     onLogFailed: (error) => listener.onLogFailed(error),
     onSlowSync(elapsedMs) {

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { passwordBytes, sessionSecretFile, writePublicPassword } from '@meerkat/engine';
-import { type ConnectResponse, ErrorCode, utf8 } from '@meerkat/protocol';
+import {
+  defaultReplicaConfig,
+  formatRules,
+  passwordBytes,
+  rulesPath,
+  rulesRoot,
+  sessionSecretFile,
+  writePublicPassword,
+} from '@meerkat/engine';
+import { type ConnectResponse, ErrorCode, Secret, SpecialXid, utf8 } from '@meerkat/protocol';
 import { SeededRandom } from '@meerkat/world';
 import {
   ScriptedCluster,
@@ -10,7 +18,8 @@ import {
 } from '../ensemble/scripted-cluster.ts';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { behaveLikeJava } from '../members/java-member.ts';
-import { create, exists } from '../model/operations.ts';
+import { auth, create, exists } from '../model/operations.ts';
+import { credentials, digestId } from '../model/random-requests.ts';
 import { ackEpoch, HostilePeer, hello } from '../testing/hostile-peer.ts';
 
 const timeOut = 20_000;
@@ -117,6 +126,53 @@ for (const [what, harm] of Object.entries<(cluster: ScriptedCluster, one: Ensemb
     assert.ok(resumes(cluster, member, owner.session));
   });
 }
+
+test('a damaged secret opens no session to a computed password', () => {
+  const cluster = new ScriptedCluster({ voters: 1 }).start();
+  const member = cluster.member(1);
+  cluster.open(member, { timeOut });
+  cluster.crash([member], 'kill');
+  member.disk.place(`${member.snapshotDirectory}/${sessionSecretFile}`, utf8('{"sec'));
+  cluster.start();
+  assertNobodyComputes(cluster);
+});
+
+test('the secret that a removed member knows ends, and the sessions go on', () => {
+  const { digestAuth } = defaultReplicaConfig;
+  const config = { digestAuth: { ...digestAuth, superDigest: new Secret(digestId) } };
+  const cluster = new ScriptedCluster({ config }).start();
+  const [member] = cluster.followers;
+  const owner = cluster.open(member, { timeOut });
+  const data = formatRules([{ kind: 'block', client: 'member:4' }]);
+  owner.call(...auth('digest', credentials), SpecialXid.auth);
+  for (const operation of [create(rulesRoot), create(rulesPath, { data })])
+    assert.equal(owner.call(...operation).err, ErrorCode.ok);
+  cluster.until(() => owner.isClosed, 3 * cluster.tickTimeMs);
+  // The change outlasts its leader.
+  cluster.crash(cluster.members, 'kill');
+  cluster.start();
+  assertNobodyComputes(cluster);
+  const { session } = cluster.open(member, { session: owner.session, timeOut });
+  for (let i = 0; i < 3; i++) {
+    cluster.advance(timeOut / 2);
+    assert.ok(resumes(cluster, member, session));
+  }
+  for (const each of cluster.members) assert.ok(!resumes(cluster, each, owner.session));
+  const last = cluster.open(member, { session, timeOut });
+  cluster.advanceTicks(3);
+  assert.deepEqual([last.isClosed, last.session?.passwd], [false, session?.passwd]);
+});
+
+test('a local session can return to its member for its new password', () => {
+  const cluster = new ScriptedCluster({ javaIds: [1], localSessions: true }).start();
+  const member = cluster.member(2);
+  const owner = cluster.open(member, { timeOut });
+  replace(cluster, cluster.member(1), 'meerkat');
+  cluster.until(() => owner.isClosed);
+  cluster.advance(timeOut / 4);
+  const { session } = cluster.open(member, { session: owner.session, timeOut });
+  assert.ok(session?.timeOut === timeOut && !isPublic(session));
+});
 
 test('a member that runs ZooKeeper serves only when the clients have its passwords', () => {
   const cluster = new ScriptedCluster().start();

@@ -34,7 +34,7 @@ export const sessionMutants: readonly Mutant[] = [
     fault: 'a session is resumed with any password',
     detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/requests/handshake.js',
-    find: 'if (kind === null)',
+    find: "if (verdict === 'wrong')",
     replace: 'if (request.passwd === null)',
   },
   {
@@ -42,7 +42,7 @@ export const sessionMutants: readonly Mutant[] = [
     fault: 'a session is resumed with the password that follows from its id',
     detectedBy: { violation: 'no role or connection is lost without faults' },
     file: 'engine/requests/handshake.js',
-    find: "if (kind === 'public' && !state.passwords.acceptsPublic(session))",
+    find: "if (verdict === 'public')",
     replace: 'if (false)',
   },
   {

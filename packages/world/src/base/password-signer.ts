@@ -1,10 +1,11 @@
 import type { PasswordSigner } from '@meerkat/engine';
 import { sha1 } from './sha1.ts';
 
-/** Signs the passwords of simulated sessions. Its only secret is `secret`, so that runs repeat. */
-export function simulatedSigner(secret: string): PasswordSigner {
+/** Signs the passwords of simulated sessions. Its secrets follow from `name`, so runs repeat. */
+export function simulatedSigner(name: string): PasswordSigner {
+  let count = 0;
   return {
-    drawSecret: () => secret,
+    drawSecret: () => `${name}#${++count}`,
     sign: (key, message) => sha1(Uint8Array.of(...new TextEncoder().encode(key), ...message)),
   };
 }

@@ -7,14 +7,21 @@ import { takesSecretPasswords } from '../state/password-members.ts';
 export class PasswordChoice {
   readonly #context: MemberContext;
   readonly #master: LearnerMaster;
+  /**
+   * The blocked members as of the last timer. Their links have been closed since, so they do not
+   * get the new secret.
+   */
+  #removedCount: number;
 
   constructor(context: MemberContext, master: LearnerMaster) {
     this.#context = context;
     this.#master = master;
+    const { secret, removedCount } = context.state.passwords.state;
+    this.#removedCount = secret === null ? this.#countRemoved() : removedCount;
   }
 
   /**
-   * Chooses the kind that the members take, and tells the learners before any later answer.
+   * Chooses the kind and the secret, and tells the learners before any later answer.
    *
    * @param servedMs the time for which a change has gone on since the last call
    */
@@ -23,8 +30,9 @@ export class PasswordChoice {
     const before = passwords.state;
     const learners = this.#master.learners.filter(({ stage }) => stage >= LearnerStage.promised);
     passwords.advance(servedMs);
-    passwords.choose(this.#context.passwordMembers.needPublic(learners));
+    passwords.choose(this.#context.passwordMembers.needPublic(learners), this.#removedCount);
     if (passwords.state !== before) this.#master.announceHistory();
+    if (servedMs > 0) this.#removedCount = this.#countRemoved();
   }
 
   /**
@@ -39,5 +47,11 @@ export class PasswordChoice {
       (each) => each.stage >= LearnerStage.promised && takesSecretPasswords(each),
     );
     return view.isQuorum([ensemble.myId, ...voters.map(({ sid }) => sid)]);
+  }
+
+  #countRemoved(): number {
+    const { rules } = this.#context.state.rules.stored;
+    return rules.filter(({ kind, client }) => kind === 'block' && client.startsWith('member:'))
+      .length;
   }
 }

@@ -32,7 +32,8 @@ export class ClusterAnswers {
    */
   ownReport(): OwnReport {
     const { monitor, words, replica, view } = this.#context;
-    const access = view.serving ? accessProblemIn(replica.state) : undefined;
+    const ofPasswords = replica.state.passwords.state.isPublic ? 'publicPasswords' : undefined;
+    const access = view.serving ? (accessProblemIn(replica.state) ?? ofPasswords) : undefined;
     return {
       facts: { ...monitor.facts(), ...(access && { access }) },
       operations: operationsIn(replica.state.tree),

@@ -19,12 +19,13 @@ export function clusterHealth(
   const isAllKnown = voters.every((voter) => voter.state !== 'unknown');
   const level = surplus < 0 && isAllKnown ? 'critical' : levels[state];
   const ofFiles = members.some(({ hasUnusableFiles }) => hasUnusableFiles) ? 'warning' : 'ok';
+  const access = facts.access === 'publicPasswords' && isMixed(members) ? undefined : facts.access;
   return {
     state,
     level: worstLevel([
       { level },
       { level: ofFiles },
-      { level: facts.access ? 'warning' : 'ok' },
+      { level: access ? 'warning' : 'ok' },
       ...certificates,
     ]),
     voters: voters.length,
@@ -33,9 +34,15 @@ export function clusterHealth(
     votersNeeded,
     spare: serving.some(({ stop }) => stop.safe) ? surplus : 0,
     leaderlessSinceMs: facts.leaderlessSinceMs,
-    ...(facts.access && { access: facts.access }),
+    ...(access && { access }),
     ...(facts.wait && { wait: facts.wait }),
   };
+}
+
+/** Whether a member runs another release or ZooKeeper, or may do so, because it serves unseen. */
+function isMixed(members: readonly ClusterMember[]): boolean {
+  const running = members.filter(({ state }) => state !== 'unreachable');
+  return new Set(running.map(({ product, version }) => `${product} ${version}`)).size > 1;
 }
 
 function stateOf(members: readonly ClusterMember[], facts: MemberFacts): ClusterHealth['state'] {
