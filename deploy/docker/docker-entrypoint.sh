@@ -3,13 +3,15 @@
 # The Dockerfile has the defaults.
 set -o errexit -o noglob -o pipefail
 
+self=${BASH_SOURCE[0]}
+[[ $self == */* ]] || self=./$self
 data=$ZOO_DATA_DIR
 logs=$ZOO_DATA_LOG_DIR
 id=$ZOO_MY_ID
 members=${ZOO_SERVERS:-'server.1=localhost:2888:3888;2181'}
 translated=()
 # shellcheck source=/dev/null
-source "${0%/*}/other-images.sh"
+source "${self%/*}/other-images.sh"
 
 print_configuration() {
   # The members and ZOO_CFG_EXTRA are unquoted: each of their words becomes a line.
@@ -62,7 +64,7 @@ is_server() { [[ ${1##*/} == zkServer.sh || "${1##*/} $2" == 'meerkat server' ]]
 # Root writes nothing where user 1000 can leave a link. For a command such as a shell, that user
 # prepares the files as far as it can. A server that the command starts then comes here again.
 if ((EUID == 0)) && ! is_server "$@"; then
-  as-zookeeper "$0" true &>/dev/null || true
+  as-zookeeper "$self" true &>/dev/null || true
   run "$@"
 fi
 
@@ -72,7 +74,7 @@ fi
 # may fail without capabilities, and a later step says so if it matters.
 if ((EUID == 0)); then
   /meerkat/meerkat server --give-folders-to 1000 -- "$ZOO_DATA_DIR" "$ZOO_LOG_DIR" "$data" "$logs" || true
-  exec as-zookeeper "$0" "$@"
+  exec as-zookeeper "$self" "$@"
 fi
 
 translate_other_variables

@@ -2,7 +2,7 @@
 # Translates the volumes and variables of Confluent's and Bitnami's images, or refuses them.
 # docker-entrypoint.sh reads this file, and uses the results: data, logs, id, members and translated.
 
-root=${0%/*}
+root=${BASH_SOURCE[0]%/*}
 
 declare -A keys=(
   # Confluent

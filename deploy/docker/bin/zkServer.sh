@@ -2,9 +2,10 @@
 # The commands of ZooKeeper's zkServer.sh that containers use, and the health check of the image.
 
 # In the image, user 1000 can write the files that follow. The entry script gives it the volumes.
-if ((EUID == 0)) && [[ $0 -ef /meerkat/bin/zkServer.sh ]]; then
-  [[ " $* " == *' start-foreground '* ]] && exec /docker-entrypoint.sh "$0" "$@"
-  exec as-zookeeper "$0" "$@"
+# After `bash zkServer.sh`, $0 is only the name that bash has looked up.
+if ((EUID == 0)) && [[ ${BASH_SOURCE[0]} -ef /meerkat/bin/zkServer.sh ]]; then
+  [[ " $* " == *' start-foreground '* ]] && exec /docker-entrypoint.sh /meerkat/bin/zkServer.sh "$@"
+  exec as-zookeeper /meerkat/bin/zkServer.sh "$@"
 fi
 
 directory=${ZOOCFGDIR:-$ZOO_CONF_DIR}
@@ -28,7 +29,7 @@ fi
 set -o noglob
 
 # In a clone of the repository, the command is not on the path.
-type meerkat &>/dev/null || PATH=$PATH:$(dirname "$0")/../../../node_modules/.bin
+type meerkat &>/dev/null || PATH=$PATH:$(dirname "${BASH_SOURCE[0]}")/../../../node_modules/.bin
 
 # The server takes the system properties from JVMFLAGS and the other variables that Java would get.
 export MEERKAT_APPLY_JAVA_FLAGS=true

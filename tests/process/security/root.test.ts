@@ -231,7 +231,16 @@ rootTest("root's commands work on a member, with files in root's home", async (t
     'root',
   ]);
   assert.equal(open.stdout, '');
-  await machine.output(`backup get ${machine.ofService('copy')} ${store}`);
+  // A pending call of fs/promises would run as root while the command reads the store.
+  const watch = `const set = process.seteuid;
+    process.seteuid = (id) => {
+      const isBack = id === 0 && process.geteuid() !== 0;
+      if (isBack && process.getActiveResourcesInfo().includes('FSReqPromise')) process.exit(9);
+      set(id);
+    };`;
+  await machine.output(`backup get ${machine.ofService('copy')} ${store}`, {
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(watch)}`,
+  });
   await machine.output(`shell export /a ${machine.ofService('exported')}`);
   assert.equal(await machine.filesOfRootInMember(), '');
 });
@@ -240,6 +249,9 @@ rootTest("root's commands follow no link in the files of a member", async (t) =>
   const machine = await Machine.create();
   const server = await machine.start(t);
   await machine.output('shell create /a');
+  fs.writeFileSync(machine.ofRoot('members'), 'server.1=a:1:2');
+  machine.link('members', machine.ofRoot('members'));
+  await machine.assertDenied(`shell reconfig -file ${machine.ofService('members')}`);
   const [store, data] = [machine.ofService('store'), machine.ofService('data')];
   await machine.output(`backup now ${machine.zooCfg} --store ${store}`);
   await machine.output(`backup list --store ${store}`);
@@ -291,4 +303,50 @@ rootTest('root keeps no ensemble folder where the service can change it', async 
   ])
     assert.match((await machine.run(line)).stderr, /Keep it in a directory of root/, line);
   await machine.output('init --members a,b,c -f cluster');
+});
+
+rootTest('a directory in which everybody can replace files is not that of root', async () => {
+  const machine = await Machine.create();
+  const open = join(dirname(machine.ofRoot()), 'open');
+  fs.mkdirSync(open);
+  fs.chmodSync(open, 0o777);
+  const init = `init --members a,b,c -f ${open}/cluster`;
+  assert.match((await machine.run(init)).stderr, /Keep it in a directory of root/);
+  fs.chmodSync(open, 0o1777);
+  await machine.output(init);
+});
+
+rootTest('the owner of the data counts if an option names it', async () => {
+  const machine = await Machine.create();
+  const file = machine.ofRoot('zoo.cfg');
+  fs.writeFileSync(file, `clientPort=${machine.port}\nadmin.enableServer=false`);
+  for (const key of ['dataDir', 'zookeeper.dataDir']) {
+    const { stderr } = await machine.run(`server -D${key}=${machine.ofService()} ${file}`);
+    assert.match(stderr, /so the server runs as that user/);
+  }
+});
+
+rootTest('adopt copies no JAAS file that would give the service more', async () => {
+  const members = ['initLimit=5', 'syncLimit=2', 'standaloneEnabled=false'];
+  const machine = await Machine.create(...members, 'server.1=127.0.0.1:1:2');
+  fs.mkdirSync(machine.ofService('data'), 0o755);
+  machine.write('data/myid', '1');
+  machine.writeClientFile('java.security.auth.login.config=jaas');
+  fs.writeFileSync(machine.ofRoot('keys'), '');
+  const adopt = `adopt ${machine.zooCfg} -f cluster --dry-run`;
+  const other = (option: string) => `Other { a.Krb5LoginModule required ${option}; };`;
+  for (const text of [
+    jaas(`\${user.home}`),
+    other(`keyTab="${machine.ofRoot('keys')}"`),
+    other(`ticketCache="FILE:${machine.ofRoot('keys')}"`),
+    other('keyTab="keys"'),
+  ]) {
+    machine.write('jaas', text);
+    assert.match((await machine.run(adopt)).stderr, /can change .*jaas, which names/, text);
+  }
+  fs.copyFileSync(machine.ofService('jaas'), machine.ofRoot('jaas'));
+  fs.copyFileSync(machine.ofService('client.properties'), machine.ofRoot('copy'));
+  await machine.output(`${adopt} --client-configuration copy`);
+  machine.write('jaas', jaas('ann') + other(`keyTab="${machine.zooCfg}"`));
+  await machine.output(adopt);
 });

@@ -28,7 +28,12 @@ containerTest('root runs no script and reads no setting of user 1000', async (t)
       echo "id -u >>/tmp/users" >$file
     done
     touch /tmp/users; echo output=/tmp/by-curl >/tmp/.curlrc'`);
-  for (const line of [image.healthCheck.join(' '), status, 'bin/zkServer.sh version'])
+  for (const line of [
+    image.healthCheck.join(' '),
+    status,
+    `bash ${status}`,
+    'bin/zkServer.sh version',
+  ])
     await container.output(line);
   await container.output('bash -lc true; bash -ic true');
   assert.equal(await container.output('sort -u /tmp/users'), '1000\n');
@@ -107,6 +112,15 @@ containerTest("a flag in one of Kafka's variables requires a sign-in", async (t)
   };
   await container.start({ variables }).until(status);
   assert.notEqual((await container.exec('meerkat shell create /anonymous')).code, 0);
+});
+
+containerTest('commands read zoo.cfg with the flags that the server applies', async (t) => {
+  const container = await Container.create(t);
+  const flag = '-Dzookeeper.sessionRequireClientSASLAuth=true';
+  await container.start().until(status);
+  const command = 'meerkat snapshot /conf/zoo.cfg; meerkat history / --source /conf/zoo.cfg';
+  await container.output(`set -e; export JVMFLAGS=${flag}; ${command}`);
+  await container.output(`set -e; echo SERVER_JVMFLAGS=${flag} >/conf/java.env; ${command}`);
 });
 
 function containerTest(name: string, run: (t: TestContext) => Promise<void>): void {

@@ -59,22 +59,22 @@ peerTest(
       /acts as the user of the service/,
     );
 
-    await run(`cd /var/lib; mkdir -m 755 /etc/of-root; install -d -m 775 -g zookeeper shared
-      for link in {meerkat,shared}/link; do ln -s /etc/of-root $link; chown -h zookeeper $link; done
+    await run(`cd /var/lib; mkdir -m 755 /var/lib/of-root; install -d -m 775 -g zookeeper shared
+      for link in {meerkat,shared}/link; do ln -s /var/lib/of-root $link; chown -h zookeeper $link; done
       ln -s meerkat/link through`);
     for (const link of ['meerkat/link', 'shared/link', 'through']) {
       await edit(`backup.store=/var/lib/${link}/zk`);
-      assert.match(await run(`! ${setUp} --no-start`), /If .etc.of-root.zk is the right place/);
+      assert.match(await run(`! ${setUp} --no-start`), /If .var.lib.of-root.zk is the right place/);
     }
-    assert.equal(await run('ls -A /etc/of-root'), '');
-    await run('ln -s /etc/of-root /var/lib/link');
+    assert.equal(await run('ls -A /var/lib/of-root'), '');
+    await run('ln -s /var/lib/of-root /var/lib/link');
     await edit('backup.store=/var/lib/link/zk');
-    await run(`${setUp} --no-start; test $(stat -c %U /etc/of-root/zk) = zookeeper`);
+    await run(`${setUp} --no-start; test $(stat -c %U /var/lib/of-root/zk) = zookeeper`);
 
-    await run(`echo digest root:secret >/etc/of-root/auth; chmod 600 /etc/of-root/auth
+    await run(`echo digest root:secret >/var/lib/of-root/auth; chmod 600 /var/lib/of-root/auth
       echo meerkat.authFile=link/auth >>/var/lib/meerkat/client.properties`);
     assert.match(await run('! meerkat shell ls /'), /Cannot read meerkat.authFile.*EACCES/);
-    await run('ln -sf /etc/of-root/auth /var/lib/meerkat/zoo.cfg.set-up');
+    await run('ln -sf /var/lib/of-root/auth /var/lib/meerkat/zoo.cfg.set-up');
     assert.match(
       await run(`! ${setUp} --no-start`),
       /permission denied.*zoo.cfg.set-up|zoo.cfg.set-up.*(EACCES|permission)/i,

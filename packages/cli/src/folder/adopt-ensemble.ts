@@ -18,7 +18,7 @@ import {
   readClientFile,
   serverKey,
 } from '../lookup/client-file.ts';
-import { kerberosConfigKey } from '../lookup/sasl-properties.ts';
+import { jaasKey, kerberosConfigKey } from '../lookup/sasl-properties.ts';
 import { Target } from '../lookup/target.ts';
 import { readAsMember } from '../machine/member-owner.ts';
 import { serviceOf } from '../machine/service.ts';
@@ -28,6 +28,7 @@ import { accountName, formatAccount } from './account-file.ts';
 import { changeSettings } from './change-ensemble.ts';
 import { addressesOf, addressLines, clientProperties } from './client-properties.ts';
 import { EnsembleRecord } from './ensemble-record.ts';
+import { requireCopyableJaas } from './foreign-jaas.ts';
 import { InitError, reasonOf } from './init-error.ts';
 import { type InitFolder, writePrivateFile } from './init-folder.ts';
 import {
@@ -98,11 +99,14 @@ export async function adoptEnsemble(
     : undefined;
   const members = tag === undefined ? listed : withNewKeys(listed, tag);
   const found = asMember(() => modelIn(file, hasAuthorities ? inFile : inForce));
-  const identity = hasAuthorities ? asMember(() => toolsIdentity(beside)) : identityOf(connection);
+  const properties = hasAuthorities ? [] : propertiesOf(connection);
+  const identity = hasAuthorities
+    ? asMember(() => toolsIdentity(beside))
+    : identityOf(connection, properties);
   const access = accessOf(valuesOf(inForce));
   const added = hasAuthorities ? [] : missingSettings(inForce, config, identity, connection);
   const hasSuperuser = !added.some(({ key }) => key === superDigestKey);
-  if (!hasAuthorities) addProperties(identity, connection, members);
+  if (!hasAuthorities) addProperties(identity, properties, members);
   const files = new Map([...found.files, ...(hasAuthorities ? [] : identity)]);
   if (service !== null && !isDeepStrictEqual(service.account, usualAccount))
     files.set(accountName, formatAccount(service.account));
@@ -227,19 +231,29 @@ function toolsIdentity(beside: (name: string) => string): Map<string, Uint8Array
   ]);
 }
 
+type Properties = readonly (readonly [string, string])[];
+
 /** Returns the files that the operator signs in with, by their names. */
-function identityOf(connection: Target): Map<string, Uint8Array> {
+function identityOf(connection: Target, properties: Properties): Map<string, Uint8Array> {
   const { auth } = connection;
   const read = (path: string): Uint8Array => connection.files.read(path, () => readFileSync(path));
-  const paths = propertiesOf(connection).flatMap(([key, value]) =>
+  const paths = properties.flatMap(([key, value]) =>
     pathKeys.test(key) && key !== authFileKey && value !== '' ? value : [],
   );
   const files = new Map(paths.map((path) => [basename(path), read(path)]));
-  return auth === undefined ? files : files.set(authName, Buffer.from(`${auth}\n`));
+  if (auth !== undefined) files.set(authName, Buffer.from(`${auth}\n`));
+  const jaas = new Map(properties).get(jaasKey) ?? '';
+  const [bytes, owner] = [files.get(basename(jaas)), connection.files.userFor(jaas)];
+  if (bytes !== undefined && owner !== null) {
+    requireCopyableJaas(jaas, bytes, owner);
+    // This refuses the tickets of root for a service that the owner has named.
+    connection.clientOptions();
+  }
+  return files;
 }
 
 /** The copy belongs to root, so it must not bring a Kerberos configuration of another account. */
-function propertiesOf({ file, files }: Target): [string, string][] {
+function propertiesOf({ file, files }: Target): Properties {
   return [...(file === undefined ? [] : readClientFile(file))].filter(
     ([key, value]) => key !== kerberosConfigKey || !files.isForeign(value),
   );
@@ -247,10 +261,10 @@ function propertiesOf({ file, files }: Target): [string, string][] {
 
 function addProperties(
   identity: Map<string, Uint8Array>,
-  connection: Target,
+  properties: Properties,
   members: readonly Member[],
 ): void {
-  const lines = propertiesOf(connection)
+  const lines = properties
     .filter(([key]) => ![serverKey, adminUrlKey, authFileKey].includes(key))
     .map(([key, value]) => `${key}=${escapeValue(pathKeys.test(key) ? basename(value) : value)}\n`);
   const auth = identity.has(authName) ? `${authFileKey}=${authName}\n` : '';

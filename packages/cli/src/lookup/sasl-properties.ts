@@ -14,7 +14,7 @@ export function saslOptionsOf(
   properties: ReadonlyMap<string, string>,
   files: NamedFiles = new NamedFiles(),
 ): ConnectOptions {
-  const location = properties.get('java.security.auth.login.config') ?? '';
+  const location = properties.get(jaasKey) ?? '';
   const login = readLogin(location, properties, files);
   if (login === null) return {};
   if (login.mechanism === 'DIGEST-MD5') {
@@ -37,6 +37,9 @@ export function saslOptionsOf(
   return { sasl: { ...login, ...own, service, serverPrincipal } };
 }
 
+/** The key of the JAAS file. */
+export const jaasKey = 'java.security.auth.login.config';
+
 /** The key of a file that can make the Kerberos library load any other library. */
 export const kerberosConfigKey = 'java.security.krb5.conf';
 
@@ -56,10 +59,12 @@ function credentialFilesOf(
   location: string,
   files: NamedFiles,
 ): { keytab?: string; ticketCache?: string } {
-  const open = (name: string): string =>
-    files.userFor(location) === null
-      ? name
-      : files.forLibrary(name.replace(/^FILE:/, ''), location);
+  const open = (name: string): string => {
+    const path = name.replace(/^FILE:/, '');
+    if (files.userFor(location) !== null) return files.forLibrary(path, location);
+    // A JAAS file of root may name a file that another account can replace by a link.
+    return path.startsWith('/') && files.isForeign(path) ? files.forLibrary(path, path) : name;
+  };
   if (keytab !== undefined) return { keytab: open(keytab) };
   return ticketCache === undefined ? {} : { ticketCache: open(ticketCache) };
 }

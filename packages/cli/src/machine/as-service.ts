@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { pathsMatching } from './environment-files.ts';
 import { asUserWith, ownerOf } from './file-owner.ts';
 import { ownerOfMember } from './member-owner.ts';
 import { serviceOf } from './service.ts';
@@ -47,17 +49,22 @@ function withAdvice(error: unknown, place: string, { uid }: User): unknown {
  * Gives this process the service's variables for the store, unless it has its own. The user of the
  * service may own their file, so one such as `LD_PRELOAD` must not reach the programs of root.
  *
- * @param keepsRoot whether the process can return to root. It then takes no profiles of AWS from a
- *   file of another account, because a profile can name a program to run.
+ * @param keepsRoot whether the process can return to root. It then takes no profile of AWS that
+ *   another account can choose or write, because a profile can name a program to run.
  */
 export function useVariables(
-  { variables }: Service,
+  { variables, environmentFiles }: Service,
   keepsRoot: boolean,
   environment: NodeJS.ProcessEnv = process.env,
 ): void {
+  const isForeign = (path: string): boolean => ownerOf(path) !== null;
+  const isChosenByOther = keepsRoot && environmentFiles.flatMap(pathsMatching).some(isForeign);
   for (const [name, value] of variables) {
     if (!/^(AWS|MEERKAT)_|_PROXY$|^TMPDIR$/i.test(name)) continue;
     const hasProfiles = /^AWS_(CONFIG|SHARED_CREDENTIALS)_FILE$/.test(name);
-    if (!(keepsRoot && hasProfiles && ownerOf(value) !== null)) environment[name] ??= value;
+    if (isChosenByOther && (hasProfiles || name === 'AWS_PROFILE')) continue;
+    // Another account may be able to create a missing file.
+    if (keepsRoot && hasProfiles && (!existsSync(value) || isForeign(value))) continue;
+    environment[name] ??= value;
   }
 }

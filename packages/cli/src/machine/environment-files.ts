@@ -19,7 +19,7 @@ export function readEnvironmentFiles(pattern: string): string {
  * Expands the wildcards of glob(7), for which Node 20 has no function. `tinyglobby` takes `(` and
  * `|` for syntax, so it misses files that systemd reads.
  */
-function pathsMatching(pattern: string): string[] {
+export function pathsMatching(pattern: string): string[] {
   if (!/[*?[]/.test(pattern)) return [pattern];
   const expression = expressionOf(basename(pattern));
   return pathsMatching(dirname(pattern)).flatMap((folder) =>

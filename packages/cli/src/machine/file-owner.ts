@@ -56,7 +56,8 @@ export function asOwnerOf<T>(path: string, access: () => T): T {
 }
 
 /**
- * Like `asUser`, but `userFor` keeps the present permissions for some paths.
+ * Like `asUser`, but `userFor` keeps the present permissions for some paths. The ids are those of
+ * all threads, so the action must have no asynchronous call on a path pending while it uses these.
  *
  * @param named paths from the operator's options, never from a file of that user
  */
@@ -82,10 +83,14 @@ function isTrusted(uid: number): boolean {
 function serviceThatWrites(stats: Stats): User | null {
   const { uid, gid, mode } = stats;
   const isOfGroup = gid !== 0 && (mode & 0o020) !== 0 && (stats.isFile() || stats.isDirectory());
-  if (isTrusted(uid) && !isOfGroup) return null;
+  // In a directory with the sticky bit, such as /tmp, nobody can replace the files of another user.
+  const isOfAll =
+    (mode & 0o002) !== 0 && (stats.isFile() || (stats.isDirectory() && (mode & 0o1000) === 0));
+  if (isTrusted(uid) && !isOfGroup && !isOfAll) return null;
   const user = findUser(findService() ?? { account: usualAccount, otherGroups: [] });
   if (user === null || isTrusted(user.uid)) return null;
-  return user.uid === uid || (isOfGroup && [user.gid, ...user.groups].includes(gid)) ? user : null;
+  const isInGroup = isOfGroup && [user.gid, ...user.groups].includes(gid);
+  return user.uid === uid || isInGroup || isOfAll ? user : null;
 }
 
 /**

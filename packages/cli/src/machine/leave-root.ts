@@ -7,11 +7,15 @@ import { becomeUser } from './service-user.ts';
  * could otherwise make root load any module, and write to any directory.
  *
  * @param args those of `meerkat server`
+ * @param options its options `-D`
  * @throws Error when the server cannot run as that account
  */
-export function leaveRoot(args: readonly string[]): void {
+export function leaveRoot(
+  args: readonly string[],
+  options?: Readonly<Record<string, string>>,
+): void {
   const place = args[args.length === 1 ? 0 : 1];
-  const user = place === undefined ? null : ownerOfMember(place);
+  const user = place === undefined ? null : ownerOfMember(place, options);
   if (user === null) return;
   const unreadable = [launcherFile ?? process.execPath, ...(args.length === 1 ? args : [])].find(
     (file) => !canRead(user, file),

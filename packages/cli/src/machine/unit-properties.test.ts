@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -151,4 +151,26 @@ test('root takes only the variables for the store from the service', () => {
   const environment = { AWS_REGION: 'own' };
   useVariables(parse('', { '/etc/meerkat/backup.env': text }), true, environment);
   assert.deepEqual(environment, { AWS_REGION: 'own', AWS_ACCESS_KEY_ID: 'b', https_proxy: 'c' });
+});
+
+const asRoot = { skip: process.geteuid?.() !== 0 && 'it needs root' };
+
+test('root takes no profile of AWS that another account can choose or create', asRoot, (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'profiles-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  chmodSync(folder, 0o755);
+  const [file, profiles] = [join(folder, 'backup.env'), join(folder, 'profiles')];
+  writeFileSync(file, `AWS_CONFIG_FILE=${profiles}\nAWS_PROFILE=a\nAWS_REGION=b`);
+  const taken = (keepsRoot: boolean): string[] => {
+    const environment = {};
+    const service = parseService(`EnvironmentFile=${folder}/*.env`, readEnvironmentFiles);
+    useVariables(service, keepsRoot, environment);
+    return Object.keys(environment);
+  };
+  assert.deepEqual(taken(true), ['AWS_PROFILE', 'AWS_REGION']);
+  writeFileSync(profiles, '');
+  assert.equal(taken(true).length, 3);
+  chownSync(file, 65_534, 65_534);
+  assert.deepEqual(taken(true), ['AWS_REGION']);
+  assert.equal(taken(false).length, 3);
 });

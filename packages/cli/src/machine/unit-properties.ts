@@ -25,6 +25,8 @@ export interface Service {
   readonly isFileChangeable: boolean;
   readonly options: ServiceOptions;
   readonly variables: ReadonlyMap<string, string>;
+  /** The values of `EnvironmentFile`, which may have wildcards. */
+  readonly environmentFiles: readonly string[];
   readonly mounts: readonly Mount[];
 }
 
@@ -71,6 +73,7 @@ export function parseService(shown: string, readFile: (path: string) => string):
       !new Map(inFiles(laterFiles)).has('ZOOCFG'),
     options,
     variables,
+    environmentFiles: files,
     mounts: mountsOf(words),
   };
 }

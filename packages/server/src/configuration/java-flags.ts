@@ -62,15 +62,24 @@ export function checkJavaFlags({ file, environment, isMissing }: FlagCheck): str
 }
 
 /**
- * Returns the system properties that Java's server would get and read, if the `zkServer.sh` of the
- * image has started this process; otherwise none.
+ * Returns the system properties that Java's server would get and read, if a script of the image has
+ * started this process; otherwise none.
  *
+ * @param file the zoo.cfg, for a command. Unlike `zkServer.sh`, that has not run the scripts beside
+ *   the file, so it takes those of their flags that need no shell.
  * @throws ConfigurationError when a file with flags cannot be read, with which Java fails too
  */
-export function propertiesOfImage(environment: NodeJS.ProcessEnv): Record<string, string> {
+export function propertiesOfImage(
+  environment: NodeJS.ProcessEnv,
+  file?: string,
+): Record<string, string> {
   if (environment.MEERKAT_APPLY_JAVA_FLAGS !== 'true') return {};
   const words = imageVariables.flatMap((name) => wordsOf(environment[name] ?? ''));
   const properties = propertiesIn(words, (path) => readFlagFile(path, true));
+  for (const path of file === undefined ? [] : scripts.map((name) => join(dirname(file), name))) {
+    const flags = propertiesIn(wordsOfScript(readScript(path)), readFlagFile);
+    properties.push(...flags.filter(([, value]) => !/[$`]/.test(value)));
+  }
   return Object.fromEntries(properties.filter(([key]) => keysOfServer.test(key)));
 }
 

@@ -57,3 +57,13 @@ test('a version-2 that is a link to another disk is closed there', withModes, (t
   closeDataFiles([data]);
   assert.deepEqual(modesOf(disk, 'zookeeper', 'zookeeper/log.1'), ['750', '640']);
 });
+
+test('no link is followed that another user can have made', withModes, (t) => {
+  const [data, outside] = [openFiles(t), openFiles(t, 'tree/file')];
+  fs.symlinkSync(join(outside, 'tree'), join(data, 'version-2.x'));
+  closeDataFiles([data]);
+  fs.symlinkSync(join(outside, 'tree'), join(data, 'version-2'));
+  fs.chmodSync(data, 0o777);
+  closeDataFiles([data]);
+  assert.deepEqual(modesOf(outside, 'tree', 'tree/file'), ['755', '644']);
+});

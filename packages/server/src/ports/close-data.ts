@@ -1,6 +1,6 @@
 /** Closes data files that are open to all users of the machine, as ZooKeeper leaves them. */
 import { chmodSync, lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { versionDirectory } from '@meerkat/engine';
 
 /**
@@ -16,9 +16,17 @@ export function closeDataFiles(dataDirectories: readonly string[]): string[] {
     namesIn(parent)
       .filter((name) => name.startsWith(versionDirectory))
       .map((name) => join(parent, name))
-      // A `version-2` may be a link to another disk.
-      .filter((path) => !close(path, statSync)),
+      .filter((path) => !close(path, statOfData)),
   );
+}
+
+/** Follows only a `version-2` that the operator has linked to another disk. */
+function statOfData(path: string): Stats {
+  const stats = lstatSync(path);
+  if (!stats.isSymbolicLink() || basename(path) !== versionDirectory) return stats;
+  const parent = statSync(dirname(path));
+  const isOwn = ({ uid }: Stats): boolean => uid === 0 || uid === process.geteuid?.();
+  return isOwn(stats) && isOwn(parent) && (parent.mode & 0o002) === 0 ? statSync(path) : stats;
 }
 
 /** Returns whether other users can no longer use the file, or any file in the directory. */

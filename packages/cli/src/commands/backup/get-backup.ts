@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import * as fs from 'node:fs';
 import { join } from 'node:path';
 import {
   ArchiveError,
@@ -52,7 +51,7 @@ export function getBackup(folder: string, options: GetOptions): Promise<void> {
 
 async function writeBackup(folder: string, options: GetOptions): Promise<void> {
   const target = join(folder, versionDirectory);
-  if (existsSync(target)) {
+  if (fs.existsSync(target)) {
     throw new ArchiveError(
       `${target} exists. Name a new folder, or restore the server: docs/guides/recovery.md#restore-the-ensemble.`,
     );
@@ -84,20 +83,21 @@ interface Start {
   readonly backup: FullBackup;
 }
 
+/** Its calls block: a read of the store can return to root, and a pending call would do so too. */
 async function writeFolder(
   start: Start,
   source: Source,
   zxid: Zxid,
   folder: string,
 ): Promise<void> {
-  await mkdir(folder, { recursive: true });
-  const unfinished = await mkdtemp(join(folder, 'unfinished-'));
+  fs.mkdirSync(folder, { recursive: true });
+  const unfinished = fs.mkdtempSync(join(folder, 'unfinished-'));
   try {
     await writeFiles(start, zxid, unfinished);
     await checkFiles(source, zxid, unfinished);
-    await rename(unfinished, join(folder, versionDirectory));
+    fs.renameSync(unfinished, join(folder, versionDirectory));
   } finally {
-    await rm(unfinished, { recursive: true, force: true });
+    fs.rmSync(unfinished, { recursive: true, force: true });
   }
 }
 
@@ -128,7 +128,13 @@ async function writeFiles(
 ): Promise<void> {
   const mode = 0o600;
   const snapshotPath = join(folder, snapshotFileName(backup.zxid, 'none'));
-  await writeFile(snapshotPath, line.readSnapshot(backup), { flush: true, mode });
+  const snapshot = fs.openSync(snapshotPath, 'w', mode);
+  try {
+    for await (const bytes of line.readSnapshot(backup)) fs.writeFileSync(snapshot, bytes);
+    fs.fsyncSync(snapshot);
+  } finally {
+    fs.closeSync(snapshot);
+  }
   let logPath: string | undefined;
   for await (const whole of range.chain.segments(backup.zxid, zxid)) {
     const segment = sliceSegment(whole, backup.zxid, zxid);
@@ -137,9 +143,9 @@ async function writeFiles(
       logPath = join(folder, logFileName(segment.firstZxid));
       const header = new JuteWriter();
       writeLogHeader(header);
-      await writeFile(logPath, header.written(), { mode });
+      fs.writeFileSync(logPath, header.written(), { mode });
     }
     const flush = segment.end.zxid === zxid;
-    await writeFile(logPath, segment.bytes.subarray(fileHeaderBytes), { flag: 'a', flush });
+    fs.writeFileSync(logPath, segment.bytes.subarray(fileHeaderBytes), { flag: 'a', flush });
   }
 }

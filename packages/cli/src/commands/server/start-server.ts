@@ -7,7 +7,7 @@ export async function startServer(args: string[], options: RunServerOptions = {}
   if (process.geteuid?.() === 0) {
     const { leaveRoot } = await import('../../machine/leave-root.ts');
     try {
-      leaveRoot(args);
+      leaveRoot(args, options.define);
     } catch (error) {
       process.stderr.write(`${(error as Error).message}\n`);
       process.exit(2);

@@ -6,6 +6,7 @@ import { handOver } from '../../machine/hand-over.ts';
 import { confinementOf, isActive, isInside, realPathOf, remedyFor } from '../../machine/service.ts';
 import { asUser, createUser, findUser, nameOf, type User } from '../../machine/service-user.ts';
 import { doubtOfCreation } from '../../machine/store-folder.ts';
+import { isSystemPath } from '../../machine/system-directories.ts';
 import { type Account, home, type Service, usualAccount } from '../../machine/unit-properties.ts';
 import { unitWord } from '../../machine/unit-text.ts';
 import { createDirectory } from './create-directory.ts';
@@ -139,10 +140,11 @@ export class Machine {
     if (!fs.existsSync(parent))
       throw refusal(key, path, `${parent} does not exist. Mount or create it`);
     const exists = fs.existsSync(path);
+    const isSystem = isSystemPath(path, this.user.uid);
     const scratch = join(exists ? path : parent, `.set-up-${crypto.randomUUID()}`);
     const remove = () => fs.rmdirSync(scratch);
     try {
-      await (exists
+      await (exists || isSystem
         ? asUser(this.user, () => fs.mkdirSync(scratch))
         : createDirectory(scratch, this.user));
       try {
@@ -152,15 +154,22 @@ export class Machine {
       }
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException;
-      const remedy = syscall === 'link' ? 'Use a file system with hard links' : this.#remedy(path);
+      const remedy =
+        syscall === 'link' ? 'Use a file system with hard links' : this.#remedy(path, isSystem);
       const { user } = this.#service.account;
       throw refusal(key, path, `the user ${user} cannot write there (${code}). ${remedy}`);
     }
   }
 
   /** Never advises to take a directory from another user: its servers would stop. */
-  #remedy(path: string): string {
-    if (!fs.existsSync(path))
+  #remedy(path: string, isSystem: boolean): string {
+    const exists = fs.existsSync(path);
+    if (isSystem && (!exists || fs.statSync(path).uid === 0)) {
+      const real = realPathOf(path);
+      const create = exists ? '' : `mkdir -m 700 ${shellWord(real)}; `;
+      return `Other users or the system may run files from ${real}. If you have not chosen this place, correct the key, and find out who has changed it. Otherwise run: ${create}${this.#chownCommand(real)}`;
+    }
+    if (!exists)
       return `Check the disk, and the links and permissions on the way. If ${realPathOf(path)} is the right place, create it for that user`;
     const owner = fs.statSync(path).uid;
     if (owner === this.user.uid)

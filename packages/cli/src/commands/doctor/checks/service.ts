@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ServerConfig } from '@meerkat/server';
 import {
@@ -8,7 +8,7 @@ import {
   remedyFor,
   serviceOf,
 } from '../../../machine/service.ts';
-import { findUser, nameOf } from '../../../machine/service-user.ts';
+import { findUser, nameOf, type User } from '../../../machine/service-user.ts';
 import { backupEnvironmentPath, type Service } from '../../../machine/unit-properties.ts';
 import { unitWord } from '../../../machine/unit-text.ts';
 import { type Finding, warning } from './finding.ts';
@@ -42,12 +42,32 @@ export function* checkService({ file, replica, backup }: ServerConfig): Generato
 /** systemd reads the file as root, also through a link, and gives its lines to the service. */
 function* checkVariables(service: Service): Generator<Finding> {
   const folder = dirname(backupEnvironmentPath);
-  const uid = statSync(folder, { throwIfNoEntry: false })?.uid ?? 0;
-  if (uid === 0 || uid !== findUser(service)?.uid) return;
+  const user = findUser(service);
+  if (user === null || user.uid === 0 || !canReplace(user, backupEnvironmentPath)) return;
   yield warning(
     `the service meerkat can replace ${backupEnvironmentPath}, which systemd reads as root`,
-    `Give ${folder} and that file to root. With reconfigEnabled, first move zoo.cfg as in docs/reference/packages.md.`,
+    `Make that a regular file of root, even if it is empty. Then run \`chown root:${user.gid} ${folder} && chmod 1775 ${folder}\`.`,
   );
+}
+
+/** Whether a user owns a file or its link, or can put another one in its place. */
+function canReplace(user: User, path: string): boolean {
+  const folder = statSync(dirname(path), { throwIfNoEntry: false });
+  if (folder === undefined) return false;
+  const owner = ownerOfEntry(path);
+  if (folder.uid === user.uid || owner === user.uid) return true;
+  const writers = [user.gid, ...user.groups].includes(folder.gid) ? 0o022 : 0o002;
+  const isSticky = (folder.mode & 0o1000) !== 0;
+  return (folder.mode & writers) !== 0 && !(isSticky && owner !== null);
+}
+
+function ownerOfEntry(path: string): number | null {
+  try {
+    return lstatSync(path).uid;
+  } catch {
+    // The file is missing, or the doctor may not enter its directory.
+    return null;
+  }
 }
 
 function isMigrating({ unitFile }: Service): boolean {
