@@ -8,6 +8,7 @@ import { until } from '../../harness/until.ts';
 import { doors, hidden, openVault } from '../../support/security/access/doors.ts';
 import {
   type Site,
+  sessionSecretOf,
   startAdopted,
   startInit,
   startPlain,
@@ -74,11 +75,6 @@ for (const [name, start] of Object.entries(sites)) {
   });
 }
 
-function secretOf({ dataDirectory }: Site): string {
-  const text = readFileSync(join(dataDirectory, 'version-2/sessionSecret'), 'utf8');
-  return (JSON.parse(text) as { secret: string }).secret;
-}
-
 async function assertQuietLogs(site: Site): Promise<void> {
   const folder = join(site.dataDirectory, 'audit');
   const read = () => readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
@@ -86,7 +82,7 @@ async function assertQuietLogs(site: Site): Promise<void> {
   assert.doesNotMatch(site.output(), hidden);
   for (const text of [site.output(), ...read()]) {
     assert.doesNotMatch(text, /hidden-(value|password)|super:s3|PRIVATE KEY/);
-    assert.ok(!text.includes(secretOf(site)));
+    assert.ok(!text.includes(sessionSecretOf(site.dataDirectory)));
   }
 }
 
@@ -111,7 +107,7 @@ async function assertClosedFiles(site: Site): Promise<void> {
   }
   assert.deepEqual(
     filesIn(store).filter((file) =>
-      readFileSync(join(store, file), 'utf8').includes(secretOf(site)),
+      readFileSync(join(store, file), 'utf8').includes(sessionSecretOf(site.dataDirectory)),
     ),
     [],
   );

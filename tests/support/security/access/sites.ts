@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runMeerkatOk } from '../../../harness/meerkat.ts';
 import { temporaryDirectory } from '../../../harness/paths.ts';
+import { until } from '../../../harness/until.ts';
 import { startAdminEnsemble } from '../../admin/admin-servers.ts';
 import { asSuperuser, superuserKey } from '../../admin/superuser.ts';
 import { keysOfMachine } from '../doors.ts';
@@ -43,6 +44,11 @@ export interface Site {
   output(): string;
 }
 
+export function sessionSecretOf(dataDirectory: string): string {
+  const text = readFileSync(join(dataDirectory, 'version-2/sessionSecret'), 'utf8');
+  return (JSON.parse(text) as { secret: string }).secret;
+}
+
 /** All words are allowed, so that the table also holds for operators who allow them. */
 const words = { '4lw.commands.whitelist': '*' };
 
@@ -67,6 +73,10 @@ export async function startInit(t: TestContext): Promise<Site> {
   };
   await ensemble.run('user', 'remove', 'former');
   await ensemble.run('member', 'remove', '3');
+  const secretAt = (id: number): string => sessionSecretOf(join(ensemble.machine(id), 'data'));
+  await until('the others have a secret that the removed member lacks', () =>
+    [1, 2].every((id) => secretAt(id) !== secretAt(3)),
+  );
   await ensemble.members.get(3)?.close();
   return {
     callers,
@@ -87,6 +97,10 @@ export async function startAdopted(t: TestContext): Promise<Site> {
   await runMeerkatOk(['adopt', site.configPath, '--folder', folder], { env });
   for (const rule of ['confine digest:billing /billing', 'block digest:former'])
     await runMeerkatOk(['rules', ...rule.split(' '), '--folder', folder]);
+  // The manual's step after the removal of a member.
+  const known = sessionSecretOf(site.dataDirectory);
+  await runMeerkatOk(['rules', 'block', 'member:3', '--folder', folder]);
+  await until('the secret is new', () => sessionSecretOf(site.dataDirectory) !== known);
   const callers = {
     ...site.callers,
     'confined user': { digest: 'billing:hidden-password' },
