@@ -62,7 +62,12 @@ const files = await Promise.all([
   }),
   bundle(
     'server',
-    ['audit/audit-worker', 'admin/backup/copy-worker', 'admin/past/past-worker'],
+    [
+      'audit/audit-worker',
+      'admin/backup/copy-worker',
+      'admin/past/index-worker',
+      'admin/past/past-worker',
+    ],
     named,
   ),
   bundle('server', ['admin/admin-worker'], { ...split, external: optionalPackages }),

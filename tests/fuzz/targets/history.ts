@@ -3,7 +3,7 @@ import { readableData } from '@meerkat/api/text';
 import { diffValues, memoryFile, revertKeys, selectSubtree } from '@meerkat/archive';
 import { adler32 } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import { encodeIndex, IndexFile } from '#packages/archive/dist/history/index/index-file.js';
+import { IndexBuilder, IndexFile } from '#packages/archive/dist/history/index/index-file.js';
 import { applicationValues } from '../../support/admin/application-trees.ts';
 import type { Target } from '../target.ts';
 
@@ -11,9 +11,12 @@ import type { Target } from '../target.ts';
 export function logIndex(): Target {
   const runs = [{ firstRecord: 0, firstZxid: 2 ** 32 + 1, lastZxid: 2 ** 32 + 9 }];
   const layout = { runs, offsets: [16, 900], lastOffset: 800, bareCloses: [8] };
-  const recordsByPath = new Map(['/a', '/a/b', '/c'].map((path, at) => [path, [at, 5]]));
+  const builder = new IndexBuilder(300);
+  for (const [record, path] of ['/a', '/a/b', '/a', '/c', '/a/b', '/c'].entries())
+    builder.add(Buffer.from(path), 0, path.length, record);
+  const scanned = { layout, times: { earliestMs: 1, latestMs: 2 }, damage: null };
   return {
-    seeds: [encodeIndex({ layout, recordsByPath, damage: null }, 7)],
+    seeds: [builder.finish(scanned, 7) as Uint8Array],
     refusals: [JuteError],
     run(input) {
       const bytes = Buffer.concat([input], Math.max(12, input.length));

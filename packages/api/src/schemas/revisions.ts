@@ -13,6 +13,12 @@ export const RevisionsQuery = Type.Object({
   to: Type.Optional(Bound),
   session: Type.Optional(HexId),
   only: Type.Optional(ChangeTypes),
+  oldest: Type.Optional(
+    Type.Integer({
+      minimum: 1,
+      description: 'Leaves out the transactions after this many changes',
+    }),
+  ),
   limit: Type.Optional(
     Type.Integer({
       minimum: 1,

@@ -31,7 +31,7 @@ export async function storeSnapshot(
   for (const file of listSnapshots(member.disk, member.folders.snapshots).reverse()) {
     if (file.zxid < zxidMin) break;
     // Java writes a snapshot under its final name, so this one may be incomplete.
-    const loaded = readSnapshotFile(member.disk, file, discardingTarget);
+    const loaded = await readSnapshotFile(member.disk, file, discardingTarget);
     if ('reason' in loaded) continue;
     const coveredZxid = committedEnd(member, loaded, await member.ask());
     if (coveredZxid === null || (await contradictsLog(memberSource(member), loaded))) continue;

@@ -9,6 +9,7 @@ import { lastRecordThrough, recordAt } from '../source/read-records.ts';
 import { replaySubtree } from '../source/replay-subtree.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
 import { nullIfIncomplete, type Source, type SourceSnapshot } from '../source/source.ts';
+import { Subtree } from '../source/subtree-state.ts';
 import { collect } from '../store/chunks.ts';
 import type { Line } from '../store/line.ts';
 import { lineSource, type Stage, type StagedFile } from '../store/line-source.ts';
@@ -168,10 +169,10 @@ async function compareZnodes(
 ): Promise<boolean> {
   if (znodes.length === 0) return false;
   const paths = new Set(znodes.map(({ path }) => path));
-  const state = await replaySubtree(other, '/', zxid, { paths }).catch(nullIfIncomplete);
-  if (state === null) return false;
+  const state = new Subtree('/', { paths });
+  if ((await replaySubtree(other, state, zxid).catch(nullIfIncomplete)) === null) return false;
   for (const { path, czxid, ctime } of znodes) {
-    const same = state.subtree.get(path);
+    const same = state.get(path);
     if (same?.czxid === czxid && same.ctime === ctime) continue;
     throw new ForkError(
       `This member has another history than ${line.address}: only one of them has created ` +

@@ -2,3 +2,6 @@
 export class ArchiveError extends Error {
   override readonly name: string = 'ArchiveError';
 }
+
+/** A file of a source cannot be used, and another attempt would not help. */
+export class DamagedFileError extends ArchiveError {}

@@ -15,8 +15,17 @@ export const archiveLimits = {
   jsonDepthMax: 64,
   /** Added and removed lines that a comparison searches for. Its time grows with their square. */
   lineEditsMax: 2000,
-  /** Different paths in one log that can be indexed. */
-  indexedPathsMax: 8_000_000,
+  /** Time for which a reader works before it gives way to the event loop. */
+  sliceMs: 20,
+  /** Estimated memory of the paths that are sorted together, as one part of an index. */
+  indexPartBytesMax: 8_388_608,
+  /** Size of an index. A log that needs more has none, and is scanned for each query. */
+  indexBytesMax: 67_108_864,
+  /** No index is written to a disk with less free space. */
+  indexDiskFreeBytesMin: 268_435_456,
+  /** Number and estimated memory of the znodes that one read of a level returns with theirs. */
+  levelsMax: 1000,
+  levelsBytesMax: 8_388_608,
   /** Size of the neighbouring records that a search reads together. Larger ones are read singly. */
   neighbourBytesMax: 1_048_576,
   /** Logs whose indexes a search keeps in memory. */
@@ -46,6 +55,8 @@ export const archiveLimits = {
   emptySnapshotBytesMax: 33_554_432,
   /** Assumed limit for the difference between the clocks of two members. */
   clockSkewMsMax: 60_000,
+  /** Times may go back by this much, as between two leaders, and still name one point. */
+  clockStepMsMax: 1000,
 } as const;
 
 /** The limits of stores and archivers. */

@@ -117,6 +117,11 @@ export function readPath(reader: JuteReader): string {
   return decoder.decode(reader.readBuffer() ?? undefined);
 }
 
+/** Decodes the path at `bytes[start, start + length)` in the same way. */
+export function pathAt(bytes: Uint8Array, start: number, length: number): string {
+  return decoder.decode(bytes.subarray(start, start + length));
+}
+
 const decoder = new TextDecoder();
 
 function readChanges(type: TransactionCode, reader: JuteReader, session: string): Change[] {

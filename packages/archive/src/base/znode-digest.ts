@@ -5,7 +5,7 @@ import type { PastZnode } from './znode.ts';
 /** Returns the share of a znode in the digest of its tree (`DigestCalculator.java`, version 2). */
 export function znodeDigest(znode: PastZnode): bigint {
   if (!isDigested(znode.path)) return 0n;
-  const writer = new JuteWriter(256);
+  const writer = scratch.clear();
   for (const bytes of [utf8(znode.path === '/' ? '' : znode.path), znode.data]) {
     if (bytes !== null) writer.writeBytes(bytes, 0, bytes.length);
   }
@@ -17,6 +17,8 @@ export function znodeDigest(znode: PastZnode): bigint {
   writer.writeLong(Number(BigInt.asIntN(32, owner >> 32n)), Number(BigInt.asIntN(32, owner)));
   return BigInt(crc32(writer.written()));
 }
+
+const scratch = new JuteWriter(256);
 
 /** Whether the digest of a tree covers a znode. */
 export function isDigested(path: string): boolean {

@@ -1,6 +1,6 @@
 import { type Point, pointBefore } from '../base/point.ts';
 import type { Change } from '../base/transaction.ts';
-import { findBoundary } from '../source/find-boundary.ts';
+import { findListEnd } from '../source/find-boundary.ts';
 import type { Source } from '../source/source.ts';
 import { selectPaths, selectSubtree } from './index/path-selection.ts';
 import type { HistoryQuery } from './log-search.ts';
@@ -21,12 +21,14 @@ export async function historyQuery(
   path: string,
   { recursive, from, to }: ChangeFilter,
 ): Promise<Required<Omit<HistoryQuery, 'newestFirst'>>> {
-  const zxidOf = async (point: Point): Promise<number> =>
-    point.kind === 'zxid' ? point.zxid : ((await findBoundary(source, point)).lastIn?.zxid ?? 0);
+  const zxidOf = async (point: Point, end: 'from' | 'to'): Promise<number> =>
+    point.kind === 'zxid'
+      ? point.zxid
+      : ((await findListEnd(source, point, end)).lastIn?.zxid ?? 0);
   return {
     paths: recursive ? selectSubtree(path) : selectPaths(new Set([path])),
-    afterZxid: from ? Math.max(0, await zxidOf(pointBefore(from))) : 0,
-    throughZxid: to ? await zxidOf(to) : Infinity,
+    afterZxid: from ? Math.max(0, await zxidOf(pointBefore(from), 'from')) : 0,
+    throughZxid: to ? await zxidOf(to, 'to') : Infinity,
   };
 }
 

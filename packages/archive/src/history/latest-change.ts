@@ -1,4 +1,4 @@
-import { formatZxid, OpCode, shellWord } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, OpCode, parentOf, shellWord } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { Transaction } from '../base/transaction.ts';
 import { IncompleteSourceError, type Source } from '../source/source.ts';
@@ -11,7 +11,8 @@ import { pathTransactions } from './path-transactions.ts';
 import { revisions, withoutData } from './revisions.ts';
 
 /**
- * Selects the latest deletion or change of a znode. A recursive delete is one change.
+ * Selects the latest deletion or change of a znode. A recursive delete is one change, and so is a
+ * move: the path of the result then has both the source and the target.
  *
  * Creations are passed over. Applications create a lost parent again at once, and an undo that is
  * repeated must not delete what it has brought back.
@@ -31,6 +32,8 @@ export async function latestChange(
     await refuseLaterDeletions(search, path, lastZxid, throughZxid);
     return request;
   }
+  const moveRoot = await rootOfMove(search, path, lastZxid);
+  if (moveRoot !== null) return { ...request, path: moveRoot };
   const query = { paths: selectSubtree(path), throughZxid: lastZxid, newestFirst: true };
   for await (const fold of foldDeletions(withoutData(revisions(search, query), () => true))) {
     if (!('first' in fold) || fold.change.path !== path) continue;
@@ -45,6 +48,23 @@ export async function latestChange(
 
 /** A znode has never been deleted or changed. */
 export class NoChangeError extends ArchiveError {}
+
+/**
+ * Returns the common ancestor of all changes of a transaction that has deleted a znode, if it has
+ * also left a new one elsewhere. Otherwise null: a multi of deletions may be a mere batch.
+ */
+async function rootOfMove(search: LogSearch, path: string, zxid: number): Promise<string | null> {
+  const { changes } = await search.read(zxid);
+  let root = path;
+  const created = new Set<string>();
+  for (const change of changes) {
+    if (isInSubtree(change.path, path)) continue;
+    while (!isInSubtree(change.path, root)) root = parentOf(root);
+    if (change.type === 'create' && change.owner === null) created.add(change.path);
+    if (change.type === 'delete') created.delete(change.path);
+  }
+  return created.size > 0 ? root : null;
+}
 
 /** After a recursive delete that has left the znode itself, its last change is seldom meant. */
 async function refuseLaterDeletions(

@@ -2,13 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DiskError } from '@meerkat/engine';
 import { archiveLimits } from '../base/limits.ts';
+import { memoryFile } from '../base/memory-file.ts';
+import { findBoundary } from '../source/find-boundary.ts';
 import { collect } from '../testing/collect.ts';
 import { LogDirectory, type Write } from '../testing/log-directory.ts';
 import { logOf } from '../testing/logged-history.ts';
 import { extendSource } from './extend-source.ts';
 import { BackgroundIndexer } from './index/background-indexer.ts';
+import { IndexBuilder, IndexFile } from './index/index-file.ts';
 import { IndexFolder } from './index/index-folder.ts';
 import { selectPaths, selectSubtree } from './index/path-selection.ts';
+import { scanLog } from './index/scan-log.ts';
 import { type HistoryQuery, isGap, LogSearch } from './log-search.ts';
 
 const indexPath = 'data/history/index.1';
@@ -46,6 +50,44 @@ test('an index of many blocks finds the same records as a filter over all of the
   }
   assert.deepEqual(disk.scanned, [log]);
   assert.ok(disk.sizeBytes(indexPath) > 4 * 4096);
+});
+
+test('an index that is sorted in many parts has each record of each path', async () => {
+  const disk = new LogDirectory();
+  const paths = Array.from({ length: 3000 }, (_, at) => `/a/${(at * 7919) % 701}`);
+  disk.addLog(paths.map((path, at) => [at + 1, path]));
+  const [log] = await disk.source.logs();
+  assert.ok(log);
+  const builder = new IndexBuilder(10_000);
+  const bytes = builder.finish(await scanLog(log, disk, builder.add), 0);
+  const index = new IndexFile(memoryFile(bytes ?? new Uint8Array()), '');
+  for (const path of ['/a/0', '/a/350', '/a/99']) {
+    const own = [...index.entries(selectPaths(new Set([path])))].filter(([each]) => each === path);
+    assert.ok(own.length > 1);
+    assert.deepEqual(
+      own.flatMap(([, records]) => records),
+      paths.flatMap((each, at) => (each === path ? at : [])),
+    );
+  }
+});
+
+test('the indexes of a source spare a search and a time the other closed logs', async () => {
+  const disk = directoryOf([1, 2], [3, 4], [5, 6], [7, 8], [9]);
+  const source = { ...disk.source, indexes: new IndexFolder(disk, 'data', 'write') };
+  const search = async () =>
+    collect((await LogSearch.open(source)).find({ paths: selectSubtree('/a') }));
+  await search();
+  disk.scanned.length = 0;
+  assert.equal((await search()).length, 9);
+  assert.equal((await findBoundary(source, { kind: 'time', timeMs: 5 })).lastIn?.zxid, 5);
+  assert.deepEqual(new Set(disk.scanned), new Set([5, 9].map((n) => `data/version-2/log.${n}`)));
+});
+
+test('no index takes the last space of a disk', async () => {
+  const disk = directoryOf([1], [2]);
+  disk.freeBytes = () => archiveLimits.indexDiskFreeBytesMin - 1;
+  assert.deepEqual(await find(disk), [1, 2]);
+  assert.deepEqual(disk.list('data/history'), []);
 });
 
 test('a record among large ones is read without them', async (t) => {

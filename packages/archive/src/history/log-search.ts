@@ -1,14 +1,21 @@
 import { type LogSource, logsFrom } from '@meerkat/engine';
-import { asZxid } from '@meerkat/protocol';
+import { asZxid, formatZxid } from '@meerkat/protocol';
 import { type Election, type LogLink, linkBetween } from '../base/gaps.ts';
 import { archiveLimits } from '../base/limits.ts';
-import type { Transaction } from '../base/transaction.ts';
+import { isPauseDue, pause } from '../base/pauses.ts';
+import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import { checkElection } from '../source/elections.ts';
-import { openAhead } from '../source/read-records.ts';
-import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
-import type { IndexFolder } from './index/index-folder.ts';
+import { openAhead, recordAt } from '../source/read-records.ts';
+import {
+  IncompleteSourceError,
+  type Source,
+  type SourceLog,
+  type SourceSnapshot,
+} from '../source/source.ts';
+import { IndexFolder } from './index/index-folder.ts';
 import { IndexedLog } from './index/indexed-log.ts';
 import type { PathSelection } from './index/path-selection.ts';
+import type { Run } from './index/scan-log.ts';
 
 /** Finds the transactions of paths in the files that a source had when the search was opened. */
 export class LogSearch {
@@ -20,8 +27,9 @@ export class LogSearch {
   /** In the order of their last use. */
   readonly #recent = new Map<SourceLog, IndexedLog>();
 
-  /** @param indexes without them, every log in the range of a query is scanned */
-  static async open(source: Source, indexes?: IndexFolder): Promise<LogSearch> {
+  /** @param given default: those of the source. Without any, the logs are scanned for each query */
+  static async open(source: Source, given?: IndexFolder): Promise<LogSearch> {
+    const indexes = given ?? (source.indexes instanceof IndexFolder ? source.indexes : undefined);
     const [snapshots, logs] = [await source.snapshots(), await source.logs()];
     indexes?.keepOnly(logs);
     return new LogSearch(
@@ -60,11 +68,18 @@ export class LogSearch {
     );
     for await (const { log, file } of openAhead(ordered(logs), this.#source.readAhead)) {
       const indexed = this.#indexed(log, file);
-      for (const place of ordered([...this.#places(log, indexed, paths)])) {
-        if ('record' in place) {
-          if (place.zxid <= afterZxid || place.zxid > throughZxid) continue;
-          const whole = indexed.read(place.record, place.zxid);
-          yield { ...whole, changes: whole.changes.filter(({ path }) => paths.has(path)) };
+      const records = await indexed.find(paths);
+      for (const place of ordered([...this.#places(log, indexed)])) {
+        if ('firstRecord' in place) {
+          const shift = place.firstZxid - place.firstRecord;
+          const first = Math.max(place.firstZxid, afterZxid + 1) - shift;
+          const last = Math.min(place.lastZxid, throughZxid) - shift;
+          const selected = records.filter((record) => record >= first && record <= last);
+          for (const record of newestFirst ? selected.reverse() : selected) {
+            if (isPauseDue()) await pause();
+            const whole = indexed.read(record, record + shift);
+            yield { ...whole, changes: whole.changes.filter(({ path }) => paths.has(path)) };
+          }
         } else if (place.afterZxid < throughZxid && place.beforeZxid > afterZxid + 1) {
           const { damage, isElection, ...gap } = place;
           if (damage) throw damage;
@@ -73,6 +88,17 @@ export class LogSearch {
         }
       }
     }
+  }
+
+  /** Returns a transaction that `find` has yielded, with all its changes. */
+  async read(zxid: number): Promise<Transaction> {
+    const log = this.#logs.findLast((each) => each.zxid <= zxid) ?? this.#logs[0];
+    const indexed = log && this.#recent.get(log);
+    const run = indexed?.layout.runs.find(({ lastZxid }) => lastZxid >= zxid);
+    if (indexed && run) return indexed.read(run.firstRecord + zxid - run.firstZxid, zxid);
+    const body = await recordAt(this.#logs, zxid);
+    if (body !== null) return decodeTransaction(body, 0, body.length);
+    throw new IncompleteSourceError(`${this.#source.name} no longer has ${formatZxid(zxid)}.`);
   }
 
   /**
@@ -110,21 +136,16 @@ export class LogSearch {
     return result === 'gap';
   }
 
-  /** Yields the selected records of a log, and the gaps up to the next log, oldest first. */
-  *#places(log: SourceLog, indexed: IndexedLog, paths: PathSelection): Generator<Place> {
+  /** Yields the runs of a log, and the gaps up to the next log, oldest first. */
+  *#places(log: SourceLog, indexed: IndexedLog): Generator<Place> {
     const next = this.#successors.get(log);
     const endZxid = next?.zxid ?? Infinity;
-    const { runs, bareCloses } = indexed.layout;
-    const records = Uint32Array.from([...indexed.find(paths), ...bareCloses]).sort();
     let afterZxid = log === this.#logs[0] ? 0 : log.zxid - 1;
-    for (const { firstRecord, firstZxid, lastZxid } of runs) {
+    for (const { firstRecord, firstZxid, lastZxid } of indexed.layout.runs) {
       if (firstZxid >= endZxid) break;
       if (firstZxid > afterZxid + 1) yield this.#step(afterZxid, firstZxid);
       afterZxid = Math.min(lastZxid, endZxid - 1);
-      for (const record of records) {
-        const zxid = firstZxid + record - firstRecord;
-        if (zxid >= firstZxid && zxid <= afterZxid) yield { record, zxid };
-      }
+      yield { firstRecord, firstZxid, lastZxid: afterZxid };
     }
     if (afterZxid + 1 >= endZxid) return;
     if (indexed.damage !== null) yield { afterZxid, beforeZxid: endZxid, damage: indexed.damage };
@@ -166,4 +187,4 @@ export function isGap(result: object): result is Gap {
   return 'beforeZxid' in result;
 }
 
-type Place = { record: number; zxid: number } | (Gap & { damage?: Error; isElection?: boolean });
+type Place = Run | (Gap & { damage?: Error; isElection?: boolean });

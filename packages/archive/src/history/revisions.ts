@@ -24,12 +24,17 @@ export async function* revisions(
   let lengthMax = 1;
   const takeBatch = async () => {
     batchBytes = 0;
-    if (compared.length > 0) lengthMax = Math.min(8 * lengthMax, archiveLimits.batchLengthMax);
+    lengthMax = Math.min(8 * lengthMax, archiveLimits.batchLengthMax);
     return ordered(await withOldData(search, ordered(batch.splice(0)), compared, oldDataBytesMax));
   };
   for await (const result of pathTransactions(search, query)) {
     if (isGap(result)) {
       yield* [...(await takeBatch()), result];
+      continue;
+    }
+    if (compared.length === 0) {
+      const { changes, ...transaction } = result;
+      for (const change of ordered([...changes])) yield { transaction, change, before: undefined };
       continue;
     }
     batch.push(result);

@@ -1,5 +1,5 @@
-import { readSnapshot, storedLimits } from '@meerkat/engine';
 import type { PastZnode } from '../base/znode.ts';
+import { readSnapshotFile } from '../source/load-snapshot.ts';
 import { SnapshotDecoder } from '../source/snapshot-decoder.ts';
 import type { SourceSnapshot } from '../source/source.ts';
 import type { PathSelection } from './index/path-selection.ts';
@@ -22,7 +22,7 @@ export async function searchSnapshots<Fact>(
       if (fact !== undefined) facts.set(znode.path, fact);
     };
     const target = new SnapshotDecoder({ onZnode }, paths.root);
-    const result = readSnapshot(await snapshot.open(), snapshot, target, storedLimits.itemBytesMax);
+    const result = await readSnapshotFile(await snapshot.open(), snapshot, target);
     if (!('reason' in result)) return facts;
   }
   return new Map();

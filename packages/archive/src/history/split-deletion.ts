@@ -1,8 +1,9 @@
 import { asZxid, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
-import { findBoundary } from '../source/find-boundary.ts';
-import type { Source } from '../source/source.ts';
+import type { Transaction } from '../base/transaction.ts';
+import { findBoundary, firstStamp } from '../source/find-boundary.ts';
+import type { Source, SourceLog } from '../source/source.ts';
 import type { EditPlan } from '../subtree/edit-plan.ts';
 import type { UndoRequest } from '../subtree/plan-undo.ts';
 import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
@@ -35,22 +36,59 @@ export async function splitByUndo(
 async function find(source: Source, root: string, zxid: Zxid): Promise<Fold | null> {
   const { firstOut } = await findBoundary(source, { kind: 'zxid', zxid });
   if (firstOut === null) return null;
-  const zxidAt = async (offsetMs: number) => {
-    const timeMs = firstOut.timeMs + offsetMs;
-    return (await findBoundary(source, { kind: 'time', timeMs })).lastIn?.zxid ?? 0;
-  };
   const search = await LogSearch.open(source);
   const paths = selectSubtree(root);
-  const later = { paths, afterZxid: zxid, throughZxid: await zxidAt(slowPauseMsMax) };
+  const logs = await source.logs();
+  const [earlier, later] = [
+    logs.filter((log) => log.zxid <= zxid),
+    logs.filter((log) => log.zxid > zxid),
+  ];
+  const firstLog = await firstLogBeyond(earlier.reverse(), firstOut.timeMs, lookBackMs);
+  const before = { paths, afterZxid: (firstLog?.zxid ?? 1) - 1, newestFirst: true };
+  if (!(await endsWithDeletion(search.find({ ...before, throughZxid: zxid })))) return null;
+  const endLog = await firstLogBeyond(later, firstOut.timeMs, slowPauseMsMax);
+  const after = { paths, afterZxid: zxid, throughZxid: (endLog?.zxid ?? Infinity) - 1 };
   let throughZxid: number = zxid;
   let count = 0;
-  for await (const result of search.find(later)) {
+  for await (const result of search.find(after)) {
     if (isGap(result) || ++count > archiveLimits.foldBacklogMax) break;
+    if (result.timeMs > firstOut.timeMs + slowPauseMsMax) break;
     if (result.changes.some(({ type }) => type === 'delete')) throughZxid = result.zxid;
   }
   if (throughZxid === zxid) return null;
-  const query = { paths, afterZxid: await zxidAt(-lookBackMs), throughZxid, newestFirst: true };
-  return earliestFoldAcross(foldDeletions(withoutData(revisions(search, query), () => true)), zxid);
+  const all = revisions(search, { ...before, throughZxid });
+  return earliestFoldAcross(foldDeletions(withoutData(all, () => true)), zxid);
+}
+
+/**
+ * Returns a log that begins further than `distanceMs` from a time: the first, unless a clock has
+ * jumped. It only bounds a search, which goes by zxids.
+ */
+async function firstLogBeyond(
+  logs: readonly SourceLog[],
+  timeMs: number,
+  distanceMs: number,
+): Promise<SourceLog | undefined> {
+  let [low, high] = [0, logs.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const first = await firstStamp(logs.slice(middle, middle + 1));
+    if (first !== null && Math.abs(first.timeMs - timeMs) > distanceMs) high = middle;
+    else low = middle + 1;
+  }
+  return logs[low];
+}
+
+/** Whether a deletion is among the newest changes, as far back as a fold can reach. */
+async function endsWithDeletion(results: AsyncIterable<Transaction | Gap>): Promise<boolean> {
+  let count = 0;
+  for await (const result of results) {
+    if (isGap(result)) break;
+    if (result.changes.some(({ type }) => type === 'delete')) return true;
+    count += result.changes.length;
+    if (count > archiveLimits.foldBacklogMax) break;
+  }
+  return false;
 }
 
 /**

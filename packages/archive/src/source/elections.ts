@@ -4,6 +4,7 @@ import { createCounterAfter, logsFrom, versionAfter, wrapsCounter } from '@meerk
 import { asZxid, formatZxid, makeZxid, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
+import { isPauseDue, pause } from '../base/pauses.ts';
 import {
   type Change,
   decodeDigest,
@@ -13,8 +14,9 @@ import {
 import { isDigested, znodeDigest } from '../base/znode-digest.ts';
 import { hasCounterWrapped, snapshotDigest } from './digests.ts';
 import { isSuccess, lastRecordThrough, openLogs } from './read-records.ts';
-import { replaySubtree, type Subtree } from './replay-subtree.ts';
+import { replaySubtree } from './replay-subtree.ts';
 import { nullIfIncomplete, type Source } from './source.ts';
+import { Subtree } from './subtree-state.ts';
 
 /** `unverified`: the source lacks reliable digests, or the files from before the election. */
 export type ElectionResult = 'proved' | 'gap' | 'unverified';
@@ -79,7 +81,8 @@ async function compareDigests(source: Source, election: Election): Promise<Elect
     return hasUnlistedChanges(record) ? 'unverified' : 'gap';
   }
   const paths = new Set(changes.flatMap(({ path }) => [path, parentOf(path)]));
-  const { subtree } = await replaySubtree(source, '/', before.zxid, { paths });
+  const subtree = new Subtree('/', { paths });
+  await replaySubtree(source, subtree, before.zxid);
   const rest = before.digest - sumOf(subtree);
   let hasJump = false;
   for (const change of changes) {
@@ -101,6 +104,7 @@ async function firstSuccess(source: Source, firstZxid: number): Promise<Uint8Arr
   for await (const { log, reader } of openLogs(logsFrom(await source.logs(), asZxid(last)))) {
     const evidence = { snapshots, previousZxid: log.previousZxid };
     while (reader.next()) {
+      if (isPauseDue()) await pause();
       if (reader.zxid <= last) continue;
       if (linkBetween(last, reader.zxid, evidence) === 'gap') return null;
       if (isSuccess(reader)) return new Uint8Array(reader.bytes.subarray(reader.start, reader.end));

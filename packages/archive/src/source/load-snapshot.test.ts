@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defaultReplicaConfig, OfflineDatabase, type Ports, snapshotChunks } from '@meerkat/engine';
-import { asZxid, utf8, type Zxid } from '@meerkat/protocol';
+import {
+  defaultReplicaConfig,
+  LogFileReader,
+  OfflineDatabase,
+  type Ports,
+  snapshotChunks,
+} from '@meerkat/engine';
+import { asZxid, parentOf, utf8, type Zxid } from '@meerkat/protocol';
 import { memoryFile } from '../base/memory-file.ts';
 import { loadTarget } from '../restore/load-target.ts';
 import { digestOf, rebuildTree } from '../restore/rebuild-tree.ts';
 import { javaFiles } from '../testing/java-files.ts';
-import type { Source } from './source.ts';
+import { levelsAt } from './levels.ts';
+import type { Source, SourceLog } from './source.ts';
 import { subtreeAt } from './subtree.ts';
 
 /** Every kind of transaction, up to 0x3f. */
@@ -82,6 +89,73 @@ test('a snapshot without a part of the next transaction needs no older one', asy
     // It lacks the znodes that the last transaction has created.
     const before = asZxid(zxid - 1);
     await assertStateAt(await withSnapshot(await stateAt(before), before, zxid), zxid);
+  }
+});
+
+/** Cuts the logs of a source after a zxid. */
+async function endingAt(source: Source, zxid: Zxid): Promise<Source> {
+  const logs: SourceLog[] = [];
+  for (const log of (await source.logs()).filter((each) => each.zxid <= zxid)) {
+    const file = await log.open();
+    const reader = new LogFileReader(file, log.path);
+    while (reader.next() && reader.zxid <= zxid);
+    const bytes = file.readRange(log.path, 0, reader.offset);
+    logs.push({ ...log, open: async () => memoryFile(bytes) });
+  }
+  return { ...source, logs: async () => logs };
+}
+
+test('a part of a transaction that the logs lack is refused, or avoided by an older snapshot', async () => {
+  let refusedCount = 0;
+  for (const zxid of zxids) {
+    const content = await stateAt(zxid + 1);
+    if (digestOf(content.tree) === digestOf((await stateAt(zxid)).tree)) continue;
+    const startZxid = asZxid(Math.max(1, zxid - 3));
+    const source = await endingAt(await withSnapshot(content, startZxid, zxid), zxid);
+    await assertStateAt(withFirstSnapshot(source), zxid);
+    await subtreeAt(source, '/', zxid).then(
+      // The replay has overwritten the part.
+      () => assertStateAt(source, zxid),
+      (error: Error) => {
+        assert.match(error.message, /may contain later changes/);
+        refusedCount++;
+      },
+    );
+  }
+  assert.ok(refusedCount >= 20, `${refusedCount}`);
+});
+
+test('a sound snapshot at the end of the logs needs no older one', async () => {
+  for (const zxid of zxids) {
+    const before = asZxid(zxid - 1);
+    for (const [content, start] of [
+      [zxid, zxid],
+      [before, before],
+    ] as const) {
+      const source = await withSnapshot(await stateAt(content), start, zxid);
+      await assertStateAt(await endingAt(source, zxid), zxid);
+    }
+  }
+});
+
+test('levels have the znodes and children of the subtree, also over a fuzzy snapshot', async () => {
+  for (const zxid of zxids) {
+    const source = await withSnapshot(await stateAt(zxid), asZxid(Math.max(1, zxid - 5)), zxid);
+    for (const root of ['/', '/round-0']) {
+      const znodes = (await subtreeAt(source, root, zxid)).list();
+      const expected = znodes.map((znode) => {
+        const children = znodes.filter(({ path }) => path !== '/' && parentOf(path) === znode.path);
+        return {
+          znode,
+          names: children.map(({ path }) => `${path.split('/').at(-1)}/`).join(''),
+          ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
+          parents: Uint8Array.from(children, ({ path, createCounter }) =>
+            Number(createCounter > 0 || path === '/zookeeper'),
+          ),
+        };
+      });
+      assert.deepEqual(await levelsAt(source, root, zxid, 100_000), expected);
+    }
   }
 });
 

@@ -1,17 +1,21 @@
 import {
   type DataFile,
   type Disk,
+  digestVersion,
   type LoadedSnapshot,
   type LogSource,
-  readSnapshot,
+  readSnapshotInSteps,
+  type SnapshotDamage,
   type SnapshotTarget,
   storedLimits,
 } from '@meerkat/engine';
-import { asZxid, counterOf, formatZxid, type Zxid } from '@meerkat/protocol';
+import { asZxid, counterOf, formatZxid, parentOf, type Zxid } from '@meerkat/protocol';
 import { archiveLimits } from '../base/limits.ts';
+import { isPauseDue, pause } from '../base/pauses.ts';
 import { beginPhase } from '../base/phases.ts';
-import { type Change, decodeTransaction } from '../base/transaction.ts';
+import { type Change, decodeTransaction, hasUnlistedChanges } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
+import { joinDigest, znodeDigest } from '../base/znode-digest.ts';
 import { findBoundary } from './find-boundary.ts';
 import { readRecords, type ZxidRange } from './read-records.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
@@ -22,6 +26,7 @@ import {
   type SourceFile,
   type SourceSnapshot,
 } from './source.ts';
+import { Subtree } from './subtree-state.ts';
 
 /** A snapshot that was loaded, and its file. */
 export interface BaseSnapshot extends LoadedSnapshot {
@@ -45,7 +50,7 @@ export async function loadSnapshotFor(
   for (const file of files) {
     if (file.coveredZxid !== undefined && file.coveredZxid > zxid) continue;
     target.reset();
-    const loaded = readSnapshotFile(await file.open(), file, target);
+    const loaded = await readSnapshotFile(await file.open(), file, target);
     if ('reason' in loaded) {
       reasons.push(`${file.name} is damaged (${loaded.reason})`);
       continue;
@@ -57,8 +62,9 @@ export async function loadSnapshotFor(
     const hasEnded =
       loaded.coveredZxid <= zxid &&
       (isEndKnown || hasSuccessor || isOfNewEnsemble(loaded) || (await endsBy(file, zxid, source)));
-    if (hasEnded && (loaded.coveredZxid < zxid || !(await hasPartOfNext(file, zxid, source)))) {
-      return { ...loaded, file };
+    const snapshot = { ...loaded, file };
+    if (hasEnded && (loaded.coveredZxid < zxid || !(await hasPartOfNext(snapshot, source)))) {
+      return snapshot;
     }
     reasons.push(`${file.name} may contain later changes`);
   }
@@ -78,7 +84,7 @@ export async function loadSnapshot(
   file: SourceFile,
   target: SnapshotTarget,
 ): Promise<LoadedSnapshot> {
-  const loaded = readSnapshotFile(await file.open(), file, target);
+  const loaded = await readSnapshotFile(await file.open(), file, target);
   if (!('reason' in loaded)) return loaded;
   throw new IncompleteSourceError(
     `Cannot read ${file.path} at offset ${loaded.offset}: ${loaded.reason}. Use another snapshot.`,
@@ -86,11 +92,11 @@ export async function loadSnapshot(
 }
 
 /** Reads a snapshot into `target`, as a phase. Returns damage instead of throwing it. */
-export function readSnapshotFile(
+export async function readSnapshotFile(
   content: LogSource,
   file: DataFile,
   target: SnapshotTarget,
-): ReturnType<typeof readSnapshot> {
+): Promise<LoadedSnapshot | SnapshotDamage> {
   const openForReading: Disk['openForReading'] = (path, compression) => {
     const total = compression === 'none' ? content.sizeBytes(path) : undefined;
     const advance = beginPhase({
@@ -109,7 +115,12 @@ export function readSnapshotFile(
       close: () => readable.close(),
     };
   };
-  return readSnapshot({ openForReading }, file, target, storedLimits.itemBytesMax);
+  const steps = readSnapshotInSteps({ openForReading }, file, target, storedLimits.itemBytesMax);
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    if (isPauseDue()) await pause();
+  }
 }
 
 /**
@@ -130,15 +141,17 @@ async function endsBy(file: SourceSnapshot, zxid: Zxid, source: Source): Promise
 }
 
 /**
- * Whether a snapshot that ends at `zxid` has changes of the next transaction. A Java server writes
+ * Whether a snapshot has changes of the transaction after its end. A Java server writes
  * a snapshot while it applies transactions, and records the last complete one as its end.
  */
-async function hasPartOfNext(file: SourceSnapshot, zxid: Zxid, source: Source): Promise<boolean> {
+async function hasPartOfNext(snapshot: BaseSnapshot, source: Source): Promise<boolean> {
+  const { file, coveredZxid: zxid } = snapshot;
   const nextZxid = asZxid(zxid + 1);
   const changes: Change[] = [];
   const next = { afterZxid: zxid, throughZxid: nextZxid };
+  const read = readChanges(source, next, (change) => changes.push(change));
   // A state is not lost because the transaction after it is missing or damaged.
-  await readChanges(source, next, (change) => changes.push(change)).catch(nullIfIncomplete);
+  if ((await read.catch(nullIfIncomplete)) === null) return hasPartOfUnknown(snapshot, source);
   if (changes.length === 0) return false;
   // The znodes that must exist before the transaction, each with its first change.
   const missing = new Map(changes.toReversed().map((change) => [change.path, change]));
@@ -158,6 +171,47 @@ async function hasPartOfNext(file: SourceSnapshot, zxid: Zxid, source: Source): 
     if (type === 'create') missing.delete(path);
   });
   return missing.size > 0;
+}
+
+/**
+ * The same if the logs lack that transaction. A deletion or a new ACL may leave no zxid, but then
+ * the state at the end of the snapshot does not have the digest that the snapshot records.
+ */
+async function hasPartOfUnknown(snapshot: BaseSnapshot, source: Source): Promise<boolean> {
+  const { file, coveredZxid: zxid, digest } = snapshot;
+  // No transaction is applied while a server writes the snapshot at the start of an epoch.
+  if (counterOf(zxid) === 0) return false;
+  const range = { afterZxid: file.zxid, throughZxid: zxid };
+  const paths = new Set<string>();
+  let isComparable = digest?.zxid === zxid && digest.version === digestVersion;
+  await readRecords(source, range, ({ bytes, start, end }) => {
+    isComparable &&= !hasUnlistedChanges(bytes.subarray(start, end));
+    for (const { path } of decodeTransaction(bytes, start, end).changes)
+      paths.add(path).add(parentOf(path));
+  });
+  const changed = new Subtree('/', { paths });
+  let sum = 0n;
+  let hasLaterZxid = false;
+  const onZnode = (znode: PastZnode) => {
+    hasLaterZxid ||= znode.mzxid === zxid + 1 || znode.pzxid === zxid + 1;
+    if (paths.has(znode.path)) changed.add(znode);
+    else if (isComparable) sum += znodeDigest(znode);
+  };
+  await loadSnapshot(file, new SnapshotDecoder({ onZnode }));
+  if (hasLaterZxid) return true;
+  const loaded = changed.list();
+  await readRecords(source, range, ({ bytes, start, end }) => {
+    changed.apply(decodeTransaction(bytes, start, end));
+  });
+  // This replay overwrites the ACL of a znode that it creates again, but that of a server does not.
+  const hasLaterAcl = ({ path, czxid, aversion }: PastZnode) => {
+    const replayed = changed.get(path);
+    return replayed?.czxid === czxid && aversion - replayed.aversion === 1;
+  };
+  if (loaded.some(hasLaterAcl)) return true;
+  if (digest === null || !isComparable) return false;
+  for (const znode of changed.list()) sum += znodeDigest(znode);
+  return BigInt.asUintN(64, sum) !== joinDigest(digest.digestHi, digest.digestLo);
 }
 
 function readChanges(

@@ -3,6 +3,7 @@ import { counterOf, formatZxid, JuteError, OpCode, type Zxid } from '@meerkat/pr
 import type { ArchiveError } from '../base/archive-error.ts';
 import { type Election, linkBetween } from '../base/gaps.ts';
 import { endingNow, hidesRecords, isTornRecord } from '../base/log-end.ts';
+import { isPauseDue, pause } from '../base/pauses.ts';
 import { beginPhase } from '../base/phases.ts';
 import { IncompleteSourceError, type Source, type SourceLog } from './source.ts';
 
@@ -52,6 +53,7 @@ export async function replayRecords(
     const { log, reader } = open;
     while (reader.next()) {
       open.onRecord();
+      if (isPauseDue()) await pause();
       const { zxid } = reader;
       if (zxid <= last) continue;
       if (zxid !== last + 1) {
@@ -104,6 +106,7 @@ export async function lastRecordThrough(
   for await (const { log, file, reader } of openLogs(older)) {
     let offset = -1;
     while (reader.next() && reader.zxid <= throughZxid) {
+      if (isPauseDue()) await pause();
       if (!isWanted(reader)) continue;
       offset = reader.offset;
       if (reader.zxid === throughZxid) return copyOf(reader);
@@ -167,6 +170,7 @@ export async function* openAhead(
       opening.catch(() => {});
       ahead.push(opening);
     }
+    if (isPauseDue()) await pause();
     yield { log, file: await current, onRecord: () => advance(0) };
     advance(1);
   }

@@ -1,52 +1,39 @@
 import { type SnapshotTarget, transactionBytesMin, typeIn } from '@meerkat/engine';
-import { depthOf, isInSubtree, JuteReader, OpCode, parentOf, type Zxid } from '@meerkat/protocol';
-import { ArchiveError } from '../base/archive-error.ts';
+import { JuteReader, OpCode, type Zxid } from '@meerkat/protocol';
 import type { Election } from '../base/gaps.ts';
-import { archiveLimits } from '../base/limits.ts';
 import { encodeRoot, isEncodedInSubtree } from '../base/paths.ts';
-import type { Stamp } from '../base/point.ts';
-import {
-  type Change,
-  type CreateChange,
-  decodeTransaction,
-  type Transaction,
-} from '../base/transaction.ts';
-import type { PastZnode } from '../base/znode.ts';
+import { decodeTransaction, type Transaction } from '../base/transaction.ts';
 import { type BaseSnapshot, loadSnapshotFor } from './load-snapshot.ts';
 import { replayRecords } from './read-records.ts';
-import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { Source } from './source.ts';
 
-/** Options of a subtree. */
-export interface SubtreeOptions {
-  /** Levels below the root that are kept: 0 is the root alone. Default: all. */
-  readonly depth?: number;
-  /** If given, only these znodes are kept. */
-  readonly paths?: ReadonlySet<string>;
-  /** Limit for the estimated memory. Default: `archiveLimits.subtreeBytesMax`. */
-  readonly bytesMax?: number;
+export { SubtreeTooLargeError } from './subtree-state.ts';
+
+/** Keeps facts about the znodes below a path. */
+export interface ReplayTarget {
+  readonly root: string;
+  snapshotTarget(): SnapshotTarget;
+  apply(transaction: Transaction): void;
 }
 
-/** Like `subtreeAt`, but returns the snapshot and the elections instead of checking them. */
+/** Brings a target to the state at a zxid. Returns the snapshot and the elections, unchecked. */
 export async function replaySubtree(
   source: Source,
-  root: string,
+  target: ReplayTarget,
   zxid: Zxid,
-  options: SubtreeOptions = {},
-): Promise<{ subtree: Subtree; snapshot: BaseSnapshot; elections: readonly Election[] }> {
-  const subtree = new Subtree(root, options);
-  const snapshot = await loadSnapshotFor(source, zxid, subtree.snapshotTarget());
+): Promise<{ snapshot: BaseSnapshot; elections: readonly Election[] }> {
+  const snapshot = await loadSnapshotFor(source, zxid, target.snapshotTarget());
   const range = { afterZxid: snapshot.zxid, throughZxid: zxid };
-  const encodedRoot = encodeRoot(root);
+  const encodedRoot = encodeRoot(target.root);
   const reader = new JuteReader();
   const { elections } = await replayRecords(source, range, ({ bytes, start, end }) => {
     if (startsWithPath.has(typeIn(bytes, start))) {
       const length = reader.reset(bytes, start + transactionBytesMin, end).readInt();
       if (!isEncodedInSubtree(bytes, reader.position, length, encodedRoot)) return;
     }
-    subtree.apply(decodeTransaction(bytes, start, end));
+    target.apply(decodeTransaction(bytes, start, end));
   });
-  return { subtree, snapshot, elections };
+  return { snapshot, elections };
 }
 
 /** Frequent transactions with one path. Outside of the subtree, they need not be decoded. */
@@ -56,168 +43,3 @@ const startsWithPath = new Set<number>([
   OpCode.setData,
   OpCode.delete,
 ]);
-
-/**
- * The znodes below a path. Each change overwrites its fields, so a replay over a fuzzy snapshot
- * ends in the exact state. The usage of quotas (`zookeeper_stats`) is not in the log, and is not
- * updated.
- */
-export class Subtree {
-  readonly root: string;
-  readonly #depth: number;
-  readonly #paths: ReadonlySet<string> | undefined;
-  readonly #bytesMax: number;
-  readonly #znodes = new Map<string, PastZnode>();
-  /**
-   * Paths by session, for a closeSession that lists none. Includes the children of kept znodes,
-   * because their deletion changes the parent's pzxid.
-   */
-  readonly #ephemerals = new Map<string, Set<string>>();
-  /** The session of each of these paths. */
-  readonly #owners = new Map<string, string>();
-  #bytes = 0;
-
-  constructor(root: string, options: SubtreeOptions = {}) {
-    this.root = root;
-    this.#paths = options.paths;
-    this.#depth = options.depth ?? Number.POSITIVE_INFINITY;
-    this.#bytesMax = options.bytesMax ?? archiveLimits.subtreeBytesMax;
-  }
-
-  /** Number of znodes; 0 when the root does not exist. */
-  get size(): number {
-    return this.#znodes.size;
-  }
-
-  /** Returns a znode. Later changes do not affect the result. */
-  get(path: string): PastZnode | undefined {
-    return this.#znodes.get(path);
-  }
-
-  /** Returns all znodes sorted by path, and therefore parents first. */
-  list(): PastZnode[] {
-    return [...this.#znodes.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
-  }
-
-  /** Returns a target that loads a snapshot into this subtree. */
-  snapshotTarget(): SnapshotTarget {
-    const onReset = () => {
-      for (const path of [...this.#znodes.keys(), ...this.#owners.keys()]) this.#remove(path);
-    };
-    const onZnode = (znode: PastZnode) => this.#put({ ...znode, data: copyOf(znode.data) });
-    return new SnapshotDecoder({ onReset, onZnode }, this.root, this.#depth + 1);
-  }
-
-  /** Applies the changes of a transaction that are in this subtree, and copies their data. */
-  apply(transaction: Transaction): void {
-    for (const change of transaction.changes) this.applyChange(change, transaction);
-    if (transaction.type !== OpCode.closeSession) return;
-    for (const path of this.#ephemerals.get(transaction.session) ?? []) {
-      this.#delete(path, transaction.zxid);
-    }
-  }
-
-  /** Applies one change of a transaction. */
-  applyChange(change: Change, stamp: Stamp): void {
-    if (!isInSubtree(change.path, this.root)) return;
-    const znode = this.#znodes.get(change.path);
-    if (change.type === 'create') {
-      this.#create(change, stamp);
-    } else if (change.type === 'delete') {
-      this.#delete(change.path, stamp.zxid);
-    } else if (znode !== undefined && change.type === 'set') {
-      const { data, version } = change;
-      this.#put({ ...znode, data: copyOf(data), version, mzxid: stamp.zxid, mtime: stamp.timeMs });
-    } else if (znode !== undefined && change.type === 'setAcl') {
-      this.#put({ ...znode, acl: change.acl, aversion: change.version });
-    }
-  }
-
-  #create(change: CreateChange, { zxid, timeMs }: Stamp): void {
-    const { path, acl, kind, owner, ttlMs, parentCreateCounter: counter } = change;
-    const parent = this.#znodes.get(parentOf(path));
-    if (parent !== undefined) {
-      const createCounter = counter === -1 ? parent.createCounter + 1 : counter;
-      if (createCounter > parent.createCounter)
-        this.#put({ ...parent, createCounter, pzxid: zxid });
-    }
-    this.#put({
-      path,
-      data: copyOf(change.data),
-      acl,
-      kind,
-      owner,
-      ttlMs,
-      czxid: zxid,
-      mzxid: zxid,
-      pzxid: zxid,
-      ctime: timeMs,
-      mtime: timeMs,
-      version: 0,
-      aversion: 0,
-      createCounter: 0,
-    });
-  }
-
-  #delete(path: string, zxid: Zxid): void {
-    const parent = this.#znodes.get(parentOf(path));
-    if (parent !== undefined && zxid > parent.pzxid) this.#put({ ...parent, pzxid: zxid });
-    this.#remove(path);
-  }
-
-  #put(znode: PastZnode): void {
-    const { path, owner } = znode;
-    this.#release(path);
-    const isKept = this.#isWanted(path);
-    if (isKept) {
-      this.#znodes.set(path, znode);
-      this.#bytes += estimatedBytes(znode);
-    }
-    if (owner !== null && (isKept || this.#znodes.has(parentOf(path)))) {
-      this.#owners.set(path, owner);
-      this.#ephemerals.set(owner, (this.#ephemerals.get(owner) ?? new Set<string>()).add(path));
-      if (!isKept) this.#bytes += path.length;
-    }
-    if (this.#bytes <= this.#bytesMax) return;
-    throw new SubtreeTooLargeError(
-      `${this.root} needs more than ${this.#bytesMax} bytes of memory. Choose a smaller subtree.`,
-    );
-  }
-
-  #isWanted(path: string): boolean {
-    if (this.#paths?.has(path) === false) return false;
-    return !Number.isFinite(this.#depth) || depthOf(path) - depthOf(this.root) <= this.#depth;
-  }
-
-  #remove(path: string): void {
-    this.#release(path);
-    this.#znodes.delete(path);
-  }
-
-  /** Takes the znode at a path out of the memory estimate and the list of its owner. */
-  #release(path: string): void {
-    const znode = this.#znodes.get(path);
-    if (znode !== undefined) this.#bytes -= estimatedBytes(znode);
-    const owner = this.#owners.get(path);
-    if (owner === undefined) return;
-    if (znode === undefined) this.#bytes -= path.length;
-    this.#owners.delete(path);
-    const owned = this.#ephemerals.get(owner);
-    owned?.delete(path);
-    if (owned?.size === 0) this.#ephemerals.delete(owner);
-  }
-}
-
-/** A subtree exceeds its limit of memory. */
-export class SubtreeTooLargeError extends ArchiveError {}
-
-/** Memory of the objects of a znode. */
-const overheadBytes = 500;
-
-function estimatedBytes({ path, data }: PastZnode): number {
-  return overheadBytes + path.length + (data?.length ?? 0);
-}
-
-function copyOf(data: Uint8Array | null): Uint8Array | null {
-  return data === null ? null : new Uint8Array(data);
-}

@@ -3,7 +3,7 @@ import { ArchiveError } from '../base/archive-error.ts';
 import { linkBetween } from '../base/gaps.ts';
 import { includes, type Point, type Stamp } from '../base/point.ts';
 import { requireElections } from './elections.ts';
-import { type Boundary, findBoundary } from './find-boundary.ts';
+import { type Boundary, describeStamp, findBoundary } from './find-boundary.ts';
 import { earlierLineHint, type Source } from './source.ts';
 
 /** A point in the history of a source. */
@@ -64,8 +64,4 @@ function describePoint(point: Point): string {
   if (point.kind === 'latest') return 'the latest state';
   if (point.kind === 'zxid' && point.zxid < 0) return 'a state before 0x0';
   return point.kind === 'zxid' ? formatZxid(point.zxid) : new Date(point.timeMs).toJSON();
-}
-
-function describeStamp({ zxid, timeMs }: Stamp): string {
-  return `${formatZxid(zxid)} (${new Date(timeMs).toJSON()})`;
 }

@@ -25,9 +25,10 @@ export interface SnapshotVisitor {
 
 /** Decodes the znodes of one subtree of a snapshot. All others are skipped without allocation. */
 export class SnapshotDecoder implements SnapshotTarget {
+  /** Levels below the root. A visitor may lower it. */
+  depth: number;
   readonly #visitor: SnapshotVisitor;
   readonly #root: Uint8Array;
-  readonly #depth: number;
   readonly #acls = new Map<number, readonly Acl[]>();
   readonly #reader = new JuteReader();
 
@@ -35,7 +36,7 @@ export class SnapshotDecoder implements SnapshotTarget {
   constructor(visitor: SnapshotVisitor, root = '/', depth: number = Number.POSITIVE_INFINITY) {
     this.#visitor = visitor;
     this.#root = encodeRoot(root);
-    this.#depth = depth;
+    this.depth = depth;
   }
 
   reset(): void {
@@ -95,7 +96,7 @@ export class SnapshotDecoder implements SnapshotTarget {
     if (!isEncodedInSubtree(bytes, start, length, root)) return false;
     let depth = 0;
     for (let i = root.length; i < length; i++) if (bytes[start + i] === slash) depth++;
-    return depth <= this.#depth;
+    return depth <= this.depth;
   }
 }
 

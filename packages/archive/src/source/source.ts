@@ -15,10 +15,24 @@ export interface Source {
   readonly readAhead?: number;
   /** Is told, and may throw, when a result depends on an election that nothing can verify. */
   readonly onUnverified?: (election: Election) => void;
+  /** The indexes of its logs, if it has any. */
+  readonly indexes?: SourceIndexes;
   /** Lists the snapshots, oldest first. */
   snapshots(): Promise<readonly SourceSnapshot[]>;
   /** Lists the logs, oldest first. They may overlap. */
   logs(): Promise<readonly SourceLog[]>;
+}
+
+/** Tells about logs without reading them. */
+export interface SourceIndexes {
+  /** Returns undefined if no index has the answer. */
+  timesOf(log: SourceLog, file: LogSource): LogTimes | undefined;
+}
+
+/** The range of the times in a log, ms since 1970. They need not ascend. */
+export interface LogTimes {
+  readonly earliestMs: number;
+  readonly latestMs: number;
 }
 
 /** A file of a source. */
@@ -34,6 +48,8 @@ export interface SourceFile extends DataFile {
 export interface SourceLog extends SourceFile {
   /** Only in a store: its chain leads from this zxid through this log. */
   readonly previousZxid?: Zxid;
+  /** Only in a store: its first transaction is from before this time, ms since 1970. */
+  readonly beginsBeforeMs?: number;
   /** Whether it is the newest log of a server: the only one that a crash can leave torn. */
   readonly isNewest?: boolean;
 }

@@ -1,8 +1,9 @@
 import type { Zxid } from '@meerkat/protocol';
 import { requireSoundSnapshot } from './digests.ts';
 import { requireElections } from './elections.ts';
-import { replaySubtree, type Subtree, type SubtreeOptions } from './replay-subtree.ts';
+import { type ReplayTarget, replaySubtree } from './replay-subtree.ts';
 import type { Source } from './source.ts';
+import { Subtree, type SubtreeOptions } from './subtree-state.ts';
 
 /**
  * Returns a subtree as it was after a transaction. The rest of the tree is never in memory. The
@@ -17,8 +18,18 @@ export async function subtreeAt(
   zxid: Zxid,
   options: SubtreeOptions = {},
 ): Promise<Subtree> {
-  const { subtree, snapshot, elections } = await replaySubtree(source, root, zxid, options);
+  const subtree = new Subtree(root, options);
+  await replayChecked(source, subtree, zxid);
+  return subtree;
+}
+
+/** Like `subtreeAt`, for any target. */
+export async function replayChecked(
+  source: Source,
+  target: ReplayTarget,
+  zxid: Zxid,
+): Promise<void> {
+  const { snapshot, elections } = await replaySubtree(source, target, zxid);
   await requireSoundSnapshot(source, snapshot);
   await requireElections(source, elections);
-  return subtree;
 }

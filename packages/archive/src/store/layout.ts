@@ -45,3 +45,8 @@ export function dayName(timeMs: number): string {
   const clampedMs = Math.min(Math.max(timeMs, 0), Date.UTC(9999, 0));
   return new Date(clampedMs).toISOString().slice(0, 10);
 }
+
+/** Returns the end of the day in the key of a segment, ms since 1970. */
+export function dayEndOf(key: string): number {
+  return Date.parse(key.split('/').at(-2) ?? '') + 86_400_000;
+}

@@ -3,6 +3,7 @@ import { asZxid, counterOf } from '@meerkat/protocol';
 import { backupLimits } from '../base/limits.ts';
 import { memoryFile } from '../base/memory-file.ts';
 import type { Source, SourceLog, SourceSnapshot } from '../source/source.ts';
+import { dayEndOf } from './layout.ts';
 import type { Line, Range } from './line.ts';
 import type { Chunks } from './ports.ts';
 
@@ -45,7 +46,7 @@ async function* logsOf(address: string, range: Range): AsyncGenerator<SourceLog>
     // A prune may have removed the segments before the first one.
     const oldestZxid = asZxid(Math.min(range.fullBackups[0]?.zxid ?? 0, zxid - 1));
     const previousZxid = previousKey === null ? oldestZxid : range.chain.baseZxid;
-    yield { ...fileOf(address, key), zxid, previousZxid, open };
+    yield { ...fileOf(address, key), zxid, previousZxid, beginsBeforeMs: dayEndOf(key), open };
     lastKey = key;
   }
 }

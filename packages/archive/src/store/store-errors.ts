@@ -1,5 +1,5 @@
 import { errorText } from '@meerkat/protocol';
-import { ArchiveError } from '../base/archive-error.ts';
+import { ArchiveError, DamagedFileError } from '../base/archive-error.ts';
 
 /** A store did not answer, or has refused a request. Another attempt may succeed. */
 export class StoreError extends ArchiveError {
@@ -18,7 +18,7 @@ export class StoreError extends ArchiveError {
 }
 
 /** An object is missing, or differs from the one that was stored. */
-export class DamagedObjectError extends ArchiveError {
+export class DamagedObjectError extends DamagedFileError {
   readonly key: string;
 
   constructor(address: string, key: string, cause: unknown) {

@@ -40,6 +40,10 @@ export class LogDirectory {
     return memoryFile(this.bytesOf(path)).openForReading(path, 'none');
   }
 
+  freeBytes(): number {
+    return Infinity;
+  }
+
   makeDirectory(): void {}
 
   replaceSmallFile(path: string, bytes: Uint8Array): void {

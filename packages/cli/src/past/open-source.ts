@@ -1,13 +1,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ArchiveError, folderSource, type Source } from '@meerkat/archive';
+import { setImmediate } from 'node:timers/promises';
+import { ArchiveError, folderSource, type Source, setPacer } from '@meerkat/archive';
 import { versionDirectory } from '@meerkat/engine';
 import { readConfigurationInForce } from '../machine/configuration-in-force.ts';
+import { openIndexes } from './open-indexes.ts';
 import { isStore, namedSource, openLine } from './open-repository.ts';
 import { diskOf } from './owned-files.ts';
 
 /**
- * Opens the value of `--source`.
+ * Opens the value of `--source`. From then on, reading gives way to the event loop, since the
+ * command may have a session.
  *
  * @param keyFile default: `MEERKAT_KEY_FILE`
  * @throws ArchiveError when there is none, or it does not exist
@@ -19,8 +22,12 @@ export async function openSource(place: string | undefined, keyFile?: string): P
         'or set MEERKAT_STORE.',
     );
   }
+  setPacer({ nowMs: () => performance.now(), pause: () => setImmediate() });
   if (isStore(place)) return namedSource(await openLine(place, keyFile));
-  return folderSource(diskOf(place), dataFolders(place));
+  const disk = diskOf(place);
+  const source = folderSource(disk, dataFolders(place));
+  const { dataLogDir } = source;
+  return dataLogDir ? { ...source, indexes: openIndexes(dataLogDir, disk) } : source;
 }
 
 /**

@@ -3,21 +3,24 @@ import {
   type Disk,
   DiskError,
   historyDirectory,
+  indexFileName,
   type LogSource,
   recordHeadBytes,
   transactionBytesMin,
   versionDirectory,
 } from '@meerkat/engine';
 import { JuteError } from '@meerkat/protocol';
-import type { SourceLog } from '../../source/source.ts';
-import { encodeIndex, IndexFile } from './index-file.ts';
+import { archiveLimits } from '../../base/limits.ts';
+import type { LogTimes, SourceIndexes, SourceLog } from '../../source/source.ts';
+import type { PathVisitor } from './changed-paths.ts';
+import { IndexBuilder, IndexFile } from './index-file.ts';
 import { type LogLayout, type ScannedLog, scanLog } from './scan-log.ts';
 
 /**
  * The index files in `<dataLogDir>/history`. They are derived from the logs, so one that is
  * missing, damaged or outdated, or that cannot be written, only makes a query slower.
  */
-export class IndexFolder {
+export class IndexFolder implements SourceIndexes {
   readonly #disk: IndexDisk;
   readonly #dataLogDir: string;
   readonly #folder: string;
@@ -45,37 +48,56 @@ export class IndexFolder {
     });
   }
 
-  /** Writes the index of a closed log, if that is possible. */
-  save(log: SourceLog, file: LogSource, scanned: ScannedLog): void {
-    if (!this.#isWritable || !this.#isLocal(log) || scanned.damage !== null) return;
+  timesOf(log: SourceLog, file: LogSource): LogTimes | undefined {
+    return this.load(log, file)?.times;
+  }
+
+  /** Like `scanLog`, for a closed log. Also writes its index, if that is possible. */
+  async scan(log: SourceLog, file: LogSource, visit: PathVisitor): Promise<ScannedLog> {
+    if (!this.#canWrite(log)) return scanLog(log, file, visit);
+    const builder = new IndexBuilder();
+    const scanned = await scanLog(log, file, (bytes, start, length, record) => {
+      builder.add(bytes, start, length, record);
+      visit(bytes, start, length, record);
+    });
+    if (scanned.damage !== null) return scanned;
     unlessUnusable(() => {
-      const bytes = encodeIndex(scanned, fingerprintOf(log, file, scanned.layout));
+      const bytes = builder.finish(scanned, fingerprintOf(log, file, scanned.layout));
+      if (bytes === null) return;
       this.#disk.makeDirectory(this.#folder);
       this.#disk.replaceSmallFile(this.#pathOf(log), bytes);
     });
+    return scanned;
   }
 
   /**
-   * Scans a closed log and saves its index.
+   * Writes the index of a closed log, if that is possible.
    *
    * @throws ArchiveError or DiskError when the log cannot be read
    */
   async build(log: SourceLog): Promise<void> {
-    if (!this.#isWritable) return;
-    const file = await log.open();
-    this.save(log, file, scanLog(log, file));
+    if (this.#canWrite(log)) await this.scan(log, await log.open(), () => {});
   }
 
   /** Removes the files of all other logs. The purge of a Java server leaves them behind. */
   keepOnly(logs: readonly SourceLog[]): void {
     if (!this.#isWritable) return;
-    const kept = new Set(logs.filter((log) => this.#isLocal(log)).map(indexFileName));
+    const kept = new Set(
+      logs.filter((log) => this.#isLocal(log)).map(({ zxid }) => indexFileName(zxid)),
+    );
     unlessUnusable(() => {
       for (const name of this.#disk.list(this.#folder)) {
         const index = /^index\.[0-9a-f]+/.exec(name)?.[0];
         if (index !== undefined && !kept.has(index)) this.#disk.remove(`${this.#folder}/${name}`);
       }
     });
+  }
+
+  /** The last space of a disk is for the log. */
+  #canWrite(log: SourceLog): boolean {
+    if (!this.#isWritable || !this.#isLocal(log)) return false;
+    const freeBytes = unlessUnusable(() => this.#disk.freeBytes(this.#dataLogDir)) ?? 0;
+    return freeBytes >= archiveLimits.indexDiskFreeBytesMin;
   }
 
   /** The path of a store may start with `dataLogDir` too. */
@@ -85,13 +107,13 @@ export class IndexFolder {
   }
 
   #pathOf(log: SourceLog): string {
-    return `${this.#folder}/${indexFileName(log)}`;
+    return `${this.#folder}/${indexFileName(log.zxid)}`;
   }
 }
 
 /** The methods of a disk that index files need. */
 export type IndexDisk = LogSource &
-  Pick<Disk, 'list' | 'makeDirectory' | 'replaceSmallFile' | 'remove'>;
+  Pick<Disk, 'list' | 'freeBytes' | 'makeDirectory' | 'replaceSmallFile' | 'remove'>;
 
 /** Runs an action on an index file. Returns undefined if the disk fails or the file is damaged. */
 export function unlessUnusable<Result>(action: () => Result): Result | undefined {
@@ -101,10 +123,6 @@ export function unlessUnusable<Result>(action: () => Result): Result | undefined
     if (error instanceof DiskError || error instanceof JuteError) return undefined;
     throw error;
   }
-}
-
-function indexFileName(log: SourceLog): string {
-  return `index.${log.zxid.toString(16)}`;
 }
 
 /**

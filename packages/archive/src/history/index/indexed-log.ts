@@ -1,11 +1,14 @@
 import { LogFileReader, type LogSource } from '@meerkat/engine';
-import { formatZxid } from '@meerkat/protocol';
+import { assert, formatZxid } from '@meerkat/protocol';
 import { ArchiveError } from '../../base/archive-error.ts';
 import { archiveLimits } from '../../base/limits.ts';
 import { memoryFile } from '../../base/memory-file.ts';
-import { decodeTransaction, type Transaction } from '../../base/transaction.ts';
+import { encodeRoot, isEncodedInSubtree } from '../../base/paths.ts';
+import { isPauseDue, pause } from '../../base/pauses.ts';
+import { decodeTransaction, pathAt, type Transaction } from '../../base/transaction.ts';
 import type { SourceLog } from '../../source/source.ts';
-import { IndexFile } from './index-file.ts';
+import type { PathVisitor } from './changed-paths.ts';
+import type { IndexFile } from './index-file.ts';
 import { type IndexFolder, unlessUnusable } from './index-folder.ts';
 import type { PathSelection } from './path-selection.ts';
 import { type LogLayout, recordsPerOffset, type ScannedLog, scanLog } from './scan-log.ts';
@@ -13,12 +16,15 @@ import { type LogLayout, recordsPerOffset, type ScannedLog, scanLog } from './sc
 /** File offsets: of a record, and behind it or a later one. */
 type Range = readonly [start: number, end: number];
 
-/** Finds and reads the records of one log by path. Scans the log unless it has a valid index. */
+/** Finds and reads the records of one log by path. Without a valid index, it scans the log. */
 export class IndexedLog {
   readonly #log: SourceLog;
   readonly #file: LogSource;
-  readonly #folder: IndexFolder | undefined;
-  #index: IndexFile | ScannedLog;
+  /** Until the first scan. */
+  #folder: IndexFolder | undefined;
+  #index: IndexFile | undefined;
+  /** The first scan. Records that are appended later are not part of the search. */
+  #scanned: ScannedLog | undefined;
   /** The records between two offsets of the layout that were read last, by zxid. */
   #bodies = new Map<number, Uint8Array>();
   /** The same for records that are too large to keep together: only their places. */
@@ -29,26 +35,26 @@ export class IndexedLog {
     this.#log = log;
     this.#file = file;
     this.#folder = folder;
-    this.#index = folder?.load(log, file) ?? this.#scan();
+    this.#index = folder?.load(log, file);
   }
 
+  /** Is known after `find`. */
   get layout(): LogLayout {
-    return this.#index.layout;
+    const known = this.#scanned ?? this.#index;
+    assert(known !== undefined, 'a log is searched before it is read');
+    return known.layout;
   }
 
   /** The reason why the log cannot be read beyond its layout. */
   get damage(): ArchiveError | null {
-    return this.#index instanceof IndexFile ? null : this.#index.damage;
+    return this.#scanned?.damage ?? null;
   }
 
-  /** Returns the numbers of the records that name selected paths, in any order. */
-  find(selection: PathSelection): Set<number> {
-    const index = this.#index;
-    if (!(index instanceof IndexFile)) return select(index.recordsByPath, selection);
-    const records = unlessUnusable(() => select(index.entries(selection), selection));
-    if (records !== undefined) return records;
-    this.#index = this.#scan();
-    return this.find(selection);
+  /** Returns the ascending numbers of the records that name selected paths, or are bare closes. */
+  async find(selection: PathSelection): Promise<Uint32Array> {
+    const records = (await this.#lookUp(selection)) ?? (await this.#scan(selection));
+    const all = Uint32Array.from(records.concat(this.layout.bareCloses)).sort();
+    return all.filter((record, at) => record !== all[at - 1]);
   }
 
   /** @throws ArchiveError when the record is damaged, or no longer there */
@@ -97,20 +103,34 @@ export class IndexedLog {
     return bodies;
   }
 
-  #scan(): ScannedLog {
-    const scanned = scanLog(this.#log, this.#file);
-    this.#folder?.save(this.#log, this.#file, scanned);
-    return scanned;
+  /** Returns undefined without an index, or if that turns out to be damaged. */
+  async #lookUp(selection: PathSelection): Promise<number[] | undefined> {
+    const entries = this.#index?.entries(selection);
+    if (entries === undefined) return undefined;
+    const selected: number[] = [];
+    for (;;) {
+      const entry = unlessUnusable(() => entries.next());
+      if (entry === undefined) return undefined;
+      if (entry.done) return selected;
+      const [path, records] = entry.value;
+      if (!selection.has(path)) continue;
+      for (const record of records) if (record !== selected.at(-1)) selected.push(record);
+      if (isPauseDue()) await pause();
+    }
   }
-}
 
-function select(
-  entries: Iterable<readonly [string, readonly number[]]>,
-  selection: PathSelection,
-): Set<number> {
-  const selected = new Set<number>();
-  for (const [path, records] of entries) {
-    if (selection.has(path)) for (const record of records) selected.add(record);
+  async #scan(selection: PathSelection): Promise<number[]> {
+    const [log, file, folder] = [this.#log, this.#file, this.#folder];
+    const root = encodeRoot(selection.root);
+    const selected: number[] = [];
+    const visit: PathVisitor = (bytes, start, length, record) => {
+      if (record === selected.at(-1) || !isEncodedInSubtree(bytes, start, length, root)) return;
+      if (selection.has(pathAt(bytes, start, length))) selected.push(record);
+    };
+    const scanned = await (folder?.scan(log, file, visit) ?? scanLog(log, file, visit));
+    this.#scanned ??= scanned;
+    this.#index = folder?.load(log, file);
+    this.#folder = undefined;
+    return selected;
   }
-  return selected;
 }

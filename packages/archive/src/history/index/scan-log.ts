@@ -1,29 +1,28 @@
-import {
-  hasPathList,
-  LogFileReader,
-  type LogSource,
-  transactionBytesMin,
-  typeIn,
-} from '@meerkat/engine';
-import { JuteError, JuteReader, OpCode } from '@meerkat/protocol';
-import { ArchiveError } from '../../base/archive-error.ts';
-import { archiveLimits } from '../../base/limits.ts';
-import { decodeTransaction, readPath } from '../../base/transaction.ts';
-import { damageAtEnd, damagedLog, type LogRecord } from '../../source/read-records.ts';
-import type { SourceLog } from '../../source/source.ts';
+import { LogFileReader, type LogSource, timeIn } from '@meerkat/engine';
+import { JuteError } from '@meerkat/protocol';
+import type { ArchiveError } from '../../base/archive-error.ts';
+import { isPauseDue, pause } from '../../base/pauses.ts';
+import { beginPhase } from '../../base/phases.ts';
+import { damageAtEnd, damagedLog } from '../../source/read-records.ts';
+import type { LogTimes, SourceLog } from '../../source/source.ts';
+import { type PathVisitor, visitPaths } from './changed-paths.ts';
 
 /**
- * Reads a log and returns its index. A record that repeats a zxid is left out, and has no number.
+ * Passes each changed path of a log to `visit`, and keeps none. A record that repeats a zxid is
+ * left out, and has no number.
  *
- * @throws ArchiveError when a record cannot be decoded, or the log has too many paths
+ * @throws ArchiveError when a record cannot be decoded
  */
-export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
-  const recordsByPath = new Map<string, number[]>();
+export async function scanLog(
+  log: SourceLog,
+  file: LogSource,
+  visit: PathVisitor,
+): Promise<ScannedLog> {
   const runs: { -readonly [Field in keyof Run]: number }[] = [];
   const offsets: number[] = [];
   const bareCloses: number[] = [];
-  const body = new JuteReader();
-  let lastOffset = 0;
+  let [lastOffset, earliestMs, latestMs] = [0, Infinity, -Infinity];
+  const advance = beginPhase({ name: `Searching ${log.name}`, unit: 'transaction' });
   const reader = new LogFileReader(file, log.path);
   try {
     for (let record = 0; reader.next(); ) {
@@ -34,19 +33,16 @@ export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
       else runs.push({ firstRecord: record, firstZxid: zxid, lastZxid: zxid });
       if (record % recordsPerOffset === 0) offsets.push(reader.offset);
       lastOffset = reader.offset;
-      const paths = changedPaths(reader, body);
-      if (paths === null) bareCloses.push(record);
-      for (const path of paths ?? []) {
-        const records = recordsByPath.get(path);
-        if (records === undefined) recordsByPath.set(path, [record]);
-        else records.push(record);
-      }
-      if (recordsByPath.size > archiveLimits.indexedPathsMax) throw tooManyPaths(log);
-      record++;
+      const timeMs = timeIn(reader.bytes, reader.start);
+      earliestMs = Math.min(earliestMs, timeMs);
+      latestMs = Math.max(latestMs, timeMs);
+      if (!visitPaths(reader, record, visit)) bareCloses.push(record);
+      if (++record % recordsPerOffset === 0) advance(recordsPerOffset);
+      if (isPauseDue()) await pause();
     }
     offsets.push(reader.offset);
     const layout = { runs, offsets, lastOffset, bareCloses };
-    return { layout, recordsByPath, damage: damageAtEnd(log, file, reader) };
+    return { layout, times: { earliestMs, latestMs }, damage: damageAtEnd(log, file, reader) };
   } catch (error) {
     throw error instanceof JuteError ? damagedLog(log, reader, error.message) : error;
   } finally {
@@ -54,11 +50,10 @@ export function scanLog(log: SourceLog, file: LogSource): ScannedLog {
   }
 }
 
-/** The index of a log in memory. */
+/** The facts about a log, apart from its paths. */
 export interface ScannedLog {
   readonly layout: LogLayout;
-  /** The numbers of the records that change a path, ascending. */
-  readonly recordsByPath: ReadonlyMap<string, readonly number[]>;
+  readonly times: LogTimes;
   /** The reason why the rest of the log cannot be read. */
   readonly damage: ArchiveError | null;
 }
@@ -83,27 +78,3 @@ export interface Run {
 
 /** Part of the format of index files. */
 export const recordsPerOffset = 64;
-
-/** Returns null for a closeSession without a list of paths. */
-function changedPaths({ bytes, start, end }: LogRecord, body: JuteReader): string[] | null {
-  const type = typeIn(bytes, start);
-  body.reset(bytes, start + transactionBytesMin, end);
-  if (typesWithPathFirst.has(type)) return [readPath(body)];
-  if (type === OpCode.closeSession && !hasPathList(body)) return null;
-  return decodeTransaction(bytes, start, end).changes.map(({ path }) => path);
-}
-
-/** The frequent transactions, which need not be decoded. */
-const typesWithPathFirst = new Set<number>([
-  OpCode.setData,
-  OpCode.create,
-  OpCode.create2,
-  OpCode.delete,
-]);
-
-function tooManyPaths(log: SourceLog): ArchiveError {
-  return new ArchiveError(
-    `Cannot index ${log.path}: it has more than ${archiveLimits.indexedPathsMax} paths. ` +
-      'Search it with "meerkat log --path".',
-  );
-}

@@ -1,7 +1,7 @@
 import {
   ArchiveError,
   decodeTransaction,
-  findBoundary,
+  findListEnd,
   openAhead,
   openLogFile,
   pointBefore,
@@ -48,8 +48,8 @@ function openFile(path: string): LogFile {
 async function* logsOf(source: Source, { from, to }: LogFilters): AsyncGenerator<LogFile> {
   const all = await source.logs();
   if (all.length === 0) throw new ArchiveError(`${source.name} has no logs. Check the path.`);
-  const before = from && (await findBoundary(source, pointBefore(from))).lastIn;
-  const after = to && (await findBoundary(source, to)).firstOut;
+  const before = from && (await findListEnd(source, pointBefore(from), 'from')).lastIn;
+  const after = to && (await findListEnd(source, to, 'to')).firstOut;
   const logs = (before ? logsFrom(all, before.zxid) : all).filter(
     ({ zxid }) => !after || zxid < after.zxid,
   );

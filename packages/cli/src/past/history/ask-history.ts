@@ -16,6 +16,8 @@ import { dataDiff } from './data-diff.ts';
 export interface AskedFilter extends ChangeFilter {
   readonly fold?: boolean;
   readonly limit?: number | undefined;
+  /** Later changes than this many are not needed. A member of 0.7.0 lists them all the same. */
+  readonly oldest?: number | undefined;
   readonly full?: boolean;
 }
 
@@ -31,9 +33,9 @@ export async function askHistory(
   path: string,
   options: AskedFilter,
 ): Promise<Changes> {
-  const { recursive, fold, session, only, limit = Infinity, from, to } = options;
+  const { recursive, fold, session, only, limit = Infinity, oldest, from, to } = options;
   const filter = { path, recursive, fold, session, only: only?.join(), from: bound(from) };
-  const query = { ...filter, limit: Math.min(limit, apiLimits.changesPageMax) };
+  const query = { ...filter, oldest, limit: Math.min(limit, apiLimits.changesPageMax) };
   const first = await pageOf(members.client, { ...query, to: bound(to) });
   return changesFrom(first, members, query, options.full);
 }
@@ -44,7 +46,8 @@ export async function askDiff(
   path: string,
   options: AskedFilter,
 ): Promise<(DescribedChange | ExplainedGap)[]> {
-  const filter = { ...options, only: ['create', 'set', 'delete'], limit: undefined } as const;
+  const only = ['create', 'set', 'delete'] as const;
+  const filter = { ...options, only, limit: undefined, oldest: options.limit };
   const changes: (DescribedChange | ExplainedGap)[] = [];
   let bytes = 0;
   for await (const each of await askHistory(members, path, filter)) {

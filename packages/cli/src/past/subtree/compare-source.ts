@@ -60,8 +60,10 @@ export async function doubtAbout(
 
 /** The files of a running member have logged the session of this very command. */
 async function hasSession(source: Source, { sessionId }: ZooKeeper): Promise<boolean> {
+  const id = Buffer.alloc(8);
+  id.writeBigInt64BE(sessionId);
   const isOwn = ({ bytes, start }: LogRecord): boolean =>
-    new DataView(bytes.buffer, bytes.byteOffset + start).getBigInt64(0) === sessionId;
+    id.every((byte, at) => bytes[start + at] === byte);
   const newest = (await source.logs()).slice(-1);
   return (await lastRecordThrough(newest, Number.POSITIVE_INFINITY, isOwn)) !== null;
 }

@@ -24,3 +24,8 @@ export function authorsFileName(zxid: number): string {
 export function leaderFileName(epoch: number): string {
   return `leader.${epoch.toString(16)}`;
 }
+
+/** Returns the file with the index of a log: `index.<hex zxid in the name of the log>`. */
+export function indexFileName(logZxid: number): string {
+  return `index.${logZxid.toString(16)}`;
+}

@@ -53,12 +53,27 @@ export function readSnapshot(
   itemBytesMax: number,
   limits: Thresholds = defaultThresholds,
 ): LoadedSnapshot | SnapshotDamage {
+  const steps = readSnapshotInSteps(disk, file, target, itemBytesMax, limits);
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
+
+/** Like `readSnapshot`, and yields after each window of the file. */
+export function* readSnapshotInSteps(
+  disk: Pick<Disk, 'openForReading'>,
+  file: DataFile,
+  target: SnapshotTarget,
+  itemBytesMax: number,
+  limits: Thresholds = defaultThresholds,
+): Generator<void, LoadedSnapshot | SnapshotDamage> {
   let input: SnapshotInput | null = null;
   try {
     const readable = disk.openForReading(file.path, compressionOf(file.name));
     try {
       input = new SnapshotInput(readable, itemBytesMax, limits.readWindowBytes);
-      return new SnapshotReader(input, target).read(file.zxid);
+      return yield* new SnapshotReader(input, target).read(file.zxid);
     } finally {
       readable.close();
     }
@@ -99,9 +114,9 @@ class SnapshotReader {
     this.#target = target;
   }
 
-  read(zxid: Zxid): LoadedSnapshot {
+  *read(zxid: Zxid): Generator<void, LoadedSnapshot> {
     this.#readHeader();
-    const { sessionCount, nodeCount } = this.#readBody();
+    const { sessionCount, nodeCount } = yield* this.#readBody();
     if (!this.#passSeal(0)) throw new JuteError('The checksum of the snapshot is wrong');
     const { digest, last } = this.#readTail();
     const covered = last ?? (digest === null ? zxid : Math.max(zxid, digest.zxid));
@@ -123,7 +138,7 @@ class SnapshotReader {
   }
 
   /** Reads sessions, ACLs and znodes. */
-  #readBody(): SnapshotBody {
+  *#readBody(): Generator<void, SnapshotBody> {
     const input = this.#input;
     const body = new SnapshotBody(this.#target, input.itemBytesMax);
     for (;;) {
@@ -133,6 +148,7 @@ class SnapshotReader {
         input.position = body.position;
       }
       if (body.isDone) return body;
+      yield;
       input.need(body.neededBytes);
     }
   }

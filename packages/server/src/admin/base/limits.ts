@@ -139,10 +139,18 @@ export const adminLimits = {
   logSearchesMax: 16,
   /** Number of changes after which a search ends. */
   logMatchesMax: 100_000,
-  /** Estimated memory of a past znode with its children and their data: about 200,000 of them. */
+  /** Estimated memory of the names of a past znode's children: about a million of them. */
   pastLevelBytesMax: 134_217_728,
   /** Memory of the past znodes and names that are kept for further requests. */
   keptLevelsBytesMax: 16_777_216,
+  /** Time between two looks for closed logs without an index, ms. */
+  indexIntervalMs: 30_000,
+  /** A round of indexing begins no further log after this time, ms. */
+  indexRoundMs: 2000,
+  /** The pause after a round is at least this many times as long as the round. */
+  indexPauseFactor: 20,
+  /** A round begins only if this much memory is free. */
+  indexMemoryBytes: 100_000_000,
   /** Time for reading one past state, ms. */
   pastQueryMsMax: 120_000,
   /** Time without queries after which the thread for past states ends, ms. */

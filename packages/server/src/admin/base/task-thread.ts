@@ -11,7 +11,7 @@ export class TaskThread {
 
   /** @param program one of the `imports` of package.json */
   constructor(
-    program: '#copy-worker' | '#past-worker',
+    program: '#copy-worker' | '#index-worker' | '#past-worker',
     memory: SecondTree,
     options: WorkerOptions,
   ) {

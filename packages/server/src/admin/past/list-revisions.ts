@@ -6,12 +6,15 @@ import {
   type Fold,
   foldDeletions,
   type Gap,
+  type HistoryQuery,
   historyQuery,
   isGap,
   isSelected,
   isStartOfHistory,
+  type LogSearch,
   type Revision,
   revisions,
+  selectPaths,
   withoutData,
 } from '@meerkat/archive';
 import { maskedEntry } from '@meerkat/engine';
@@ -25,6 +28,7 @@ export interface RevisionsRequest extends ChangeFilter {
   readonly path: string;
   readonly fold: boolean;
   readonly limit: number;
+  readonly oldest?: number;
 }
 
 /** Revisions without their authors, newest first. */
@@ -46,9 +50,10 @@ export async function listRevisions(
   const wanted = await historyQuery(source, request.path, request);
   const afterZxid = Math.max(wanted.afterZxid, reach.afterZxid);
   const throughZxid = Math.min(wanted.throughZxid, reach.throughZxid);
-  const query = { ...wanted, afterZxid, throughZxid, newestFirst: true };
-  const compared = request.only?.includes('set') === false ? [] : (['set'] as const);
   const search = await files.search();
+  const range = { ...wanted, afterZxid, throughZxid };
+  const query = { ...range, throughZxid: await endOf(search, range, request), newestFirst: true };
+  const compared = request.only?.includes('set') === false ? [] : (['set'] as const);
   const all = revisions(search, query, compared, adminLimits.oldDataBytesMax);
   const list: RevisionList = { revisions: [], nextZxid: null, missing: null };
   const page = { list, bytes: 0 };
@@ -78,6 +83,24 @@ export async function listRevisions(
   const isHidden = afterZxid > wanted.afterZxid && (await files.hides(reach));
   if (isHidden && list.nextZxid === null) list.missing = { beforeZxid: afterZxid + 1, isHidden };
   return list;
+}
+
+/** Returns the last zxid of a list. Its oldest changes are those after the last gap. */
+async function endOf(
+  search: LogSearch,
+  range: Required<Omit<HistoryQuery, 'newestFirst'>>,
+  request: RevisionsRequest,
+): Promise<number> {
+  let left = request.oldest;
+  if (left === undefined) return range.throughZxid;
+  let { afterZxid } = range;
+  for await (const result of search.find({ ...range, paths: selectPaths(new Set()) }))
+    if (isGap(result)) afterZxid = result.beforeZxid - 1;
+  for await (const result of revisions(search, { ...range, afterZxid })) {
+    if (!isGap(result) && isSelected(result, request) && --left === 0)
+      return result.transaction.zxid;
+  }
+  return range.throughZxid;
 }
 
 /** Counts the data before it is folded, because a fold keeps the changes in between in memory. */

@@ -17,18 +17,19 @@ export class PastFiles {
   constructor({ dataDir, dataLogDir }: PastFolders, onAccess?: () => void) {
     const disk = new NodeDisk(onAccess, onAccess);
     const snapshots = resolve(dataDir, versionDirectory);
+    this.indexes = new IndexFolder(disk, resolve(dataLogDir), 'write');
     this.source = {
       ...folderSource(disk, { snapshots, logs: resolve(dataLogDir, versionDirectory) }),
       name: "this member's log",
+      indexes: this.indexes,
       onUnverified: ({ firstZxid }) => {
         this.unverifiedZxid = firstZxid;
       },
     };
-    this.indexes = new IndexFolder(disk, resolve(dataLogDir), 'read');
   }
 
   search(): Promise<LogSearch> {
-    return LogSearch.open(this.source, this.indexes);
+    return LogSearch.open(this.source);
   }
 
   /** Whether the logs have transactions from before a reach. */

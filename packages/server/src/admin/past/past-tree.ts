@@ -89,9 +89,17 @@ export class PastTree {
   }
 
   async #load(path: string, { head, zxid }: CommittedPoint): Promise<PastLevel | null> {
-    const key = `${head.generation} ${zxid} ${path}`;
-    const kept = this.#kept.get(key);
-    const level = kept ? kept.level : await this.#past.ask('pastLevel', path, zxid);
+    const keyOf = (each: string) => `${head.generation} ${zxid} ${each}`;
+    const kept = this.#kept.get(keyOf(path));
+    const [level = null, ...below] = kept
+      ? [kept.level]
+      : await this.#past.ask('pastLevels', path, zxid);
+    for (const each of below) if (each) this.#keep(keyOf(each.znode.path), each);
+    this.#keep(keyOf(path), level);
+    return level;
+  }
+
+  #keep(key: string, level: PastLevel | null): void {
     const bytes = key.length + estimatedBytes(level);
     if (!this.#kept.delete(key)) this.#keptBytes += bytes;
     for (const [oldKey, old] of this.#kept) {
@@ -100,7 +108,6 @@ export class PastTree {
       this.#keptBytes -= old.bytes;
     }
     this.#kept.set(key, { level, bytes });
-    return level;
   }
 }
 

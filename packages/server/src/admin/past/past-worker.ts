@@ -1,14 +1,15 @@
 /** The program of the thread that reads whole snapshots and logs, for one request at a time. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import {
+  AmbiguousTimeError,
   ArchiveError,
   dataBefore,
-  type PastZnode,
+  type Level,
+  levelsAt,
   type Point,
   type ResolvedPoint,
   resolvePoint,
   SubtreeTooLargeError,
-  subtreeAt,
   type Value,
 } from '@meerkat/archive';
 import { DiskError } from '@meerkat/engine';
@@ -46,16 +47,8 @@ export interface Verification {
   readonly unverifiedZxid: number | null;
 }
 
-/** A znode and its children, in a form that is copied quickly. */
-export interface PastLevel extends Verification {
-  readonly znode: PastZnode;
-  /** The sorted names, each followed by a slash. */
-  readonly names: string;
-  /** 1 for each child that is ephemeral, else 0. */
-  readonly ephemerals: Uint8Array;
-  /** 1 for each child that has had children, else 0. */
-  readonly parents: Uint8Array;
-}
+/** A znode and its children. */
+export type PastLevel = Level & Verification;
 
 const settings = workerData as PastSettings;
 const memory = new ProcessMemory(settings.memoryLimitBytes);
@@ -67,22 +60,10 @@ const answers = {
     return { ...(await resolvePoint(source, point)), unverifiedZxid: files.unverifiedZxid };
   },
 
-  /** Null if the znode did not exist. Fails with `tooLarge` beyond `pastLevelBytesMax`. */
-  async pastLevel(path: string, zxid: number): Promise<PastLevel | null> {
-    const options = { depth: 1, bytesMax: adminLimits.pastLevelBytesMax };
-    const [znode, ...children] = (await subtreeAt(source, path, asZxid(zxid), options)).list();
-    if (znode?.path !== path) return null;
-    const nameStart = path === '/' ? 1 : path.length + 1;
-    return {
-      znode,
-      unverifiedZxid: files.unverifiedZxid,
-      names: children.map((child) => `${child.path.slice(nameStart)}/`).join(''),
-      ephemerals: Uint8Array.from(children, ({ kind }) => Number(kind === 'ephemeral')),
-      // The server makes the children of /zookeeper without counting them.
-      parents: Uint8Array.from(children, (child) =>
-        Number(child.createCounter !== 0 || child.path === '/zookeeper'),
-      ),
-    };
+  /** See `levelsAt`. Fails with `tooLarge` beyond `pastLevelBytesMax`. */
+  async pastLevels(path: string, zxid: number): Promise<PastLevel[]> {
+    const levels = await levelsAt(source, path, asZxid(zxid), adminLimits.pastLevelBytesMax);
+    return levels.map((level) => ({ ...level, unverifiedZxid: files.unverifiedZxid }));
   },
 
   /** The data of a znode before a transaction; undefined if the files do not prove it. */
@@ -118,6 +99,10 @@ async function answer({ name, args }: PastRequest): Promise<PastReply> {
   } catch (error) {
     if (error instanceof ApiError)
       return { code: error.code, message: error.message, hint: error.hint };
+    if (error instanceof AmbiguousTimeError) {
+      const hint = '`meerkat history -r /` lists the changes with their zxids and times.';
+      return { code: 'BADARGUMENTS', message: error.message, hint };
+    }
     if (error instanceof SubtreeTooLargeError) return { failure: 'tooLarge' };
     if (error instanceof ArchiveError) return { failure: 'missing' };
     if (error instanceof DiskError) return { failure: 'disk' };
