@@ -106,7 +106,7 @@ test('the commands do not take an earlier state of a store for the latest one', 
         assert.match(plan, /in epoch 200/);
         // The files of this member have the end of line 1, but may lack that of line 2.
         const ownPlan = await meerkat(...restoreOn(file, `${copy}/000001`, ...latest));
-        assert.match(ownPlan, /raised by 1000/);
+        assert.match(ownPlan, /raised by 1000000/);
       });
     }
 

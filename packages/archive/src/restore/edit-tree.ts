@@ -67,6 +67,29 @@ export function listEphemerals({ ephemerals, znodes }: Tree): Ephemeral[] {
   );
 }
 
+/**
+ * Takes the permissions from the ACL of `/` that a later one does not grant. It adds none, since
+ * that may be the damage. Returns the identities that have lost some, as `scheme:id`.
+ */
+export function narrowRoot(tree: Tree, later: readonly Acl[]): string[] {
+  const own = tree.acls.get(tree.znodes.aclId(rootNode));
+  const nameOf = ({ id }: Acl) => `${id.scheme}:${id.id}`;
+  const limited = (entry: Acl, other: readonly Acl[]): Acl => {
+    const matches = other.filter((each) => [nameOf(entry), 'world:anyone'].includes(nameOf(each)));
+    return { ...entry, perms: entry.perms & matches.reduce((all, { perms }) => all | perms, 0) };
+  };
+  const narrowed = own.filter((entry) => limited(entry, later).perms !== entry.perms).map(nameOf);
+  if (narrowed.length === 0) return [];
+  const others = later.filter((entry) => !own.some((each) => nameOf(each) === nameOf(entry)));
+  const kept = [
+    ...own.map((entry) => limited(entry, later)),
+    ...others.map((entry) => limited(entry, own)),
+  ].filter(({ perms }) => perms !== 0);
+  setAcl(tree, rootNode, kept.length > 0 ? kept : closedAcl);
+  // The name of a digest is enough, and its hash is a secret.
+  return narrowed.map((name) => name.replace(/^(digest:[^:]*):.*/, '$1'));
+}
+
 /** The first three bytes of the `ephemeralOwner` of a TTL znode. */
 const ttlMark = 0xff0000;
 

@@ -42,7 +42,7 @@ export async function joinRestore(
   }
   const numbers = facts === null || facts.exact ? null : new HighestNumbers(database.tree);
   const targetZxid = facts?.targetZxid ?? file.zxid;
-  const access = facts && new LaterAccess();
+  const access = facts && new LaterAccess({ zxid: targetZxid, timeMs: 0 });
   const own = new LaterHistory(targetZxid, numbers, access);
   for (const source of member.histories()) await own.readLogs(source);
   const knownEpoch = Math.max(member.acceptedEpoch(), epochOf(asZxid(own.highestZxid)));
@@ -54,7 +54,9 @@ export async function joinRestore(
         `numbers would repeat. Begin again on this member, with --at ${formatZxid(targetZxid)}.`,
     );
   }
-  if (access?.hasRuleBeyond(database.tree, facts?.lastTimeMs ?? 0)) {
+  if (
+    access?.hasRuleBeyond(database.tree, { zxid: facts?.lastZxid, timeMs: facts?.lastTimeMs ?? 0 })
+  ) {
     throw new ArchiveError(
       'Cannot join the restore: this member has rules that the first one lacks, so a removed user ' +
         `could get in. Begin again on this member, with --at ${formatZxid(targetZxid)}.`,

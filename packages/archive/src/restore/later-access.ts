@@ -12,6 +12,9 @@ import {
 } from '@meerkat/engine';
 import { type Acl, assert, ErrorCode, Perms, type Zxid } from '@meerkat/protocol';
 import type { Stamp } from '../base/point.ts';
+import { narrowRoot } from './edit-tree.ts';
+import { LastWrites } from './last-writes.ts';
+import { timelineOf } from './refusals.ts';
 
 /** The differences between the rules and the record of a restored tree, and those at its point. */
 export interface KeptAccess {
@@ -20,59 +23,78 @@ export interface KeptAccess {
   /** The rules that were removed after the point, and hold again. */
   readonly returnedRules: readonly Rule[];
   readonly hasLaterRecord: boolean;
+  /** The identities that have lost permissions on `/` after the point, as `scheme:id`. */
+  readonly narrowedAtRoot: readonly string[];
 }
 
 /**
- * The last rules and the last record of users in the history that a restore takes back. They must
- * not go back with the data, because certificates do not: a removed user would get in again, and
- * one that was added later would not be confined.
+ * The last rules, record of users and ACL of `/` in the history that a restore takes back. They
+ * must not go back with the data, because certificates do not: a removed user would get in again,
+ * and one that was added later would not be confined.
  */
 export class LaterAccess {
-  readonly #last = new Map<string, Stamp & { readonly data: Uint8Array }>();
-  readonly #pointMs: number;
+  readonly #tables: LastWrites<Uint8Array>;
+  readonly #records: LastWrites<Uint8Array>;
+  readonly #rootAcls: LastWrites<readonly Acl[]>;
 
-  /** @param pointMs the time of the point, if it is known */
-  constructor(pointMs = 0) {
-    this.#pointMs = pointMs;
+  /** @param point its time is 0 if that is unknown */
+  constructor(point: Stamp) {
+    this.#tables = new LastWrites(point);
+    this.#records = new LastWrites(point);
+    this.#rootAcls = new LastWrites(point);
   }
 
-  /**
-   * Takes a write into account, in any order. Its time decides, because an abandoned line, or an
-   * earlier attempt at this restore, has older rules under higher zxids.
-   */
-  addWrite(path: string, data: Uint8Array | null, zxid: Zxid, timeMs: number): void {
+  /** Takes a write after the point into account, in any order. */
+  addWrite(path: string, data: Uint8Array | null, stamp: Stamp): void {
     if ((path !== rulesPath && path !== recordPath) || !data?.length) return;
-    const last = this.#last.get(path) ?? { zxid: 0, timeMs: this.#pointMs };
-    if ((timeMs - last.timeMs || zxid - last.zxid) < 0) return;
-    this.#last.set(path, { zxid, timeMs, data: Uint8Array.from(data) });
+    (path === rulesPath ? this.#tables : this.#records).add(stamp, Uint8Array.from(data));
+  }
+
+  /** The same for an ACL of `/`. */
+  addRootAcl(acl: readonly Acl[], stamp: Stamp): void {
+    if (acl.length > 0) this.#rootAcls.add(stamp, acl);
   }
 
   /**
    * Writes them into the tree, as if at `zxid`. Its own rules stay too, as far as the table has
    * room, since their removal may be the damage.
    */
-  keepIn(tree: Tree, zxid: Zxid): KeptAccess {
-    const [table, record] = [this.#last.get(rulesPath), this.#last.get(recordPath)];
+  keepIn(tree: Tree, zxid: Zxid, isAclKept: boolean): KeptAccess {
+    const [table, record] = [this.#tables.last(), this.#records.last()];
     const hasLaterRecord = record !== undefined;
-    if (hasLaterRecord) write(tree, recordPath, record.data, { zxid, timeMs: record.timeMs });
-    if (table === undefined) return { keptRules: [], returnedRules: [], hasLaterRecord };
-    const [own, later] = [rulesIn(tree), parseRules(table.data).rules];
-    const returnedRules = own
-      .filter(
-        (rule) => !later.some(({ kind, client }) => kind === rule.kind && client === rule.client),
-      )
-      .slice(0, ruleLimits.rulesMax - later.length);
-    const stamp = { zxid, timeMs: table.timeMs };
-    if (tree.znodes.findString(rulesRoot) === noNode) write(tree, rulesRoot, null, stamp);
-    write(tree, rulesPath, formatRules([...returnedRules, ...later]), stamp);
-    return { keptRules: without(later, own), returnedRules, hasLaterRecord };
+    if (hasLaterRecord) write(tree, recordPath, record.value, { zxid, timeMs: record.timeMs });
+    const own = rulesIn(tree);
+    // Between two timelines, a wrong clock must not cost a rule.
+    const [first = [], second = []] = [table, this.#tables.highest()].map(
+      (each) => each && parseRules(each.value).rules,
+    );
+    const later = table === undefined ? own : [...first, ...roomFor(second, first)];
+    const returnedRules = roomFor(own, later);
+    if (table !== undefined) {
+      const stamp = { zxid, timeMs: table.timeMs };
+      if (tree.znodes.findString(rulesRoot) === noNode) write(tree, rulesRoot, null, stamp);
+      write(tree, rulesPath, formatRules([...returnedRules, ...later]), stamp);
+    }
+    // Without a superuser, who has written one of these, a wrong ACL could never be taken back.
+    const hasSuperuser = [rulesPath, recordPath].some((path) => dataIn(tree, path)?.length);
+    const acl = isAclKept && hasSuperuser ? this.#rootAcls.last()?.value : undefined;
+    const narrowedAtRoot = acl === undefined ? [] : narrowRoot(tree, acl);
+    return { keptRules: without(later, own), returnedRules, hasLaterRecord, narrowedAtRoot };
   }
 
-  /** Whether a restored tree lacks a rule, because it was built from a history up to that time. */
-  hasRuleBeyond(tree: Tree, lastTimeMs: number): boolean {
-    const table = this.#last.get(rulesPath);
-    if (table === undefined || table.timeMs < lastTimeMs) return false;
-    return without(parseRules(table.data).rules, rulesIn(tree)).length > 0;
+  /**
+   * Whether a restored tree lacks a rule, because it was built from a history up to a transaction.
+   *
+   * @param end its zxid is unknown for the restores of 0.7.0
+   */
+  hasRuleBeyond(tree: Tree, end: { zxid: number | undefined; timeMs: number }): boolean {
+    const table = this.#tables.last();
+    if (table === undefined) return false;
+    const isKnown =
+      end.zxid !== undefined && timelineOf(end.zxid) === timelineOf(table.zxid)
+        ? table.zxid <= end.zxid
+        : table.timeMs < end.timeMs;
+    return !isKnown && without(parseRules(table.value).rules, rulesIn(tree)).length > 0;
   }
 }
 
@@ -81,10 +103,23 @@ export function hasAccessZnodes({ znodes }: Tree): boolean {
   return [rulesPath, recordPath].some((path) => znodes.findString(path) !== noNode);
 }
 
-function rulesIn({ znodes }: Tree): readonly Rule[] {
-  const node = znodes.findString(rulesPath);
-  const data = node === noNode ? null : znodes.copyData(node);
+function dataIn({ znodes }: Tree, path: string): Uint8Array | null {
+  const node = znodes.findString(path);
+  return node === noNode ? null : znodes.copyData(node);
+}
+
+function rulesIn(tree: Tree): readonly Rule[] {
+  const data = dataIn(tree, rulesPath);
   return data === null ? [] : parseRules(data).rules;
+}
+
+/** Returns the rules that can be added to a table. */
+function roomFor(rules: readonly Rule[], table: readonly Rule[]): Rule[] {
+  return rules
+    .filter(
+      (rule) => !table.some(({ kind, client }) => kind === rule.kind && client === rule.client),
+    )
+    .slice(0, ruleLimits.rulesMax - table.length);
 }
 
 function without(rules: readonly Rule[], others: readonly Rule[]): Rule[] {

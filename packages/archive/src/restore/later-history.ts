@@ -1,6 +1,7 @@
 import { DiskError, logsFrom, StorageError, timeIn } from '@meerkat/engine';
-import { JuteError, type Zxid } from '@meerkat/protocol';
+import { counterOf, JuteError, type Zxid } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
+import { isPauseDue, pause } from '../base/pauses.ts';
 import type { Stamp } from '../base/point.ts';
 import { decodeTransaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
@@ -66,7 +67,10 @@ export class LaterHistory {
       // The checksum is at the end, and the numbers of a damaged file must not count.
       await this.#attempt(async () => {
         await loadSnapshot(file, new SnapshotDecoder({ onZnode() {} }, '/', 0));
-        await loadSnapshot(file, new SnapshotDecoder({ onZnode: (each) => this.#addZnode(each) }));
+        await loadSnapshot(
+          file,
+          new SnapshotDecoder({ onZnode: (each) => this.#addZnode(each, file) }),
+        );
       });
     }
   }
@@ -88,7 +92,10 @@ export class LaterHistory {
     let count = 0;
     await this.#attempt(async () => {
       for await (const { log, file, reader } of openLogs(logs, readAhead)) {
-        while (reader.next()) this.#add(reader);
+        while (reader.next()) {
+          if (isPauseDue()) await pause();
+          this.#add(reader);
+        }
         const damage = damageAtEnd(log, file, reader);
         if (damage !== null) throw damage;
         count++;
@@ -106,14 +113,19 @@ export class LaterHistory {
     if (zxid <= this.#afterZxid || !this.#needsChanges) return;
     for (const change of decodeTransaction(bytes, start, end).changes) {
       this.#numbers?.addChange(change);
-      if ('data' in change) this.#access?.addWrite(change.path, change.data, zxid, timeMs);
+      if ('data' in change) this.#access?.addWrite(change.path, change.data, { zxid, timeMs });
+      if (change.type === 'setAcl' && change.path === '/')
+        this.#access?.addRootAcl(change.acl, { zxid, timeMs });
     }
   }
 
-  #addZnode(znode: PastZnode): void {
+  #addZnode(znode: PastZnode, snapshot: Stamp): void {
     const { path, data, mzxid, mtime } = znode;
     this.#numbers?.addZnode(znode);
-    if (mzxid > this.#afterZxid) this.#access?.addWrite(path, data, mzxid, mtime);
+    if (mzxid > this.#afterZxid) this.#access?.addWrite(path, data, { zxid: mzxid, timeMs: mtime });
+    // An ACL has no zxid. That in the snapshot of a restore may be older than its name.
+    if (path === '/' && counterOf(snapshot.zxid) !== 0)
+      this.#access?.addRootAcl(znode.acl, snapshot);
   }
 
   get #needsChanges(): boolean {

@@ -35,7 +35,7 @@ export async function planRestore(
   const target = await loadTarget(request.source, request.point, database, request.fuzzyIsFine);
   if (!request.newMembers) requireSameMembers(member, tree, target.zxid, request.recordedMembers);
   const numbers = request.exact ? null : new HighestNumbers(tree);
-  const access = new LaterAccess(target.lastIn?.timeMs);
+  const access = new LaterAccess({ zxid: target.zxid, timeMs: target.lastIn?.timeMs ?? 0 });
   const future = await readFuture(
     member,
     request,
@@ -56,7 +56,7 @@ export async function planRestore(
   const ephemerals = listEphemerals(tree);
   database.removeSessions(zxid);
   const expiringCount = editTree(tree, request, zxid, nowMs);
-  const kept = access.keepIn(tree, zxid);
+  const kept = access.keepIn(tree, zxid, !request.openAcl);
   const skipAhead = request.skipAhead ?? (future.isComplete ? 0 : defaultSkipAhead);
   const raised = numbers && { count: numbers.raise(skipAhead), skipAhead };
   const members =
@@ -74,6 +74,7 @@ export async function planRestore(
     raised,
     access: hasAccessZnodes(tree) ? { ...kept, isComplete: future.isComplete } : null,
     lastTimeMs: future.lastTimeMs,
+    lastZxid: future.lastZxid,
     unstored: future.unstored,
     gap: request.gaps?.findLast(({ beforeZxid }) => beforeZxid <= target.zxid) ?? null,
     znodeCount: tree.znodes.count - 1,
@@ -105,7 +106,7 @@ export interface RestoreRequest extends TreeEdits {
   readonly clone?: boolean | undefined;
   /** Keeps versions and counters as they were at the point. */
   readonly exact?: boolean | undefined;
-  /** Added to all numbers. Default: 0 if the member has the end of the history, else 1,000. */
+  /** Added to all numbers. Default: 0 if the member has the end of the history, else a million. */
   readonly skipAhead?: number | undefined;
   /** Default: see `epochAfter`. */
   readonly epoch?: number | undefined;
@@ -139,6 +140,8 @@ export interface RestorePlan extends RestoredSnapshot {
   readonly access: (KeptAccess & { readonly isComplete: boolean }) | null;
   /** The time of the last known transaction, ms since 1970; 0 without one. */
   readonly lastTimeMs: number;
+  /** The highest zxid of a known transaction; 0 without one. */
+  readonly lastZxid: number;
   /** The end of the member's own files, if they continue the source. */
   readonly unstored: Stamp | null;
   /** The last gap before the target. The history before it may be another one. */
@@ -150,7 +153,8 @@ export interface RestorePlan extends RestoredSnapshot {
   readonly digest: string | null;
 }
 
-const defaultSkipAhead = 1000;
+/** More than a parent gets between two uploads, and a 2,000th of the range of a counter. */
+const defaultSkipAhead = 1_000_000;
 
 /** Reads everything that is known about the time after the target. */
 async function readFuture(
@@ -175,6 +179,7 @@ async function readFuture(
   return {
     epoch: Math.max(epochOf(asZxid(zxid)), member.acceptedEpoch(), request.storedEpoch ?? 0),
     lastTimeMs: Math.max(stored.last?.timeMs ?? 0, own.last?.timeMs ?? 0),
+    lastZxid: Math.max(stored.last?.zxid ?? 0, own.last?.zxid ?? 0),
     // The files of a stale member, or of an ensemble that was started empty, prove nothing.
     isComplete:
       own.hasWanted && own.damage === null && !own.hasGap && !stored.hasGap && !request.hasLostEnd,

@@ -1,4 +1,5 @@
 /** The checks that each member of a restore has to pass. */
+import { asZxid, epochOf } from '@meerkat/protocol';
 import { ArchiveError } from '../base/archive-error.ts';
 
 /**
@@ -14,6 +15,11 @@ export function epochAfter(knownEpoch: number): number {
  */
 export function isElectedEpoch(epoch: number): boolean {
   return epoch % 100 !== 0;
+}
+
+/** Returns a number that each restore raises, by the rule of `epochAfter`. */
+export function timelineOf(zxid: number): number {
+  return Math.floor(epochOf(asZxid(zxid)) / 100);
 }
 
 /** Returns the error for an epoch that is not after all known ones. */

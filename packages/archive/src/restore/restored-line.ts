@@ -29,11 +29,17 @@ export class RestoredLine {
     plan: RestorePlan,
     createdMs: number,
   ): Promise<RestoredLine> {
-    const { epoch, members, digest, lastTimeMs } = plan;
+    const { epoch, members, digest, lastTimeMs, lastZxid } = plan;
     const ensembleName = (await repository.currentLine())?.origin.ensembleName ?? null;
     const origin = { name: `r${epoch}`, ensembleName, members, createdMs };
     const line = await repository.beginLine({ reason: 'restore', ...origin });
-    const facts = { epoch, targetZxid: plan.target.zxid, exact: plan.raised === null, lastTimeMs };
+    const facts = {
+      epoch,
+      targetZxid: plan.target.zxid,
+      exact: plan.raised === null,
+      lastTimeMs,
+      lastZxid,
+    };
     await line.objects.putDocument(factsKey(line), facts);
     const zxid = makeZxid(epoch, 0);
     const manifest = { zxid, coveredZxid: zxid, digest, drilled: true, createdMs };
@@ -93,11 +99,14 @@ export class RestoredLine {
 export interface RestoreFacts extends Pick<RestorePlan, 'epoch' | 'lastTimeMs'> {
   readonly targetZxid: Zxid;
   readonly exact: boolean;
+  /** Absent in the restores of 0.7.0. */
+  readonly lastZxid?: number;
 }
 
 const factsShape: Shape<RestoreFacts> = {
   epoch: field.natural,
   lastTimeMs: field.natural,
+  lastZxid: field.optional(field.natural),
   targetZxid: field.natural,
   exact: field.flag,
 };

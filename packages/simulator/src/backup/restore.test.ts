@@ -110,7 +110,7 @@ test('without the end of the history all numbers rise, except the counter of an 
   const restored = await tree();
   assert.deepEqual(
     [restored.get('/a')?.version, restored.get('/a')?.created, restored.get('/c')?.created],
-    [1000, 1000, 0],
+    [1_000_000, 1_000_000, 0],
   );
 });
 
@@ -184,6 +184,42 @@ test('older rules under a higher zxid, as of an earlier attempt, do not count', 
   );
   assert.deepEqual((await plan({ point, otherSources }, 2)).access?.keptRules, [block('b')]);
   assert.deepEqual((await plan({ otherSources }, 2)).access?.keptRules, []);
+});
+
+test('the last rules are those with the highest zxid, also after the clock was set back', async () => {
+  const { cluster, archiver, zxid, write, plan } = await setUp(firstRules, withSuperuser);
+  write(setRules('a', 'lifted'));
+  cluster.leader.jumpWallClock(-3_600_000);
+  write(setRules('a', 'b'));
+  await archiver.archiveNow();
+  const { access } = await plan({ point: { kind: 'zxid', zxid }, ignoreClock: true });
+  assert.deepEqual(access?.keptRules, [block('b')]);
+});
+
+test('a further member refuses a snapshot that lacks its rule from after a step of the clock', async () => {
+  const { cluster, repository, write, plan } = await setUp(firstRules, withSuperuser);
+  cluster.member(1).crash('kill');
+  cluster.leader.jumpWallClock(-3_600_000);
+  write(setRules('a', 'b'));
+  const line = await RestoredLine.begin(repository, await plan(), 0);
+  const snapshot = await line.snapshot(stageInMemory);
+  const join = joinRestore(stoppedMember(cluster, 2), snapshot, line.facts);
+  await assert.rejects(join, /has rules that the first one lacks/);
+});
+
+test('an ensemble with rules gets no entry of the ACL of / back, and no later one', async () => {
+  const entry = (address: string) => ({ perms: 31, id: { scheme: 'ip', id: address } });
+  const [kept, removed, added] = [entry('10.0.0.1'), entry('10.0.0.2'), entry('10.0.0.3')];
+  for (const hasRules of [true, false]) {
+    const first = [...(hasRules ? firstRules : []), setAcl('/', [kept, removed])];
+    const { write, tree } = await setUp(first, withSuperuser);
+    const aclOf = async (request?: Partial<RestoreRequest>) => (await tree(request)).get('/')?.acl;
+    const whole = await aclOf();
+    write(setAcl('/', [kept, added]));
+    assert.equal(whole?.length, 2);
+    assert.deepEqual(await aclOf(), hasRules ? whole.slice(0, 1) : whole);
+    assert.deepEqual(await aclOf({ clone: true }), whole);
+  }
 });
 
 test('a clock behind the last transaction is refused', async () => {

@@ -40,7 +40,7 @@ export const restoreMutants: readonly Mutant[] = [
     fault: 'a restore without old disks does not skip ahead',
     detectedBy: { violation: 'a restore repeats no number' },
     file: 'archive/restore/plan-restore.js',
-    find: 'const defaultSkipAhead = 1000;',
+    find: 'const defaultSkipAhead = 1_000_000;',
     replace: 'const defaultSkipAhead = 0;',
   },
 ];

@@ -53,7 +53,7 @@ function memberOptions(): Option[] {
     new Option('--exact', 'do not raise versions and sequence counters'),
     new Option(
       '--skip-ahead <count>',
-      'raise all of them (default: 1000 if the old files are lost)',
+      'raise all of them (default: 1000000 if the old files are lost)',
     )
       .argParser(wholeNumber(0, 1_000_000_000))
       .conflicts(['exact', 'clone']),
