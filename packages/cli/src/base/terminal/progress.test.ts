@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Phase } from '@meerkat/archive';
-import { progressLines } from './progress.ts';
+import { lateLines, progressLines } from './progress.ts';
 
 function linesOf(...reports: [timeMs: number, phase: Phase, done: number][]): string[] {
   const lines: string[] = [];
@@ -47,4 +47,23 @@ test('progress without a total, or beyond its estimate, has only the count', () 
     const phase = { name: 'Reading', unit: 'znode', total };
     assert.equal(linesOf([0, phase, 0], [2000, phase, 3]).at(-1), 'Reading: 3 znodes');
   }
+});
+
+test('a late line appears after two seconds of silence, also while a command only waits', () => {
+  const lines: string[] = [];
+  let silentMs = 1999;
+  const late = lateLines(
+    (line) => lines.push(line),
+    () => silentMs,
+  );
+  late.show('Waiting');
+  late.onTimer();
+  assert.equal(lines.length, 0);
+  silentMs = 2000;
+  late.onTimer();
+  silentMs = 3500;
+  late.show('Reading');
+  silentMs = 0;
+  late.onTimer();
+  assert.deepEqual(lines, ['Waiting (2 s)', 'Reading (3 s)']);
 });

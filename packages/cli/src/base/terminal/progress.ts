@@ -1,7 +1,7 @@
 import { bytesText, counted } from '@meerkat/api/text';
 import type { Phase, PhaseObserver } from '@meerkat/archive';
 import { allowCollections, SecondTree } from '@meerkat/server/offline';
-import { hasStatusLine, showStatus } from './status-line.ts';
+import { hasStatusLine, lastOutputMs, showStatus } from './status-line.ts';
 
 /** Returns an observer that shows phases in the status line; a silent one without a terminal. */
 export function terminalProgress(): PhaseObserver {
@@ -9,8 +9,39 @@ export function terminalProgress(): PhaseObserver {
 }
 
 /**
- * The same for a command that builds a tree, perhaps beside a server. It ends the work with a
- * `MemoryShortError` before the kernel would kill both.
+ * The same for a command that is mostly quick, and prints as it goes. The line appears after two
+ * seconds without output.
+ *
+ * @param waits whether the command also waits for others, and has no prompt that a timer would hide
+ */
+export function lateProgress(waits = false): PhaseObserver {
+  if (!hasStatusLine()) return () => {};
+  const nowMs = () => performance.now();
+  const late = lateLines(showStatus, () => nowMs() - lastOutputMs());
+  if (waits) setInterval(late.onTimer, redrawMs).unref();
+  return progressLines(late.show, nowMs);
+}
+
+/** Holds lines back until a command has been silent for two seconds, and then adds that time. */
+export function lateLines(
+  show: (line: string) => void,
+  silentMs: () => number,
+): { show: (line: string) => void; onTimer: () => void } {
+  let text: string | undefined;
+  const onTimer = (): void => {
+    const seconds = Math.floor(silentMs() / 1000);
+    if (text !== undefined && seconds >= lateSeconds) show(`${text} (${seconds} s)`);
+  };
+  const showLate = (line: string): void => {
+    text = line;
+    onTimer();
+  };
+  return { show: showLate, onTimer };
+}
+
+/**
+ * Returns an observer for a command that builds a tree, perhaps beside a server. It ends the work
+ * with a `MemoryShortError` before the kernel would kill both.
  */
 export function secondTreeProgress(show: PhaseObserver = terminalProgress()): PhaseObserver {
   allowCollections();
@@ -39,6 +70,7 @@ export function progressLines(show: (line: string) => void, nowMs: () => number)
 }
 
 const redrawMs = 100;
+const lateSeconds = 2;
 /** The speed of a shorter time says too little about the rest. */
 const estimateAfterMs = 1000;
 

@@ -2,6 +2,7 @@
 import { fstatSync } from 'node:fs';
 
 let isShown = false;
+let clearedMs = 0;
 
 /** Whether there is a terminal for the line. In a pipeline, it belongs to the last command. */
 export function hasStatusLine(): boolean {
@@ -19,6 +20,12 @@ export function showStatus(text: string): void {
 export function clearStatus(): void {
   if (isShown) process.stderr.write(`\r${eraseRest}`);
   isShown = false;
+  clearedMs = performance.now();
+}
+
+/** Returns the time of the last other output, by `performance.now`; 0 before the first. */
+export function lastOutputMs(): number {
+  return clearedMs;
 }
 
 const eraseRest = '\x1b[K';

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Cluster } from '@meerkat/api';
+import { beginPhase, observePhases } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 import type { LoadedConfiguration } from '@meerkat/server/offline';
 import { completeCommands } from '../../base/command-line.ts';
 import { parseHosts } from '../../base/dial.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
+import { lateProgress } from '../../base/terminal/progress.ts';
 import { findTarget } from '../../lookup/find-target.ts';
 import { Target } from '../../lookup/target.ts';
 import type { TargetOptions } from '../../lookup/target-options.ts';
@@ -46,8 +48,11 @@ export async function runDoctor(
   target: string | undefined,
   options: DoctorOptions,
 ): Promise<number> {
+  observePhases(lateProgress(true));
+  beginPhase({ name: 'Asking the members' });
   let status = 0;
   for (const [check, run] of Object.entries(await prepareChecks(target, options))) {
+    beginPhase({ name: `Checking: ${check}` });
     for (const { level, measured, remedy: advice } of await findingsOf(run)) {
       const remedy = advice && completeCommands(advice);
       status = Math.max(status, exitStatuses[level]);

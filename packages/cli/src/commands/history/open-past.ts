@@ -4,18 +4,19 @@ import {
   type AuthorFiles,
   Authors,
   authorFilesOf,
+  beginPhase,
   extendSource,
   LogSearch,
   observePhases,
+  type PhaseObserver,
   type Source,
   storedAuthors,
 } from '@meerkat/archive';
 import { historyDirectory } from '@meerkat/engine';
 import { printNote } from '../../base/run-operation.ts';
-import { secondTreeProgress } from '../../base/terminal/progress.ts';
+import { lateProgress, secondTreeProgress } from '../../base/terminal/progress.ts';
 import type { TargetOptions } from '../../lookup/target-options.ts';
 import { type AuthorLookup, withMemberAuthors } from '../../past/history/member-authors.ts';
-import { openIndexes } from '../../past/open-indexes.ts';
 import { isStore, namedSource, openLine } from '../../past/open-repository.ts';
 import { openSource } from '../../past/open-source.ts';
 import { ownSourceAfter } from '../../past/own-files.ts';
@@ -29,11 +30,16 @@ export async function fromPast<Result>(
   ask: (members: PastMembers) => Promise<Result>,
   read: (past: Past) => Promise<Result>,
 ): Promise<Result> {
-  if (!options.asksMembers) return read(await openPast(options));
+  const progress = lateProgress(true);
+  if (!options.asksMembers) return read(await openPast(options, progress));
   try {
-    return await ask(await PastMembers.find(options));
+    observePhases(progress);
+    beginPhase({ name: 'Looking for a member' });
+    const members = await PastMembers.find(options);
+    beginPhase({ name: `Waiting for ${members.client.url}, which reads its files` });
+    return await ask(members);
   } catch (error) {
-    return read(await openPast({ source: await ownSourceAfter(error, options) }));
+    return read(await openPast({ source: await ownSourceAfter(error, options) }, progress));
   }
 }
 
@@ -42,18 +48,17 @@ export async function fromPast<Result>(
  *
  * @throws ArchiveError
  */
-async function openPast(options: PastOptions): Promise<Past> {
-  observePhases(secondTreeProgress(() => {}));
+async function openPast(options: PastOptions, progress: PhaseObserver): Promise<Past> {
+  observePhases(secondTreeProgress(progress));
+  beginPhase({ name: 'Opening the source' });
   const place = options.source ?? options.store;
   const { source: files, notes } =
     place && isStore(place)
       ? await storeFiles(place)
       : await withStore(await memberFiles(place), options.store);
   const source = notingUnverified(files);
-  const indexes =
-    place && source.dataLogDir ? openIndexes(source.dataLogDir, diskOf(place)) : undefined;
   const authors = withMemberAuthors(new Authors(notes), place);
-  return { source, search: await LogSearch.open(source, indexes), authors };
+  return { source, search: await LogSearch.open(source), authors };
 }
 
 /** The options that all commands about the past have. */

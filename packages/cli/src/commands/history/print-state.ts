@@ -14,6 +14,7 @@ import {
 import { formatZxid } from '@meerkat/protocol';
 import { printJson } from '../../base/run-operation.ts';
 import { printable } from '../../base/terminal/printable.ts';
+import { clearStatus } from '../../base/terminal/status-line.ts';
 import { type Column, displayOf, tableLines } from '../../base/terminal/table.ts';
 import { stampText, timeText } from '../../base/time-text.ts';
 import { znodeJson } from '../../past/files/file-json.ts';
@@ -35,6 +36,7 @@ export async function printZnodes(path: string, options: StateOptions): Promise<
     ({ source }) => readState(source, path, options),
   );
   const root = rootOf(state, path, options);
+  clearStatus();
   if (options.raw) {
     process.stdout.write(root.data ?? '');
     return;
@@ -78,6 +80,7 @@ export async function printBlame(path: string, options: StateOptions): Promise<v
     value: text,
     change: changes.get(transaction?.zxid) ?? null,
   }));
+  clearStatus();
   if (options.json) for (const row of rows) printJson(row);
   else process.stdout.write(`${tableLines(columns, rows, displayOf(process.stdout)).join('\n')}\n`);
 }

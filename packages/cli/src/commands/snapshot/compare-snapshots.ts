@@ -2,6 +2,8 @@
  * `meerkat snapshot compare`. Its text is that of zkSnapshotComparer, for scripts that parse it.
  */
 
+import { observePhases } from '@meerkat/archive';
+import { lateProgress } from '../../base/terminal/progress.ts';
 import { ToolTerminal } from '../../past/files/tool-terminal.ts';
 import { SnapshotTree, type TreeNode } from './snapshot-tree.ts';
 
@@ -18,6 +20,7 @@ export interface CompareOptions {
 
 /** Prints the subtrees whose sizes differ between two snapshots, level by level. */
 export async function compareSnapshots(options: CompareOptions): Promise<void> {
+  observePhases(lateProgress());
   const left = await loadSide(options.left);
   const right = await loadSide(options.right);
   await ToolTerminal.run((terminal) => new Comparison(left, right, options, terminal).run());

@@ -8,7 +8,7 @@ import {
 } from '@meerkat/archive';
 import { inBucketOrder } from '@meerkat/engine';
 import { formatZxid } from '@meerkat/protocol';
-import { secondTreeProgress } from '../../base/terminal/progress.ts';
+import { lateProgress, secondTreeProgress } from '../../base/terminal/progress.ts';
 import { znodeJson } from '../../past/files/file-json.ts';
 import { snapshotDate } from '../../past/files/java-dates.ts';
 import { singleFile } from '../../past/files/single-file.ts';
@@ -29,7 +29,7 @@ export interface SnapshotOptions {
 
 /** Runs `meerkat snapshot` for each argument. */
 export function dumpSnapshots(places: readonly string[], options: SnapshotOptions): Promise<void> {
-  observePhases(secondTreeProgress(() => {}));
+  observePhases(secondTreeProgress(lateProgress()));
   const detail = options.data || options.json ? 'data' : 'stats';
   const format = options.json ? jsonLines : options.ncdu ? ncduExport : javaText;
   return ToolTerminal.run(async (terminal) => {

@@ -1,3 +1,5 @@
+import { observePhases } from '@meerkat/archive';
+import { lateProgress } from '../../base/terminal/progress.ts';
 import { ToolTerminal } from '../../past/files/tool-terminal.ts';
 import { SnapshotTree } from './snapshot-tree.ts';
 
@@ -11,6 +13,7 @@ export interface SummaryOptions {
 
 /** Prints the number of descendants and the size of the data for each znode with children. */
 export async function summariseSnapshot(place: string, options: SummaryOptions): Promise<void> {
+  observePhases(lateProgress());
   const tree = new SnapshotTree(options.path, 'sizes');
   await tree.load(place);
   await ToolTerminal.run(async (terminal) => {

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { beginPhase } from '@meerkat/archive';
 import {
   type AcceptedTree,
   dataDirectoriesOf,
@@ -52,7 +53,11 @@ export interface FileEntry {
 export function probeDataFiles(config: ReplicaConfig, mayRun: boolean, dataBytes = 0): DataFiles {
   allowCollections();
   const memory = mayRun ? new SecondTree() : null;
-  const disk = new FrozenDisk(() => memory?.check());
+  const advance = beginPhase({ name: 'Reading the data files', unit: 'byte' });
+  const disk = new FrozenDisk((bytes) => {
+    advance(bytes);
+    memory?.check();
+  });
   const { snapshots, logs } = dataDirectoriesOf(config);
   const entries: FileEntry[] = [];
   let setAside: readonly SetAsideFiles[] = [];

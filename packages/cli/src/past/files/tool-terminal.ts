@@ -1,6 +1,7 @@
 import { createInterface, type Interface } from 'node:readline';
 import { cliLimits } from '../../base/limits.ts';
 import { printable } from '../../base/terminal/printable.ts';
+import { clearStatus } from '../../base/terminal/status-line.ts';
 
 /**
  * The input and output of a file tool. Output waits for its reader. Programs receive the exact
@@ -58,6 +59,7 @@ export class ToolTerminal {
     const text = process.stdout.isTTY ? this.#pending.replace(/[^\n]+/g, printable) : this.#pending;
     this.#pending = '';
     if (text === '') return;
+    clearStatus();
     await new Promise<void>((resolve, reject) => {
       process.stdout.write(text, (error) => {
         if (!error) return resolve();

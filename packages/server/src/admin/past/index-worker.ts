@@ -1,4 +1,4 @@
-/** The program of the thread that indexes logs for one round. It answers with those it has tried. */
+/** The program of the thread that indexes logs for one round. It names those it has tried. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { ArchiveError } from '@meerkat/archive';
 import { DiskError } from '@meerkat/engine';
