@@ -24,6 +24,7 @@ export interface SubtreeOptions {
  */
 export class Subtree {
   readonly root: string;
+  readonly #rootDepth: number;
   readonly #depth: number;
   readonly #paths: ReadonlySet<string> | undefined;
   readonly #bytesMax: number;
@@ -40,6 +41,7 @@ export class Subtree {
 
   constructor(root: string, options: SubtreeOptions = {}) {
     this.root = root;
+    this.#rootDepth = depthOf(root);
     this.#paths = options.paths;
     this.#depth = options.depth ?? Number.POSITIVE_INFINITY;
     this.#bytesMax = options.bytesMax ?? archiveLimits.subtreeBytesMax;
@@ -94,7 +96,8 @@ export class Subtree {
   /** Applies one change of a transaction. */
   applyChange(change: Change, stamp: Stamp): void {
     if (!isInSubtree(change.path, this.root)) return;
-    const znode = this.#znodes.get(change.path);
+    const isOfExisting = change.type === 'set' || change.type === 'setAcl';
+    const znode = isOfExisting ? this.#znodes.get(change.path) : undefined;
     if (change.type === 'create') {
       this.#create(change, stamp);
     } else if (change.type === 'delete') {
@@ -169,7 +172,7 @@ export class Subtree {
 
   #isWanted(path: string): boolean {
     if (this.#paths?.has(path) === false) return false;
-    return !Number.isFinite(this.#depth) || depthOf(path) - depthOf(this.root) <= this.#depth;
+    return !Number.isFinite(this.#depth) || depthOf(path) - this.#rootDepth <= this.#depth;
   }
 
   #remove(path: string): void {

@@ -20,8 +20,10 @@ export async function committedPoint(
   hint: string = 'Choose a later time, ask another member, or run `meerkat history show` with a backup as --source.',
 ): Promise<CommittedPoint> {
   const head = await log.settledHead();
+  // A time needs a look at all logs, and the latest state only one at the last.
+  const asked: Point = point.kind === 'time' && point.timeMs >= endOfTimeMs ? latest : point;
   const wanted =
-    point.kind === 'zxid' ? { ...point, unverifiedZxid: null } : await past.ask('pastPoint', point);
+    point.kind === 'zxid' ? { ...point, unverifiedZxid: null } : await past.ask('pastPoint', asked);
   if (point.kind === 'zxid' && point.zxid > head.zxid) {
     const message = `The committed transactions of this member end at ${formatZxid(head.zxid)}.`;
     throw new ApiError('NOTFOUND', message, 'Choose an earlier zxid.');
@@ -35,6 +37,10 @@ export async function committedPoint(
     details: { oldest },
   });
 }
+
+/** `meerkat history show` asks for the latest state by this time. */
+const endOfTimeMs = Date.UTC(9999, 0);
+const latest = { kind: 'latest' } as const;
 
 /** A committed state, and the end of the log at the time of the request. */
 export interface CommittedPoint extends Verification {
