@@ -4,10 +4,12 @@ import { App } from './app.tsx';
 import { languagePreference } from './base/preferences.ts';
 import { escapeDirectionControls } from './base/text-direction.ts';
 import { followTheme } from './base/theme.ts';
+import { followLocalKey } from './data/local-key.ts';
 import { chooseLanguage } from './language/choose-language.ts';
 import { language, setLanguage } from './language/translate.ts';
 
 escapeDirectionControls();
+followLocalKey();
 followTheme();
 languagePreference.subscribe(() => void applyLanguage());
 void applyLanguage().finally(() =>

@@ -1,4 +1,5 @@
 export type { AuthClient, AuthProvider } from '@meerkat/engine';
+export { signInLink } from './admin/identity/local-superuser.ts';
 export { changeRules, readRules, withRule } from './admin/rules/change-rules.ts';
 export { renderConfigurationPage } from './configuration/configuration-page.ts';
 export {

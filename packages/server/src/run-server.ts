@@ -4,6 +4,7 @@ import { DiskError, StorageError } from '@meerkat/engine';
 import { shellWord } from '@meerkat/protocol';
 import { onUnsyncableDirectory, readText } from '@meerkat/protocol/node';
 import { HttpPortError } from './admin/http-ports.ts';
+import { signInLink } from './admin/identity/local-superuser.ts';
 import { serverLimits } from './base/limits.ts';
 import type { Defaults } from './configuration/defaults.ts';
 import { propertiesOfImage } from './configuration/java-flags.ts';
@@ -94,7 +95,7 @@ export async function runServer(
       raiseHeapGrowth();
       const inlining = inlineUntilCrowded(server, config);
       announce(server, config, format, log, options.commandName);
-      void announceConsole(server, format, log);
+      void announceConsole(server, config, format, log);
       const cause = await Promise.race([signal, server.failed, server.restored]);
       clearInterval(inlining);
       if (typeof cause === 'number') return cause;
@@ -213,11 +214,20 @@ function announce(
     });
 }
 
-async function announceConsole(server: RunningServer, format: LogFormat, log: Log): Promise<void> {
+async function announceConsole(
+  server: RunningServer,
+  { admin, replica }: ServerConfig,
+  format: LogFormat,
+  log: Log,
+): Promise<void> {
   const url = await server.consoleUrl;
   if (url === null) return;
-  if (format === 'pretty') process.stdout.write(`Console: ${url}\n`);
-  else log.info(`Console: ${url}`, { url });
+  // `meerkat ensemble` prints one link for all its members.
+  const hasLink = admin.localSuperuser && replica.ensemble === null;
+  const link = hasLink ? signInLink(replica.dataDir) : undefined;
+  const signIn = link === undefined ? '' : `To open it as the superuser: ${link}\n`;
+  if (format === 'pretty') process.stdout.write(`Console: ${url}\n${signIn}`);
+  else log.info(`Console: ${url}`, { url, signInLink: link });
 }
 
 function describePorts({ port, securePort }: RunningServer, { listener }: ServerConfig): string {

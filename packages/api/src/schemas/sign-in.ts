@@ -19,6 +19,9 @@ export const SignInState = Type.Object({
   mayWrite: Type.Boolean({ description: 'Writes are accepted, and then checked against ACLs' }),
   schemes: Type.Array(Type.String(), { description: 'The schemes that work over HTTP' }),
   notice: nullable(Type.String(), 'The reason why the visitor cannot read or write, in English'),
+  signInLink: Type.Optional(
+    Type.String({ description: 'With admin.localSuperuser: the file that signs a browser in' }),
+  ),
 });
 export type SignInState = Static<typeof SignInState>;
 

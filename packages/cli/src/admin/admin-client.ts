@@ -7,6 +7,7 @@ import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { ExitCode } from '../base/exit-codes.ts';
 import { cliLimits } from '../base/limits.ts';
+import { ownServerAt } from './own-servers.ts';
 import { remoteRefusalHint, silenceHint } from './reach-hints.ts';
 
 /** The admin servers of an ensemble. */
@@ -15,7 +16,10 @@ export interface AdminTarget {
   readonly urls: readonly string[];
   /** The stores for HTTPS. Default: no certificate, and the authorities of Node.js. */
   readonly tls?: TlsOptions | undefined;
-  /** The header `Authorization`, as in `digest user:password`. Default: none. */
+  /**
+   * The header `Authorization`, as in `digest user:password`. Default: none, and a
+   * server of this account with `admin.localSuperuser` gets its key.
+   */
   readonly auth?: string | undefined;
   /** Time limit for a request with its whole answer. Default: 10,000. */
   readonly timeoutMs?: number;
@@ -144,23 +148,27 @@ export class AdminClient {
     const { auth, tls, timeoutMs = 10_000, signal: outer } = this.#target;
     const timeout = AbortSignal.timeout(timeoutMs);
     const signal = outer === undefined ? timeout : AbortSignal.any([timeout, outer]);
+    const own = auth === undefined ? ownServerAt(url) : undefined;
+    // The key must not reach another account, which may have the same port on ::1.
+    const address = own === undefined ? url : new URL(url.pathname + url.search, own.url);
     // Node.js writes each character of a header as one byte.
     const headers = {
       ...(auth !== undefined && { authorization: Buffer.from(auth).toString('latin1') }),
+      ...(own !== undefined && { 'meerkat-local-key': own.key }),
       ...(json !== undefined && { 'content-type': 'application/json' }),
     };
     const isSecure = url.protocol === 'https:';
     const request = isSecure ? httpsRequest : httpRequest;
     // Read for each request, since `top` may run for longer than a certificate is valid.
     const dial = isSecure ? await tlsDialerOf(tls ?? {}).catch(unusableSettings) : null;
-    const server = { host: url.hostname.replace(/^\[|]$/g, ''), port: Number(url.port || 443) };
+    const server = { host: address.hostname.replace(/^\[|]$/g, ''), port: Number(url.port || 443) };
     const connection =
       dial === null ? { agent: false } : { createConnection: () => dial(server), defaultPort: 443 };
     const options = { ...connection, method, headers, signal };
     let [isSent, isOpen] = [false, !isSecure];
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        request(url, options, resolve)
+        request(address, options, resolve)
           .on('socket', (socket) => socket.once('secureConnect', () => (isOpen = true)))
           .on('error', reject)
           .end(json, () => (isSent = true));

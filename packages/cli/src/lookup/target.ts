@@ -3,6 +3,7 @@ import { errorText } from '@meerkat/protocol';
 import { fileLimits } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation } from '@meerkat/shell';
 import { adminOrigin, isLoopbackUrl } from '../admin/admin-origin.ts';
+import { ownAdminUrl } from '../admin/own-servers.ts';
 import { type Dial, dialPlain } from '../base/dial.ts';
 import { readNamedText } from '../base/read-text.ts';
 import {
@@ -208,17 +209,21 @@ export class Target {
     const isNamed = urls.length === 1 && isOwnChoice;
     const chosen = isForOneMember && !isNamed ? urls.filter(isLoopbackUrl).slice(0, 1) : urls;
     // The admin port of an earlier `meerkat init` has no TLS.
-    const first = chosen.length > 0 ? chosen : this.origins('127.0.0.1');
+    const first =
+      chosen.length > 0 ? chosen : this.origins(ownAdminUrl('localhost') ?? '127.0.0.1');
     const plain = first.filter(isLoopbackUrl).map((url) => url.replace('https:', 'http:'));
     return [...new Set([...first, ...(isOwnChoice && source?.url ? [] : plain)])];
   }
 
-  /** The admin servers of members: from the same places in the lists of the file, or port 8080. */
+  /**
+   * The admin servers of members: from the same places in the lists of the file, or as a server of
+   * this account states it, or port 8080.
+   */
   adminUrlsAt(servers: string): string[] {
     const [known, urls] = [itemsOf(this.#inFile.server), itemsOf(this.#inFile.url)];
     return itemsOf(servers.replace(/\/.*/, '')).flatMap((server) => {
       const url = known.length === urls.length ? urls[known.indexOf(server)] : undefined;
-      return this.origins(url ?? server.replace(/:\d+$/, ''));
+      return this.origins(url ?? ownAdminUrl(server) ?? server.replace(/:\d+$/, ''));
     });
   }
 

@@ -4,6 +4,7 @@ import { limits } from '../base/limits.ts';
 import { type Parameters, withQuery } from '../base/route.ts';
 import { Store } from '../base/store.ts';
 import { t } from '../language/translate.ts';
+import { localKey } from './local-key.ts';
 
 /** Counts the writes and sign-ins of this tab. All queries are repeated when it changes. */
 export const revision = new Store(0);
@@ -42,7 +43,9 @@ export async function request(url: string, options: RequestInit = {}): Promise<s
       : t('Check that it runs, or open the console of another member.');
     throw new RequestError({ message: t('This member does not answer.'), hint }, 503);
   };
-  const response = await fetch(apiUrl(url), { cache: 'no-store', ...options }).catch(fail);
+  const headers = new Headers(options.headers);
+  if (localKey.value !== '') headers.set('meerkat-local-key', localKey.value);
+  const response = await fetch(apiUrl(url), { cache: 'no-store', ...options, headers }).catch(fail);
   const text = await response.text().catch(fail);
   if (response.ok) return text;
   // An answer in another format comes from a proxy.

@@ -3,6 +3,7 @@ import { isVisible } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { withQuery } from '../base/route.ts';
 import { useStore } from '../base/store.ts';
+import { localKey } from './local-key.ts';
 import { apiUrl } from './request.ts';
 
 /**
@@ -15,11 +16,17 @@ import { apiUrl } from './request.ts';
 export function useChangeCount(path: string | undefined): number {
   const [count, setCount] = useState(0);
   const visible = useStore(isVisible);
+  const hasKey = useStore(localKey) !== '';
   useEffect(() => {
     if (path === undefined || !visible) return undefined;
     let stream: EventSource;
     let timer: number | undefined;
     const increment = () => setCount((old) => old + 1);
+    // A stream cannot send the key, and would miss the changes of private znodes.
+    if (hasKey) {
+      const poll = setInterval(increment, limits.listRefreshMs);
+      return () => clearInterval(poll);
+    }
     const pause = () => {
       increment();
       stream.close();
@@ -36,6 +43,6 @@ export function useChangeCount(path: string | undefined): number {
       stream.close();
       clearTimeout(timer);
     };
-  }, [path, visible]);
+  }, [path, visible, hasKey]);
   return count;
 }

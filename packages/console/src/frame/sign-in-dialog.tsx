@@ -1,9 +1,11 @@
 import { useContext, useState } from 'preact/hooks';
 import { changesAllowedUntilMs, Visit } from '../data/access.ts';
+import { localKey } from '../data/local-key.ts';
 import { send } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
 import { t } from '../language/translate.ts';
 import { Button, Choice } from '../widgets/buttons.tsx';
+import { CopyButton } from '../widgets/copy-button.tsx';
 import { FormDialog } from '../widgets/dialog.tsx';
 import { Failure } from '../widgets/failure.tsx';
 import { Field } from '../widgets/fields.tsx';
@@ -23,6 +25,11 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
     changesAllowedUntilMs.set(0);
     onClose();
   };
+  const leave = () => {
+    // The key applies again after the sign-out of another identity.
+    if (!visitor?.identity) localKey.set('');
+    return send('DELETE', '/sign-in').then(finish);
+  };
   const auth = isDigest ? `${user}:${secret}` : secret;
   return (
     <FormDialog
@@ -35,16 +42,19 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
       <p class="muted">
         {t('Use a credential of ZooKeeper. ACLs apply to the console as to any other client.')}
       </p>
-      {visitor?.identity && (
+      {visitor?.signInLink && !visitor.superuser && !visitor.identity && (
+        <LinkNotice link={visitor.signInLink} />
+      )}
+      {(visitor?.identity || visitor?.superuser) && (
         <Notice
           tone="info"
-          action={
-            <Button onClick={() => signOut.run(() => send('DELETE', '/sign-in').then(finish))}>
-              {t('Sign out')}
-            </Button>
-          }
+          action={<Button onClick={() => signOut.run(leave)}>{t('Sign out')}</Button>}
         >
-          <Prose text={t('You are signed in as `{scheme}:{user}`.', visitor.identity)} />
+          {visitor.identity ? (
+            <Prose text={t('You are signed in as `{scheme}:{user}`.', visitor.identity)} />
+          ) : (
+            t('You are signed in as the user that has started this server.')
+          )}
         </Notice>
       )}
       <Failure error={signOut.error} />
@@ -71,5 +81,16 @@ export function SignInDialog({ onClose }: { onClose: () => void }) {
         </Notice>
       )}
     </FormDialog>
+  );
+}
+
+/** A page cannot open a file, so the user has to copy the link. */
+function LinkNotice({ link }: { link: string }) {
+  return (
+    <Notice tone="info" action={<CopyButton text={link} label={t('Copy the link')} />}>
+      <Prose
+        text={t('If you have started this server, open `{link}` to be its superuser.', { link })}
+      />
+    </Notice>
   );
 }

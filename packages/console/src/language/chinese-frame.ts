@@ -23,6 +23,12 @@ export const frameTexts = {
   'No leader': '没有领导者',
   'Reads below are from {time}.': '以下数据截至 {time}。',
 
+  'Local user': '本机用户',
+  'You are signed in as the user that has started this server.':
+    '当前登录身份为启动此服务器的用户。',
+  'If you have started this server, open `{link}` to be its superuser.':
+    '如果此服务器由你启动，打开 `{link}` 即可成为其超级用户。',
+  'Copy the link': '复制链接',
   'Sign in': '登录',
   'Sign out': '退出登录',
   'Use a credential of ZooKeeper. ACLs apply to the console as to any other client.':

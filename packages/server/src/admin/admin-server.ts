@@ -12,6 +12,7 @@ import type { AdminSettings, HttpPort } from './base/admin-settings.ts';
 import { adminLimits } from './base/limits.ts';
 import { type HealthState, SharedHealth } from './base/shared-health.ts';
 import { HttpPortError, httpPorts, urlOf } from './http-ports.ts';
+import { LocalSuperuser } from './identity/local-superuser.ts';
 import { Monitor } from './sampling/monitor.ts';
 
 /** The main thread's part of the admin server: keeps a thread running, and publishes the health. */
@@ -167,14 +168,21 @@ export class AdminServer {
 
   /** @param lastDelayMs the pause before this thread */
   #startThread(lastDelayMs: number): AdminThread {
-    const { log, clock } = this.#context;
+    const { config, log, clock } = this.#context;
     const startMs = clock.monotonicMs();
-    const thread = new AdminThread(this.#settings(), this.#answers, log);
+    const local = config.admin.localSuperuser ? new LocalSuperuser(config, log) : null;
+    const thread = new AdminThread(this.#settings(local), this.#answers, log);
     this.#thread = thread;
     this.publishMembers();
     this.publishBlocked(this.#blocked);
+    void thread.listening.then(([result]) => {
+      const [port] = this.#ports;
+      if (port?.kind === 'admin' && result && 'port' in result)
+        local?.publish(urlOf({ ...port, port: result.port }));
+    });
     void thread.ended.then((reason) => {
       this.#thread = null;
+      local?.withdraw();
       for (const listener of this.#exitListeners) listener();
       if (this.#closed !== null) return;
       const { restartDelayMs, restartDelayMsMax } = adminLimits;
@@ -209,11 +217,12 @@ export class AdminServer {
     }
   }
 
-  #settings(): AdminSettings {
+  #settings(local: LocalSuperuser | null): AdminSettings {
     const { admin, replica, memoryLimitBytes } = this.#context.config;
     return {
       ...admin.options,
       ports: this.#ports,
+      localKey: local?.key ?? null,
       portDescriptors: this.#context.portDescriptors,
       version: fullVersion(),
       serverId: replica.serverId,

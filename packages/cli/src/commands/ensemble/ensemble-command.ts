@@ -15,7 +15,8 @@ A folder of meerkat init runs with its certificates, users and number of members
 --observers do not apply. This trial is an ensemble folder of its own, in the subdirectory local.
 
 Each member uses three ports, counted from --port; the client ports are first (2181, 2182, 2183).
-The consoles get the first free ports from 8080.
+The consoles get the first free ports from 8080. Your account is a superuser of the consoles, and
+of commands such as undo, rules and sessions close.
 Exit status: 0 stopped by a signal, 1 all members failed, 2 the ensemble could not be started.
 
 Examples:

@@ -73,7 +73,7 @@ export function planEnsemble(options: EnsembleOptions, ports: readonly number[])
       ...servers,
       ...(isSecure
         ? ['admin.openTo=certificates', ...securitySettings(directory)]
-        : ['admin.writes=open']),
+        : ['admin.writes=open', 'admin.localSuperuser=true']),
     ];
     return {
       id,

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectOptions } from '@meerkat/client';
 import { shellWord } from '@meerkat/protocol';
+import { signInLink } from '@meerkat/server';
 import { commandLine } from '../../base/command-line.ts';
 import { type Addresses, clientProperties } from '../../folder/client-properties.ts';
 import { InitError } from '../../folder/init-error.ts';
@@ -29,7 +30,7 @@ export interface PreparedEnsemble {
   readonly shellCommand: string;
   /** The `client.properties` with the addresses of all members and their admin servers. */
   readonly clientFile: string;
-  readonly consoleAdvice?: string;
+  readonly consoleAdvice: string;
   /** Names the folder of a trial. */
   readonly folderAdvice?: string;
 }
@@ -88,7 +89,7 @@ export async function prepareEnsemble(
   };
 }
 
-type Members = Omit<PreparedEnsemble, 'clientFile'>;
+type Members = Omit<PreparedEnsemble, 'clientFile' | 'consoleAdvice'>;
 
 async function writeMembers(options: EnsembleOptions, port: number): Promise<Members> {
   checkEnsembleFolder(options);
@@ -104,7 +105,8 @@ async function withPlainClientFile(prepared: Members): Promise<PreparedEnsemble>
   const { server, adminUrl } = addressesOf(prepared.plan);
   const clientFile = join(prepared.options.folder, 'ensemble.properties');
   await writePrivateFile(clientFile, `${serverKey}=${server}\n${adminUrlKey}=${adminUrl}\n`);
-  return { ...prepared, clientFile };
+  const link = signInLink(prepared.plan.members[0]?.dataDirectory ?? '');
+  return { ...prepared, clientFile, consoleAdvice: `to open the first as the superuser: ${link}` };
 }
 
 function addressesOf({ connectString, members }: EnsemblePlan): Addresses {

@@ -109,7 +109,7 @@ class RunningEnsemble {
     const pids = this.#members.map(({ id, pid }) => `${id}=${pid ?? 'none'}`).join(', ');
     print(`the ensemble is ready at ${connectString} (process ids: ${pids})`);
     print(`consoles: ${plan.members.map(({ consoleUrl }) => consoleUrl).join(' ')}`);
-    if (consoleAdvice !== undefined) print(consoleAdvice);
+    print(consoleAdvice);
     print(`for all commands: export MEERKAT_CLIENT_CONFIGURATION=${shellWord(clientFile)}`);
     if (folderAdvice !== undefined) print(folderAdvice);
     print(`to connect, run: ${shellCommand}`);

@@ -4,6 +4,8 @@ import type { AdminOptions } from '../../configuration/settings/admin-config.ts'
 /** The data that a new admin thread receives. */
 export interface AdminSettings extends AdminOptions {
   readonly ports: readonly HttpPort[];
+  /** The key of `admin.localSuperuser`; null without that. */
+  readonly localKey: string | null;
   /** Number of file descriptors that the connections of each port may use. */
   readonly portDescriptors: number;
   /** The version of the server, as in `srvr`. */

@@ -5,7 +5,8 @@ import type { AdminContext } from '../access/admin-context.ts';
 import { isSuperuser } from '../access/visitor-access.ts';
 import { ApiError } from '../base/api-error.ts';
 import type { Sliced } from '../base/query-types.ts';
-import type { Visitor } from '../base/visitor.ts';
+import { isLoopback, type Visitor } from '../base/visitor.ts';
+import { signInLink } from './local-superuser.ts';
 
 /** Signs visitors in by the rules of the client ports, and applies `admin.writes`. */
 export class IdentityAnswers {
@@ -31,6 +32,8 @@ export class IdentityAnswers {
     const context = this.#context;
     const proved = yield* isProved(context, visitor);
     const refusal = writeRefusal(context, visitor, proved);
+    const { admin, replica } = context.config;
+    const hasLink = admin.localSuperuser && isLoopback(visitor.address);
     return {
       identity: identityOf(context, visitor),
       address: visitor.address,
@@ -43,6 +46,7 @@ export class IdentityAnswers {
         (scheme) => scheme === 'digest' || !builtInSchemes.includes(scheme),
       ),
       notice: refusal === null ? null : `${refusal.message} ${refusal.hint}`,
+      ...(hasLink && { signInLink: signInLink(replica.dataDir) }),
     };
   }
 

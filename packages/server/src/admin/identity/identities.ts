@@ -1,12 +1,16 @@
+import { timingSafeEqual } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
 import { ApiError } from '../base/api-error.ts';
-import type { Visitor } from '../base/visitor.ts';
+import { isLoopback, type Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import { visitorOf } from '../listener/visitors.ts';
 import type { Credential } from './answers.ts';
 import { SignIns } from './sign-ins.ts';
 
-/** Finds the identities of a request: from its certificate, and its header or else its cookie. */
+/**
+ * Finds the identities of a request: from its certificate, and from its header, or else its cookie,
+ * or else the key of the local superuser.
+ */
 export class Identities {
   readonly signIns: SignIns = new SignIns(() => performance.now());
   readonly #admin: Admin;
@@ -24,7 +28,10 @@ export class Identities {
     const peer = visitorOf(request.raw);
     const credential = headerCredential(request);
     const signIn = credential === null ? this.signIns.find(tokenOf(request), peer) : undefined;
-    return signIn === undefined ? this.prove(request, credential) : { ...peer, ids: signIn.ids };
+    if (signIn !== undefined) return { ...peer, ids: signIn.ids };
+    const visitor = await this.prove(request, credential);
+    if (credential !== null || !this.#hasLocalKey(request, peer)) return visitor;
+    return { ...visitor, ids: [...visitor.ids, { scheme: 'super', id: '' }] };
   }
 
   /** Like `identify`, with a credential in place of header and cookie. */
@@ -39,6 +46,15 @@ export class Identities {
   credentialOf(request: FastifyRequest): Credential | null {
     const signIn = this.signIns.find(tokenOf(request), visitorOf(request.raw));
     return headerCredential(request) ?? signIn?.credential ?? null;
+  }
+
+  /** The key of an earlier run is no error: a browser still has it after a restart. */
+  #hasLocalKey({ headers }: FastifyRequest, { address }: Visitor): boolean {
+    const { localKey } = this.#admin.settings;
+    const sent = headers['meerkat-local-key'];
+    if (localKey === null || typeof sent !== 'string' || !isLoopback(address)) return false;
+    const [given, expected] = [Buffer.from(sent), Buffer.from(localKey)];
+    return given.length === expected.length && timingSafeEqual(given, expected);
   }
 }
 

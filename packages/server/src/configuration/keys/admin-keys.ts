@@ -111,6 +111,13 @@ export const adminKeys: readonly ConfigurationKey[] = [
     'proved',
     'visitors that may write through the API: those that an ACL names, all, or none; only in Meerkat',
   ),
+  admin(
+    'admin.localSuperuser',
+    'localSuperuser',
+    flag,
+    'false',
+    'makes the account that runs the server a [superuser](security.md#the-local-superuser) of the console and the commands; only in Meerkat',
+  ),
   option(
     'admin.clusterName',
     'clusterName',

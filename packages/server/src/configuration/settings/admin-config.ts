@@ -34,6 +34,8 @@ export interface AdminConfig {
   readonly needClientAuth: boolean;
   /** Whether HTTPS uses the keys `ssl.quorum.*` or `ssl.*`. `admin.stores`. */
   readonly stores: 'quorum' | 'client';
+  /** Whether the account of the server is a superuser of the admin port. */
+  readonly localSuperuser: boolean;
   readonly snapshotEnabled: boolean;
   readonly restoreEnabled: boolean;
   /** Minimum time between two snapshots, and between two restores, ms. */
@@ -64,6 +66,7 @@ export function defaultAdminConfig(): AdminConfig {
     forceHttps: false,
     needClientAuth: false,
     stores: 'quorum',
+    localSuperuser: false,
     snapshotEnabled: true,
     restoreEnabled: true,
     rateLimiterIntervalMs: 300_000,
