@@ -3,7 +3,7 @@ import { laxMemberText, ruleText } from '@meerkat/api/text';
 import { useContext, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { useWriteButton, Visit } from '../data/access.ts';
-import { send } from '../data/request.ts';
+import { getJson, send } from '../data/request.ts';
 import { useQuery } from '../data/use-query.ts';
 import { language, t } from '../language/translate.ts';
 import { Button, Choice } from '../widgets/buttons.tsx';
@@ -86,21 +86,28 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
   const [kind, setKind] = useState<Rule['kind']>('block');
   const [client, setClient] = useState('');
   const [texts, setTexts] = useState<Readonly<Record<string, string>>>({});
+  const [checked, setChecked] = useState<{ form: string; warnings: readonly string[] }>();
+  const filled = fields[kind].filter(({ name }) => texts[name]?.trim());
+  const values = filled.map(({ name, parse }) => [name, parse(texts[name]?.trim() ?? '')] as const);
+  const body = { kind, client: client.trim(), ...Object.fromEntries(values) };
+  // Warnings are confirmed only for the input that has caused them.
+  const form = JSON.stringify(body);
+  const shown = checked?.form === form ? checked.warnings : [];
   const submit = async () => {
-    const filled = fields[kind].filter(({ name }) => texts[name]?.trim());
-    const values = filled.map(
-      ({ name, parse }) => [name, parse(texts[name]?.trim() ?? '')] as const,
-    );
-    await send('POST', '/rules', { kind, client: client.trim(), ...Object.fromEntries(values) });
+    const warnings = shown.length > 0 ? [] : await warningsOf(body);
+    if (warnings.length > 0) return setChecked({ form, warnings });
+    await send('POST', '/rules', body);
     onClose();
   };
+  const confirmText = kind === 'block' ? t('Block and end its sessions') : t('Replace the rule');
   const options = (['block', 'limit', 'confine'] as const).map(
     (each) => [each, t(kindTexts[each])] as const,
   );
   return (
     <WriteDialog
       title={t('Add rule')}
-      submitText={t('Add rule')}
+      submitText={shown.length > 0 ? confirmText : t('Add rule')}
+      isDangerous={shown.length > 0}
       canSubmit={client.trim() !== ''}
       onSubmit={submit}
       onClose={onClose}
@@ -119,7 +126,41 @@ function RuleDialog({ onClose }: { onClose: () => void }) {
           onInput={(text) => setTexts({ ...texts, [name]: text })}
         />
       ))}
+      {shown.map((text) => (
+        <Notice key={text} tone="warning" isAlert>
+          {text}
+        </Notice>
+      ))}
     </WriteDialog>
+  );
+}
+
+/** Returns the losses that a rule causes. A limit has none: it keeps the other rate. */
+async function warningsOf(body: Pick<Rule, 'kind' | 'client'>): Promise<string[]> {
+  const { kind, client } = body;
+  if (kind === 'limit') return [];
+  const { connections } = await send<RuleList>('POST', '/rules', { ...body, dryRun: true });
+  const { rules, nowMs } = await getJson<RuleList>('/rules');
+  const replaced = rules
+    .filter((rule) => rule.kind === kind && rule.client === client)
+    .map((rule) => ruleText(rule, nowMs, language.value))
+    .map((effect) =>
+      t('This replaces the present rule of {client}: {effect}.', { client, effect }),
+    );
+  return kind === 'block' ? [blockWarning(client, connections), ...replaced] : replaced;
+}
+
+function blockWarning(client: string, count: number | undefined): string {
+  if (count === 0) return t('{client} has no connected session. Check the name.', { client });
+  if (count === undefined) {
+    return t(
+      'This ends all sessions of {client} at once, with their locks and ephemerals. They could not be counted.',
+      { client },
+    );
+  }
+  return t(
+    '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them} at once, with all locks and ephemerals.',
+    { client, count },
   );
 }
 

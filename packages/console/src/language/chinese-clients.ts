@@ -78,6 +78,15 @@ export const clientsTexts = {
   Confine: '限定范围',
   Remove: '移除',
   'Add rule': '添加规则',
+  'Block and end its sessions': '封禁并结束其会话',
+  'Replace the rule': '替换规则',
+  'This replaces the present rule of {client}: {effect}.':
+    '这将替换 {client} 的现有规则：{effect}。',
+  '{client} has no connected session. Check the name.': '{client} 没有已连接的会话。请检查名称。',
+  'This ends all sessions of {client} at once, with their locks and ephemerals. They could not be counted.':
+    '这将立即结束 {client} 的所有会话，其锁和临时节点也随之消失。无法统计会话数量。',
+  '{client} has {count} connected {count|session|sessions}. A block ends {count|it|them} at once, with all locks and ephemerals.':
+    '{client} 有 {count} 个已连接的会话。封禁会立即结束这些会话，其锁和临时节点也随之消失。',
   'Remove rule': '移除规则',
   'No rules.': '没有规则。',
   'No rule applies to a superuser.': '规则不适用于超级用户。',

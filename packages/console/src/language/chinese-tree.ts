@@ -67,6 +67,8 @@ export const treeTexts = {
   'One scheme:id:cdrwa in each line, as in world:anyone:r. The hash x keeps the stored one.':
     '每行一个 scheme:id:cdrwa，例如 world:anyone:r。哈希值为 x 时保留已存储的哈希。',
   'You would lose the right to read or to set the ACL.': '你将失去读取或修改 ACL 的权限。',
+  'A digest entry has the hash of user:password, never the password.':
+    'digest 条目填写的是 user:password 的哈希值，而不是密码本身。',
   'Lock me out': '放弃我的权限',
   'The ACL has changed meanwhile. Cancel, and edit it again.': 'ACL 已被修改。请取消后重新编辑。',
 
@@ -79,8 +81,8 @@ export const treeTexts = {
   'Discard your changes to {path}?': '放弃对 {path} 的修改吗？',
   'This data is not plain text, so it is edited in base64.':
     '此数据不是纯文本，因此以 base64 形式编辑。',
-  '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then save again.':
-    '`{path}` {age}被修改（现为版本 {theirs}，你编辑的是版本 {yours}）。请比较后再次保存。',
+  '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then replace that version or cancel.':
+    '`{path}` {age}被修改（现为版本 {theirs}，你编辑的是版本 {yours}）。请先比较，再覆盖该版本或取消。',
   'Replace version {version}': '覆盖版本 {version}',
   '… {count} equal lines': '… {count} 行相同',
   Original: '原始内容',

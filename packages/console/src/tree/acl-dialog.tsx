@@ -58,6 +58,11 @@ function AclDialog({ path, acl, stat, onClose }: ZnodeAcl & { path: string; onCl
           onInput={(event) => setText(event.currentTarget.value)}
         />
       </label>
+      {entries.some(({ scheme }) => scheme === 'digest') && (
+        <p class="muted">
+          {t('A digest entry has the hash of user:password, never the password.')}
+        </p>
+      )}
       <AclSummary acl={entries} />
       {lockOut && (
         <Notice tone="critical">{t('You would lose the right to read or to set the ACL.')}</Notice>

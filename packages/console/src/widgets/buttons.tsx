@@ -5,6 +5,7 @@ interface ButtonProps {
   icon?: IconName;
   /** The tooltip, and the name of a button without text. */
   label?: string | undefined;
+  /** `danger` needs a press of its own: it ignores a held key and the rest of a double click. */
   look?: 'normal' | 'primary' | 'danger' | 'quiet';
   disabled?: boolean | undefined;
   /** Without it, the button submits its form. */
@@ -13,20 +14,29 @@ interface ButtonProps {
 }
 
 /** A button with a text, an icon, or both. */
-export function Button({ icon, label, look = 'normal', children, ...rest }: ButtonProps) {
+export function Button({ icon, label, look = 'normal', children, onClick, ...rest }: ButtonProps) {
   const hasText = children !== undefined;
+  const isDangerous = look === 'danger';
   return (
     <button
-      type={rest.onClick ? 'button' : 'submit'}
+      type={onClick ? 'button' : 'submit'}
       class={`button ${look} ${hasText ? '' : 'square'}`}
       title={label}
       aria-label={hasText ? undefined : label}
+      onKeyDown={(event) => isDangerous && ignoreHeldEnter(event)}
+      onClick={(event) => (isDangerous && event.detail > 1 ? event.preventDefault() : onClick?.())}
       {...rest}
     >
       {icon && <Icon name={icon} />}
       {children}
     </button>
   );
+}
+
+/** Keeps a held Enter from also confirming the question that its first stroke has caused. */
+export function ignoreHeldEnter(event: KeyboardEvent): void {
+  const isTyping = event.target instanceof HTMLTextAreaElement;
+  if (event.repeat && event.key === 'Enter' && !isTyping) event.preventDefault();
 }
 
 interface ChoiceProps<T> {

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { useWriteButton } from '../data/access.ts';
 import { useAction } from '../data/use-action.ts';
 import { t } from '../language/translate.ts';
-import { Button } from './buttons.tsx';
+import { Button, ignoreHeldEnter } from './buttons.tsx';
 import { Failure } from './failure.tsx';
 import { type DialogProps, Modal } from './modal.tsx';
 import { Notice } from './status.tsx';
@@ -30,7 +30,12 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
   };
   return (
     <Dialog title={props.title} onClose={props.onClose}>
-      <form class="stack" aria-busy={action.isRunning} onSubmit={submit}>
+      <form
+        class="stack"
+        aria-busy={action.isRunning}
+        onSubmit={submit}
+        onKeyDown={ignoreHeldEnter}
+      >
         {props.children}
         <Failure error={action.error} />
         <div class="controls end">

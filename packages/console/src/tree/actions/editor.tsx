@@ -58,9 +58,20 @@ export function Editor({ edited }: { edited: Draft }) {
         </div>
         <div class="controls">
           <Switch label={t('Show changes')} isOn={showsChanges} onChange={setShowsChanges} />
+          {theirs && (
+            <Button {...write} look="danger" onClick={submit}>
+              {t('Replace version {version}', { version: theirs.stat.version })}
+            </Button>
+          )}
           <Button onClick={() => draft.set(undefined)}>{t('Cancel')}</Button>
-          <Button {...write} look={theirs ? 'danger' : 'primary'} onClick={submit}>
-            {theirs ? t('Replace version {version}', { version: theirs.stat.version }) : t('Save')}
+          {/* It stays, so that a further press meant for it lands on no other button. */}
+          <Button
+            {...write}
+            disabled={write.disabled || theirs !== undefined}
+            look="primary"
+            onClick={submit}
+          >
+            {t('Save')}
           </Button>
         </div>
       </div>
@@ -106,6 +117,9 @@ function Conflict({ original, theirs, text }: Required<Draft>) {
   const nowMs = useServerNow();
   // A text that changed every second would be announced every second.
   const age = useMemo(() => formatAge(nowMs - theirs.stat.mtime), [theirs]);
+  const warning = useRef<HTMLDivElement>(null);
+  // Brings it into view in a low window, and takes the keyboard away from the buttons.
+  useLayoutEffect(() => warning.current?.focus(), [theirs]);
   const facts = {
     path: original.path,
     age,
@@ -114,14 +128,16 @@ function Conflict({ original, theirs, text }: Required<Draft>) {
   };
   return (
     <>
-      <Notice tone="warning" isAlert>
-        <Prose
-          text={t(
-            '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then save again.',
-            facts,
-          )}
-        />
-      </Notice>
+      <div ref={warning} tabIndex={-1}>
+        <Notice tone="warning" isAlert>
+          <Prose
+            text={t(
+              '`{path}` changed {age} (version {theirs}; you edited version {yours}). Compare, then replace that version or cancel.',
+              facts,
+            )}
+          />
+        </Notice>
+      </div>
       <div class="conflict">
         <div>
           <h2>{t('Original')}</h2>

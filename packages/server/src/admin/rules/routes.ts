@@ -72,20 +72,22 @@ export function ruleRoutes(
   };
   api.get('/rules', { schema: schemas.list }, ({ visitor }) => list(visitor));
   api.post('/rules', { schema: schemas.set }, (request) =>
-    change(request, 'setRule', (rules) => withRule(rules, ruleOf(request.body))),
+    change(request, 'setRule', (rules) => withRule(rules, ruleOf(request.body, rules))),
   );
   api.post('/rules/remove', { schema: schemas.remove }, (request) =>
     change(request, 'removeRule', (rules) => without(rules, request.body)),
   );
 }
 
-/** The result is validated with the table. */
-function ruleOf(body: RuleBody): Rule {
+/** The result is validated with the table. A limit keeps the rate that it does not name. */
+function ruleOf(body: RuleBody, rules: readonly Rule[]): Rule {
   const { durationMs, dryRun: _, ...rule } = body;
   const lists = rule.kind === 'confine' && { write: [], read: [] };
   const end = durationMs !== undefined && { untilMs: Date.now() + durationMs };
   const { kind, client } = rule;
-  return Object.assign({ kind, client }, lists, rule, end) as Rule;
+  const hasRate = (rule.requestsPerSecond ?? rule.bytesPerSecond) !== undefined;
+  const kept = hasRate && rules.find((old) => old.kind === kind && old.client === client);
+  return Object.assign({ kind, client }, lists, kept, rule, end) as Rule;
 }
 
 /** Without a kind, the end of a block could also end a confinement by mistake. */
@@ -129,7 +131,7 @@ const schemas = {
     response: { 200: RuleList },
   },
   set: {
-    summary: 'Adds a rule, or replaces that of its kind and client',
+    summary: 'Adds a rule, or replaces that of its kind and client. A limit keeps its other rate',
     body: RuleBody,
     ...ofChange,
   },

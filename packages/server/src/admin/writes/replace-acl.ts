@@ -2,7 +2,7 @@ import type { AclBody } from '@meerkat/api';
 import { type Acl, BadVersionError, type Stat, type ZooKeeper } from '@meerkat/client';
 import { Perms } from '@meerkat/protocol';
 import { ApiError } from '../base/api-error.ts';
-import { aclOf } from './write-arguments.ts';
+import { aclOf, requireHashes } from './write-arguments.ts';
 
 /**
  * Sets an ACL that a visitor has read with masked hashes, and edited.
@@ -20,7 +20,7 @@ export async function replaceAcl(
   const { acl: stored, stat } = await zk.getAcl(path);
   if (version !== -1 && version !== stat.aversion)
     throw new BadVersionError({ action: 'set the ACL of', path });
-  const acl = withHashes(aclOf(entries), stored);
+  const acl = requireHashes(withHashes(aclOf(entries), stored), stored);
   const [before, after] = [await grantedBy(stored), await grantedBy(acl)];
   // Without ADMIN, the engine refuses the write, and audits that.
   if (!lockOut && before & Perms.admin && before & ~after & (Perms.read | Perms.admin)) {

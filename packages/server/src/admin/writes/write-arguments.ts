@@ -41,7 +41,8 @@ export function createOptionsOf({ mode: name = 'persistent', acl }: Partial<Znod
   acl: Acl;
 } {
   const mode = modes.get(name);
-  if (mode !== undefined) return { mode, acl: acl === undefined ? openAcl : aclOf(acl) };
+  if (mode !== undefined)
+    return { mode, acl: acl === undefined ? openAcl : requireHashes(aclOf(acl)) };
   throw new ApiError(
     'BADARGUMENTS',
     `Cannot create: mode is ${JSON.stringify(name)}, expected persistent, sequential or container.`,
@@ -64,6 +65,32 @@ export function aclOf(entries: readonly AclEntry[]): Acl {
     perms: parsePerms(permissions),
   }));
 }
+
+/**
+ * Refuses a digest entry with a password in place of the hash. ZooKeeper would store it in clear
+ * text, and it would admit nobody.
+ *
+ * @param stored entries that the znode already has, and may keep
+ */
+export function requireHashes(acl: Acl, stored: Acl = []): Acl {
+  const isNew = (id: string): boolean =>
+    !stored.some((old) => old.scheme === 'digest' && old.id === id);
+  if (!acl.some(({ scheme, id }) => scheme === 'digest' && !hasHash(id) && isNew(id))) return acl;
+  throw new ApiError(
+    'INVALIDACL',
+    'Cannot set the ACL: a digest entry has no hash after its user. A password there would be stored as it is, and admit nobody.',
+    'Sign in as that user and use the scheme auth, or compute the hash: printf user:password | openssl sha1 -binary | openssl base64',
+  );
+}
+
+function hasHash(id: string): boolean {
+  const [, text = ''] = /^[^:]*:(.*)$/s.exec(id) ?? [];
+  const hash = Buffer.from(text, 'base64');
+  return hashBytes.includes(hash.length) && hash.toString('base64') === text;
+}
+
+/** Those of MD5, SHA-1, SHA-2 and SHA-3, which `digestAlg` can name. */
+const hashBytes = [16, 20, 28, 32, 48, 64];
 
 /** Returns the version of a validated header `If-Match`; -1 for any version. */
 export function expectedVersion(ifMatch: string | undefined): number {
