@@ -85,6 +85,7 @@ test('an operator finds, confines and stops a client through any member', async 
     await refused(set({ kind: 'block', client: 'digest:bob' }, ann), 403, 'NOAUTH');
     for (const [rule, message] of [
       [{ kind: 'block', client: 'zk1.example:2181' }, /expected a scheme of this ensemble/],
+      [{ kind: 'block', client: 'member:zk3' }, /expected a scheme of this ensemble/],
       [{ kind: 'block', client: 'digest:super' }, /is a superuser/],
       [{ kind: 'block', client: 'ip:10.0.0.256' }, /expected ip: with an address/],
       [{ kind: 'limit', client: 'digest:bob' }, /a positive number/],

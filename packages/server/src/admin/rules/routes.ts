@@ -35,7 +35,9 @@ export function ruleRoutes(
     );
     return { nowMs, rules: current, problem, notEnforcedBy };
   };
-  const meet = async (client: string): Promise<Pick<RuleList, 'connections'>> => {
+  const meet = async ({ kind, client }: RuleRemoval): Promise<Pick<RuleList, 'connections'>> => {
+    // The block of a removed member names no client. It has the leader draw a new session secret.
+    if (kind === 'block' && /^member:\d+$/.test(client)) return {};
     await admin.main.ask('checkRuleClient', client);
     checkSpelling(client);
     // A list that hangs or fails must not keep an operator from stopping a client.
@@ -51,7 +53,7 @@ export function ruleRoutes(
     // The advice of `requireWriter` would be to sign in as any user.
     await admin.main.ask('admitToRules', request.visitor);
     await requireWriter(admin, request);
-    const met = operation === 'setRule' && (await meet(request.body.client));
+    const met = operation === 'setRule' && (await meet(request.body));
     const { dryRun = false } = request.body;
     const { rules, isChange } = await sessions.run(request, (zk) => editRules(zk, edit, dryRun));
     if (dryRun) {
