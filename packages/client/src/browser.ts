@@ -54,7 +54,7 @@ export type { ClientOptions } from './client/options.ts';
 export { ZooKeeper } from './client/zookeeper.ts';
 export type { AclAndStat, ClientIdentity } from './operations/acls.ts';
 export type { Reconfiguration } from './operations/admin.ts';
-export type { ChildrenAndStat } from './operations/children.ts';
+export type { ChildCursor, ChildrenAndStat, ChildrenPage } from './operations/children.ts';
 export type { Created, CreateMode } from './operations/create.ts';
 export type { NodeData } from './operations/data.ts';
 export type {
@@ -73,6 +73,7 @@ export type {
   ReadOptions,
   RemoveWatchesOptions,
   VersionOptions,
+  WalkOptions,
   WatchOptions,
 } from './requests/call-options.ts';
 export type { Credential } from './requests/credentials.ts';
@@ -107,3 +108,4 @@ export {
   ValidationError,
 } from './znodes/codecs.ts';
 export { TypedZnodes, type ValueAndStat, type ZnodeAccess } from './znodes/typed-znodes.ts';
+export type { WalkedZnode } from './znodes/walk-source.ts';

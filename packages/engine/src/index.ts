@@ -81,6 +81,7 @@ export type { SessionEphemerals } from './tree/memory/owned-nodes.ts';
 export { StatsTrack } from './tree/quotas/stats-track.ts';
 export { type NodeId, noNode, rootNode, Tree, ZnodeChange } from './tree/tree.ts';
 export type { TreeObserver } from './tree/tree-observer.ts';
+export { writeChildPage } from './tree/walks/child-page.ts';
 export * from './tree/znodes/counters.ts';
 export { digestVersion } from './tree/znodes/digest.ts';
 export { NodeKind, nodeKindNames, nodeKindOf, ttlMsOf } from './tree/znodes/ephemeral-type.ts';

@@ -148,3 +148,6 @@ function isInvalid(bytes: Uint8Array, at: number, length: number): boolean {
   const unit = ((lead & 0x0f) << 12) | ((second & 0x3f) << 6) | ((bytes[at + 2] as number) & 0x3f);
   return (unit >= 0xd800 && unit <= 0xf8ff) || unit >= 0xfff0;
 }
+
+/** Number of names in the path of a new znode. Not in ZooKeeper. */
+export const pathDepthMax = 10_000;

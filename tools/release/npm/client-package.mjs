@@ -10,7 +10,7 @@ import { link } from './rollup.mjs';
 
 const compiled = join(root, 'packages/client/dist');
 
-/** The entry point `core` of the workspace is only for the simulator. */
+/** The entry points `core` and `walk` of the workspace are only for its own packages. */
 const entries = {
   index: join(compiled, 'index.js'),
   browser: join(compiled, 'browser.js'),

@@ -59,6 +59,16 @@ export const defaultLimits: ClientLimits = {
 /** Number of watch events that are remembered to recognise them in a replay. */
 export const rememberedEventsMax = 100_000;
 
+/** The sizes of the batches that a walk reads ahead. */
+export const walkLimits = {
+  batchZnodesMax: 500,
+  /** Number of their children, and size of their data. The first znode of a batch may have more. */
+  batchNamesMax: 50_000,
+  batchDataBytesMax: 2_097_152,
+  /** Estimated memory of a name besides its characters. */
+  nameOverheadBytes: 32,
+} as const;
+
 /** The pauses and waits of recipes, ms. docs/reference/recipes.md states them. */
 export const recipeLimits = {
   /** The pause before a failed request is repeated. It doubles up to `retryPauseMsMax`. */

@@ -24,6 +24,7 @@ import type {
   ReadOptions,
   RemoveWatchesOptions,
   VersionOptions,
+  WalkOptions,
   WatchOptions,
 } from '../requests/call-options.ts';
 import type { Credential } from '../requests/credentials.ts';
@@ -43,6 +44,7 @@ import type { Codec } from '../znodes/codecs.ts';
 import { deleteTree } from '../znodes/delete-tree.ts';
 import { createWithParents, inSteps, protectedCreate } from '../znodes/protected-create.ts';
 import { TypedZnodes } from '../znodes/typed-znodes.ts';
+import { type WalkedZnode, walkZnodes } from '../znodes/walk-source.ts';
 import { Calls } from './calls.ts';
 import { createChroot } from './chroot.ts';
 import { type ClientOptions, settingsOf, validateCredential } from './options.ts';
@@ -68,11 +70,12 @@ export class ZooKeeper implements AsyncDisposable {
   readonly ports: ClientPorts;
   /** The ACL of new znodes whose call or recipe has no `acl` (option `defaultAcl`). */
   readonly defaultAcl: Acl;
+  /** Size of the largest request that the client sends (option `requestBytesMax`). */
+  readonly requestBytesMax: number;
   readonly #session: Session;
   readonly #chroot: string;
   readonly #calls: Calls;
   readonly #watchLagMax: number;
-  readonly #requestBytesMax: number;
   /** Resolves when the chroot exists; null without option `createChroot`. */
   readonly #chrootCreation: Promise<void> | null;
 
@@ -86,7 +89,7 @@ export class ZooKeeper implements AsyncDisposable {
     this.ports = ports;
     this.#chroot = settings.chroot;
     this.#watchLagMax = settings.limits.watchLagMax;
-    this.#requestBytesMax = settings.limits.requestBytesMax;
+    this.requestBytesMax = settings.limits.requestBytesMax;
     this.#session = new Session(settings, ports);
     const { chroot } = settings;
     const { requestTimeoutMs, callerStacks = false, defaultAcl = openAcl } = options;
@@ -302,8 +305,8 @@ export class ZooKeeper implements AsyncDisposable {
    *
    * @throws NoNodeError | BadVersionError | NoAuthError | InvalidAclError
    */
-  setAcl(path: string, acl: Acl, options?: VersionOptions): Promise<Stat> {
-    const body = { acl, version: options?.version ?? anyVersion };
+  setAcl(path: string, acl: Acl, options?: VersionOptions & multis.WithExpectation): Promise<Stat> {
+    const body = { acl, version: options?.version ?? anyVersion, expect: options?.expect };
     return this.#calls.call(acls.setAcl, path, body, options);
   }
 
@@ -318,6 +321,43 @@ export class ZooKeeper implements AsyncDisposable {
   /** Returns the names of a znode's children, and its Stat. @throws NoNodeError | NoAuthError */
   getChildrenWithStat(path: string, options?: WatchOptions): Promise<children.ChildrenAndStat> {
     return this.#calls.read(children.getChildrenWithStat, path, options);
+  }
+
+  /**
+   * Returns a page of a znode's children, so that a list of any length can be read. The pages have
+   * each child that exists throughout. From ZooKeeper, the first one has all.
+   *
+   * @param after the field `next` of the page before
+   * @throws NoNodeError | NoAuthError
+   */
+  getChildrenPage(
+    path: string,
+    after: children.ChildCursor | null = null,
+    options?: ReadOptions,
+  ): Promise<children.ChildrenPage> {
+    return this.#calls.call(children.getChildrenPage, path, after, options);
+  }
+
+  /**
+   * Yields a subtree of any size: parents before their children, and siblings sorted. This is no
+   * snapshot. It has each znode that exists throughout, as it was at some moment.
+   *
+   * ```ts
+   * for await (const { path, data } of zk.walk('/app', { withData: true })) print(path, data);
+   * ```
+   *
+   * @throws NoNodeError if the root is missing
+   */
+  async *walk(
+    path: string,
+    options: WalkOptions = {},
+  ): AsyncGenerator<WalkedZnode, void, undefined> {
+    validateOptions(options);
+    validatePath(path, 'walk');
+    const { depthMax = Infinity } = options;
+    if (depthMax !== Infinity && !(Number.isInteger(depthMax) && depthMax >= 0))
+      throw badArgument(`walk ${path}`, 'depthMax', depthMax, 'a whole number from 0');
+    yield* walkZnodes(this, path, options);
   }
 
   /**
@@ -479,7 +519,7 @@ export class ZooKeeper implements AsyncDisposable {
    */
   addAuth(scheme: string, auth: Credential['auth'], options?: RequestOptions): Promise<void> {
     return this.#calls.withValidOptions(options, () => {
-      validateCredential({ scheme, auth }, this.#requestBytesMax);
+      validateCredential({ scheme, auth }, this.requestBytesMax);
       const request = this.#session.addAuth({ scheme, auth });
       this.#calls.setLimits(request, options);
       return request.promise;

@@ -1,4 +1,4 @@
-import { type JuteReader, OpCode } from '@meerkat/protocol';
+import { type Expectation, type JuteReader, OpCode, writeExpectations } from '@meerkat/protocol';
 import { type Acl, type AclEntry, validateAcl } from '../base/acl.ts';
 import { readStat, type Stat } from '../base/stat.ts';
 import { encodeAcl } from './create.ts';
@@ -17,6 +17,7 @@ export interface AclAndStat {
 export interface SetAclBody {
   readonly acl: Acl;
   readonly version: number;
+  readonly expect?: Expectation | undefined;
 }
 
 /** An identity of the client, as the server has authenticated it. */
@@ -48,6 +49,7 @@ export const setAcl: Operation<SetAclBody, Stat> = {
     writer.writeString(serverPath);
     encodeAcl(writer, body.acl);
     writer.writeInt(body.version);
+    writeExpectations(writer, [body.expect]);
   },
   decode: readStat,
 };

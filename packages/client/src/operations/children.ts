@@ -1,4 +1,11 @@
-import { type JuteReader, OpCode } from '@meerkat/protocol';
+import {
+  beforeAllChildren,
+  childPageMarker,
+  childPath,
+  type JuteReader,
+  OpCode,
+} from '@meerkat/protocol';
+import { badArgument } from '../base/arguments.ts';
 import { toClientPath } from '../base/paths.ts';
 import { readStat, type Stat } from '../base/stat.ts';
 import { encodePath, encodePathAndWatch } from './data.ts';
@@ -9,6 +16,18 @@ export interface ChildrenAndStat {
   /** Names, not paths, in no particular order. */
   readonly children: string[];
   readonly stat: Stat;
+}
+
+/** A part of a znode's children. */
+export interface ChildrenPage extends ChildrenAndStat {
+  /** The argument for the next page; null after the last one. */
+  readonly next: ChildCursor | null;
+}
+
+/** The last child of a page. */
+export interface ChildCursor {
+  readonly name: string;
+  readonly czxid: number;
 }
 
 export const getChildren: Operation<WatchFlag, string[]> = {
@@ -30,6 +49,32 @@ export const getChildrenWithStat: Operation<WatchFlag, ChildrenAndStat> = {
     return { children, stat: readStat(reader) };
   },
   watchKind: 'child',
+};
+
+/** See `protocol/child-pages.ts`. */
+export const getChildrenPage: Operation<ChildCursor | null, ChildrenPage> = {
+  opcode: OpCode.getChildren2,
+  action: 'get the children of',
+  isRead: true,
+  validate(after, path) {
+    if (after === null || (typeof after.name === 'string' && Number.isSafeInteger(after.czxid)))
+      return;
+    const expected = 'the field next of the page before';
+    throw badArgument(`get the children of ${path}`, 'after', after, expected, path);
+  },
+  encode(writer, serverPath, after) {
+    encodePathAndWatch(writer, serverPath, false);
+    writer.writeInt(childPageMarker);
+    writer.writeLongFromDouble(after?.czxid ?? beforeAllChildren);
+    writer.writeString(after === null ? '' : childPath(serverPath, after.name));
+  },
+  decode(reader) {
+    const children = decodeStrings(reader);
+    const stat = readStat(reader);
+    const name = reader.remaining > 0 ? children.at(-1) : undefined;
+    const next = name === undefined ? null : { name, czxid: reader.readLongAsDouble() };
+    return { children, stat, next };
+  },
 };
 
 export const getAllChildrenNumber: Operation<null, number> = {

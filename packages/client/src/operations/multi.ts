@@ -1,11 +1,13 @@
 import {
   ErrorCode,
+  type Expectation,
   JuteError,
   type JuteReader,
   type JuteWriter,
   OpCode,
   raiseType,
   reportedCode,
+  writeExpectations,
   writeRaiseHeader,
 } from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
@@ -41,35 +43,44 @@ import {
 } from './values.ts';
 
 /** One write of a transaction. By default the version is not checked. */
-export type MultiOperation =
-  | {
-      readonly op: 'create';
-      readonly path: string;
-      readonly data?: Data;
-      readonly mode?: CreateMode;
-      readonly acl?: Acl;
-      readonly ttlMs?: number;
-      /**
-       * Requests the Stat of the new znode. Servers before 3.10 send it only for containers and
-       * znodes with a TTL.
-       */
-      readonly withStat?: boolean;
-      /**
-       * Raises the parent's counter, so that later sequential znodes get at least this number.
-       * Needs a superuser (else `NoAuthError`) and Meerkat as leader (else `MarshallingError`).
-       */
-      readonly raiseTo?: number;
-    }
-  | { readonly op: 'delete'; readonly path: string; readonly version?: number }
-  | {
-      readonly op: 'setData';
-      readonly path: string;
-      readonly data: Data;
-      readonly version?: number;
-      /** Makes the new version at least this number. Needs a superuser and Meerkat as leader. */
-      readonly raiseTo?: number;
-    }
-  | { readonly op: 'check'; readonly path: string; readonly version?: number };
+export type MultiOperation = WithExpectation &
+  (
+    | {
+        readonly op: 'create';
+        readonly path: string;
+        readonly data?: Data;
+        readonly mode?: CreateMode;
+        readonly acl?: Acl;
+        readonly ttlMs?: number;
+        /**
+         * Requests the Stat of the new znode. Servers before 3.10 send it only for containers and
+         * znodes with a TTL.
+         */
+        readonly withStat?: boolean;
+        /**
+         * Raises the parent's counter, so that later sequential znodes get at least this number.
+         * Needs Meerkat as leader (else `MarshallingError`), and a superuser unless the same
+         * transaction has created the parent (else `NoAuthError`).
+         */
+        readonly raiseTo?: number;
+      }
+    | { readonly op: 'delete'; readonly path: string; readonly version?: number }
+    | {
+        readonly op: 'setData';
+        readonly path: string;
+        readonly data: Data;
+        readonly version?: number;
+        /** Makes the new version at least this number. It has the conditions of a create's. */
+        readonly raiseTo?: number;
+      }
+    | { readonly op: 'check'; readonly path: string; readonly version?: number }
+  );
+
+/** The further condition of a write in the plans of Meerkat's own tools. */
+export interface WithExpectation {
+  /** Only a leader that runs Meerkat checks it. ZooKeeper writes without it. */
+  readonly expect?: Expectation | undefined;
+}
 
 /** The result of one write of a transaction. */
 export type MultiResult =
@@ -103,6 +114,10 @@ export const multi: Operation<MultiBody<MultiOperation>, MultiResult[]> = {
   encode(writer, _serverPath, { operations, chroot, defaultAcl }) {
     for (const operation of operations) encodeWrite(writer, operation, chroot, defaultAcl);
     writeHeader(writer, -1, true);
+    writeExpectations(
+      writer,
+      operations.map(({ expect }) => expect),
+    );
   },
   decode(reader, { body }) {
     return decodeWrites(reader, body.operations, body.chroot);

@@ -64,6 +64,16 @@ export interface DeleteTreeOptions extends RequestOptions {
   readonly atOnceMax?: number;
 }
 
+/** Options of `walk`. */
+export interface WalkOptions {
+  /** Number of levels below the root. Default: all. */
+  readonly depthMax?: number;
+  /** Whether each znode comes with its data, and with its ACL. Default false. */
+  readonly withData?: boolean;
+  readonly withAcl?: boolean;
+  readonly signal?: AbortSignal;
+}
+
 /** Options of `addWatch`. */
 export interface AddWatchOptions extends RequestOptions {
   /** Default `persistentRecursive`. */

@@ -104,6 +104,8 @@ export const classes: Readonly<Record<string, Surface>> = {
       setAcl: ({ own }) => [own, client.openAcl],
       getChildren: ({ own }) => [own],
       getChildrenWithStat: ({ own }) => [own],
+      getChildrenPage: ({ own }) => [own],
+      walk: ({ own }) => [own],
       getAllChildrenNumber: ({ own }) => [own],
       getEphemerals: nothing,
       sync: nothing,

@@ -1,13 +1,19 @@
 import { childPath } from '@meerkat/protocol';
 import { NoNodeError, NotEmptyError } from '../base/errors.ts';
+import type { ChildCursor, ChildrenPage } from '../operations/children.ts';
 import type { RequestOptions } from '../requests/request.ts';
 import { untilAnswered } from '../requests/retry.ts';
 import type { Connection } from '../requests/waits.ts';
+import { readNames, type Unread } from './walk.ts';
 
 /** The part of a client that `deleteTree` needs. */
 export interface DeleteAccess extends Connection {
   delete(path: string, options?: RequestOptions): Promise<void>;
-  getChildren(path: string, options?: RequestOptions): Promise<string[]>;
+  getChildrenPage(
+    path: string,
+    after: ChildCursor | null,
+    options?: RequestOptions,
+  ): Promise<ChildrenPage>;
 }
 
 /** Options of `deleteTree`. */
@@ -98,12 +104,13 @@ async function tryDelete(zk: DeleteAccess, { path, attempts: rounds }: Znode): P
 }
 
 async function list(zk: DeleteAccess, path: string): Promise<string[]> {
-  try {
-    return await untilAnswered(zk, (request) => zk.getChildren(path, request));
-  } catch (error) {
-    if (error instanceof NoNodeError) return [];
-    throw error;
-  }
+  const children = (_: string, after: ChildCursor | null): Promise<ChildrenPage | Unread> =>
+    untilAnswered(zk, (request) => zk.getChildrenPage(path, after, request)).catch((error) => {
+      if (error instanceof NoNodeError) return 'missing';
+      throw error;
+    });
+  const names = await readNames({ children }, path);
+  return typeof names === 'string' ? [] : names.children;
 }
 
 /** After so many attempts, other clients are assumed to keep creating children of the znode. */

@@ -75,7 +75,7 @@ test('deleteTree() lists 20,000 children only once', async () => {
   await makeTree(zk, '/t', [20_000]);
   await server.run(zk.deleteTree('/t'));
   assert.deepEqual(server.children('/'), []);
-  assert.equal(server.handled.get(OpCode.getChildren), 1);
+  assert.equal(server.handled.get(OpCode.getChildren2), 2, 'the two pages of one list');
 });
 
 test('deleteTree() survives lost connections and concurrent changes', async () => {
@@ -83,7 +83,7 @@ test('deleteTree() survives lost connections and concurrent changes', async () =
   await server.run(makeTree(zk, '/t', [4, 4]));
   server.loseNext(OpCode.delete, 'request');
   server.loseNext(OpCode.delete, 'reply');
-  server.loseNext(OpCode.getChildren, 'reply');
+  server.loseNext(OpCode.getChildren2, 'reply');
   const deletion = zk.deleteTree('/t');
   await server.run(other.create('/t/new').then(() => other.create('/t/new/child')));
   await server.run(other.delete('/t/3/3').catch(() => {}));

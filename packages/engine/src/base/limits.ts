@@ -546,9 +546,6 @@ export const timelineStepMs = 50;
 /** A leader tells its learners before it works on such a multi, or on the end of such a session. */
 export const longStepLimits = { multiBytesMin: 262_144, ephemeralsMin: 10_000 } as const;
 
-/** Number of names in the path of a new znode. Not in ZooKeeper. */
-export const pathDepthMax = 10_000;
-
 /** Size that the send buffer of a socket can reach with the defaults of Linux, bytes. */
 export const sendBufferBytesMax: number = 4 * 1024 * 1024;
 

@@ -14,6 +14,8 @@ export interface Thresholds {
   readonly longListsMax: number;
   /** Time until an unused list is removed, ms. */
   readonly longListKeptMs: number;
+  /** Size of the names at which a page of children ends, bytes. */
+  readonly childPageBytes: number;
   /** Time in a turn for the requests of clients, for long ones, and for replies; each, ms. */
   readonly turnMs: number;
   /** Cost of the requests in that time. */
@@ -113,6 +115,8 @@ export const defaultThresholds: Thresholds = {
   longListBlockNames: 1024,
   longListsMax: 8,
   longListKeptMs: 1000,
+  // About half a millisecond.
+  childPageBytes: 128 * 1024,
   turnMs: 2,
   // Replies of 2.5 MB.
   turnUnits: 10_000,

@@ -18,16 +18,18 @@ export function expectedBytes(
   type: OpCode,
   reader: JuteReader,
 ): number {
-  const { bytes, position, end } = reader;
+  const { bytes, view, position, end } = reader;
   switch (type) {
     case OpCode.getData:
     case OpCode.getChildren:
     case OpCode.getChildren2:
     case OpCode.filteredList:
-      // The record has the length of the path, the path, and a byte each for a watch and a filter.
+      // The record begins with the length of the path, and the path.
       path.start = position + 4;
-      path.end = end - (type === OpCode.filteredList ? 2 : 1);
-      return path.end < path.start ? 0 : znodeBytes(state, connection, type, bytes);
+      path.end = path.start > end ? end : path.start + view.getInt32(position);
+      return path.end < path.start || path.end > end
+        ? 0
+        : znodeBytes(state, connection, type, bytes);
     case OpCode.multiRead:
       return multiReadBytes(state, connection, reader);
     case OpCode.getEphemerals: {

@@ -3,8 +3,7 @@
  * up a path.
  */
 
-import { JuteError, type JuteReader } from '@meerkat/protocol';
-import { pathDepthMax } from '../base/limits.ts';
+import { JuteError, type JuteReader, pathDepthMax } from '@meerkat/protocol';
 import { PathRange } from '../base/path-range.ts';
 import { type NodeId, noNode, rootNode, type Tree } from '../tree/tree.ts';
 

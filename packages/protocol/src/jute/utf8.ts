@@ -1,7 +1,10 @@
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Below this length, a loop is faster than TextDecoder. Most names are shorter. */
-const shortBytesMax = 64;
+/**
+ * Up to this length, a loop is faster than TextDecoder. V8 would keep a longer result as a chain of
+ * its characters, which takes thirty times the memory.
+ */
+const shortBytesMax = 12;
 
 /**
  * Decodes UTF-8 like Java's `new String(bytes, UTF_8)`: malformed bytes become U+FFFD, including

@@ -37,6 +37,7 @@ const furtherRanges = {
 const ranges: Omit<Ranges, keyof typeof furtherRanges> = {
   longListChildrenMin: [1, 8],
   longListPartNames: [1, 6],
+  childPageBytes: [1, 40],
   longListBlockNames: [1, 6],
   longListsMax: [1, 3],
   longListKeptMs: [0, 20_000],

@@ -1,5 +1,6 @@
 import {
   type Acl,
+  childPageMarker,
   ErrorCode,
   type JuteReader,
   JuteWriter,
@@ -16,6 +17,7 @@ import type { ClientConnection } from '../../connections/client-connection.ts';
 import type { ReplicaState } from '../../transactions/replica-state.ts';
 import { findZnode, readPath } from '../../transactions/request-path.ts';
 import { type NodeId, noNode } from '../../tree/tree.ts';
+import { writeChildPage } from '../../tree/walks/child-page.ts';
 import { inOrderOfHashes } from '../../tree/znodes/child-order.ts';
 
 /**
@@ -99,16 +101,46 @@ export function getChildren(
   return node < 0 ? (node as ErrorCode) : ErrorCode.ok;
 }
 
-/** getChildren2: names and Stat. */
+/** getChildren2: names and Stat, or a page of the names (`protocol/child-pages.ts`). */
 export function getChildren2(
   state: ReplicaState,
   connection: ClientConnection,
   reader: JuteReader,
   reply: JuteWriter,
 ): ErrorCode {
+  if (asksForPage(reader)) return getChildPage(state, connection, reader, reply);
   const node = writeChildren(state, connection, reader, reply, true);
   if (node < 0) return node as ErrorCode;
   state.tree.encoder.writeStat(reply, node);
+  return ErrorCode.ok;
+}
+
+/** Whether the marker of a page follows a path without a watch. */
+function asksForPage({ view, position, end }: JuteReader): boolean {
+  if (position + 4 > end) return false;
+  const watchAt = position + 4 + view.getInt32(position);
+  if (watchAt < position + 4 || watchAt + 5 > end) return false;
+  return view.getUint8(watchAt) === 0 && view.getInt32(watchAt + 1) === childPageMarker;
+}
+
+function getChildPage(
+  state: ReplicaState,
+  connection: ClientConnection,
+  reader: JuteReader,
+  reply: JuteWriter,
+): ErrorCode {
+  const { tree, limits } = state;
+  const node = findReadable(state, connection, reader.bytes, readPath(reader));
+  // The watch and the marker.
+  reader.position += 5;
+  const afterCzxid = reader.readLongAsDouble();
+  const { start, end } = readPath(reader);
+  if (node < 0) return node as ErrorCode;
+  const hint = findZnode(tree, reader.bytes, start, end);
+  const bytesMax = Math.min(limits.childPageBytes, limits.responseBytesMax / 2);
+  const lastCzxid = writeChildPage(tree, reply, node, { afterCzxid, hint, bytesMax });
+  tree.encoder.writeStat(reply, node);
+  if (lastCzxid !== null) reply.writeLongFromDouble(lastCzxid);
   return ErrorCode.ok;
 }
 

@@ -1,10 +1,14 @@
 import {
   CreateFlag,
   ErrorCode,
+  expectationSizes,
+  findExpectations,
+  isInvalidExpectation,
   isKeeperWrite,
   JuteError,
   type JuteReader,
   type JuteWriter,
+  meetsExpectation,
   OpCode,
   raiseType,
   readRaiseHeader,
@@ -12,7 +16,9 @@ import {
   skipRaiseHeader,
 } from '@meerkat/protocol';
 import { readAclVector } from '../../access/acl-wire.ts';
+import type { ChangeRecord } from '../../transactions/change-record.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
+import { isNull, lastSlash, readNullablePath } from '../../transactions/request-path.ts';
 import type { TransactionCode } from '../../transactions/transaction-codes.ts';
 import { prepareCreate } from './prepare-create.ts';
 import { prepareDelete } from './prepare-delete.ts';
@@ -33,7 +39,10 @@ import { prepareCheck, prepareSetAcl, prepareSetData } from './prepare-set.ts';
 export function prepareMulti(context: WriteContext): ErrorCode {
   const { reader, writer, state } = context;
   const hasKeeper = state.config.keeperExtensions;
-  const count = countOperations(reader, state.limits.multiOperationsMax, hasKeeper);
+  const start = reader.position;
+  const count = skipOperations(reader, state.limits.multiOperationsMax, hasKeeper);
+  const expectationsAt = findExpectations(reader, reader.position, count);
+  reader.position = start;
   const countAt = writer.reserve(4);
   let keeper: KeeperOperations | null = null;
   // The caller refuses a transaction that is too long.
@@ -50,8 +59,11 @@ export function prepareMulti(context: WriteContext): ErrorCode {
     if (isKeeperWrite(type)) {
       keeper ??= new KeeperOperations(context);
       error = raise === null ? keeper.prepare(type, after) : ErrorCode.badArguments;
-    } else {
+    } else if (expectationsAt === -1) {
       error = preparePart(context, type as TransactionCode, raise?.minimum);
+    } else {
+      const at = expectationsAt + i * expectationSizes.entryBytes;
+      error = prepareExpected(context, type as TransactionCode, at, raise?.minimum);
     }
     if (error !== ErrorCode.ok) {
       state.outstanding.rollBack();
@@ -66,6 +78,36 @@ export function prepareMulti(context: WriteContext): ErrorCode {
   if (writer.length > context.lengthMax) keeper?.removal.onFailed();
   writer.view.setInt32(countAt, count + (keeper?.changeCount ?? 0));
   return ErrorCode.ok;
+}
+
+/**
+ * Prepares an operation with the expectation at an offset of the request. Its own errors come
+ * first, so that only a client that may write learns whether the znode fits.
+ */
+function prepareExpected(
+  context: WriteContext,
+  type: TransactionCode,
+  at: number,
+  minimum?: number,
+): ErrorCode {
+  const { view } = context.reader;
+  if (isInvalidExpectation(view, at)) return ErrorCode.badArguments;
+  const target = findTarget(context, type);
+  const isMet = target === null || meetsExpectation(view, at, target);
+  const error = preparePart(context, type, minimum);
+  return error === ErrorCode.ok && !isMet ? ErrorCode.badVersion : error;
+}
+
+/**
+ * Returns the znode of the operation at the reader, which stays there; for a create, its parent.
+ */
+function findTarget({ reader, state }: WriteContext, type: TransactionCode): ChangeRecord | null {
+  const { bytes, position } = reader;
+  const path = readNullablePath(reader);
+  reader.position = position;
+  const isCreate = type !== OpCode.delete && type !== OpCode.setData && type !== OpCode.check;
+  const end = isCreate ? lastSlash(bytes, path.start, path.end) : path.end;
+  return isNull(path) || end === -1 ? null : state.outstanding.find(bytes, path.start, end);
 }
 
 /** @param minimum that of a `raise`; undefined for a plain operation */
@@ -111,11 +153,13 @@ export function prepareOperation(context: WriteContext, code: TransactionCode): 
 }
 
 /**
- * Prepares a create or setData with a minimum for the number in its transaction. Only a superuser
- * may: one request could otherwise use up the sequence numbers of a parent. No number is lowered.
+ * Prepares a create or setData with a minimum for the number in its transaction. No number is
+ * lowered. One request could use up the sequence numbers of a parent, so only a superuser may raise
+ * those of a znode that this transaction has not created.
  */
 function prepareRaise(context: WriteContext, code: TransactionCode, minimum: number): ErrorCode {
-  if (!context.state.permissions.isUnrestricted(context.authIds)) return ErrorCode.noAuth;
+  const isOwn = findTarget(context, code)?.czxid === context.zxid;
+  if (!isOwn && !context.state.permissions.isUnrestricted(context.authIds)) return ErrorCode.noAuth;
   if (minimum < 0 || code === OpCode.delete || code === OpCode.check) return ErrorCode.badArguments;
   if (code === OpCode.setData) return prepareSetData(context, minimum);
   return prepareCreate(context, code, minimum);
@@ -146,9 +190,11 @@ function writeFailure(
   }
 }
 
-/** Reads the whole request first, so that no operation can fail to decode half-way. */
-function countOperations(reader: JuteReader, countMax: number, hasKeeper: boolean): number {
-  const start = reader.position;
+/**
+ * Reads the whole record first, so that no operation fails to decode half-way. Returns their
+ * number.
+ */
+function skipOperations(reader: JuteReader, countMax: number, hasKeeper: boolean): number {
   let count = 0;
   for (;;) {
     const type = reader.readInt() as OpCode;
@@ -159,7 +205,6 @@ function countOperations(reader: JuteReader, countMax: number, hasKeeper: boolea
     count++;
     if (count > countMax) throw new JuteError(`A multi has more than ${countMax} operations`);
   }
-  reader.position = start;
   return count;
 }
 

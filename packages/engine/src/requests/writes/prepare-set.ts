@@ -1,4 +1,12 @@
-import { type Acl, checkPath, ErrorCode, noRoomCode, Perms } from '@meerkat/protocol';
+import {
+  type Acl,
+  checkPath,
+  ErrorCode,
+  findExpectations,
+  meetsExpectation,
+  noRoomCode,
+  Perms,
+} from '@meerkat/protocol';
 import { fixupAcl, openAcl } from '../../access/access.ts';
 import { readAclVector, writeAclVector } from '../../access/acl-wire.ts';
 import type { WriteContext } from '../../transactions/replica-state.ts';
@@ -75,6 +83,7 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   const path = readNullablePath(reader);
   const requestedAcl = readAclVector(reader);
   const version = reader.readInt();
+  const expectationAt = findExpectations(reader, reader.position, 1);
   const bytes = reader.bytes;
   const { start, end } = path;
   if (isNull(path) || checkPath(bytes, start, end) !== 0) return ErrorCode.badArguments;
@@ -92,6 +101,8 @@ export function prepareSetAcl(context: WriteContext): ErrorCode {
   }
   if (state.rules.forbids(context.authIds, bytes, start, end)) return ErrorCode.noAuth;
   if (version !== -1 && version !== record.aversion) return ErrorCode.badVersion;
+  if (expectationAt !== -1 && !meetsExpectation(reader.view, expectationAt, record))
+    return ErrorCode.badVersion;
   if (exceedsCapacity(context, 'change', 0, acl, 0)) return noRoomCode;
   const nextVersion = versionAfter(record.aversion);
   writer.writeInt(end - start);
