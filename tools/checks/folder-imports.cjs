@@ -194,6 +194,7 @@ const layers = {
     members memory admin/base admin/channel admin/sampling admin/access admin/listener admin/static
     admin/inquiries admin/http admin/identity admin/metrics admin/cluster admin/znodes admin/writes admin/record
     admin/changes admin/past admin/sessions admin/costs admin/rules admin/locks admin/commands admin/backup admin`,
+  subtree: 'base tree plan check apply export',
   shell: 'base commands',
   simulator: `
     allowances model members cluster election faults checkers clients deadlines ensemble liveness harm file-loss

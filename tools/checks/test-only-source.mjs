@@ -7,7 +7,7 @@ import { root } from '../shared/set-up.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 /** The packages that run in a server or a command. The others are libraries. */
-const checked = /^packages\/(api|archive|cli|engine|protocol|security|server|shell)\/src\//;
+const checked = /^packages\/(api|archive|cli|engine|protocol|security|server|shell|subtree)\/src\//;
 const ofTests = /\.test\.ts$|\/testing\/.*\.ts$|^tests\//;
 /** Names that the product does not have to use, with the reason. */
 const exempt = [

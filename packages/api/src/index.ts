@@ -8,6 +8,7 @@ export * from './schemas/cluster.ts';
 export * from './schemas/common.ts';
 export * from './schemas/costs.ts';
 export * from './schemas/history.ts';
+export * from './schemas/jobs.ts';
 export * from './schemas/locks.ts';
 export * from './schemas/members.ts';
 export * from './schemas/past.ts';

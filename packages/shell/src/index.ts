@@ -21,7 +21,7 @@ export {
 } from './base/java-text.ts';
 export { shellLimits } from './base/limits.ts';
 export { parseProperties } from './base/properties.ts';
-export { visitSubtree } from './base/subtree.ts';
+export { listChildren, liveTreeOf, visitSubtree } from './base/subtree.ts';
 export { checkPath } from './base/znode-path.ts';
 export { commandNames, ownCommands, shellCommands } from './commands/command-table.ts';
 export { createCommand, createZnode } from './commands/create.ts';

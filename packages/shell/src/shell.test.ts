@@ -87,7 +87,7 @@ test('connect opens a new session after close', async () => {
 
 test('errors without a path are printed without one', async () => {
   const shell = await script();
-  shell.failNext('getChildrenWithStat', ErrorCode.connectionLoss, '/a');
+  shell.failNext('getChildrenPage', ErrorCode.connectionLoss, '/a');
   assert.equal((await shell.run('ls /a')).err, 'KeeperErrorCode = ConnectionLoss for /a\n');
   shell.failNext('create', ErrorCode.quotaExceeded, '/q');
   assert.equal((await shell.run('create /q')).err, 'Quota has exceeded : /q\n');

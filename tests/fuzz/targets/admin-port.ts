@@ -66,6 +66,7 @@ const seeds = [
   seed('GET /api/v1/words/srvr', ['Cookie: a=b']),
   seed('GET /api/v1/znodes/zookeeper?children&limit=10&prefix=q&after=a&stat'),
   seed('GET /api/v1/past/znodes/zookeeper?at=0x0&children&stat'),
+  seed('POST /api/v1/copy?from=/zookeeper/quota&to=/q&dryRun', ['Meerkat-Job: 0123456789abcdef']),
   seed('GET /api/v1/changes?path=/zookeeper&from=0x1&limit=5&fold'),
   seed('GET /api/v1/revisions?path=/&recursive&fold&only=set,delete&from=0x1&to=-0s&limit=5'),
   seed('GET /api/v1/sessions?ended&limit=5'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ExportFormatError, formatZnode, parseExport } from '@meerkat/api/transfer';
 import { pathProblem } from '@meerkat/client';
+import { ExportFormatError, formatZnode, parseExport } from '@meerkat/subtree';
 import type { Target } from '../target.ts';
 
 /** The body of an import. No path may leave the root, and data survives another export. */
@@ -18,7 +18,7 @@ export function exportFile(): Target {
     run(input) {
       for (const znode of parseExport(input.toString())) {
         assert.equal(pathProblem(znode.path), null);
-        assert.deepEqual(parseExport(formatZnode(znode))[0]?.data, znode.data);
+        assert.deepEqual([...parseExport(formatZnode(znode))][0]?.data, znode.data);
       }
       return true;
     },

@@ -137,7 +137,11 @@ describe('znodes over HTTP', () => {
   test('a recursive delete has a preview, and checks the version first', async () => {
     await createChildren('/old', 2500);
     await zk.create('/old/n1/owner', 'abc', { mode: 'ephemeral' });
-    const { paths, ...counts } = await accepted<DeletePreview>(api.delete('/old?recursive&dryRun'));
+    const {
+      paths,
+      digest: _,
+      ...counts
+    } = await accepted<DeletePreview>(api.delete('/old?recursive&dryRun'));
     assert.deepEqual([paths.length, counts], [100, { znodes: 2502, ephemerals: 1, dataBytes: 3 }]);
     await refused(api.delete('/old'), 409, 'NOTEMPTY');
     await refused(api.delete('/old?recursive', '"5"'), 412, 'BADVERSION');
@@ -145,13 +149,13 @@ describe('znodes over HTTP', () => {
     assert.equal(await zk.exists('/old'), null);
   });
 
-  test('a recursive delete stops at the first failure and names it', async () => {
+  test('a recursive delete that lacks a permission deletes nothing, and names the znode', async () => {
     await zk.create('/fixed');
     await createChildren('/fixed/many', 1500);
     await zk.setAcl('/fixed', readAcl);
     const error = await refused(api.delete('/fixed?recursive'), 403, 'NOAUTH');
-    assert.deepEqual([error.path, error.deleted], ['/fixed/many', 1000]);
-    assert.equal(await zk.getAllChildrenNumber('/fixed/many'), 500);
+    assert.deepEqual([error.path, error.deleted], ['/fixed/many', 0]);
+    assert.equal(await zk.getAllChildrenNumber('/fixed/many'), 1500);
   });
 
   test('a subtree of over 100,000 znodes is not deleted at all', async () => {

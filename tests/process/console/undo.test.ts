@@ -56,7 +56,7 @@ peerTest('the console undoes changes', ['chromium'], async (suite) => {
     await see(dialog, 'This restores the earlier data or ACL of 1 znode.');
     await zk.setData('/config', '{"max":4000,"level":2}');
     await button(dialog, 'Undo').click();
-    await see(dialog, 'have changed since it was shown');
+    await see(dialog, 'have changed since the preview');
     await see(dialog, 'Later changes of other JSON keys stay.');
     await button(dialog, 'Undo').click();
     await dialog.waitFor({ state: 'detached' });

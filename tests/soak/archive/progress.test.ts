@@ -43,8 +43,10 @@ peerTest(
       'Reading a snapshot',
       'Reading the log',
     );
-    await shows(`${shell} export /app ${file}`, 'Reading: 50% of 2 znodes');
-    await shows(`${shell} import /copy ${file}`, 'Comparing', 'Writing: 0% of 2 znodes');
+    await shows(`${shell} export /app ${file}`, 'Reading: 0% of 2 znodes');
+    await shows(`${shell} import /copy ${file}`, 'Checking', 'Writing: 0% of 2 znodes');
+    await shows(`${shell} find /copy -name none`, 'Searching: 0% of 2 znodes');
+    await shows(`${shell} deleteall /copy`, 'Checking: 0% of 2 znodes', 'Writing: 0% of 2 znodes');
     for (const command of [`backup drill --store ${store}`, `${shell} export /app`])
       assert.ok(!(await output(`${command} | cat`)).includes('\x1b[K'));
     await withClient(server, (zk) => zk.deleteTree('/app'));

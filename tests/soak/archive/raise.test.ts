@@ -50,7 +50,7 @@ peerTest('a Java follower forwards and applies a raise', ['java', 'zookeeper.jar
 });
 
 peerTest(
-  'a Java leader refuses a raise, and the counter advances in steps',
+  'a Java leader refuses a raise, and the numbers advance in steps',
   ['java', 'zookeeper.jar'],
   async (t) => {
     const ensemble = await Ensemble.of(t, { voters: ['meerkat', 'java'], config });
@@ -63,7 +63,7 @@ peerTest(
       );
       assert.deepEqual(
         await restoredNumbers(ensemble, member, `/${member.target}`),
-        Array(2).fill('version 0, cversion 15'),
+        Array(2).fill('version 7, cversion 15'),
       );
     }
   },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { creatorAllAcl, NoAuthError } from '@meerkat/client';
 import {
   type CheckedPlan,
   checkPlan,
@@ -9,9 +10,12 @@ import {
   planResume,
   planRollBack,
   rollBackJournal,
+  startOfJournal,
+  Written,
   writeParts,
-} from '@meerkat/archive';
-import { creatorAllAcl, NoAuthError } from '@meerkat/client';
+} from '@meerkat/subtree';
+import { findProgressPlace } from '#packages/subtree/dist/apply/progress-znode.js';
+import { recordingSender } from '#packages/subtree/dist/apply/record-parts.js';
 import { ServerProcess } from '../../harness/server-process.ts';
 import { superuserKey } from '../../support/admin/superuser.ts';
 import { EditedTree, problems } from '../../support/archive/edited-tree.ts';
@@ -58,23 +62,29 @@ function journalOf(plan: CheckedPlan): Journal {
   const save = (progress: Progress): void => {
     journal.progress = progress;
   };
-  const journal = { plan, progress: { written: 0, sent: 0, isRollingBack: false }, save };
+  const journal = { ...startOfJournal(plan), save };
   return journal;
+}
+
+const place = (await findProgressPlace(tree, zk.sessionId)) ?? assert.fail();
+
+async function write(plan: CheckedPlan, journal: Journal | null, lossy = tree): Promise<void> {
+  const send = journal ? await recordingSender(lossy, journal, place) : undefined;
+  await writeParts(lossy, plan, new Written(), send);
 }
 
 /** Loses the request of part `step / 2` for an even step, and its reply for an odd one. */
 async function interrupt(plan: CheckedPlan, step: number, journal: Journal | null): Promise<void> {
   let left = step;
   const lost = new Error('The connection is lost');
-  const write: LiveTree['write'] = async (writes) => {
+  const lose: LiveTree['write'] = async (writes) => {
+    if (writes[0]?.path === place.path) return tree.write(writes);
     if (left-- === 0) throw lost;
     const outcome = await tree.write(writes);
     if (left-- === 0) throw lost;
     return outcome;
   };
-  await writeParts({ ...tree, write }, plan.schedule.parts, journal).catch((error) =>
-    assert.equal(error, lost),
-  );
+  await write(plan, journal, { ...tree, write: lose }).catch((error) => assert.equal(error, lost));
 }
 
 for (const [name, damage] of Object.entries(damages)) {
@@ -96,7 +106,8 @@ for (const [name, damage] of Object.entries(damages)) {
         );
         await ann.apply(await checkPlan(tree, await planRest(tree, journal)));
         assert.deepEqual(await ann.dump(parent), resumes ? good : bad, `step ${step}`);
-        if (resumes) assert.equal((await zk.exists(`${path}/a`))?.cversion, 3);
+        // The counter is at its minimum of 2 before the child of a later part advances it.
+        if (resumes) assert.equal((await zk.exists(`${path}/a`))?.cversion, 5);
       }
     });
   }
@@ -124,7 +135,7 @@ test('a roll-back keeps the writes of others, and opens the curtain of a root th
   const { path, plan } = await accident(damages.deleted);
   const journal = journalOf(plan);
   await zk.create(path, value);
-  await assert.rejects(writeParts(tree, plan.schedule.parts, journal), /has changed since/);
+  await assert.rejects(write(plan, journal), /has changed since/);
   assert.deepEqual((await planRollBack(tree, journal)).edits, []);
   await zk.delete(path);
   await interrupt(plan, 6, journal);
@@ -134,6 +145,6 @@ test('a roll-back keeps the writes of others, and opens the curtain of a root th
     `${path}/a has changed since`,
     `${path} has children that stay`,
   ]);
-  await writeParts(tree, back.schedule.parts, null);
+  await write(back, null);
   assert.deepEqual([await zk.getChildren(path), await zk.getChildren(`${path}/a`)], [['a'], []]);
 });

@@ -72,21 +72,36 @@ test('numbers that were given out after the target are not given out again', asy
   );
 });
 
-test('without a superuser, counters advance in steps up to a limit, and low versions are reported', async () => {
+test('without a superuser, a deleted subtree returns with its versions and counters', async () => {
   await createAll('/steps', '/steps/low', '/steps/high');
-  await zk.setData('/steps/low', 'v1');
   await zk.multi([
+    { op: 'setData', path: '/steps/low', data: 'v1', raiseTo: 200_000 },
     { op: 'create', path: '/steps/low/a', raiseTo: 50 },
     { op: 'create', path: '/steps/high/a', raiseTo: 100_002 },
   ]);
   const { zxid } = root;
-  const before = await root.dump('/steps/low', 'cversion');
+  const before = await root.dump('/steps', 'version', 'cversion');
   await zk.deleteTree('/steps');
-  await assert.rejects(ann.plan('/steps', zxid), /counter of \/steps\/high by 100001.*--no-raise/);
-  const plan = await ann.plan('/steps/low', zxid);
-  assert.deepEqual(plan.schedule.lowVersions, ['/steps/low']);
-  assert.equal((await ann.apply(plan)).length, 1);
-  assert.deepEqual(await root.dump('/steps/low', 'cversion'), before);
+  assert.equal((await ann.apply(await ann.plan('/steps', zxid))).length, 1);
+  assert.deepEqual(await root.dump('/steps', 'version', 'cversion'), before);
+});
+
+test('without a superuser, the numbers of an existing znode advance in steps up to a limit', async () => {
+  await createAll('/again', '/again/low', '/again/high');
+  await zk.multi([
+    { op: 'setData', path: '/again/low', data: 'v1', raiseTo: 30 },
+    { op: 'create', path: '/again/low/a', raiseTo: 50 },
+    { op: 'create', path: '/again/high/a', raiseTo: 100_002 },
+  ]);
+  const { zxid } = root;
+  const before = await root.dump('/again/low', 'version', 'cversion');
+  await zk.deleteTree('/again');
+  await createAll('/again', '/again/low', '/again/high');
+  const [refusal, ...others] = problems(await ann.plan('/again', zxid));
+  assert.match(refusal ?? '', /^\/again\/high cannot keep its sequence counter/);
+  assert.deepEqual(others, []);
+  assert.equal((await ann.apply(await ann.plan('/again/low', zxid))).length, 1);
+  assert.deepEqual(await root.dump('/again/low', 'version', 'cversion'), before);
 });
 
 test('newer znodes and ACLs stay unless their options are given', async () => {
@@ -190,7 +205,10 @@ test('a value near the limit returns with its version, and a larger one stops th
   const { zxid } = root;
   await zk.delete('/large');
   await using small = await EditedTree.open(server, 'ann:a', 4096);
-  await assert.rejects(small.plan('/large', zxid), /Cannot write \/large: .*--max-buffer/);
+  assert.match(
+    problems(await small.plan('/large', zxid)).join(),
+    /^\/large needs a request of .* 4096/,
+  );
   await root.apply(await root.plan('/large', zxid));
   const { stat } = await zk.getData('/large');
   assert.deepEqual([stat.dataLength, stat.version], [1_048_400, 1]);

@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict';
 import {
-  type CheckedPlan,
-  checkPlan,
-  clientLiveTree,
-  type LiveTree,
   planSubtree,
   planUndo,
   resolvePoint,
   type SubtreeRequest,
   type UndoRequest,
-  writeParts,
 } from '@meerkat/archive';
 import { connect, type ZooKeeper } from '@meerkat/client';
 import { asZxid, type Zxid } from '@meerkat/protocol';
+import {
+  type CheckedPlan,
+  checkPlan,
+  clientLiveTree,
+  type LiveTree,
+  Written,
+  writeParts,
+} from '@meerkat/subtree';
 import { openSource } from '#packages/cli/dist/past/open-source.js';
 import { until } from '../../harness/until.ts';
 
@@ -72,9 +75,11 @@ export class EditedTree {
   }
 
   /** Writes a plan that has no problems, and returns the zxids. */
-  apply(plan: CheckedPlan): Promise<Zxid[]> {
+  async apply(plan: CheckedPlan): Promise<Zxid[]> {
     assert.deepEqual(problems(plan), []);
-    return writeParts(this.tree, plan.schedule.parts, null);
+    const written = new Written();
+    await writeParts(this.tree, plan, written);
+    return written.zxids;
   }
 
   /** Returns data and ACL of all znodes of a subtree, and the given fields of their Stats. */

@@ -6,16 +6,12 @@ export const apiLimits = {
   statsPageMax: 1000,
   /** Operations in a multi. */
   multiOperationsMax: 1000,
-  /** Znodes that one recursive delete removes. */
+  /** Znodes that a recursive delete removes without `inParts`. */
   deletedZnodesMax: 100_000,
   /** Changes in a page. */
   changesPageMax: 1000,
   /** Paths that a preview or a report lists of each kind. The others are only counted. */
   listedPathsMax: 100,
-  /** Znodes that an export or an import reads at once. */
-  readBatchMax: 32,
-  /** Size at which a multi of an import or a recursive delete ends. */
-  writeBatchBytesMax: 128 * 1024,
   /** Holders, and waiters, that a lock lists. The others are only counted. */
   contendersMax: 100,
   /** Length up to which the data of a lock node is shown as its label, bytes. */

@@ -27,6 +27,21 @@ export function isSet(value: string | undefined): boolean {
   return value === '' || value === 'true';
 }
 
+/** A query parameter that binds a change to its preview. */
+export const shownDigest = Type.Optional(
+  Type.String({ description: 'Of a preview: any other plan is refused with BADVERSION' }),
+);
+
+/** The field of a preview for that parameter. */
+export const PlanDigest = Type.String({
+  description: 'Changes with the plan, and with its znodes',
+});
+
+/** A further field of a preview. */
+export const IsExact = Type.Boolean({
+  description: 'false: the leader checks only versions, and can miss a change just before a write',
+});
+
 /** Refuses unknown fields. A misspelled `dryRun` or `acl` must not be ignored. */
 export const noOtherFields = { additionalProperties: false } as const;
 
@@ -38,6 +53,12 @@ export const ErrorBody = Type.Object({
   path: Type.Optional(Type.String({ description: 'The znode at which a request failed' })),
   index: Type.Optional(Type.Integer({ description: 'The failed operation of a multi, from 0' })),
   deleted: Type.Optional(Type.Integer({ description: 'Znodes deleted before the failure' })),
+  written: Type.Optional(
+    Type.Object(
+      { from: HexId, to: HexId, session: HexId },
+      { description: 'The transactions of a plan that has stopped, as fields for /undo' },
+    ),
+  ),
   oldest: Type.Optional(
     Type.String({ description: 'The oldest zxid at which a stream can start' }),
   ),

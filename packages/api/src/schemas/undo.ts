@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { ZnodeChange } from './changes.ts';
-import { HexId, noOtherFields, nullable, Path } from './common.ts';
+import { HexId, IsExact, noOtherFields, nullable, Path } from './common.ts';
 
 /** The body of `POST /undo`. Without `from`, it selects the latest deletion or change of `path`. */
 export const UndoBody = Type.Object(
@@ -46,10 +46,24 @@ export const UndoReport = Type.Object({
     { description: 'The changes that are taken back, as fields for a further request' },
   ),
   plan: Type.Object({
-    edits: Type.Array(Type.Pick(ZnodeChange, ['type', 'path'])),
+    edits: Type.Array(Type.Pick(ZnodeChange, ['type', 'path']), {
+      description: 'Of a huge plan, the first ones',
+    }),
+    counts: Type.Optional(
+      Type.Object(
+        {
+          create: Type.Integer(),
+          set: Type.Integer(),
+          delete: Type.Integer(),
+          setAcl: Type.Integer(),
+        },
+        { description: 'The numbers of all edits' },
+      ),
+    ),
+    isExact: Type.Optional(IsExact),
     notes: Type.Array(Note),
     raisedCounters: Type.Array(Path, { description: 'Their sequence counters are raised' }),
-    lowVersions: Type.Array(Path, { description: 'Their versions will be lower than before' }),
+    lowVersions: Type.Array(Path, { description: 'Without raise, their versions go back' }),
     parts: Type.Integer({ description: 'Number of transactions. One is atomic' }),
     bytes: Type.Integer(),
   }),

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { apiLimits } from '../base/limits.ts';
-import { flag, noOtherFields, Path } from './common.ts';
+import { flag, noOtherFields, Path, PlanDigest, shownDigest } from './common.ts';
 import { AclEntry, Encoding, ZnodeStat } from './znodes.ts';
 
 // A list of types, since a validator that coerces turns null into '' in a union.
@@ -51,8 +51,9 @@ export type AclBody = Static<typeof AclBody>;
 export const DeleteQuery = Type.Object(
   {
     recursive: flag('Also deletes the descendants'),
-    inParts: flag('With recursive: deletes any number of znodes, without checking them all first'),
+    inParts: flag('With recursive: deletes any number of znodes'),
     dryRun: flag('Deletes nothing, and returns a preview'),
+    digest: shownDigest,
   },
   noOtherFields,
 );
@@ -68,6 +69,7 @@ export const DeletePreview = Type.Object({
   ephemerals: Type.Integer(),
   dataBytes: Type.Integer(),
   paths: Type.Array(Path, { description: `The first ${apiLimits.listedPathsMax}` }),
+  digest: PlanDigest,
 });
 export type DeletePreview = Static<typeof DeletePreview>;
 

@@ -39,18 +39,12 @@ export const archiveLimits = {
   followedEphemeralsMax: 4_000_000,
   /** Other changes during a recursive delete. After more, it is reported in parts. */
   foldBacklogMax: 1000,
-  /** Number of znodes that a plan reads or tries to write at the same time. */
-  liveRequestsMax: 64,
   /** Number of znodes that the transactions of one undo have changed. */
   undonePathsMax: 1_000_000,
   /** Number of earlier values of a znode in which an undo looks for the one that has returned. */
   takenBackValuesMax: 100,
-  /** Number of temporary children with which a plan advances counters if it cannot `raise`. */
-  counterStepsMax: 100_000,
   /** Number of logs that are searched for a wrapped counter, when a digest differs. */
   wrapSearchLogsMax: 4,
-  /** Number of transactions with which a plan advances one ACL version. */
-  aclVersionStepsMax: 100,
   /** Size of a snapshot that may have only sessions and the znodes of an empty tree. */
   emptySnapshotBytesMax: 33_554_432,
   /** Assumed limit for the difference between the clocks of two members. */

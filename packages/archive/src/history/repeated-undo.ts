@@ -1,10 +1,10 @@
 import { asZxid, formatZxid, shellWord, type Zxid } from '@meerkat/protocol';
+import { type Content, isSameAcl, isSameData } from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { resolvePoint } from '../source/resolve-point.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
-import { type Content, isSameAcl, isSameData } from '../subtree/edit.ts';
 import type { UndoRequest } from '../subtree/plan-undo.ts';
 import { revertKeys } from '../values/revert-keys.ts';
 import type { IndexFolder } from './index/index-folder.ts';

@@ -1,10 +1,10 @@
 import { asZxid, type Zxid } from '@meerkat/protocol';
+import type { EditPlan } from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import type { Transaction } from '../base/transaction.ts';
 import { findBoundary, firstStamp } from '../source/find-boundary.ts';
 import type { Source, SourceLog } from '../source/source.ts';
-import type { EditPlan } from '../subtree/edit-plan.ts';
 import type { UndoRequest } from '../subtree/plan-undo.ts';
 import { type Fold, foldDeletions, slowPauseMsMax } from './fold-deletions.ts';
 import { selectSubtree } from './index/path-selection.ts';

@@ -1,11 +1,16 @@
 import { parentOf, type Zxid } from '@meerkat/protocol';
+import {
+  type Edit,
+  type Lifetime,
+  type Numbers,
+  type PlanNote,
+  persistent,
+} from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
 import { type Change, decodeTransaction } from '../base/transaction.ts';
 import type { PastZnode } from '../base/znode.ts';
 import { readRecords } from '../source/read-records.ts';
 import type { Source } from '../source/source.ts';
-import type { Content, Edit, Numbers } from './edit.ts';
-import type { PlanNote } from './edit-plan.ts';
 
 /** The facts that a plan needs from the transactions after its target. */
 export class LaterChanges {
@@ -15,7 +20,7 @@ export class LaterChanges {
    */
   readonly minimums: Map<string, Numbers> = new Map();
   readonly #deleted = new Set<string>();
-  readonly #kinds = new Map<string, Pick<Content, 'kind' | 'ttlMs'>>();
+  readonly #kinds = new Map<string, Lifetime>();
 
   /**
    * Reads the source from `afterZxid` to its end, or to its first gap or damage.
@@ -46,7 +51,7 @@ export class LaterChanges {
   }
 
   /** Returns the kind of a znode that was created later. Clients cannot read it. */
-  kindOf(path: string): Pick<Content, 'kind' | 'ttlMs'> {
+  kindOf(path: string): Lifetime {
     return this.#kinds.get(path) ?? persistent;
   }
 
@@ -84,5 +89,3 @@ export class LaterChanges {
 export function withoutAclVersions(minimums: ReadonlyMap<string, Numbers>): Map<string, Numbers> {
   return new Map([...minimums].map(([path, numbers]) => [path, { ...numbers, aversion: 0 }]));
 }
-
-const persistent = { kind: 'persistent', ttlMs: null } as const;

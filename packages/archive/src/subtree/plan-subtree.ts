@@ -1,12 +1,21 @@
 import { formatZxid, isInSubtree, parentOf, type Zxid } from '@meerkat/protocol';
+import {
+  type Content,
+  type Edit,
+  type EditPlan,
+  editsBetween,
+  fitEdits,
+  isProgressPath,
+  type LiveTree,
+  type PlanNote,
+  Present,
+  UnreadableError,
+} from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
 import type { PastZnode } from '../base/znode.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
-import { type Content, type Edit, editsBetween } from './edit.ts';
-import { type EditPlan, fitEdits, type PlanNote } from './edit-plan.ts';
 import { LaterChanges, withoutAclVersions } from './later-changes.ts';
-import { type LiveTree, Present, unreadable } from './live-tree.ts';
 
 /** The subtree to restore. */
 export interface SubtreeRequest {
@@ -29,7 +38,7 @@ export class AbsentSubtreeError extends ArchiveError {}
 /**
  * Plans the edits that return a subtree to an earlier state, including missing ancestors.
  *
- * @throws ArchiveError when the subtree did not exist, or the session cannot read the present one
+ * @throws ArchiveError when the subtree did not exist; UnreadableError
  */
 export async function planSubtree(
   source: Source,
@@ -55,7 +64,10 @@ export async function planSubtree(
     }
   }
   const fitted = await fitEdits(edits, present);
-  const acl = (present.znodes.get(root) ?? wanted.get(root))?.acl;
+  const isNarrowed = fitted.edits.some(
+    (edit) => edit.type === 'setAcl' && edit.isEarly && edit.path === root,
+  );
+  const acl = ((isNarrowed ? undefined : present.znodes.get(root)) ?? wanted.get(root))?.acl;
   return {
     ...fitted,
     minimums: request.acl ? later.minimums : withoutAclVersions(later.minimums),
@@ -77,7 +89,7 @@ async function readBothStates(
   }
   let past = (await subtreeAt(source, path, zxid))
     .list()
-    .filter((znode) => !isInSubtree(znode.path, '/zookeeper'));
+    .filter((znode) => !isInSubtree(znode.path, '/zookeeper') && !isProgressPath(znode.path));
   if (past.length === 0) {
     throw new AbsentSubtreeError(
       `Cannot restore ${path}: it did not exist at ${formatZxid(zxid)}.`,
@@ -114,6 +126,6 @@ async function missingAncestors(
 function presentContent(path: string, present: Present, later: LaterChanges): Content | undefined {
   const znode = present.znodes.get(path);
   if (znode === undefined || znode.isEphemeral) return undefined;
-  if (znode.data !== undefined) return { data: znode.data, acl: znode.acl, ...later.kindOf(path) };
-  throw unreadable(path);
+  if (znode.data !== undefined) return { ...znode, data: znode.data, ...later.kindOf(path) };
+  throw new UnreadableError(path);
 }

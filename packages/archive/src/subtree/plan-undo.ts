@@ -1,5 +1,16 @@
 import { recordPath, rulesRoot } from '@meerkat/engine';
 import { formatZxid, isInSubtree, OpCode, type Zxid } from '@meerkat/protocol';
+import {
+  type Edit,
+  type EditPlan,
+  editsBetween,
+  fitEdits,
+  isProgressPath,
+  isSameData,
+  type LiveTree,
+  type PlanNote,
+  Present,
+} from '@meerkat/subtree';
 import { ArchiveError } from '../base/archive-error.ts';
 import { archiveLimits } from '../base/limits.ts';
 import { decodeTransaction, type Transaction } from '../base/transaction.ts';
@@ -11,10 +22,7 @@ import { resolvePoint } from '../source/resolve-point.ts';
 import type { Source } from '../source/source.ts';
 import { subtreeAt } from '../source/subtree.ts';
 import { revertKeys } from '../values/revert-keys.ts';
-import { type Edit, editsBetween, isSameData } from './edit.ts';
-import { type EditPlan, fitEdits, type PlanNote } from './edit-plan.ts';
 import { LaterChanges, withoutAclVersions } from './later-changes.ts';
-import { type LiveTree, Present } from './live-tree.ts';
 
 /** The transactions to take back: a range that includes both ends. */
 export interface UndoRequest {
@@ -24,14 +32,6 @@ export interface UndoRequest {
   readonly path?: string;
   /** Only the transactions of this session, in hexadecimal. Default: all. */
   readonly session?: string;
-}
-
-/** The size of an undo. */
-export interface UndoLimits {
-  /** Number of znodes that its transactions have changed. */
-  readonly pathsMax: number;
-  /** Estimated memory of their past state, and of their present one. */
-  readonly bytesMax: number;
 }
 
 /**
@@ -44,13 +44,12 @@ export async function planUndo(
   source: Source,
   tree: LiveTree,
   request: UndoRequest,
-  limits: UndoLimits = defaultLimits,
 ): Promise<EditPlan> {
   const throughZxid = (await resolvePoint(source, { kind: 'zxid', zxid: request.lastZxid })).zxid;
   const afterZxid = (
     await resolvePoint(source, { kind: 'zxid', zxid: (request.firstZxid - 1) as Zxid })
   ).zxid;
-  const spans = await readSpans(source, { afterZxid, throughZxid }, request, limits);
+  const spans = await readSpans(source, { afterZxid, throughZxid }, request);
   const notes: PlanNote[] = [];
   const inverses: Edit[] = [];
   const returning: PastZnode[] = [];
@@ -65,7 +64,7 @@ export async function planUndo(
     throw refusal(request, 'only ephemeral znodes were changed, which belong to their sessions');
   }
   const later = await LaterChanges.read(source, afterZxid, returning);
-  const present = await Present.synced(tree, limits.bytesMax);
+  const present = await Present.synced(tree);
   await present.read(inverses.map(({ path }) => path));
   const fitted = await fitEdits(
     inverses.map((edit) => merged(edit, present, notes)),
@@ -73,11 +72,6 @@ export async function planUndo(
   );
   return { ...fitted, minimums: withoutAclVersions(later.minimums), curtain: null, notes };
 }
-
-const defaultLimits: UndoLimits = {
-  pathsMax: archiveLimits.undonePathsMax,
-  bytesMax: archiveLimits.subtreeBytesMax,
-};
 
 /** A znode before its first selected change, and after its last one. */
 interface Span {
@@ -89,10 +83,9 @@ async function readSpans(
   source: Source,
   range: Required<ZxidRange>,
   request: UndoRequest,
-  { pathsMax, bytesMax }: UndoLimits,
 ): Promise<Map<string, Span>> {
-  const paths = await changedPaths(source, range, request, pathsMax);
-  const state = await subtreeAt(source, request.path ?? '/', range.afterZxid, { paths, bytesMax });
+  const paths = await changedPaths(source, range, request);
+  const state = await subtreeAt(source, request.path ?? '/', range.afterZxid, { paths });
   const spans = new Map<string, Span>();
   const { elections } = await replayRecords(source, range, ({ bytes, start, end }) => {
     const transaction = decodeTransaction(bytes, start, end);
@@ -119,8 +112,8 @@ async function changedPaths(
   source: Source,
   range: ZxidRange,
   request: UndoRequest,
-  pathsMax: number,
 ): Promise<Set<string>> {
+  const pathsMax = archiveLimits.undonePathsMax;
   const paths = new Set<string>();
   let keptRoot: string | undefined;
   await readRecords(source, range, ({ bytes, start, end }) => {
@@ -159,7 +152,10 @@ function selectedPaths({ session, changes }: Transaction, request: UndoRequest):
   return changes
     .map(({ path }) => path)
     .filter(
-      (path) => isInSubtree(path, request.path ?? '/') && keptRootOf(path, request) === undefined,
+      (path) =>
+        isInSubtree(path, request.path ?? '/') &&
+        keptRootOf(path, request) === undefined &&
+        !isProgressPath(path),
     );
 }
 

@@ -1,4 +1,5 @@
 // The index of the library would add twenty modules to the start of each command.
+import type { KeyChange } from '@meerkat/subtree';
 import { diffArrays } from 'diff/lib/diff/array.js';
 import { archiveLimits } from '../base/limits.ts';
 import { compactText, type JsonValue, keyPath, parseJson } from './json-value.ts';
@@ -40,12 +41,7 @@ export type ValueDiff =
       readonly offset: number;
     };
 
-/** The values of a key path as JSON text; null where the key is absent. */
-export interface KeyChange {
-  readonly key: string;
-  readonly before: string | null;
-  readonly after: string | null;
-}
+export type { KeyChange };
 
 /** A line that only one of two texts has. */
 export interface LineChange {

@@ -59,14 +59,19 @@ export class AdminClient {
     return body;
   }
 
-  /** Like `get`, for a POST. One that may have arrived is not sent to a further member. */
+  /**
+   * Like `get`, for a POST. One that may have arrived is not sent to a further member.
+   *
+   * @param job the value of the header `Meerkat-Job`
+   */
   async post<Schema extends TSchema>(
     path: string,
     schema: Schema,
     content: object,
+    job?: string,
   ): Promise<Static<Schema>> {
     const { body } = await this.#request(
-      { method: 'POST', json: JSON.stringify(content) },
+      { method: 'POST', json: JSON.stringify(content), job },
       path,
       {},
     );
@@ -144,7 +149,7 @@ export class AdminClient {
     throw foreignAnswer(url.origin, `status ${answer.status}`);
   }
 
-  async #exchange({ method, json }: Call, url: URL): Promise<Answer> {
+  async #exchange({ method, json, job }: Call, url: URL): Promise<Answer> {
     const { auth, tls, timeoutMs = 10_000, signal: outer } = this.#target;
     const timeout = AbortSignal.timeout(timeoutMs);
     const signal = outer === undefined ? timeout : AbortSignal.any([timeout, outer]);
@@ -156,6 +161,7 @@ export class AdminClient {
       ...(auth !== undefined && { authorization: Buffer.from(auth).toString('latin1') }),
       ...(own !== undefined && { 'meerkat-local-key': own.key }),
       ...(json !== undefined && { 'content-type': 'application/json' }),
+      ...(job !== undefined && { 'meerkat-job': job }),
     };
     const isSecure = url.protocol === 'https:';
     const request = isSecure ? httpsRequest : httpRequest;
@@ -196,9 +202,11 @@ export class AdminClient {
 export class AdminError extends Error {
   readonly code: string;
   readonly hint: string;
+  readonly written: ErrorBody['written'];
 
-  constructor({ code, message, hint }: ErrorBody, cause?: unknown) {
+  constructor({ code, message, hint, written }: ErrorBody, cause?: unknown) {
     super(message, { cause });
+    this.written = written;
     this.code = code;
     this.hint = hint;
   }
@@ -285,6 +293,7 @@ function unknownOutcome(origin: string, reason: string): AdminError {
 interface Call {
   readonly method: 'GET' | 'POST' | 'DELETE';
   readonly json?: string;
+  readonly job?: string | undefined;
 }
 
 interface Answer {

@@ -44,6 +44,8 @@ export const cliLimits = {
   playgroundIdleMs: 60_000,
   /** Characters of the differences in a line of `meerkat history`, unless `--full` is given. */
   historyDetailsLengthMax: 120,
+  /** Time between two questions for the progress of a job of a member, ms. */
+  jobPollMs: 500,
 } as const;
 
 /** The limits of `meerkat member` and `meerkat set-up`. */

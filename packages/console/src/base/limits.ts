@@ -50,11 +50,12 @@ export const limits = {
   diffEdits: 500,
   /** Equal lines that are shown on each side of a difference. */
   contextLines: 2,
-  /** Operations of one multi request, as the server limits them. */
-  multiOperations: 1000,
   /** Height of a virtual list. Firefox ignores heights above about 17 million pixels. */
   listHeightPx: 15_000_000,
   /** The smallest and the largest ensemble that the playground can simulate. */
   copiedVotersMin: 3,
   copiedMembersMax: 7,
+  /** Time before the progress of a job is shown, and between two questions for it, ms. */
+  jobQuietMs: 1500,
+  jobPollMs: 500,
 } as const;

@@ -1,18 +1,21 @@
 import type { Change, UndoBody, UndoReport } from '@meerkat/api';
 import { paragraph } from '@meerkat/api/text';
-import { parentOf } from '@meerkat/protocol';
+import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { navigate } from '../base/navigation.ts';
 import { linkTo } from '../base/route.ts';
 import { Code } from '../content/code.tsx';
 import { useWriteButton, Visit } from '../data/access.ts';
+import type { Job } from '../data/job.ts';
 import { send } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
 import { language, t } from '../language/translate.ts';
 import { Button } from '../widgets/buttons.tsx';
 import { WriteDialog } from '../widgets/dialog.tsx';
 import { Failure } from '../widgets/failure.tsx';
+import { InexactNotice } from '../widgets/inexact-notice.tsx';
+import { Progress } from '../widgets/job-progress.tsx';
 import { Notice } from '../widgets/status.tsx';
 
 /** Opens the dialog, or says why the visitor cannot undo. */
@@ -32,14 +35,17 @@ export function UndoButton({ onClick }: { onClick: () => void }) {
 export function UndoDialog({ change, onClose }: { change: Change; onClose: () => void }) {
   const { zxid: to, session, folded } = change;
   const { path, from } = folded ?? { path: change.path, from: to };
-  const ask = (more: UndoBody = {}) =>
-    send<UndoReport>('POST', '/undo', { path, from, to, session, ...more });
+  // One transaction goes back as a whole, so a move leaves no copy. The rules need their path.
+  const isWhole = from === to && !isInSubtree(path, '/zookeeper');
+  const selection = { ...(!isWhole && { path }), from, to, session };
+  const ask = (job: Job, more: UndoBody = {}) =>
+    send<UndoReport>('POST', '/undo', { ...selection, ...more }, job.headers());
   const [report, setReport] = useState<UndoReport>();
   const planning = useAction();
-  const plan = () => planning.run(() => ask().then(setReport));
+  const plan = () => planning.run((job) => ask(job).then(setReport));
   useEffect(plan, []);
-  const undo = async (shown: UndoReport) => {
-    const result = await ask({ apply: true, digest: shown.digest }).catch((error: unknown) => {
+  const undo = async (shown: UndoReport, job: Job) => {
+    const result = await ask(job, { apply: true, digest: shown.digest }).catch((error: unknown) => {
       // The next attempt confirms the plan that is left.
       setReport(undefined);
       plan();
@@ -55,11 +61,12 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
       submitText={t('Undo')}
       isDangerous={change.type === 'create' || report?.repeats !== undefined}
       canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
-      onSubmit={async () => report && undo(report)}
+      onSubmit={async (job) => report && undo(report, job)}
       onClose={onClose}
     >
       <Failure error={planning.error} />
       {planning.isRunning && <div class="placeholder" />}
+      <Progress action={planning} />
       {report && (report.conflicts.length > 0 ? <Conflicts {...report} /> : <Plan {...report} />)}
     </WriteDialog>
   );
@@ -79,12 +86,8 @@ const verbs = { create: 'create', set: 'set', delete: 'delete', setAcl: 'set ACL
 function Plan({ plan, splitDeletion, repeats }: UndoReport) {
   const { edits, notes, lowVersions, parts } = plan;
   if (parts === 0) return <Notice tone="ok">{t('This change is already undone.')}</Notice>;
-  const countOf = (...types: string[]) => edits.filter(({ type }) => types.includes(type)).length;
-  const [created, changed, deleted] = [
-    countOf('create'),
-    countOf('set', 'setAcl'),
-    countOf('delete'),
-  ];
+  const { create: created = 0, set = 0, setAcl = 0, delete: deleted = 0 } = plan.counts ?? {};
+  const changed = set + setAcl;
   const ephemerals = notes.filter(({ type }) => type === 'ephemeral').length;
   const sentences = [
     created > 0 && t('This brings back {count} {count|znode|znodes}.', { count: created }),
@@ -109,6 +112,7 @@ function Plan({ plan, splitDeletion, repeats }: UndoReport) {
           language.value,
         )}
       </Notice>
+      {plan.isExact === false && <InexactNotice />}
       {repeats && (
         <Notice tone="warning">
           {t('This change has already taken back {zxid}. Undoing it writes that value again.', {
@@ -121,13 +125,17 @@ function Plan({ plan, splitDeletion, repeats }: UndoReport) {
           {t('This is only a part of a deletion in {path}.', splitDeletion)}
         </Notice>
       )}
-      <Lines lines={edits.map(({ type, path }) => `${t(verbs[type])} ${path}`)} />
+      <Lines
+        lines={edits.map(({ type, path }) => `${t(verbs[type])} ${path}`)}
+        total={created + changed + deleted}
+      />
     </>
   );
 }
 
-function Lines({ lines }: { lines: readonly string[] }) {
-  const count = lines.length - limits.rowsPerPage;
-  const shown = count > 0 ? [...lines.slice(0, -count), t('and {count} more', { count })] : lines;
+function Lines({ lines, total = lines.length }: { lines: readonly string[]; total?: number }) {
+  const count = total - Math.min(lines.length, limits.rowsPerPage);
+  const shown =
+    count > 0 ? [...lines.slice(0, total - count), t('and {count} more', { count })] : lines;
   return <Code label={t('Preview')} text={shown.join('\n')} as="columns" />;
 }

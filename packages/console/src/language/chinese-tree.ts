@@ -116,8 +116,11 @@ export const treeTexts = {
   'The export is incomplete. Try again.': '导出不完整，请重试。',
   'Left out: {ephemerals} {ephemerals|ephemeral|ephemerals}, {unreadable} unreadable {unreadable|subtree|subtrees}.':
     '已跳过 {ephemerals} 个临时节点和 {unreadable} 个无权读取的子树。',
-  'A move is one transaction of at most {count} readable znodes, none of them ephemeral or with a TTL. Copy this subtree, then delete it.':
-    '移动在一个事务中完成，最多包含 {count} 个可读节点，且不能有临时节点或 TTL 节点。请先复制此子树，再将其删除。',
+  'The leader checks only versions. It does not notice a znode that is replaced, or gets another ACL, just before its write.':
+    '领导者只检查版本号。如果某个 znode 恰在写入前被替换或改了 ACL，它不会察觉。',
+  Progress: '进度',
+  'Cancelled.': '已取消。',
+  conflict: '冲突',
   'Exported file': '导出的文件',
   'The file is compressed with gzip. Unpack it first.': '该文件是 gzip 压缩文件，请先解压。',
   'Path of its root': '导入到的路径',

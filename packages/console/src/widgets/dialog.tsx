@@ -1,10 +1,12 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { useWriteButton } from '../data/access.ts';
+import type { Job } from '../data/job.ts';
 import { useAction } from '../data/use-action.ts';
 import { t } from '../language/translate.ts';
 import { Button, ignoreHeldEnter } from './buttons.tsx';
 import { Failure } from './failure.tsx';
+import { Progress } from './job-progress.tsx';
 import { type DialogProps, Modal } from './modal.tsx';
 import { Notice } from './status.tsx';
 
@@ -18,16 +20,19 @@ interface FormDialogProps extends DialogProps {
   isDangerous?: boolean;
   canSubmit?: boolean;
   /** A failure is shown in the dialog. */
-  onSubmit: () => Promise<void>;
+  onSubmit: (job: Job) => Promise<void>;
 }
 
-/** A dialog with a form and its two buttons. */
+/**
+ * A dialog with a form and its two buttons. Cancel stops a running job, whose answer it then shows.
+ */
 export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
   const action = useAction();
   const submit = (event: Event) => {
     event.preventDefault();
     action.run(props.onSubmit);
   };
+  const cancel = () => void (action.cancel() || props.onClose());
   return (
     <Dialog title={props.title} onClose={props.onClose}>
       <form
@@ -37,9 +42,10 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
         onKeyDown={ignoreHeldEnter}
       >
         {props.children}
+        <Progress action={action} />
         <Failure error={action.error} />
         <div class="controls end">
-          <Button onClick={props.onClose}>{t('Cancel')}</Button>
+          <Button onClick={cancel}>{t('Cancel')}</Button>
           <Button look={props.isDangerous ? 'danger' : 'primary'} disabled={!canSubmit}>
             {props.submitText}
           </Button>

@@ -21,6 +21,7 @@ const titles: Readonly<Record<number, PlainText>> = {
 
 const titlesByCode: Readonly<Record<string, PlainText>> = {
   NOHANDOVER: 'The leader has not changed.',
+  CANCELLED: 'Cancelled.',
   CANNOTUNDO: 'This change cannot be undone.',
 };
 

@@ -12,6 +12,7 @@ import { RuleAnswers } from './rules/answers.ts';
 import { SessionAnswers } from './sessions/answers.ts';
 import { ConnectionAnswers } from './writes/answers.ts';
 import { ZnodeAnswers } from './znodes/answers.ts';
+import { WalkAnswers } from './znodes/walk-answers.ts';
 
 /**
  * All queries of the admin thread to the main thread. Each public method of a class of answers is
@@ -32,6 +33,7 @@ export interface RouteAnswers
     Methods<LockAnswers>,
     Methods<RuleAnswers>,
     Methods<SessionAnswers>,
+    Methods<WalkAnswers>,
     Methods<ZnodeAnswers> {}
 
 /** Creates the answers to the queries of all routes. Called once, before the recovery. */
@@ -48,6 +50,7 @@ export function createAnswers(context: AdminContext): RouteAnswers {
     ...boundMethods(new LockAnswers(context)),
     ...boundMethods(new RuleAnswers(context)),
     ...boundMethods(new SessionAnswers(context)),
+    ...boundMethods(new WalkAnswers(context)),
     ...boundMethods(new ZnodeAnswers(context)),
   };
 }

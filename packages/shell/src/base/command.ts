@@ -1,4 +1,5 @@
 import type { WatchEvent, ZooKeeper } from '@meerkat/client/browser';
+import type { PhaseObserver } from '@meerkat/subtree';
 import { CliError, describeError, UsageError } from './cli-error.ts';
 import {
   describeOptions,
@@ -21,14 +22,18 @@ export type ShellClient = Pick<
   | 'getAcl'
   | 'getAllChildrenNumber'
   | 'getChildren'
+  | 'getChildrenPage'
   | 'getChildrenWithStat'
   | 'getConfig'
   | 'getData'
   | 'getEphemerals'
+  | 'lastZxid'
   | 'multi'
   | 'onState'
   | 'reconfig'
   | 'removeWatches'
+  | 'requestBytesMax'
+  | 'sessionId'
   | 'sessionTimeoutMs'
   | 'setAcl'
   | 'setData'
@@ -43,6 +48,10 @@ export interface ShellPlatform {
   readonly version: () => string;
   /** Reads a local file as UTF-8, or throws. */
   readonly readFile: (file: string) => string;
+  /**
+   * Returns an observer that shows the progress of a command. Any output replaces what it shows.
+   */
+  readonly progress?: () => PhaseObserver;
 }
 
 /** The client and the output of a command. */

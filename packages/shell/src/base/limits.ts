@@ -1,11 +1,9 @@
 /** The limits of the shell. */
 export const shellLimits = {
-  /** Reads in flight while a subtree is walked. */
+  /** Reads in flight for the table of `ls -l`. */
   concurrentReadsMax: 100,
-  /** Size of a multi of `deleteall`: half the default `jute.maxbuffer`, with room for a chroot. */
-  deleteBatchBytesMax: 524_288,
-  /** Memory for a subtree that is copied, compared or exported, and size of an imported file. */
-  subtreeBytesMax: 268_435_456,
+  /** Size of an imported file, after decompression. V8 has no longer strings. */
+  importBytesMax: 524_288_000,
   /** Candidates that Tab lists. */
   candidatesMax: 200,
   /** Time for a request behind Tab, during which keys have no effect. */

@@ -1,30 +1,29 @@
-import type { WatchOptions } from '@meerkat/client/browser';
+import { NoAuthError, type Stat, type WatchOptions } from '@meerkat/client/browser';
+import { asUnread, readNames, type WalkSource, walkTree } from '@meerkat/client/walk';
 import { childPath } from '@meerkat/protocol';
-import { isNoNode } from './cli-error.ts';
-import type { ShellClient } from './command.ts';
-import { shellLimits } from './limits.ts';
+import { clientLiveTree, type LiveTree } from '@meerkat/subtree';
+import type { CommandContext, ShellClient } from './command.ts';
 
-/**
- * Lists `root` and its descendants in breadth-first order (`ZKUtil.listSubTreeBFS`). Not a
- * snapshot: the tree may change meanwhile.
- */
-export async function listSubtree(
+/** Returns the tree of a command. Ctrl-C takes effect between its requests. */
+export function liveTreeOf({ client, platform, signal }: CommandContext): LiveTree {
+  const show = platform.progress?.();
+  return clientLiveTree(client, client.requestBytesMax, (phase, done) => {
+    signal.throwIfAborted();
+    show?.(phase, done);
+  });
+}
+
+/** Returns the sorted names of any number of children, and the Stat of their parent. */
+export async function listChildren(
   client: ShellClient,
-  root: string,
-  signal?: AbortSignal,
-): Promise<string[]> {
-  const tree = [root];
-  let listed = 0;
-  while (listed < tree.length) {
-    signal?.throwIfAborted();
-    const parents = tree.slice(listed, listed + shellLimits.concurrentReadsMax);
-    listed += parents.length;
-    const lists = await Promise.all(parents.map((path) => client.getChildren(path)));
-    lists.forEach((names, i) => {
-      for (const name of names) tree.push(childPath(parents[i] as string, name));
-    });
-  }
-  return tree;
+  path: string,
+  options: WatchOptions,
+): Promise<{ names: string[]; stat: Stat }> {
+  const first = await firstPage(client, path, options);
+  const children: WalkSource<never>['children'] = async (_, after) =>
+    after === null ? first : client.getChildrenPage(path, after, options);
+  const { children: names } = (await readNames({ children }, path)) as { children: string[] };
+  return { names, stat: first.stat };
 }
 
 /**
@@ -34,29 +33,34 @@ export async function listSubtree(
 export async function visitSubtree(
   client: ShellClient,
   root: string,
-  watch: WatchOptions,
-  visit: (path: string) => Promise<void> | void,
+  options: WatchOptions,
+  visit: (paths: readonly string[]) => Promise<void> | void,
 ): Promise<void> {
-  await client.getData(root, watch);
-  await visit(root);
-  const pending = [root];
-  for (let path = pending.pop(); path !== undefined; path = pending.pop()) {
-    const children = await childrenOf(client, path, watch);
-    for (const child of children) await visit(child);
-    pending.push(...children.reverse());
+  await client.getData(root, options);
+  await visit([root]);
+  // Like zkCli, it lists every znode. That checks the permission, and sets the watch.
+  const source: WalkSource<{ childCount: number }> = {
+    read: async (paths) => paths.map(() => anyParent),
+    children: (path, after) =>
+      (after
+        ? client.getChildrenPage(path, after, options)
+        : firstPage(client, path, options)
+      ).catch(asUnread),
+  };
+  for await (const visits of walkTree(source, root)) {
+    for (const { path, znode, names } of visits) {
+      if (znode === 'unreadable') throw new NoAuthError({ action: 'get the children of', path });
+      for (let at = 0; at < names.length; at += linesMax)
+        await visit(names.slice(at, at + linesMax).map((name) => childPath(path, name)));
+    }
   }
 }
 
-async function childrenOf(
-  client: ShellClient,
-  path: string,
-  watch: WatchOptions,
-): Promise<string[]> {
-  try {
-    const names = await client.getChildren(path, watch);
-    return names.sort().map((name) => childPath(path, name));
-  } catch (error) {
-    if (isNoNode(error)) return [];
-    throw error;
-  }
+/** A watch needs the list of one moment, so its first page has all names. */
+async function firstPage(client: ShellClient, path: string, options: WatchOptions) {
+  if (options.watch === undefined) return client.getChildrenPage(path, null, options);
+  return { ...(await client.getChildrenWithStat(path, options)), next: null };
 }
+
+const anyParent = { childCount: 1 };
+const linesMax = 1000;

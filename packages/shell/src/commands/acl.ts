@@ -41,13 +41,15 @@ export const setAclCommand: ShellCommand = {
       if (parsed.options.has('s')) write(formatStat(stat));
       return;
     }
-    await visitSubtree(client, path, {}, async (each) => {
-      signal.throwIfAborted();
-      try {
-        await client.setAcl(each, acl, { version });
-      } catch (error) {
-        if (!isCodedError(error)) throw error;
-        write(keeperMessage(error.code, error.path));
+    await visitSubtree(client, path, {}, async (paths) => {
+      for (const each of paths) {
+        signal.throwIfAborted();
+        try {
+          await client.setAcl(each, acl, { version });
+        } catch (error) {
+          if (!isCodedError(error)) throw error;
+          write(keeperMessage(error.code, error.path));
+        }
       }
     });
   },

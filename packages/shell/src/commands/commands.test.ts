@@ -145,8 +145,12 @@ test('deleteall deletes in batches and reports a failed one', async (t) => {
   const script = await ShellScript.start();
   const { mock } = t.mock.method(script.client, 'multi');
   await script.run(...makeT, 'deleteall /t -b 2');
+  // The trial of the permission ends with a check.
+  const batches = mock.calls.filter(
+    ({ arguments: [operations] }) => operations.at(-1)?.op !== 'check',
+  );
   assert.deepEqual(
-    mock.calls.map(({ arguments: [operations] }) => operations.length),
+    batches.map(({ arguments: [operations] }) => operations.length),
     [2, 1],
   );
   await script.run('create /x', 'setAcl / world:anyone:r');

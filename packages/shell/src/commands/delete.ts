@@ -1,19 +1,17 @@
-import { ErrorCode, utf8Bytes } from '@meerkat/protocol';
-import { CliError, type CodedError, describeError, isCodedError } from '../base/cli-error.ts';
+import { errorOf } from '@meerkat/client/browser';
+import { ErrorCode } from '@meerkat/protocol';
 import {
-  type CommandContext,
-  intOption,
-  parseWhole,
-  type ShellClient,
-  type ShellCommand,
-} from '../base/command.ts';
+  checkSeries,
+  type LiveTree,
+  planDeletion,
+  RefusedPartError,
+  Written,
+} from '@meerkat/subtree';
+import { CliError, type CodedError, describeError, isCodedError } from '../base/cli-error.ts';
+import { type CommandContext, intOption, parseWhole, type ShellCommand } from '../base/command.ts';
 import type { ParsedCommandLine } from '../base/command-line.ts';
-import { shellLimits } from '../base/limits.ts';
-import { listSubtree } from '../base/subtree.ts';
+import { liveTreeOf } from '../base/subtree.ts';
 import { checkPath } from '../base/znode-path.ts';
-
-/** Number of transactions in flight while a subtree is deleted. */
-const concurrentBatches = 10;
 
 export const deleteCommand: ShellCommand = {
   name: 'delete',
@@ -53,83 +51,39 @@ export const deleteAllCommand: ShellCommand = {
 };
 
 /**
- * Deletes the subtree of a `deleteall`. Returns the error of the first batch that fails.
+ * Deletes the subtree of a `deleteall`, whatever has become of its znodes since they were listed.
+ * Like zkCli, it throws the errors of the listing, and returns that of a batch.
  *
- * @param onDeleted gets the number of znodes of each deletion that succeeds
+ * @param count returns the number of znodes, for the progress
  */
 export async function deleteSubtree(
   parsed: ParsedCommandLine,
-  { client, signal }: CommandContext,
-  onDeleted: (count: number) => void = () => {},
+  context: CommandContext,
+  written: Written = new Written(),
+  count?: () => Promise<number | undefined>,
 ): Promise<CodedError | null> {
   const batchSize = parseWhole(parsed.options.get('b') ?? '1000');
   if (batchSize === undefined) throw new CliError('-b argument must be an int value');
   const [, path = ''] = parsed.args;
   checkPath(path);
-  const tree = await listSubtree(client, path, signal);
-  // Children first: a znode with children cannot be deleted.
-  tree.reverse();
-  if (batchSize > 0) return deleteInBatches(client, batchesOf(tree, batchSize), signal, onDeleted);
-  for (const each of tree) {
-    await client.delete(each, { signal });
-    onDeleted(1);
-  }
-  return null;
+  const options = { isUnconditional: true, partWritesMax: Math.max(1, batchSize) };
+  const series = {
+    plan: (tree: LiveTree) => planDeletion(tree, path, options),
+    total: await count?.(),
+  };
+  const { preview, apply } = await checkSeries(liveTreeOf(context), series, false);
+  const [conflict] = preview.conflicts;
+  const failure = conflict
+    ? errorOf(conflict.code ?? ErrorCode.badArguments, { action: 'delete', path: conflict.path })
+    : await apply(written).then(() => null, batchError);
+  const isOfListing = conflict?.name === 'unreadable' || conflict?.code === ErrorCode.noNode;
+  if (failure !== null && (isOfListing || batchSize <= 0)) throw failure;
+  return failure;
 }
 
-/** Deletes znodes in concurrent transactions. Stops after the first failure and returns it. */
-async function deleteInBatches(
-  client: ShellClient,
-  batches: Iterable<readonly string[]>,
-  signal: AbortSignal,
-  onDeleted: (count: number) => void,
-): Promise<CodedError | null> {
-  const failures: CodedError[] = [];
-  const running = new Set<Promise<void>>();
-  for (const paths of batches) {
-    if (failures.length > 0) break;
-    if (signal.aborted) {
-      // The batches under way still count.
-      await Promise.all(running);
-      signal.throwIfAborted();
-    }
-    const operations = paths.map((path) => ({ op: 'delete' as const, path }));
-    const batch: Promise<void> = client.multi(operations).then(
-      () => {
-        running.delete(batch);
-        onDeleted(paths.length);
-      },
-      (error: unknown) => {
-        running.delete(batch);
-        if (!isCodedError(error)) throw error;
-        failures.push(error);
-      },
-    );
-    running.add(batch);
-    if (running.size >= concurrentBatches) await Promise.race(running);
-  }
-  await Promise.all(running);
-  return failures[0] ?? null;
+function batchError(error: unknown): CodedError {
+  if (error instanceof RefusedPartError)
+    return errorOf(error.code, { action: 'delete', path: error.path });
+  if (isCodedError(error)) return error;
+  throw error;
 }
-
-/** Unlike in zkCli, long paths make a batch end before it has `countMax` of them. */
-function* batchesOf(paths: readonly string[], countMax: number): Generator<string[]> {
-  let batch: string[] = [];
-  let batchBytes = 0;
-  for (const path of paths) {
-    const bytes = deleteFieldsBytes + utf8Bytes(path);
-    const isFull =
-      batch.length === countMax || batchBytes + bytes > shellLimits.deleteBatchBytesMax;
-    if (isFull && batch.length > 0) {
-      yield batch;
-      batch = [];
-      batchBytes = 0;
-    }
-    batch.push(path);
-    batchBytes += bytes;
-  }
-  yield batch;
-}
-
-/** The header of an operation in a multi, the length of its path, and its version. */
-const deleteFieldsBytes = 17;

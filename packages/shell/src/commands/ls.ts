@@ -1,7 +1,7 @@
 import { acceptOldWatch, missingArgument, type ShellCommand } from '../base/command.ts';
 import { describeOptions } from '../base/command-line.ts';
 import { formatList, formatStat } from '../base/java-text.ts';
-import { visitSubtree } from '../base/subtree.ts';
+import { listChildren, visitSubtree } from '../base/subtree.ts';
 import { checkPath } from '../base/znode-path.ts';
 
 export const lsCommand: ShellCommand = {
@@ -26,10 +26,10 @@ export const lsCommand: ShellCommand = {
     checkPath(path);
     const watch = options.has('w') ? { watch: watcher } : {};
     if (options.has('R')) {
-      await visitSubtree(client, path, { ...watch, signal }, out);
+      await visitSubtree(client, path, { ...watch, signal }, (paths) => out(paths.join('\n')));
     } else {
-      const { children, stat } = await client.getChildrenWithStat(path, watch);
-      out(formatList(children.toSorted()));
+      const { names, stat } = await listChildren(client, path, watch);
+      out(formatList(names));
       if (options.has('s')) write(formatStat(stat));
     }
   },

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@meerkat/protocol';
+import { limitName, limitPath, QuotaLimits, quotaRoot, usagePath } from '@meerkat/subtree';
 import { CliError, isCodedError, isNoNode } from '../base/cli-error.ts';
 import {
   type CommandContext,
@@ -8,7 +9,6 @@ import {
   type ShellCommand,
 } from '../base/command.ts';
 import type { OptionDescription, ParsedCommandLine } from '../base/command-line.ts';
-import { limitName, limitPath, QuotaLimits, quotaRoot, usagePath } from '../base/quota-limits.ts';
 import { visitSubtree } from '../base/subtree.ts';
 import { checkPath } from '../base/znode-path.ts';
 
@@ -148,9 +148,10 @@ async function checkNoQuotaBelow(client: ShellClient, path: string): Promise<voi
   const start = quotaRoot + path;
   checkPath(start);
   try {
-    await visitSubtree(client, start, {}, (each) => {
-      const owner = each.slice(0, each.lastIndexOf('/'));
-      if (!each.endsWith(`/${limitName}`) || owner === start) return;
+    await visitSubtree(client, start, {}, (paths) => {
+      const limits = paths.find((each) => each.endsWith(`/${limitName}`));
+      const owner = limits?.slice(0, limits.lastIndexOf('/')) ?? start;
+      if (owner === start) return;
       throw new CliError(`${path} has a child ${owner.slice(quotaRoot.length)} which has a quota`);
     });
   } catch (error) {

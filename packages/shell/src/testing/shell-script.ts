@@ -55,7 +55,7 @@ export class ShellScript {
 
   /** Makes the next call of a method of the client fail with an error code. */
   failNext(
-    method: 'create' | 'getChildrenWithStat' | 'multi' | 'reconfig',
+    method: 'create' | 'getChildrenPage' | 'multi' | 'reconfig',
     code: number,
     path = '',
   ): void {

@@ -29,20 +29,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
     isKnownFault: true,
     pinned: 'pinned/liveness',
   },
-  'replaced-znode': {
-    reason:
-      'A write can expect a version, but not a particular znode. So `undo` and `undo subtree` ' +
-      'can overwrite a znode that another client has just replaced.',
-    isKnownFault: true,
-    pinned: 'subtree/interruptions',
-  },
-  'unanswered-part': {
-    reason:
-      'If others have changed all znodes of a part without an answer, `--resume` and ' +
-      '`--roll-back` cannot tell whether that part was written.',
-    isKnownFault: true,
-    pinned: 'subtree/interruptions',
-  },
 
   // Disks
   'damaged-disk-in-quorum': {
@@ -213,12 +199,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'A watch is used up by an event that an ACL withholds, so its client still believes in it.',
     pinned: 'pinned/requests',
   },
-  'znode-changed-before-step': {
-    reason:
-      'A roll-back writes the znode of the plan, also if another client has changed that znode ' +
-      'before the step.',
-    pinned: 'subtree/interruptions',
-  },
 
   // Time and availability
   'leader-heard-on-one-stream': {
@@ -298,8 +278,6 @@ export type AllowanceId =
   | 'leader-without-timers'
   | 'late-join-after-handover'
   | 'late-vote-with-other-lines'
-  | 'replaced-znode'
-  | 'unanswered-part'
   | 'damaged-disk-in-quorum'
   | 'damaged-record-hides-history'
   | 'damaged-history-id'
@@ -330,7 +308,6 @@ export type AllowanceId =
   | 'uncommitted-read'
   | 'no-replay-at-tight-limits'
   | 'withheld-event'
-  | 'znode-changed-before-step'
   | 'leader-heard-on-one-stream'
   | 'elections-after-outage'
   | 'leader-needs-slow-member'

@@ -7,7 +7,7 @@ export interface Mutation {
   /** Which guarantee it breaks, and how. */
   readonly fault: string;
   /** A package and a path in its `dist`. */
-  readonly file: `${'engine' | 'client' | 'archive' | 'world'}/${string}.js`;
+  readonly file: `${'engine' | 'client' | 'subtree' | 'archive' | 'world'}/${string}.js`;
   /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
@@ -41,7 +41,7 @@ export interface Mutant extends Mutation {
 /** Returns the simulation whose seeds must detect a mutant. */
 export function simulationOf(mutant: Mutant): SimulationOptions {
   const { file, recipe, isOfLiveness, isOfHarm, isOfCrowd, choices = {} } = mutant;
-  if (file.startsWith('archive/subtree/')) return { kind: 'subtree' };
+  if (/^(archive\/)?subtree\//.test(file)) return { kind: 'subtree' };
   if (file.startsWith('archive/')) return { kind: 'backup' };
   if (recipe !== undefined) return { kind: 'recipes', recipe };
   if (isOfHarm) return { kind: 'harm' };

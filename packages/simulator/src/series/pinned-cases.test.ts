@@ -20,10 +20,10 @@ test('a summary has the uses of each allowance in the seeds that have passed', (
   const lines = summarize([
     { seed: 1, hash: '', allowances: { 'throttled-write': 2 } },
     { seed: 2, hash: '', allowances: { 'throttled-write': 7 }, failure },
-    { seed: 3, hash: '', allowances: { 'throttled-write': 1, 'replaced-znode': 1 } },
+    { seed: 3, hash: '', allowances: { 'throttled-write': 1, 'leader-without-timers': 1 } },
   ]);
   assert.deepEqual(lines.slice(2), [
-    'known fault replaced-znode: 1 x in 1 seeds, first 3',
+    'known fault leader-without-timers: 1 x in 1 seeds, first 3',
     'allowance throttled-write: 3 x in 2 seeds, first 1 3',
   ]);
 });

@@ -1,6 +1,6 @@
 import { formatZxid, isInSubtree, OpCode, Perms } from '@meerkat/protocol';
+import { isProgressPath } from '@meerkat/subtree';
 import { demand } from '@meerkat/world';
-import type { Allowances } from '../allowances/allowances.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
 
@@ -14,20 +14,19 @@ export class AttemptTruth {
   readonly attempt: Attempt;
   readonly job: Job;
   readonly timeline: Timeline;
-  readonly allowances: Allowances;
   /** The changes of all its runs, in order. */
   readonly own: readonly Revision[];
   /** Its first trial. The plan was made before, so it knows of no later change. */
   readonly plannedZxid: number;
   readonly #runs: ReadonlyMap<string | null, Run>;
 
-  constructor(attempt: Attempt, timeline: Timeline, allowances: Allowances) {
-    this.allowances = allowances;
+  constructor(attempt: Attempt, timeline: Timeline) {
     this.attempt = attempt;
     this.job = attempt.job;
     this.timeline = timeline;
     this.#runs = new Map(attempt.runs.map((run) => [run.session, run]));
     this.own = timeline.paths
+      .filter((path) => !isProgressPath(path))
       .flatMap((path) => timeline.revisions(path, attempt.startZxid))
       .filter((revision) => this.isOwn(revision))
       .sort((a, b) => a.zxid - b.zxid);
@@ -76,21 +75,6 @@ export class AttemptTruth {
   /** Whether a change leaves all values alone: it moves the curtain, or raises an ACL version. */
   isNeutral({ path, before, after, type }: Revision): boolean {
     return type === 'setAcl' && this.value(path, before, 'acl') === this.value(path, after, 'acl');
-  }
-
-  /**
-   * Whether a broken promise passes because its path is in a part without an answer, and others
-   * have changed all existing znodes of that part. The tree cannot show whether it was written.
-   */
-  allowsUnanswered(path: string): boolean {
-    const isUndecidable = this.attempt.runs.some(({ unanswered }) => {
-      const existing = unanswered.filter(({ type }) => type !== 'create');
-      return (
-        existing.some((edit) => edit.path === path) &&
-        existing.every((edit) => this.others(edit.path, this.attempt.startZxid).length > 0)
-      );
-    });
-    return isUndecidable && this.allowances.allow('unanswered-part');
   }
 
   /** @throws Violation of `rule` unless `holds` */

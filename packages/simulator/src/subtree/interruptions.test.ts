@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Journal } from '@meerkat/archive';
 import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
 import { asZxid, Perms } from '@meerkat/protocol';
+import type { Journal } from '@meerkat/subtree';
 import { SeededRandom } from '@meerkat/world';
-import type { AllowanceId } from '../allowances/allowance-table.ts';
-import { pin } from '../testing/pin.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { type Step, SubtreeCommand } from './subtree-command.ts';
@@ -81,10 +79,7 @@ function scripted(name: string, body: (script: Script) => Promise<void>): void {
   test(name, () => runScript(body));
 }
 
-async function runScript(
-  body: (script: Script) => Promise<void>,
-  withheld: readonly AllowanceId[] = [],
-): Promise<void> {
+async function runScript(body: (script: Script) => Promise<void>): Promise<void> {
   let isDone = false;
   const world: SubtreeWorld = new SubtreeWorld(new SeededRandom(1), async (process) => {
     if (process !== world.operator) return;
@@ -92,7 +87,6 @@ async function runScript(
     await body(new Script(world));
     isDone = true;
   });
-  world.allowances.withheld = withheld;
   await world.start();
   await world.runUntil(
     () => isDone,
@@ -131,7 +125,7 @@ scripted('a resume does not create a consumed item again after a lost reply', as
   await emptiedQueue(script);
   await script.run('begin', ['reply', 2]);
   await script.zk.delete('/app/b');
-  assert.deepEqual(await script.finish('resume'), ['/app/b']);
+  assert.deepEqual(await script.finish('resume'), []);
   assert.deepEqual(await script.names(), ['a', 'c']);
 });
 
@@ -322,7 +316,7 @@ scripted('a resume writes the hidden root of a journal without czxids', async (s
   await script.run('begin', ['request', 2]);
   const { plan, progress } = script.folder.readJournal() as Journal;
   for (const znode of plan.present.values()) Object.assign(znode, { czxid: undefined });
-  script.folder.beginJournal(plan).save(progress);
+  script.folder.beginJournal(plan).save({ ...progress, zxids: undefined });
   assert.deepEqual(await script.finish('resume'), []);
   await zk.sync();
   assert.equal((await zk.getData('/app')).text, large('/app'));
@@ -353,7 +347,8 @@ for (const [mode, names] of [
         await emptiedQueue(script);
         await script.run('begin', [step, 2]);
         const journal = script.folder.readJournal() as Journal;
-        const { written, sent, isRollingBack } = journal.progress;
+        const { written, sent, isRollingBack, place } = journal.progress;
+        await script.zk.delete(place?.path ?? assert.fail());
         journal.save({ written, sent, isRollingBack });
         assert.deepEqual(await script.finish(mode), []);
         assert.deepEqual(await script.names(), names);
@@ -362,39 +357,37 @@ for (const [mode, names] of [
   }
 }
 
-pin('replaced-znode', 'a znode that is replaced just before its part', (withheld) =>
-  runScript(async (script) => {
-    await wrongValues(script);
-    const { fabric, members, operator, clients } = script.world;
-    const other = clients.find((each) => each !== operator) ?? assert.fail();
-    await script.run('begin', ['request', 3], () => {
-      for (const { host } of members) fabric.setSlow(operator.host, host, 300);
-      void other.zk.multi([
-        { op: 'delete', path: '/app/x' },
-        { op: 'create', path: '/app/x', data: 'newer' },
-      ]);
-    });
-  }, withheld),
-);
+scripted('a znode that is replaced while its part is under way stops a plan', async (script) => {
+  await wrongValues(script);
+  const { fabric, members, operator, clients } = script.world;
+  const other = clients.find((each) => each !== operator) ?? assert.fail();
+  const { error } = await script.run('begin', ['request', 3], () => {
+    for (const { host } of members) fabric.setSlow(operator.host, host, 300);
+    void other.zk.multi([
+      { op: 'delete', path: '/app/x' },
+      { op: 'create', path: '/app/x', data: 'newer' },
+    ]);
+  });
+  assert.match(error ?? '', /Cannot write \/app\/x: it has changed since the plan/);
+  assert.deepEqual(await script.finish('resume'), ['/app/x']);
+  assert.equal((await script.zk.getData('/app/x')).text, 'newer');
+});
 
-pin('unanswered-part', 'a lost request whose change another client then makes', (withheld) =>
-  runScript(async (script) => {
-    await wrongValues(script);
-    await script.run('begin', ['request', 2]);
-    await script.zk.setData('/app/b', large('/app/b'));
-    await script.finish('rollBack');
-  }, withheld),
-);
+scripted('a roll-back keeps a write that a lost request would have made too', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 2]);
+  await script.zk.setData('/app/b', large('/app/b'));
+  assert.deepEqual(await script.finish('rollBack'), []);
+  assert.equal((await script.zk.getData('/app/b')).text, large('/app/b'));
+});
 
-pin('znode-changed-before-step', 'a roll-back of a znode with a newer ACL', (withheld) =>
-  runScript(async (script) => {
-    await wrongValues(script);
-    await script.run('begin', ['request', 2]);
-    await script.zk.setAcl(
-      '/app/x',
-      openAcl.map((entry) => ({ ...entry, perms: Perms.all & ~Perms.admin })),
-    );
-    await script.run('resume', ['reply', 2]);
-    await script.finish('rollBack');
-  }, withheld),
-);
+scripted('a resume does not delete a znode that has got another ACL', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 2]);
+  await script.zk.setAcl(
+    '/app/x',
+    openAcl.map((entry) => ({ ...entry, perms: Perms.all & ~Perms.admin })),
+  );
+  assert.deepEqual(await script.finish('resume'), ['/app/x']);
+  assert.deepEqual(await script.names(), ['a', 'b', 'c', 'x']);
+});

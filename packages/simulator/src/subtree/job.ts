@@ -1,4 +1,4 @@
-import type { Edit, Source } from '@meerkat/archive';
+import type { Source } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
 
 /** An accident, and the command line that takes it back. */
@@ -31,8 +31,6 @@ export interface Attempt {
 /** One process of the command, as its operator sees it. */
 export interface Run {
   readonly mode: 'begin' | 'resume' | 'rollBack';
-  /** The edits of the part that an earlier run has left without an answer. */
-  readonly unanswered: readonly Edit[];
   /** Null until it is connected. */
   session: string | null;
   /** The number of parts of its plan; null until that is shown. */

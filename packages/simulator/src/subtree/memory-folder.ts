@@ -4,7 +4,7 @@ import {
   type JournalFolder,
   type Progress,
   startOfJournal,
-} from '@meerkat/archive';
+} from '@meerkat/subtree';
 
 /** A journal that outlives the processes of a command. Like a file, it holds copies. */
 export class MemoryFolder implements JournalFolder {

@@ -4,8 +4,6 @@ import type { Run } from './job.ts';
 import type { ZnodeState } from './timeline.ts';
 
 type Result = NonNullable<Run['result']>;
-/** Demands a rule for one znode, with the allowances that apply to that znode. */
-type Demand = (holds: boolean, rule: string) => void;
 
 /**
  * Checks the state in which an attempt has ended. Applications may change a znode at any time, so
@@ -54,17 +52,15 @@ function checkRestored(truth: AttemptTruth, { skipped, endZxid }: Result): void 
   const { job, startZxid } = truth.attempt;
   for (const path of truth.timeline.paths) {
     if (skipped.includes(path)) continue;
-    const demand: Demand = (holds, rule) =>
-      truth.demand(holds || truth.allowsUnanswered(path), rule, path);
     for (const field of fields) {
       if (!truth.asksFor(path, field)) continue;
       const isReached = reaches(truth, path, field, truth.good(path), [startZxid, endZxid]);
-      demand(isReached, 'a success means the wanted state');
+      truth.demand(isReached, 'a success means the wanted state', path);
     }
     const isCreated = truth.own.some((own) => own.path === path && own.type === 'create');
     const isWanted = job.command === 'restore' && isInSubtree(path, job.path);
     if ((isCreated || isWanted) && truth.good(path) !== null)
-      checkNumbers(truth, path, [job.goodZxid, job.badZxid], endZxid, demand);
+      checkNumbers(truth, path, [job.goodZxid, job.badZxid], endZxid);
   }
 }
 
@@ -74,20 +70,14 @@ function checkRolledBack(truth: AttemptTruth, { skipped, endZxid }: Result): voi
     const { path, type, before, zxid } = step;
     if (truth.isRollBack(step) || truth.isNeutral(step)) continue;
     if (skipped.includes(path)) continue;
-    // The journal has the znode of the plan, which an application may have changed before the step.
-    const isChanged = before !== null && truth.others(path, startZxid, zxid).length > 0;
-    const demand: Demand = (holds, rule) => {
-      if (holds || (isChanged && truth.allowances.allow('znode-changed-before-step'))) return;
-      truth.demand(truth.allowsUnanswered(path), rule, path);
-    };
     const isRestored = truth.own.some((own) => own.path === path && own.zxid > zxid);
     const written: readonly Field[] =
       type === 'delete' && isRestored ? fields : [type === 'setAcl' ? 'acl' : 'data'];
     for (const field of written) {
       const isReached = reaches(truth, path, field, before, [zxid, endZxid]);
-      demand(isReached, 'a roll-back gives the state before');
+      truth.demand(isReached, 'a roll-back gives the state before', path);
     }
-    if (type === 'delete') checkNumbers(truth, path, [startZxid, startZxid], endZxid, demand);
+    if (type === 'delete') checkNumbers(truth, path, [startZxid, startZxid], endZxid);
   }
 }
 
@@ -111,22 +101,19 @@ function checkNumbers(
   path: string,
   past: readonly [number, number],
   endZxid: number,
-  demand: Demand,
 ): void {
+  const demand = (holds: boolean, rule: string): void => truth.demand(holds, rule, path);
   const { job, startZxid } = truth.attempt;
   const { timeline } = truth;
   const now = timeline.at(path, endZxid);
   const others = truth.others(path, startZxid, endZxid);
   if (!job.raise || now === null || others.some(({ type }) => type === 'create')) return;
-  // Without `raise`, the first temporary child would make the servers delete an empty container.
-  if (job.isSuperuser || now.kind !== 'container') {
-    const isHigh = timeline.counter(path, endZxid) >= timeline.counter(path, ...past);
-    demand(isHigh, 'no sequence number is given out twice');
-  }
+  const isCounterHigh = timeline.counter(path, endZxid) >= timeline.counter(path, ...past);
+  demand(isCounterHigh, 'no sequence number is given out twice');
   const states = timeline.states(path, ...past).filter((state) => state !== null);
   const written = truth.own.findLast((own) => own.path === path && own.type !== 'setAcl');
   const after = written?.after;
-  if (job.isSuperuser && after) {
+  if (after) {
     const isHigh = states.every(({ version, data }) => {
       return after.version >= version + (data === after.data ? 0 : 1);
     });

@@ -1,23 +1,23 @@
-import {
-  ArchiveError,
-  beginRun,
-  clientLiveTree,
-  type EditPlan,
-  finishRun,
-  type Journal,
-  type LiveTree,
-  type PlanRun,
-  planSubtree,
-  planUndo,
-  rollBackJournal,
-} from '@meerkat/archive';
+import { ArchiveError, planSubtree, planUndo } from '@meerkat/archive';
 import {
   type ClientOptions,
   ConnectionTimeoutError,
+  type SessionTicket,
   ZooKeeper,
   ZooKeeperError,
 } from '@meerkat/client/browser';
 import { asZxid, formatLong } from '@meerkat/protocol';
+import {
+  beginRun,
+  clientLiveTree,
+  type EditPlan,
+  finishRun,
+  isProgressPath,
+  type Journal,
+  type LiveTree,
+  PlanError,
+  type PlanRun,
+} from '@meerkat/subtree';
 import { clientPort } from '../members/ensemble-member.ts';
 import { superCredentials } from '../model/model-reconfig.ts';
 import type { RecipeProcess } from '../recipes/world/recipe-process.ts';
@@ -48,8 +48,7 @@ export class SubtreeCommand {
     this.#job = attempt.job;
     this.#folder = folder;
     this.#journal = folder.readJournal();
-    const unanswered = this.#journal === null ? [] : unansweredEdits(this.#journal);
-    this.run = { mode, unanswered, session: null, parts: null, result: null, error: null };
+    this.run = { mode, session: null, parts: null, result: null, error: null };
     attempt.runs.push(this.run);
   }
 
@@ -89,7 +88,8 @@ export class SubtreeCommand {
       tree,
       options: { apply: true, rollBack: run.mode === 'rollBack', raise: this.#job.raise },
       folder: this.#folder,
-      session: zk.session,
+      id: zk.sessionId,
+      beginWriting: async () => zk.session as SessionTicket,
       connect: (session) => this.#connect({ session }),
       historyCommand: (path) => `meerkat history ${path}`,
       conflictLines: (conflicts) => conflicts.map(({ path, reason }) => `${path} ${reason}`),
@@ -118,7 +118,8 @@ export class SubtreeCommand {
   #liveTree(zk: ZooKeeper): LiveTree {
     const tree = clientLiveTree(zk, this.#job.maxBuffer);
     const write: LiveTree['write'] = async (writes) => {
-      if (this.run.parts === null) return tree.write(writes);
+      const isPart = this.run.parts !== null && !isProgressPath(writes[0]?.path ?? '');
+      if (!isPart) return tree.write(writes);
       this.#step('request');
       this.#log(`sends ${writes.map(({ op, path }) => `${op} ${path}`).join(', ')}`);
       const outcome = await tree.write(writes);
@@ -162,14 +163,13 @@ export class SubtreeCommand {
   }
 }
 
-function unansweredEdits(journal: Journal): Run['unanswered'] {
-  const { plan, progress } = journal.progress.isRollingBack ? rollBackJournal(journal) : journal;
-  return plan.edits.slice(progress.written, progress.sent);
-}
-
 function isExpected(error: unknown): error is Error {
   if (error instanceof ZooKeeperError) return sessionFailures.has(error.name);
-  return error instanceof ArchiveError || error instanceof ConnectionTimeoutError;
+  return (
+    error instanceof ArchiveError ||
+    error instanceof PlanError ||
+    error instanceof ConnectionTimeoutError
+  );
 }
 
 const sessionFailures: ReadonlySet<string> = new Set([

@@ -6,6 +6,7 @@ import {
   type Transaction,
 } from '@meerkat/archive';
 import { asZxid, epochOf, formatZxid } from '@meerkat/protocol';
+import { isProgressPath } from '@meerkat/subtree';
 import { demand, type SeededRandom } from '@meerkat/world';
 import type { EnsembleMember } from '../members/ensemble-member.ts';
 import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
@@ -65,10 +66,12 @@ export class SubtreeWorld extends RecipeWorld {
     const timeline = new Timeline(this.history.transactions());
     this.#checkTimeline(timeline);
     for (const attempt of this.attempts) {
-      const truth = new AttemptTruth(attempt, timeline, this.allowances);
+      const truth = new AttemptTruth(attempt, timeline);
       checkWrites(truth);
       checkOutcome(truth);
     }
+    const left = timeline.paths.find((path) => isProgressPath(path) && timeline.at(path, Infinity));
+    demand(left === undefined, 'no progress znode stays', () => `${left} does`);
   }
 
   /** The other checks are worthless unless the timeline ends in the trees of the members. */

@@ -1,4 +1,5 @@
 import { isInSubtree } from '@meerkat/protocol';
+import { isProgressPath } from '@meerkat/subtree';
 import { type AttemptTruth, type Field, fields } from './attempt-truth.ts';
 import type { Revision } from './timeline.ts';
 
@@ -16,7 +17,7 @@ export function checkWrites(truth: AttemptTruth): void {
     const step = `${truth.isRollBack(revision)} ${type} ${path}`;
     truth.demand(!steps.has(step), 'each step takes effect at most once', path);
     steps.add(step);
-    const isLeftAlone = before?.kind !== 'ephemeral' || allowsReplaced(truth, revision);
+    const isLeftAlone = before?.kind !== 'ephemeral';
     truth.demand(isLeftAlone, 'ephemerals are left alone', path);
     if (truth.isRollBack(revision)) checkInverse(truth, revision);
     else checkWanted(truth, revision);
@@ -24,7 +25,7 @@ export function checkWrites(truth: AttemptTruth): void {
   checkTransactions(truth);
 }
 
-/** The values that a change replaces. A deletion depends on the data alone. */
+/** The values that a change replaces. The plan of a deletion compares the data alone. */
 const fieldsOf = { create: [], set: ['data'], delete: ['data'], setAcl: ['acl'] } as const;
 
 /** A restore replaces what its plan has shown. An undo replaces only what it takes back. */
@@ -42,28 +43,13 @@ function checkOverwritten(truth: AttemptTruth, revision: Revision, field: Field)
     (job.command === 'restore' && author.zxid < truth.plannedZxid) ||
     before?.[field] === expected?.[field] ||
     (field === 'acl' && (truth.isNeutral(revision) || wasOwnAcl(truth, revision)));
-  if (isKnown || allowsReplaced(truth, revision)) return;
-  const isAllowed = truth.isRollBack(revision) && truth.allowsUnanswered(path);
-  truth.demand(isAllowed, 'no write of another client is overwritten', path);
+  truth.demand(isKnown, 'no write of another client is overwritten', path);
 }
 
 function wasOwnAcl(truth: AttemptTruth, { path, zxid, before }: Revision): boolean {
   return truth.own.some((own) => {
     return own.path === path && own.zxid < zxid && own.after?.acl === before?.acl;
   });
-}
-
-/**
- * A write can expect a version, but not a particular znode. So it cannot notice that the znode was
- * deleted and created again after the previous transaction of its session.
- */
-function allowsReplaced({ timeline, allowances }: AttemptTruth, revision: Revision): boolean {
-  const previous = timeline.transactions.findLast(({ session, zxid }) => {
-    return session === revision.session && zxid < revision.zxid;
-  });
-  const { before } = revision;
-  const isReplaced = before !== null && before.czxid > (previous?.zxid ?? Infinity);
-  return isReplaced && allowances.allow('replaced-znode');
 }
 
 function checkWanted(truth: AttemptTruth, revision: Revision): void {
@@ -74,8 +60,7 @@ function checkWanted(truth: AttemptTruth, revision: Revision): void {
   const isGood =
     written.every((field) => truth.value(path, after, field) === good?.[field]) &&
     (type !== 'create' || after?.kind === good?.kind);
-  const isWanted = (isAsked && isGood) || allowsReplaced(truth, revision);
-  truth.demand(isWanted, 'a command writes only the wanted state', path);
+  truth.demand(isAsked && isGood, 'a command writes only the wanted state', path);
 }
 
 function checkInverse(truth: AttemptTruth, revision: Revision): void {
@@ -85,13 +70,11 @@ function checkInverse(truth: AttemptTruth, revision: Revision): void {
     return own.path === path && own.type === inverse && !truth.isNeutral(own);
   });
   if (step === undefined || step === revision) {
-    const isAllowed = allowsReplaced(truth, revision) || truth.allowsUnanswered(path);
-    truth.demand(isAllowed, 'a roll-back takes back only its own steps', path);
+    truth.demand(false, 'a roll-back takes back only its own steps', path);
   } else {
     const field = type === 'setAcl' ? 'acl' : 'data';
     const isBefore = truth.value(path, after, field) === truth.value(path, step.before, field);
-    const passes = isBefore || allowsReplaced(truth, revision) || allowsReplaced(truth, step);
-    truth.demand(passes, 'a roll-back writes the state before', path);
+    truth.demand(isBefore, 'a roll-back writes the state before', path);
   }
 }
 
@@ -100,7 +83,10 @@ function checkTransactions(truth: AttemptTruth): void {
   const { runs, job } = truth.attempt;
   for (const { session, parts, result, error } of runs) {
     const zxids = truth.timeline.transactions
-      .filter((each) => each.session === session && each.changes.length > 0)
+      .filter(
+        (each) =>
+          each.session === session && each.changes.some(({ path }) => !isProgressPath(path)),
+      )
       .map(({ zxid }) => zxid);
     const partsMax = error?.includes('Nothing is written') ? 0 : (parts ?? 0);
     truth.demand(zxids.length <= partsMax, 'a run writes only the parts that it names', job.path);

@@ -6,6 +6,8 @@ import { FileContentError, readLines } from '@meerkat/protocol/node';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { commandLine, nameEnsemble } from '../../base/command-line.ts';
 import { outputFailed } from '../../base/output.ts';
+import { terminalProgress } from '../../base/terminal/progress.ts';
+import { clearStatus } from '../../base/terminal/status-line.ts';
 import { displayOf } from '../../base/terminal/table.ts';
 import { findTarget } from '../../lookup/find-target.ts';
 import type { TargetOptions } from '../../lookup/target-options.ts';
@@ -68,16 +70,23 @@ async function start(options: StartOptions): Promise<number> {
   const terminal = isAtTerminal ? new Terminal(stdin, stdout) : undefined;
   const output = terminal ?? stdout;
   const errorOutput = stderr.isTTY ? (terminal ?? stderr) : stderr;
-  const write = (text: string): void => void output.write(text);
+  const write = (text: string): void => {
+    clearStatus();
+    output.write(text);
+  };
   const cluster = new Cluster(options, () => terminal?.write(''));
   const isFriendly = usesFriendlyDialect(options, terminal !== undefined && stderr.isTTY);
   let dialect = zkCliDialect;
-  if (scriptForm) dialect = scriptDialect(scriptForm, cluster, (part) => void stdout.write(part));
+  if (scriptForm)
+    dialect = scriptDialect(scriptForm, cluster, (part) => {
+      clearStatus();
+      stdout.write(part);
+    });
   else if (isFriendly)
     dialect = friendlyDialect({ cluster, terminal, write, display: displayOf(stdout) });
   let wasConnected = false;
   const ports: ShellPorts = {
-    platform: nodePlatform,
+    platform: { ...nodePlatform, ...(dialect !== zkCliDialect && { progress: terminalProgress }) },
     open: (target) => {
       nameEnsemble({ options: namingOf(options, target) });
       const opened = open(target, client);
@@ -89,17 +98,25 @@ async function start(options: StartOptions): Promise<number> {
     },
     ...(waitForConnection ? { waitForConnectionMs: client.sessionTimeoutMs ?? 30_000 } : {}),
     write,
-    writeError: (text) =>
-      void errorOutput.write(
+    writeError(text) {
+      clearStatus();
+      errorOutput.write(
         misplacedOption(text, options) ??
           (wasConnected ? withRuleHint(text) : withTlsHint(text, client, options.connection.file)),
-      ),
+      );
+    },
   };
   const shell = new Shell(connectString, ports, dialect);
   if (dialect === zkCliDialect) write(`Connecting to ${connectString}\n`);
   else if (words.length > 0 || scriptForm) shell.muteWatches();
   await shell.connect();
   if (words.length > 0) {
+    // These say what they have done when they stop. A second Ctrl-C ends the process.
+    if (
+      dialect !== zkCliDialect &&
+      ['cp', 'deleteall', 'export', 'import'].includes(words[0] ?? '')
+    )
+      process.once('SIGINT', () => shell.interrupt());
     await shell.execute(words);
   } else if (scriptForm) {
     await runScript(shell, true);

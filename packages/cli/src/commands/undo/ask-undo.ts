@@ -1,7 +1,9 @@
 import { type UndoBody, UndoReport } from '@meerkat/api';
-import { ArchiveError, planAgainAdvice, refuse, zxidRangeText } from '@meerkat/archive';
+import { ArchiveError, zxidRangeText } from '@meerkat/archive';
 import { formatZxid, parentOf } from '@meerkat/protocol';
+import { planAgainAdvice, raiseAdvice, refuse } from '@meerkat/subtree';
 import { type AdminClient, AdminError } from '../../admin/admin-client.ts';
+import { postJob } from '../../admin/post-job.ts';
 import { commandLine } from '../../base/command-line.ts';
 import { printLine } from '../../base/run-operation.ts';
 import { timeText } from '../../base/time-text.ts';
@@ -44,14 +46,16 @@ export async function askUndo(
   // A later run may reach another member first.
   const server = members.urls.toSorted().join();
   const folder = new PlanFolder({ ...options, server }, subjectText(subject));
-  if (typeof subject === 'string' && !options.json) await printChange(members, selection);
+  if (typeof subject === 'string' && !options.json) await printChange(members, subject, selection);
   refuse(conflictLines(preview.conflicts), conflictAdvice(preview));
   const shown = options.apply ? folder.readShown() : null;
   if (shown !== null && shown.hashes.get('/') !== digest) {
     refuse([`The plan differs from that of ${timeText(shown.timeMs)}.`], planAgainAdvice);
   }
   const output = { ...options, server: client.url };
-  const plan = { ...preview.plan, skipped: [] };
+  // The last release has no counts, and lists all edits.
+  const { edits, counts = countsOf(edits), isExact = true } = preview.plan;
+  const plan = { ...preview.plan, counts, isExact, skipped: [] };
   const [firstZxid, lastZxid] = [zxidOf(selection.from), zxidOf(selection.to)];
   // Without an address, `history` would read the store of the variable, which lags behind.
   const needsUrl =
@@ -91,7 +95,7 @@ interface Planned {
 async function previewOf(options: AskedUndoOptions, body: UndoBody): Promise<Planned> {
   const members = await PastMembers.find(options, 'change');
   const ask = async (client: AdminClient): Promise<Planned> => {
-    return { members, client, preview: await client.post('/undo', UndoReport, body) };
+    return { members, client, preview: await postJob(client, '/undo', UndoReport, body) };
   };
   try {
     return await ask(members.client);
@@ -111,9 +115,10 @@ const ofOneMember = ['TOOOLD', 'TOOLARGE', 'CANNOTUNDO', 'OPERATIONTIMEOUT'];
 /** Prints the change that a path stands for, as `history` does. */
 async function printChange(
   members: PastMembers,
+  path: string,
   selection: UndoReport['selection'],
 ): Promise<void> {
-  const { path = '/', session } = selection;
+  const { session } = selection;
   const pointOf = (text: string) => ({ kind: 'zxid', zxid: zxidOf(text) }) as const;
   const [from, to] = [pointOf(selection.from), pointOf(selection.to)];
   const filter = { from, to, ...(session && { session }), recursive: true, fold: true };
@@ -128,20 +133,25 @@ async function write(
   body: UndoBody & UndoReport['selection'],
 ): Promise<UndoReport> {
   try {
-    const report = await client.post('/undo', UndoReport, { ...body, apply: true });
+    const report = await postJob(client, '/undo', UndoReport, { ...body, apply: true });
     refuse(conflictLines(report.conflicts), planAgainAdvice);
     return report;
   } catch (error) {
-    if (!(error instanceof AdminError) || error.code !== 'OPERATIONTIMEOUT') throw error;
+    if (!(error instanceof AdminError) || !(error.written || error.code === 'OPERATIONTIMEOUT'))
+      throw error;
+    const outcome = error.written
+      ? `A part of it is written. To take that back: ${undoCommandLine(error.written)}\nTo list`
+      : 'Some or all of it may be written. To list';
     // A path could now stand for the undo itself.
     throw new ArchiveError(
-      `${error.message}\nSome or all of it may be written. To list the missing parts: ${undoCommandLine(body)}`,
+      `${error.message}\n${outcome} the missing parts: ${undoCommandLine(body)}`,
     );
   }
 }
 
 function conflictAdvice({ conflicts: [first] }: UndoReport): string {
   const path = first?.path ?? '/';
+  if (first?.reason.startsWith('cannot keep')) return raiseAdvice;
   if (first?.reason.includes('parent')) {
     const undo = commandLine(['undo', parentOf(path)]);
     return `If the parent was deleted too, \`${undo}\` brings it back.`;
@@ -154,6 +164,12 @@ function undoCommandLine(selection: UndoReport['selection']): string {
   const { from, to, path, session } = selection;
   const words = ['undo', zxidRangeText(zxidOf(from), zxidOf(to))];
   return commandLine(words, { path, session });
+}
+
+function countsOf(edits: UndoReport['plan']['edits']): NonNullable<UndoReport['plan']['counts']> {
+  const counts = { create: 0, set: 0, delete: 0, setAcl: 0 };
+  for (const { type } of edits) counts[type]++;
+  return counts;
 }
 
 function splitOf({ splitDeletion: split }: UndoReport) {

@@ -11,15 +11,15 @@ import {
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { ArchiveError } from '@meerkat/archive';
+import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
 import {
-  ArchiveError,
   type EditPlan,
   type Journal,
   type JournalFolder,
   type Progress,
   startOfJournal,
-} from '@meerkat/archive';
-import { DataDirectoryLock, DirectoryLockedError, NodeDisk } from '@meerkat/server/offline';
+} from '@meerkat/subtree';
 import { requireOwnDirectory } from '../../machine/file-owner.ts';
 import type { ShownPlan } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';

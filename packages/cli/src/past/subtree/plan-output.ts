@@ -1,14 +1,14 @@
 import { bytesText, counted } from '@meerkat/api/text';
+import { type ResolvedPoint, zxidRangeText } from '@meerkat/archive';
+import { formatZxid, type Zxid } from '@meerkat/protocol';
 import {
   type Edit,
   type EditConflict,
+  inexactText,
   type KeyChange,
   type PlanNote,
   type PlanReport,
-  type ResolvedPoint,
-  zxidRangeText,
-} from '@meerkat/archive';
-import { formatZxid, type Zxid } from '@meerkat/protocol';
+} from '@meerkat/subtree';
 import { applyAdvice, changeFields, closingLine } from '../../base/change.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { printJson, printLine } from '../../base/run-operation.ts';
@@ -45,13 +45,17 @@ export function printPlan(plan: PlanReport, options: WritingOptions, past: Plann
   printLine(`plan:  ${summary(plan)}`);
   const lines = [
     ...Object.entries(verbs).flatMap(([type, [verb]]) =>
-      listed(editsOf(plan, type).map(({ path }) => `${verb} ${path}`)),
+      listed(
+        editsOf(plan, type).map(({ path }) => `${verb} ${path}`),
+        plan.counts[type as Edit['type']],
+      ),
     ),
     ...noteLines(plan),
     ...conflictLines(plan.skipped).map((line) => `skipped: ${line}`),
     sizeLine(plan, options.server),
   ];
   for (const line of lines) printLine(`       ${line}`);
+  if (!plan.isExact && hasWork) printLine(inexactText);
   if (splitDeletion)
     printLine(splitWarning(splitDeletion, target ? undefined : 'begin the range at'));
   const advice = undone && undoAdvice(plan, undone, !options.apply);
@@ -70,7 +74,10 @@ export function printResult(
 ): void {
   if (json) return printJson({ written: zxids.map(formatZxid), undo, changed: true });
   const done = Object.entries(verbs).flatMap(([type, [, verb]]) =>
-    ifAny(editsOf(plan, type), (count) => `${verb} ${counted(count, 'znode')}`),
+    ifAny(
+      { length: plan.counts[type as Edit['type']] },
+      (count) => `${verb} ${counted(count, 'znode')}`,
+    ),
   );
   const hint = undo === null || done.length === 0 ? '' : ` To take it back: ${undo}`;
   printLine(`${done.join(', ') || 'written'} at ${rangeOf(zxids)}.${hint}`);
@@ -81,19 +88,19 @@ export function conflictLines(conflicts: readonly EditConflict[]): string[] {
   return listed(conflicts.map(({ path, reason }) => `${path} ${reason}`));
 }
 
-/** Returns the first lines, and the number of the others. */
-export function listed(lines: readonly string[]): string[] {
-  const more = lines.length - cliLimits.listedPathsMax;
-  return more > 1
-    ? [...lines.slice(0, -more), `and ${more.toLocaleString('en')} more`]
-    : [...lines];
+/** Returns the first lines, and the number of the others. @param count includes unknown lines */
+export function listed(lines: readonly string[], count: number = lines.length): string[] {
+  const shown =
+    count > cliLimits.listedPathsMax + 1 ? lines.slice(0, cliLimits.listedPathsMax) : lines;
+  const more = count - shown.length;
+  return more > 0 ? [...shown, `and ${more.toLocaleString('en')} more`] : [...shown];
 }
 
 function summary(plan: PlanReport): string {
   return [
-    `create ${editsOf(plan, 'create').length}, change ${editsOf(plan, 'set').length}`,
-    ...ifAny(editsOf(plan, 'delete'), (count) => `delete ${count}`),
-    ...ifAny(editsOf(plan, 'setAcl'), (count) => `set ${counted(count, 'ACL')}`),
+    `create ${plan.counts.create}, change ${plan.counts.set}`,
+    ...ifAny({ length: plan.counts.delete }, (count) => `delete ${count}`),
+    ...ifAny({ length: plan.counts.setAcl }, (count) => `set ${counted(count, 'ACL')}`),
     ...ifAny(
       notesOf(plan, 'ephemeral'),
       (count) => `leave out ${counted(count, 'ephemeral')} (their owners make them again)`,
@@ -125,8 +132,7 @@ function noteLines(plan: PlanReport): string[] {
     ),
     ...ifAny(
       plan.lowVersions,
-      (count) =>
-        `${counted(count, 'version')} will be lower than before: raising versions needs a superuser, and Meerkat as leader`,
+      (count) => `${counted(count, 'version')} will be lower than before, because of --no-raise`,
     ),
   ];
 }
@@ -145,15 +151,18 @@ function sizeLine({ parts, bytes }: PlanReport, server: string): string {
 }
 
 function planJson(plan: PlanReport, { target, splitDeletion }: PlannedPast): object {
-  const { edits, notes, skipped, raisedCounters, lowVersions, parts, bytes } = plan;
+  const { edits, counts, notes, skipped, raisedCounters, lowVersions, isExact, parts, bytes } =
+    plan;
   return {
     target: target && pointJson(target),
     splitDeletion: splitJson(splitDeletion),
     edits,
+    counts,
     notes,
     skipped,
     raisedCounters,
     lowVersions,
+    isExact,
     parts,
     bytes,
   };
@@ -167,7 +176,7 @@ function notesOf({ notes }: PlanReport, type: PlanNote['type']): PlanNote[] {
   return notes.filter((note) => note.type === type);
 }
 
-function ifAny(items: readonly unknown[], text: (count: number) => string): string[] {
+function ifAny(items: { readonly length: number }, text: (count: number) => string): string[] {
   return items.length === 0 ? [] : [text(items.length)];
 }
 

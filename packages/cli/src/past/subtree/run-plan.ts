@@ -1,22 +1,20 @@
+import { ArchiveError, beginPhase, observePhases } from '@meerkat/archive';
+import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
+import type { Zxid } from '@meerkat/protocol';
 import {
-  ArchiveError,
-  beginPhase,
   beginRun,
   type CheckedPlan,
-  clientLiveTree,
   continueAdvice,
   type EditPlan,
   finishRun,
   type LiveTree,
-  observePhases,
+  type PhaseObserver,
   type PlanRun,
   planAgainAdvice,
   type RunResult,
   refuse,
   reportOf,
-} from '@meerkat/archive';
-import { ConnectionLossError, connect, type ZooKeeper } from '@meerkat/client';
-import type { Zxid } from '@meerkat/protocol';
+} from '@meerkat/subtree';
 import { NoAnswerError } from '../../base/exit-codes.ts';
 import { cliLimits } from '../../base/limits.ts';
 import { secondTreeProgress } from '../../base/terminal/progress.ts';
@@ -25,6 +23,7 @@ import { Target } from '../../lookup/target.ts';
 import { historyCommand } from '../store-commands.ts';
 import { PlanFolder } from './plan-folder.ts';
 import { conflictLines, listed, type PlannedPast, printPlan, printResult } from './plan-output.ts';
+import { PlanSession } from './plan-session.ts';
 import { changedPaths, shownPlanOf, shownTarget } from './shown-plan.ts';
 import type { WritingOptions } from './subtree-options.ts';
 import { undoHint } from './undo-hint.ts';
@@ -48,11 +47,12 @@ export async function runPlan(
   planner: Planner,
 ): Promise<number> {
   refuseChroot(options.server);
-  observePhases(secondTreeProgress());
+  const observer = secondTreeProgress();
+  observePhases(observer);
   const folder = new PlanFolder(options, subject);
   const lock = options.apply ? await folder.lock() : null;
   try {
-    return await runInFolder(folder, options, subject, planner);
+    return await runInFolder(folder, options, subject, planner, observer);
   } finally {
     lock?.release();
   }
@@ -71,6 +71,7 @@ async function runInFolder(
   options: WritingOptions,
   subject: string,
   planner: Planner,
+  observer: PhaseObserver,
 ): Promise<number> {
   const { server, maxBuffer } = options;
   const journal = folder.readJournal();
@@ -90,32 +91,48 @@ async function runInFolder(
     connectTimeoutMs: cliLimits.connectTimeoutMs,
   };
   beginPhase({ name: 'Connecting' });
-  const client = await connect(server, connectOptions).catch((cause: unknown) => {
-    throw cause instanceof ConnectionLossError
-      ? new NoAnswerError(cause.message, { cause })
-      : cause;
+  const open = (): Promise<ZooKeeper> =>
+    connect(server, connectOptions).catch((cause: unknown) => {
+      throw cause instanceof ConnectionLossError
+        ? new NoAnswerError(cause.message, { cause })
+        : cause;
+    });
+  let isInterrupted = false;
+  const interrupt = (): void => {
+    isInterrupted = true;
+  };
+  const session = new PlanSession(await open(), open, (phase, done) => {
+    if (isInterrupted) throw new ArchiveError('Interrupted.');
+    observer(phase, done);
   });
   try {
     const run: Run = {
       options,
       folder,
-      tree: clientLiveTree(client, maxBuffer),
-      session: client.session,
-      connect: (session) => connect(server, { ...connectOptions, session }),
+      tree: session.tree,
+      id: session.client.sessionId,
+      beginWriting() {
+        // Ctrl-C now stops between two parts, and a second one ends the process.
+        process.once('SIGINT', interrupt);
+        return session.keep();
+      },
+      connect: (ticket) => connect(server, { ...connectOptions, session: ticket }),
       historyCommand: (path) => historyCommand(path, options),
       conflictLines,
       show: (plan) => printPlan(reportOf(plan), options),
     };
     const { plan, zxids } = await (journal === null
-      ? begin(run, client, planner)
+      ? begin(run, session.client, planner)
       : finishRun(run, journal));
     if (zxids.length > 0) {
-      const undo = journal === null ? await undoHint(zxids, client.sessionId, options) : null;
+      const undo =
+        journal === null ? await undoHint(zxids, session.client.sessionId, options) : null;
       printResult(reportOf(plan), zxids, options, undo);
     }
     return options.apply && plan.conflicts.length > 0 ? 1 : 0;
   } finally {
-    await client.close();
+    process.off('SIGINT', interrupt);
+    await session.client.close();
   }
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { Content, Edit, EditPlan } from '@meerkat/archive';
 import type { Zxid } from '@meerkat/protocol';
+import type { Content, Edit, EditPlan } from '@meerkat/subtree';
 import { cliLimits } from '../../base/limits.ts';
 
 /** A plan that an operator has seen. `--apply` plans again, and writes only the same plan. */

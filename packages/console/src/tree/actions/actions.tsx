@@ -1,13 +1,15 @@
 import type { Znode } from '@meerkat/api';
-import { type ExportCounts, isReserved } from '@meerkat/api/transfer';
+import { isInSubtree } from '@meerkat/protocol';
 import { useState } from 'preact/hooks';
 import { setParameters } from '../../base/navigation.ts';
 import { useShortcuts } from '../../base/shortcuts.ts';
 import { useWriteButton } from '../../data/access.ts';
+import type { Job } from '../../data/job.ts';
 import { useAction } from '../../data/use-action.ts';
 import { t } from '../../language/translate.ts';
 import { Button } from '../../widgets/buttons.tsx';
 import { Failure } from '../../widgets/failure.tsx';
+import { Progress } from '../../widgets/job-progress.tsx';
 import { Notice } from '../../widgets/status.tsx';
 import { CopyDialog } from './copy-dialog.tsx';
 import { CreateDialog } from './create-dialog.tsx';
@@ -15,7 +17,7 @@ import { DeleteDialog } from './delete-dialog.tsx';
 import { download } from './download.ts';
 import { beginDraft } from './draft.ts';
 import { ImportDialog } from './import-dialog.tsx';
-import { exportSubtree, skippedText } from './transfer.ts';
+import { type ExportCounts, exportSubtree, skippedText } from './transfer.ts';
 
 /** The buttons that act on a znode, and their dialogs. */
 export function Actions({ znode }: { znode: Znode }) {
@@ -26,7 +28,7 @@ export function Actions({ znode }: { znode: Znode }) {
   const write = useWriteButton();
   const editing = useWriteButton(znode.permissions.includes('w'));
   const creating = useWriteButton(znode.permissions.includes('c'));
-  const isKept = !write.disabled && (path === '/' || isReserved(path));
+  const isKept = !write.disabled && (path === '/' || isInSubtree(path, '/zookeeper'));
   const removing = isKept
     ? { disabled: true, label: t('This znode belongs to the server.') }
     : write;
@@ -35,8 +37,8 @@ export function Actions({ znode }: { znode: Znode }) {
     setParameters({ tab: undefined });
     beginDraft(znode);
   };
-  const saveExport = async () => {
-    const { text, counts } = await exportSubtree(path);
+  const saveExport = async (job: Job) => {
+    const { text, counts } = await exportSubtree(path, job);
     download(path, 'jsonl', text);
     setExported(counts);
   };
@@ -68,6 +70,7 @@ export function Actions({ znode }: { znode: Znode }) {
         </Button>
         <small>{write.label}</small>
       </div>
+      <Progress action={action} />
       <Failure error={action.error} />
       {exported && (
         <Notice tone={exported.unreadable > 0 ? 'warning' : 'ok'}>

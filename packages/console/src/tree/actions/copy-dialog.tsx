@@ -1,71 +1,44 @@
-import type { ImportReport, MultiOperation, Znode } from '@meerkat/api';
+import type { ImportReport, Znode } from '@meerkat/api';
 import { useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
 import { normalisePath } from '../../base/paths.ts';
-import { linkTo } from '../../base/route.ts';
+import { linkTo, withQuery } from '../../base/route.ts';
+import type { Job } from '../../data/job.ts';
+import { send } from '../../data/request.ts';
 import { t } from '../../language/translate.ts';
 import { WriteDialog } from '../../widgets/dialog.tsx';
 import { Field } from '../../widgets/fields.tsx';
 import { Notice } from '../../widgets/status.tsx';
 import { Report } from './report.tsx';
-import {
-  applyMove,
-  type Export,
-  exportSubtree,
-  importSubtree,
-  planMove,
-  skippedText,
-} from './transfer.ts';
-
-interface Plan {
-  readonly path: string;
-  readonly source: Export;
-  readonly report: ImportReport;
-  readonly move: MultiOperation[] | undefined;
-}
+import { skippedText, useTransfer } from './transfer.ts';
 
 /** Copies or moves a subtree with its ACLs, after a preview. */
 export function CopyDialog(props: { znode: Znode; isMove: boolean; onClose: () => void }) {
   const { isMove, onClose } = props;
   const from = props.znode.path;
   const [typed, setTyped] = useState(from);
-  const [lastPlan, setPlan] = useState<Plan>();
-  const path = normalisePath(typed);
-  const plan = lastPlan?.path === path ? lastPlan : undefined;
-  const isReady = plan?.report.conflicts === 0;
-  const preview = async () => {
-    const source = await exportSubtree(from);
-    const move = isMove ? await planMove(source, from, path) : undefined;
-    setPlan({
-      path,
-      source,
-      move,
-      report: await importSubtree(source.text, { path, dryRun: true }),
-    });
-  };
-  const apply = async (ready: Plan) => {
-    // After a failure, the next step is a new preview.
-    setPlan(undefined);
-    if (ready.move) await applyMove(ready.move, from, path);
-    else {
-      const report = await importSubtree(ready.source.text, { path });
-      if (!report.applied) return setPlan({ ...ready, report });
-    }
+  const to = normalisePath(typed);
+  const { report, isReady, submit } = useTransfer(to, (parameters, job) => {
+    const url = withQuery(isMove ? '/move' : '/copy', { from, to, ...parameters });
+    return send<ImportReport>('POST', url, {}, job.headers());
+  });
+  const onSubmit = async (job: Job) => {
+    if (!(await submit(job))) return;
     onClose();
-    navigate(linkTo('tree', { path }));
+    navigate(linkTo('tree', { path: to }));
   };
   const verb = isMove ? t('Move') : t('Copy');
-  const skipped = plan && skippedText(plan.source.counts);
+  const skipped = report && skippedText({ ephemerals: report.ephemerals, unreadable: 0 });
   return (
     <WriteDialog
       title={`${verb} ${from}`}
       submitText={isReady ? verb : t('Preview')}
-      canSubmit={path !== from}
-      onSubmit={isReady ? () => apply(plan) : preview}
+      canSubmit={to !== from}
+      onSubmit={onSubmit}
       onClose={onClose}
     >
       <Field label={t('New path')} value={typed} onInput={setTyped} />
-      {plan && <Report report={plan.report} />}
+      {report && <Report report={report} />}
       {skipped && <Notice tone="warning">{skipped}</Notice>}
     </WriteDialog>
   );

@@ -2,9 +2,10 @@ import type { DeletePreview, Znode } from '@meerkat/api';
 import { parentOf } from '@meerkat/protocol';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { navigate } from '../../base/navigation.ts';
-import { linkTo } from '../../base/route.ts';
+import { linkTo, type Parameters } from '../../base/route.ts';
 import { Code } from '../../content/code.tsx';
 import { clusterName, Visit } from '../../data/access.ts';
+import type { Job } from '../../data/job.ts';
 import { send, znodeUrl } from '../../data/request.ts';
 import { useAction } from '../../data/use-action.ts';
 import { formatBytes } from '../../language/format.ts';
@@ -12,21 +13,31 @@ import { t } from '../../language/translate.ts';
 import { WriteDialog } from '../../widgets/dialog.tsx';
 import { Failure } from '../../widgets/failure.tsx';
 import { Field } from '../../widgets/fields.tsx';
+import { Progress } from '../../widgets/job-progress.tsx';
 import { Notice } from '../../widgets/status.tsx';
 
 /** Deletes a subtree, after the user has seen its size and typed the name of the cluster. */
 export function DeleteDialog({ znode, onClose }: { znode: Znode; onClose: () => void }) {
-  const [{ path, stat }] = useState(znode);
+  const [{ path }] = useState(znode);
   const name = clusterName(useContext(Visit).server);
   const [typed, setTyped] = useState('');
   const [preview, setPreview] = useState<DeletePreview>();
   const counting = useAction();
+  const ask = <Answer,>(parameters: Parameters, job: Job) => {
+    const url = znodeUrl(path, { recursive: true, inParts: true, ...parameters });
+    return send<Answer>('DELETE', url, {}, { 'if-match': '*', ...job.headers() });
+  };
   const count = () =>
-    send<DeletePreview>('DELETE', znodeUrl(path, { recursive: true, dryRun: true }));
-  useEffect(() => counting.run(() => count().then(setPreview)), []);
-  const remove = async () => {
-    const url = znodeUrl(path, { recursive: preview?.znodes !== 1 });
-    await send('DELETE', url, {}, { 'if-match': `"${stat.version}"` });
+    counting.run((job) => ask<DeletePreview>({ dryRun: true }, job).then(setPreview));
+  useEffect(count, []);
+  const remove = async (job: Job) => {
+    await ask({ digest: preview?.digest }, job).catch((error: unknown) => {
+      // The next attempt confirms what is there now.
+      setPreview(undefined);
+      setTyped('');
+      count();
+      throw error;
+    });
     onClose();
     navigate(linkTo('tree', { path: parentOf(path) }));
   };
@@ -41,6 +52,7 @@ export function DeleteDialog({ znode, onClose }: { znode: Znode; onClose: () => 
     >
       <Failure error={counting.error} />
       {counting.isRunning && <div class="placeholder" />}
+      <Progress action={counting} />
       {preview && <Preview {...preview} />}
       <Field
         label={t('To confirm, type the name of the cluster: `{name}`', { name })}

@@ -1,5 +1,6 @@
 import type { ImportEntry, ImportReport } from '@meerkat/api';
 import { type PlainText, t } from '../../language/translate.ts';
+import { InexactNotice } from '../../widgets/inexact-notice.tsx';
 import { Scroller } from '../../widgets/layout.tsx';
 import { Badge, Notice } from '../../widgets/status.tsx';
 
@@ -12,6 +13,7 @@ const reasons: Record<NonNullable<ImportEntry['reason']>, PlainText> = {
   reserved: 'reserved',
 };
 
+const verbs = { conflict: 'conflict', change: 'set', create: 'create' } as const;
 const tones = { conflict: 'critical', change: 'info', create: 'ok' } as const;
 
 /** The result of a dry run, with the conflicts first. */
@@ -27,15 +29,17 @@ export function Report({ report }: { report: ImportReport }) {
           report,
         )}
       </Notice>
+      {!report.isExact && <InexactNotice />}
       {entries.length > 0 && (
         <Scroller label={t('Preview')}>
           <ul class="preview">
-            {entries.map(({ path, action, reason }) => (
-              <li key={path} class="controls apart">
-                <code>{path}</code>
-                <Badge tone={tones[action]}>
-                  {reason ? t(reasons[reason]) : t(action === 'create' ? 'create' : 'set')}
-                </Badge>
+            {entries.map(({ path, action, reason, detail }) => (
+              <li key={`${action} ${path} ${detail}`} class="controls apart">
+                <span>
+                  <code>{path}</code>
+                  {!reason && detail && <small lang="en"> {detail}</small>}
+                </span>
+                <Badge tone={tones[action]}>{reason ? t(reasons[reason]) : t(verbs[action])}</Badge>
               </li>
             ))}
           </ul>

@@ -107,10 +107,12 @@ export const adminLimits = {
   contentsBytesMax: 262_144,
   /** Number of exports, imports and recursive deletes at a time. More are answered with 429. */
   walksMax: 4,
-  /** Length of all paths of a recursive delete. */
-  deletedPathCharactersMax: 16_777_216,
-  /** The paths that a delete in parts lists at a time, and its attempts if others change them. */
-  deletedPart: { pathsMax: 1000, charactersMax: 131_072, attemptsMax: 100 },
+  /** Memory for the names of one parent in a walk. More of them are sorted in runs of this size. */
+  walkedNamesBytesMax: 8_388_608,
+  /** Attempts of a delete with `inParts` while other clients change the subtree. */
+  deletionAttemptsMax: 100,
+  /** Time between two reports of the progress of an undo, ms. */
+  progressMs: 100,
   /** Length of the body of an import. */
   importBytesMax: 16_777_216,
   /** Number of znodes in an import. */
@@ -161,8 +163,10 @@ export const adminLimits = {
   revisionsBytesMax: 4_194_304,
   /** Old data that a search for revisions holds at a time. Further data is reported as unknown. */
   oldDataBytesMax: 67_108_864,
-  /** Number of znodes of an undo, and the estimated memory of their past or present state. */
-  undo: { pathsMax: 100_000, bytesMax: 134_217_728 },
+  /** Size of the heap of an undo. Its thread is ended earlier if the server needs the memory. */
+  undoHeapMegabytesMax: 4096,
+  /** Length of the paths of each kind that the report of an undo lists. */
+  undoListedCharactersMax: 4_000_000,
   /** Number of undos and their previews that run or wait. More are answered with 429. */
   undosMax: 4,
   /** Time for planning and writing an undo, ms. */

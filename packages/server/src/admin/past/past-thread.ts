@@ -15,6 +15,7 @@ export class PastThread {
   readonly #settings: PastSettings;
   readonly #memory: SecondTree;
   readonly #queryMsMax: number;
+  readonly #heapMegabytesMax: number;
   readonly #requests = new Sequence();
   #thread: TaskThread | undefined;
   /** Aborts when `#thread` is stopped. Each thread has its own. */
@@ -25,7 +26,9 @@ export class PastThread {
   constructor(
     { main, settings: { dataDir, dataLogDir, memoryLimitBytes } }: Admin,
     queryMsMax: number = adminLimits.pastQueryMsMax,
+    heapMegabytesMax: number = adminLimits.heapMegabytesMax,
   ) {
+    this.#heapMegabytesMax = heapMegabytesMax;
     this.#queryMsMax = queryMsMax;
     this.#settings = { dataDir, dataLogDir, memoryLimitBytes };
     this.#memory = new SecondTree(memoryLimitBytes);
@@ -77,7 +80,7 @@ export class PastThread {
     return new TaskThread('#past-worker', this.#memory, {
       workerData: this.#settings,
       resourceLimits: {
-        maxOldGenerationSizeMb: adminLimits.heapMegabytesMax,
+        maxOldGenerationSizeMb: this.#heapMegabytesMax,
         maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
       },
     });

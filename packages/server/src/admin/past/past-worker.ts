@@ -6,6 +6,7 @@ import {
   dataBefore,
   type Level,
   levelsAt,
+  observePhases,
   type Point,
   type ResolvedPoint,
   resolvePoint,
@@ -84,7 +85,9 @@ const answers = {
 
   /** @param port leads to the visitor's session */
   undo(job: UndoJob, port: MessagePort, requestBytesMax: number): Promise<UndoResult> {
-    return runUndo(files, portTree(port, requestBytesMax), job);
+    const tree = portTree(port, requestBytesMax);
+    observePhases((phase, done) => tree.observer?.(phase, done));
+    return runUndo(files, tree, job);
   },
 };
 

@@ -1,20 +1,32 @@
 /** Lends the session of a request to another thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { LiveTree } from '@meerkat/archive';
+import type { LiveTree, Phase } from '@meerkat/subtree';
+import { adminLimits } from '../base/limits.ts';
 
-type Method = Exclude<keyof LiveTree, 'requestBytesMax'>;
-type Call = readonly [id: number, method: Method, argument: unknown];
+type Method = 'sync' | 'read' | 'children' | 'write';
+type Call = readonly [id: number, method: Method | 'observer', args: unknown[]];
 type Result = readonly [id: number, value: unknown];
 
 /**
- * Answers the calls of a `portTree`. Rejects with the first failure. That call gets no answer, so
- * the caller has to stop the other thread.
+ * Answers the calls of a `portTree`. Rejects with the first failure, also of the observer. That
+ * call gets no answer, and no further one is run, so the caller has to stop the other thread.
  */
 export function serveTree(tree: LiveTree, port: MessagePort): Promise<never> {
   return new Promise((_, reject) => {
-    port.on('message', ([id, method, argument]: Call) => {
-      const run = tree[method] as (argument: unknown) => Promise<unknown>;
-      run(argument).then((value) => port.postMessage([id, value] satisfies Result), reject);
+    let progress: unknown[] = [{ name: 'Planning' }, 0];
+    const observe = (): void => tree.observer?.(...(progress as [Phase, number]));
+    const answer = async ([id, method, args]: Call): Promise<void> => {
+      if (method === 'observer') progress = args;
+      observe();
+      if (method === 'observer') return;
+      const run = tree[method] as (...args: unknown[]) => Promise<unknown>;
+      port.postMessage([id, await run(...args)] satisfies Result);
+    };
+    port.on('message', (call: Call) => {
+      answer(call).catch((error: unknown) => {
+        port.removeAllListeners('message');
+        reject(error);
+      });
     });
   });
 }
@@ -23,20 +35,28 @@ export function serveTree(tree: LiveTree, port: MessagePort): Promise<never> {
 export function portTree(port: MessagePort, requestBytesMax: number): LiveTree {
   const pending = new Map<number, (value: never) => void>();
   let lastId = 0;
+  let reported = { name: '', timeMs: 0 };
   port.on('message', ([id, value]: Result) => {
     pending.get(id)?.(value as never);
     pending.delete(id);
   });
-  const call = <Value>(method: Method, argument?: unknown): Promise<Value> =>
+  const call = <Value>(method: Method, ...args: unknown[]): Promise<Value> =>
     new Promise((resolve) => {
       pending.set(++lastId, resolve);
-      port.postMessage([lastId, method, argument] satisfies Call);
+      port.postMessage([lastId, method, args] satisfies Call);
     });
   return {
+    chroot: '',
     requestBytesMax,
+    observer(phase, done) {
+      const [{ name }, timeMs] = [phase, performance.now()];
+      if (name === reported.name && timeMs - reported.timeMs < adminLimits.progressMs) return;
+      reported = { name, timeMs };
+      port.postMessage([0, 'observer', [phase, done]] satisfies Call);
+    },
     sync: () => call('sync'),
-    read: (path) => call('read', path),
-    children: (path) => call('children', path),
+    read: (paths, withData) => call('read', paths, withData),
+    children: (path, after) => call('children', path, after),
     write: (writes) => call('write', writes),
   };
 }

@@ -1,27 +1,33 @@
-import { createHash } from 'node:crypto';
 import type { UndoBody, UndoReport } from '@meerkat/api';
 import {
   ArchiveError,
-  type CheckedPlan,
-  checkPlan,
+  beginPhase,
   foldRoot,
   IncompleteSourceError,
-  type LiveTree,
   latestChange,
   NoChangeError,
   planUndo,
-  RefusedPartError,
   repeatedUndo,
-  reportOf,
   SubtreeTooLargeError,
   splitByUndo,
   takenBackBy,
   type UndoRequest,
-  writeParts,
 } from '@meerkat/archive';
-import { asZxid, formatZxid, parentOf } from '@meerkat/protocol';
+import { asZxid, formatZxid } from '@meerkat/protocol';
+import {
+  checkPlan,
+  factsOf,
+  type LiveTree,
+  PlanTooLargeError,
+  RefusedPartError,
+  reportOf,
+  UnreadableError,
+  Written,
+  writeParts,
+} from '@meerkat/subtree';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
+import { hash, requireDigest } from '../writes/plan-digest.ts';
 import { hiddenHint } from './hints.ts';
 import type { PastFiles, Reach } from './past-files.ts';
 
@@ -55,11 +61,11 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
   const bounds = { afterZxid: reach.afterZxid, indexes: files.indexes };
   const earlier = isPath || !job.apply ? await takenBackBy(files.source, request, bounds) : null;
   if (isPath && earlier !== null) throw repeatedUndo(subject, request.lastZxid, earlier);
-  const unchecked = await planUndo(files.source, skippingOrphans(tree), request, adminLimits.undo);
+  const unchecked = await planUndo(files.source, tree, request);
   if (files.unverifiedZxid !== null && !job.unverifiedIsFine)
     throw unverified(files.unverifiedZxid);
-  const minimums = job.raise === false ? new Map() : unchecked.minimums;
-  const plan = await checkPlan(tree, { ...unchecked, minimums });
+  beginPhase({ name: 'Checking the plan' });
+  const plan = await checkPlan(tree, unchecked, job.raise);
   const { firstZxid, lastZxid, path, session } = request;
   const selection = {
     from: formatZxid(firstZxid),
@@ -67,16 +73,19 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
     ...(path !== undefined && { path }),
     ...(session !== undefined && { session }),
   };
-  const digest = digestOf(selection, plan);
-  if (job.digest !== undefined && job.digest !== digest) {
-    const message = 'Nothing is written: the plan or its znodes have changed since it was shown.';
-    throw new ApiError('BADVERSION', message, 'Look at a new plan.');
-  }
-  const conflicts = [...plan.conflicts, ...plan.obstacles];
+  const edited = plan.edits.map((edit) => edit.path);
+  const digest = hash([JSON.stringify(selection), hash(factsOf(plan, edited))]);
+  requireDigest(job.digest, digest);
+  const conflicts = listed([...plan.conflicts, ...plan.obstacles]).map(({ path, reason }) => ({
+    path,
+    reason,
+  }));
   const split = await splitByUndo(files.source, request, plan);
-  const parts = job.apply && conflicts.length === 0 ? plan.schedule.parts : [];
-  const written = await writeParts(tree, parts, null, plan.present);
-  const { skipped: _, ...report } = reportOf(plan);
+  const written = new Written();
+  if (job.apply && conflicts.length === 0) await writeParts(tree, plan, written);
+  const { skipped: _, ...whole } = reportOf(plan, adminLimits.undoListedCharactersMax);
+  const [raisedCounters, lowVersions] = [whole.raisedCounters, whole.lowVersions].map(listed);
+  const report = { ...whole, notes: listed(whole.notes), raisedCounters, lowVersions };
   return {
     selection,
     // An undo has none of the notes of a restore.
@@ -88,7 +97,7 @@ async function run(files: PastFiles, tree: LiveTree, job: UndoJob): Promise<Undo
         ? null
         : { path: foldRoot(split), from: formatZxid(split.first.zxid), time: split.first.timeMs },
     ...(earlier !== null && { repeats: formatZxid(earlier) }),
-    written: written.map(formatZxid),
+    written: written.zxids.map(formatZxid),
   };
 }
 
@@ -108,26 +117,14 @@ async function select(files: PastFiles, { subject, reach }: UndoJob): Promise<Un
   throw new ApiError('TOOOLD', message, hiddenHint);
 }
 
-/** Reads each parent once, and no child of a missing one: most of a deleted subtree is not read. */
-function skippingOrphans(tree: LiveTree): LiveTree {
-  const parents = new Map<string, Promise<boolean>>([['/', Promise.resolve(true)]]);
-  const read: LiveTree['read'] = async (path) => {
-    const parent = parentOf(path);
-    const exists = parents.get(parent) ?? tree.read(parent).then((znode) => znode !== null);
-    parents.set(parent, exists);
-    return (await exists) ? tree.read(path) : null;
-  };
-  return { ...tree, read };
-}
-
-/** The selection and the state of the edited znodes determine all that is written. */
-function digestOf(selection: UndoReport['selection'], { edits, present }: CheckedPlan): string {
-  const hash = createHash('sha256').update(JSON.stringify(selection));
-  for (const { type, path } of edits) {
-    const { mzxid, aversion } = present.get(path) ?? {};
-    hash.update(JSON.stringify([type, path, mzxid, aversion]));
-  }
-  return hash.digest('base64url');
+/** Returns the first items, so that the answer has a limit. */
+function listed<Item extends string | { readonly path: string }>(items: readonly Item[]): Item[] {
+  let characters = 0;
+  return items.filter((item) => {
+    const hasRoom = characters < adminLimits.undoListedCharactersMax;
+    characters += (typeof item === 'string' ? item : item.path).length;
+    return hasRoom;
+  });
 }
 
 function unverified(zxid: number): ApiError {
@@ -139,6 +136,9 @@ function unverified(zxid: number): ApiError {
 }
 
 function explained(error: unknown, { storeHint }: UndoJob): unknown {
+  if (error instanceof UnreadableError) return new ApiError('NOAUTH', error.message, 'Sign in.');
+  if (error instanceof RefusedPartError) return new ApiError('CANNOTUNDO', error.message, '');
+  if (error instanceof PlanTooLargeError) return new ApiError('TOOLARGE', error.message, '');
   if (!(error instanceof ArchiveError)) return error;
   const { message } = error;
   if (error instanceof NoChangeError) {
@@ -146,12 +146,9 @@ function explained(error: unknown, { storeHint }: UndoJob): unknown {
     return new ApiError('NOTFOUND', `Cannot undo: ${message}`, hint);
   }
   if (error instanceof IncompleteSourceError) return new ApiError('TOOOLD', message, storeHint);
-  if (error instanceof SubtreeTooLargeError) {
-    const hint = 'Run `meerkat undo` with --source, and a zoo.cfg or a backup store.';
-    return new ApiError('TOOLARGE', 'This undo needs more memory than a server grants.', hint);
-  }
-  if (!(error instanceof RefusedPartError))
-    return new ApiError('CANNOTUNDO', message, 'Nothing is written.');
-  const done = error.writtenParts === 0 ? 'Nothing is' : 'The parts before it are';
-  return new ApiError('CANNOTUNDO', message, `${done} written. A new plan lists the rest.`);
+  return new ApiError(
+    error instanceof SubtreeTooLargeError ? 'TOOLARGE' : 'CANNOTUNDO',
+    message,
+    '',
+  );
 }

@@ -2,15 +2,17 @@ import { MessageChannel } from 'node:worker_threads';
 import {
   apiLimits,
   isSet,
+  JobHeaders,
   noOtherFields,
   RevisionsPage,
   RevisionsQuery,
   UndoBody,
   UndoReport,
 } from '@meerkat/api';
-import { ArchiveError, type Change, clientLiveTree, type LiveTree } from '@meerkat/archive';
+import type { Change } from '@meerkat/archive';
 import { ZooKeeperError } from '@meerkat/client';
 import { asZxid, formatZxid } from '@meerkat/protocol';
+import { clientLiveTree, type LiveTree, type PhaseObserver, Written } from '@meerkat/subtree';
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { ApiError } from '../base/api-error.ts';
@@ -21,7 +23,9 @@ import type { CommittedLog } from '../changes/committed-log.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
 import { patiently } from '../http/idle-timeout.ts';
+import type { Jobs } from '../http/jobs.ts';
 import { requireWriter } from '../identity/require-writer.ts';
+import { stoppedError } from '../writes/stopped-error.ts';
 import type { WriteSessions } from '../writes/write-sessions.ts';
 import { hex } from '../znodes/stats.ts';
 import { validPath } from '../znodes/znode-errors.ts';
@@ -44,7 +48,7 @@ export class UndoRoutes {
   constructor(admin: Admin, parts: UndoParts) {
     this.#admin = admin;
     this.#parts = parts;
-    this.#thread = new PastThread(admin, adminLimits.undoMsMax);
+    this.#thread = new PastThread(admin, adminLimits.undoMsMax, adminLimits.undoHeapMegabytesMax);
   }
 
   add(api: Api): void {
@@ -59,7 +63,8 @@ export class UndoRoutes {
       await requireWriter(admin, request);
     };
     api.post('/undo', { schema: schemas.undo, onRequest }, (request) => {
-      const undo = () => this.#undo(request, request.body);
+      const undo = () =>
+        this.#parts.jobs.run(request, (observer) => this.#undo(request, request.body, observer));
       return patiently({ admin, request }, this.#undos.run(undo));
     });
   }
@@ -81,6 +86,7 @@ export class UndoRoutes {
       recursive: isSet(query.recursive),
       fold: isSet(query.fold),
       limit,
+      ...(query.oldest !== undefined && { oldest: query.oldest }),
       ...(from !== undefined && { from: pointOf('from', from) }),
       ...(to !== undefined && { to: pointOf('to', to) }),
       ...(session !== undefined && { session }),
@@ -106,15 +112,20 @@ export class UndoRoutes {
     };
   }
 
-  #undo(request: FastifyRequest, body: UndoBody): Promise<UndoReport> {
+  #undo(request: FastifyRequest, body: UndoBody, observer: PhaseObserver): Promise<UndoReport> {
     const subject = subjectOf(body);
     // The new session is a transaction, so this member has all earlier ones when it begins.
     return this.#parts.sessions.run(request, async (zk) => {
       const reach = await this.#reach(request, 'undo');
       if (typeof subject !== 'string') await this.#requireCommitted(subject, reach);
-      const tree = clientLiveTree(zk, this.#admin.settings.frameBytesMax);
+      const tree = clientLiveTree(zk, this.#admin.settings.frameBytesMax, observer);
       const job = { ...body, subject, reach, storeHint: this.#storeHint() };
-      const report = await this.#runInThread(tree, job);
+      const written = new Written();
+      const report = await this.#runInThread(recording(tree, written), job).catch(
+        (error: unknown) => {
+          throw job.apply ? stoppedError(error, written, zk.sessionId) : error;
+        },
+      );
       return { ...report, writer: hex(zk.sessionId) };
     });
   }
@@ -155,6 +166,7 @@ export interface UndoParts {
   readonly past: PastThread;
   readonly authors: ChangeAuthors;
   readonly sessions: WriteSessions;
+  readonly jobs: Jobs;
 }
 
 function subjectOf({ path, from, to = from, session }: UndoBody): UndoJob['subject'] {
@@ -173,17 +185,28 @@ function subjectOf({ path, from, to = from, session }: UndoBody): UndoJob['subje
   throw new ApiError('BADARGUMENTS', 'Cannot tell which change to undo.', hint);
 }
 
+/** The thread may be ended at any moment, so its writes are counted here. Trials always fail. */
+function recording(tree: LiveTree, written: Written): LiveTree {
+  const write: LiveTree['write'] = async (writes) => {
+    written.isUnanswered = true;
+    const outcome = await tree.write(writes);
+    written.isUnanswered = false;
+    if ('zxid' in outcome) written.zxids.push(outcome.zxid);
+    return outcome;
+  };
+  return { ...tree, write };
+}
+
 /** Explains a failure of the session or of the thread. */
 function interruption(error: unknown, { apply }: UndoJob): unknown {
-  if (error instanceof ArchiveError) return new ApiError('NOAUTH', error.message, 'Sign in.');
   if (apply && error instanceof PastMemoryError) {
-    const hint = 'Undo the same zxids with --source to write the rest. Some of it may be written.';
+    const hint = 'Undo the same zxids with --source to write the rest.';
     return new ApiError('TOOLARGE', 'The undo was interrupted: it needs too much memory.', hint);
   }
   const isStopped = error instanceof ApiError && error.code === 'OPERATIONTIMEOUT';
   if (!apply || !(isStopped || error instanceof ZooKeeperError)) return error;
   const reason = isStopped ? 'it takes too long, or the server stops' : error.message;
-  const hint = 'Undo the same zxids again to write the rest. Some or all of it may be written.';
+  const hint = 'Undo the same zxids again to write the rest.';
   return new ApiError('OPERATIONTIMEOUT', `The undo was interrupted: ${reason}.`, hint);
 }
 
@@ -198,6 +221,7 @@ const schemas = {
     summary: 'Takes a deletion or other changes back; without apply, only plans that',
     description: 'For superusers, and for all with admin.writes=open if no znode is secret.',
     querystring: Type.Object({}, noOtherFields),
+    headers: JobHeaders,
     body: UndoBody,
     response: { 200: UndoReport },
   },

@@ -1,13 +1,6 @@
 import {
   AclBody,
-  apiLimits,
   Conditions,
-  Deleted,
-  DeletePreview,
-  DeleteQuery,
-  ImportQuery,
-  ImportReport,
-  isSet,
   MultiBody,
   MultiResults,
   noOtherFields,
@@ -15,23 +8,17 @@ import {
   ZnodeBody,
   ZnodeParams,
 } from '@meerkat/api';
-import { importTree, type TreeTarget } from '@meerkat/api/transfer';
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
-import { patiently } from '../http/idle-timeout.ts';
 import { requireWriter } from '../identity/require-writer.ts';
 import { badContentType } from '../listener/request-rules.ts';
-import { firstNames } from '../znodes/first-names.ts';
-import { bytesType, linesType } from '../znodes/routes.ts';
+import { bytesType } from '../znodes/routes.ts';
 import { statOf } from '../znodes/stats.ts';
-import type { TreeReader } from '../znodes/tree-reader.ts';
 import { validPath } from '../znodes/znode-errors.ts';
-import { deleteInParts, deleteSubtree, listSubtree } from './delete-subtree.ts';
-import { importedZnodes, writeImported } from './import-subtree.ts';
 import { replaceAcl } from './replace-acl.ts';
 import {
   createOptionsOf,
@@ -42,16 +29,10 @@ import {
 } from './write-arguments.ts';
 import type { WriteSessions } from './write-sessions.ts';
 
-/** Adds `PUT` and `DELETE /znodes/{path}`, `PUT /acls/{path}`, `/multi` and `/import`. */
-export function writeRoutes(
-  api: Api,
-  admin: Admin,
-  sessions: WriteSessions,
-  reader: TreeReader,
-): void {
+/** Adds `PUT /znodes/{path}`, `PUT /acls/{path}` and `/multi`. */
+export function writeRoutes(api: Api, admin: Admin, sessions: WriteSessions): void {
   const requestBytesMax = admin.settings.frameBytesMax;
   const parts: WriteParts = {
-    reader,
     sessions,
     onRequest: (request) => requireWriter(admin, request),
     requestBytesMax,
@@ -59,13 +40,10 @@ export function writeRoutes(
   };
   putRoute(api, parts);
   aclRoute(api, admin, parts);
-  deleteRoute(api, admin, parts);
   multiRoute(api, parts);
-  void api.register(async (scope: Api) => importRoute(scope, parts));
 }
 
 interface WriteParts {
-  readonly reader: TreeReader;
   readonly sessions: WriteSessions;
   /** Refuses a visitor before its body is read. */
   readonly onRequest: (request: FastifyRequest) => Promise<void>;
@@ -147,45 +125,6 @@ function aclRoute(api: Api, { main }: Admin, { sessions, onRequest }: WriteParts
   });
 }
 
-function deleteRoute(api: Api, admin: Admin, parts: WriteParts): void {
-  const { reader, sessions, onRequest, requestBytesMax } = parts;
-  const schema = {
-    summary: 'Deletes a znode or a subtree',
-    params: ZnodeParams,
-    querystring: DeleteQuery,
-    headers: Type.Pick(Conditions, ['if-match']),
-    response: { 200: Type.Union([Deleted, DeletePreview]) },
-  };
-  api.delete('/znodes/*', { schema }, async (request, reply) => {
-    const { visitor, query } = request;
-    const path = validPath(`/${request.params['*']}`);
-    const isRecursive = isSet(query.recursive);
-    if (isSet(query.dryRun)) {
-      const all = await reader.walk(visitor, reply.raw, (tree) =>
-        listSubtree(tree, path, isRecursive),
-      );
-      return { ...all, paths: firstNames(all.paths.slice(0, apiLimits.listedPathsMax)) };
-    }
-    await onRequest(request);
-    const version = expectedVersion(request.headers['if-match']);
-    if (!isRecursive) {
-      await sessions.run(request, (zk) => zk.delete(path, { version }));
-      return { deleted: 1 };
-    }
-    return reader.walk(visitor, reply.raw, async (tree) => {
-      if (isSet(query.inParts)) {
-        const deletion = sessions.run(request, (zk) =>
-          deleteInParts(zk, tree, { path, version }, requestBytesMax),
-        );
-        return { deleted: await patiently({ admin, request }, deletion) };
-      }
-      const { paths } = await listSubtree(tree, path, true);
-      await sessions.run(request, (zk) => deleteSubtree(zk, paths, version, requestBytesMax));
-      return { deleted: paths.length };
-    });
-  });
-}
-
 function multiRoute(api: Api, { sessions, onRequest, jsonBytesMax }: WriteParts): void {
   const schema = {
     summary: 'Applies all operations or none',
@@ -202,34 +141,5 @@ function multiRoute(api: Api, { sessions, onRequest, jsonBytesMax }: WriteParts)
       return { op, path: outcome?.op === 'create' ? outcome.path : path };
     });
     return { results };
-  });
-}
-
-/** @param api a scope of its own, because JSON of this length could fill the heap in one step */
-function importRoute(api: Api, parts: WriteParts): void {
-  api.removeContentTypeParser('application/json');
-  const { reader, sessions, onRequest, requestBytesMax, jsonBytesMax } = parts;
-  const schema = {
-    summary: 'Writes an export below a path, unless a znode is in conflict',
-    querystring: ImportQuery,
-    consumes: [linesType],
-    response: { 200: ImportReport },
-  };
-  const bodyLimit = adminLimits.importBytesMax;
-  api.post('/import', { schema, onRequest, bodyLimit }, (request, reply) => {
-    const { visitor, query } = request;
-    const path = validPath(query.path);
-    const options = {
-      dryRun: isSet(query.dryRun),
-      overwrite: isSet(query.overwrite),
-      ignoreAcls: isSet(query.ignoreAcls),
-    };
-    return reader.walk(visitor, reply.raw, (tree) => {
-      const znodes = importedZnodes(request.body, jsonBytesMax);
-      return sessions.run(request, (zk) => {
-        const write: TreeTarget['write'] = (writes) => writeImported(zk, writes);
-        return importTree({ ...tree, requestBytesMax, write }, path, znodes, options);
-      });
-    });
   });
 }

@@ -8,12 +8,20 @@ import { ApiError } from '../base/api-error.ts';
  */
 export function writeError(error: unknown, details?: Record<string, number>): unknown {
   if (!(error instanceof ZooKeeperError)) return error;
-  const code = errorName(error.code);
-  const [status, hint] = answers[code] ?? [503, 'Try again, or use another member.'];
-  return new ApiError(code, `${error.message}.`, error.mayHaveHappened ? unknownOutcome : hint, {
-    status,
-    details: { path: error.path || undefined, ...(details ?? { index: error.multi?.index }) },
-  });
+  const fields = { path: error.path || undefined, ...(details ?? { index: error.multi?.index }) };
+  const hint = error.mayHaveHappened ? unknownOutcome : undefined;
+  return codedError(errorName(error.code), `${error.message}.`, fields, hint);
+}
+
+/** Returns the error for a code of ZooKeeper, by default with the usual hint of that code. */
+export function codedError(
+  code: string,
+  message: string,
+  details: Record<string, unknown>,
+  hint?: string,
+): ApiError {
+  const [status, usualHint] = answers[code] ?? [503, 'Try again, or use another member.'];
+  return new ApiError(code, message, hint ?? usualHint, { status, details });
 }
 
 const unknownOutcome = 'The change may have been made. Read the znode before you try again.';

@@ -1,6 +1,6 @@
 import type { AclEntry, Quota, ServerLabel, Znode } from '@meerkat/api';
-import type { Unread } from '@meerkat/api/transfer';
 import type { Acl as ClientAcl } from '@meerkat/client';
+import type { Unread } from '@meerkat/client/walk';
 import { maskedEntry, type NodeId, nodeKindNames, type Tree } from '@meerkat/engine';
 import {
   type Acl,
@@ -12,12 +12,10 @@ import {
   utf8,
 } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
-import { adminLimits } from '../base/limits.ts';
 import type { Sliced } from '../base/query-types.ts';
 import type { Visitor } from '../base/visitor.ts';
 import { type ChildNames, childNames } from './child-names.ts';
 import { findReadable } from './find-readable.ts';
-import { type Deletions, firstDeletions } from './first-deletions.ts';
 
 /**
  * Reads the tree for visitors, without a session. The answers throw if the server admits no client
@@ -78,32 +76,6 @@ export class ZnodeAnswers {
     return stats;
   }
 
-  /** Reads the first paths, until the answer is large. Hashes are masked as by getACL. */
-  *contents(visitor: Visitor, paths: readonly string[]): Sliced<(ContentWithAcl | Unread)[]> {
-    const { access } = this.#context;
-    const contents: (ContentWithAcl | Unread)[] = [];
-    let bytes = 0;
-    for (const path of paths) {
-      if (bytes > adminLimits.contentsBytesMax) break;
-      yield;
-      const node = findReadable(this.#context, visitor, path);
-      if (typeof node === 'string') {
-        contents.push(node);
-        continue;
-      }
-      const stored = access.aclOf(node);
-      const acl = access.isPermitted(visitor, node, Perms.admin) ? stored : stored.map(maskedEntry);
-      const data = this.#tree.znodes.copyData(node);
-      contents.push({ data, stat: statOf(this.#tree, node), acl: acl.map(entryOf) });
-      bytes += acl.reduce((sum, { id }) => sum + id.id.length, data?.length ?? 0);
-    }
-    return contents;
-  }
-
-  firstDeletions(visitor: Visitor, path: string): Deletions {
-    return firstDeletions(this.#context, visitor, path);
-  }
-
   /** @param knownTag the tag of a list that the caller has already */
   children(visitor: Visitor, path: string, knownTag: string | null): Sliced<ChildNames | Unread> {
     return childNames(this.#context, visitor, path, knownTag);
@@ -117,10 +89,6 @@ export type EncodedStat = Uint8Array;
 interface ZnodeContent {
   readonly data: Uint8Array | null;
   readonly stat: EncodedStat;
-}
-
-interface ContentWithAcl extends ZnodeContent {
-  readonly acl: AclEntry[];
 }
 
 /** The fields of a znode that are not part of its stat. */

@@ -1,4 +1,4 @@
-import type { Unread } from '@meerkat/api/transfer';
+import type { Unread } from '@meerkat/client/walk';
 import { JuteReader } from '@meerkat/protocol';
 import { adminLimits } from '../base/limits.ts';
 import { Sequence } from '../base/sequence.ts';
@@ -69,26 +69,10 @@ interface KeptList {
 }
 
 function sorted(path: string, tag: string, vector: Uint8Array): KeptList {
-  const reader = new JuteReader(bufferOf(vector));
-  const names = Array.from({ length: reader.readInt() }, () => readText(reader)).sort();
+  const reader = new JuteReader(vector);
+  const names = Array.from({ length: reader.readInt() }, () => reader.readString()).sort();
   return { tag, names, bytes: listBytes + path.length + vector.length + names.length * nameBytes };
 }
 
 const listBytes = 1024;
 const nameBytes = 24;
-
-/**
- * Reads a name or a path that is kept with many others. `readString` builds short texts character
- * by character, and they take up to thirty times their length until their first use.
- */
-function readText(reader: JuteReader): string {
-  const length = Math.max(0, reader.skipBuffer());
-  const { bytes, position } = reader;
-  const buffer = Buffer.isBuffer(bytes) ? bytes : bufferOf(bytes);
-  return buffer.toString('utf8', position - length, position);
-}
-
-/** Returns a view of the same bytes. A reader of it makes `readText` faster. */
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-}

@@ -1,4 +1,4 @@
-import type { Unread } from '@meerkat/api/transfer';
+import type { Unread } from '@meerkat/client/walk';
 import { JuteWriter } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';
 import { ApiError } from '../base/api-error.ts';

@@ -1,4 +1,4 @@
-import type { Unread } from '@meerkat/api/transfer';
+import type { Unread } from '@meerkat/client/walk';
 import { type NodeId, noNode } from '@meerkat/engine';
 import { isInSubtree, Perms } from '@meerkat/protocol';
 import type { AdminContext } from '../access/admin-context.ts';

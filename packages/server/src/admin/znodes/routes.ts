@@ -3,18 +3,21 @@ import {
   ChildrenPage,
   ExportQuery,
   isSet,
+  JobHeaders,
   Znode,
   ZnodeAcl,
   ZnodeParams,
   ZnodeQuery,
 } from '@meerkat/api';
-import { encodeData, exportTree } from '@meerkat/api/transfer';
+import { encodeData } from '@meerkat/api/transfer';
 import { formatZxid, joinPaths } from '@meerkat/protocol';
+import { exportTree, noCounts } from '@meerkat/subtree';
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { Visitor } from '../base/visitor.ts';
 import type { Admin } from '../channel/admin.ts';
 import type { Api } from '../http/api.ts';
+import type { Jobs } from '../http/jobs.ts';
 import { responseEnd } from '../http/response-end.ts';
 import { pageOf } from './children-page.ts';
 import { statOf } from './stats.ts';
@@ -22,7 +25,7 @@ import type { TreeReader } from './tree-reader.ts';
 import { found, validPath } from './znode-errors.ts';
 
 /** Adds `GET /znodes/{path}` and `/export`. */
-export function readRoutes(api: Api, { main }: Admin, reader: TreeReader): void {
+export function readRoutes(api: Api, { main }: Admin, reader: TreeReader, jobs: Jobs): void {
   api.get('/znodes/*', { schema: znodeSchema }, async (request, reply) => {
     const { visitor, query } = request;
     const path = validPath(`/${request.params['*']}`);
@@ -43,9 +46,14 @@ export function readRoutes(api: Api, { main }: Admin, reader: TreeReader): void 
   api.get('/export', { schema: exportSchema, exposeHeadRoute: false }, (request, reply) => {
     const path = validPath(request.query.path);
     return reader.walk(request.visitor, reply.raw, async (tree) => {
-      for (const stat of await tree.stats([path])) found(path, stat);
-      const lines = Readable.from(exportTree(tree, path), { objectMode: false });
-      await download(reply, linesType, 'znodes.jsonl', lines);
+      const total = found(path, await main.ask('subtreeSize', request.visitor, path)).znodes;
+      const job = { counts: noCounts(), skipsUnreadable: true, total };
+      await jobs.run(request, (observer) => {
+        const lines = Readable.from(exportTree({ ...tree, observer }, path, job), {
+          objectMode: false,
+        });
+        return download(reply, linesType, 'znodes.jsonl', lines);
+      });
     });
   });
 }
@@ -68,6 +76,7 @@ const znodeSchema = {
 const exportSchema = {
   summary: 'A subtree as JSON lines',
   querystring: ExportQuery,
+  headers: JobHeaders,
   produces: [linesType],
 };
 

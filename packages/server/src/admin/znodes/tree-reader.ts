@@ -1,14 +1,17 @@
 import type { ServerResponse } from 'node:http';
 import type { ZnodeStat } from '@meerkat/api';
-import type { SourceZnode, TreeSource, Unread } from '@meerkat/api/transfer';
+import type { NamePage, Unread } from '@meerkat/client/walk';
+import { JuteReader } from '@meerkat/protocol';
+import type { ReadableTree } from '@meerkat/subtree';
+import { ApiError } from '../base/api-error.ts';
 import { adminLimits } from '../base/limits.ts';
 import { Slots } from '../base/slots.ts';
 import type { Visitor } from '../base/visitor.ts';
 import type { MainThread } from '../channel/main-thread.ts';
 import { ChildLists } from './child-lists.ts';
-import type { Deletions } from './first-deletions.ts';
 import { firstNames } from './first-names.ts';
 import { statOf } from './stats.ts';
+import type { PageRequest } from './walk-answers.ts';
 
 /** Reads many znodes for visitors, with their rights. */
 export class TreeReader {
@@ -21,10 +24,18 @@ export class TreeReader {
     this.lists = new ChildLists(main);
   }
 
-  /** Returns a result for each path. */
+  /** Returns a result for each path. Messages are short, since each is copied in one step. */
   async stats(visitor: Visitor, paths: readonly string[]): Promise<(ZnodeStat | Unread)[]> {
-    const stats = await askInParts(paths, (part) => this.#main.ask('stats', visitor, part));
-    return stats.map((stat) => (typeof stat === 'string' ? stat : statOf(stat)));
+    const stats: (ZnodeStat | Unread)[] = [];
+    while (stats.length < paths.length) {
+      for (const stat of await this.#main.ask(
+        'stats',
+        visitor,
+        firstNames(paths.slice(stats.length)),
+      ))
+        stats.push(typeof stat === 'string' ? stat : statOf(stat));
+    }
+    return stats;
   }
 
   /**
@@ -35,51 +46,57 @@ export class TreeReader {
   walk<Result>(
     visitor: Visitor,
     response: ServerResponse,
-    work: (tree: VisitorTree) => Promise<Result>,
+    work: (tree: ReadableTree) => Promise<Result>,
   ): Promise<Result> {
     const present = (): Visitor => {
-      if (response.req.socket.destroyed) throw new Error('The visitor has closed the connection');
-      return visitor;
+      if (!response.req.socket.destroyed) return visitor;
+      throw new ApiError('CANCELLED', 'The visitor has closed the connection.', '');
     };
-    return this.#walks.run(() =>
-      work({
-        read: (paths) => this.#contents(present(), paths),
-        stats: (paths) => this.stats(present(), paths),
-        firstDeletions: (path) => this.#main.ask('firstDeletions', present(), path),
-        children: async (path) => {
-          const list = await this.lists.get(present(), path);
-          return typeof list === 'string' ? list : list.names;
-        },
-      }),
-    );
+    let batch: { requests: PageRequest[]; pages: Promise<(NamePage | Unread)[]> } | null = null;
+    const tree: ReadableTree = {
+      chroot: '',
+      namesBytesMax: adminLimits.walkedNamesBytesMax,
+      sync: async () => {},
+      read: async (paths, withData) =>
+        this.#main.ask('walkedZnodes', present(), firstNames(paths), withData),
+      // A walk asks for many lists at once, and they share their messages.
+      children: async (path, after) => {
+        if (batch === null) {
+          const requests: PageRequest[] = [];
+          const pages = Promise.resolve().then(() => {
+            batch = null;
+            return this.#pages(present(), requests);
+          });
+          batch = { requests, pages };
+        }
+        const at = batch.requests.push([path, after]) - 1;
+        return (await batch.pages)[at] as NamePage | Unread;
+      },
+    };
+    return this.#walks.run(() => work(tree));
   }
 
-  async #contents(visitor: Visitor, paths: readonly string[]): Promise<(SourceZnode | Unread)[]> {
-    const contents = await askInParts(paths, (part) => this.#main.ask('contents', visitor, part));
-    return contents.map((content) => {
-      if (typeof content === 'string') return content;
-      const { version, numChildren, ephemeralOwner } = statOf(content.stat);
-      const { data, acl } = content;
-      return { data, acl, version, numChildren, isEphemeral: ephemeralOwner !== null };
-    });
+  async #pages(visitor: Visitor, requests: readonly PageRequest[]): Promise<(NamePage | Unread)[]> {
+    const pages: (NamePage | Unread)[] = [];
+    while (pages.length < requests.length) {
+      const { names, ends } = await this.#main.ask(
+        'childPages',
+        visitor,
+        requests.slice(pages.length),
+      );
+      const reader = new JuteReader(names);
+      for (const czxid of ends) {
+        if (typeof czxid === 'string') {
+          pages.push(czxid);
+          continue;
+        }
+        const children = Array.from({ length: reader.readInt() }, () => reader.readString());
+        pages.push({
+          children,
+          next: czxid === null ? null : { name: children.at(-1) as string, czxid },
+        });
+      }
+    }
+    return pages;
   }
-}
-
-/** The tree as one visitor may read it. */
-export interface VisitorTree extends TreeSource {
-  stats(paths: readonly string[]): Promise<readonly (ZnodeStat | Unread)[]>;
-  /** The first paths of a subtree, children before their parent. */
-  firstDeletions(path: string): Promise<Deletions>;
-}
-
-/** Keeps messages short, since each is copied in one step. An answer can cover fewer paths. */
-async function askInParts<Result>(
-  paths: readonly string[],
-  ask: (part: readonly string[]) => Promise<Result[]>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  while (results.length < paths.length) {
-    results.push(...(await ask(firstNames(paths.slice(results.length)))));
-  }
-  return results;
 }

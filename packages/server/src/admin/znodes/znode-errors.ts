@@ -1,5 +1,5 @@
-import type { Unread } from '@meerkat/api/transfer';
 import { pathProblem } from '@meerkat/client';
+import type { Unread } from '@meerkat/client/walk';
 import { ApiError } from '../base/api-error.ts';
 
 /**

@@ -157,15 +157,29 @@ test('no argument and no quote is dropped', async (t) => {
 });
 
 test('deleteall says how many znodes it has taken, and how to get them back', async (t) => {
-  const { run, shell } = await friendlyScript(t, { '/a b': '', '/a b/c': '', '/a b/d': '' });
+  const { run, shell, client, other } = await friendlyScript(t, {
+    '/a b': '',
+    '/a b/c': '',
+    '/a b/d': '',
+  });
   assert.match(
     await run('deleteall "/a b"'),
     /^Deleted 3 znodes. To undo this: .* undo '\/a b'\n$/,
   );
   await run('create /x "" world:anyone:cr', 'create -p /x/y/z');
   assert.match(
-    await run('deleteall /x -b 1'),
-    /^Deleted 1 znode\. .* history -r \/x --only delete\n.*does not allow this/,
+    await run('deleteall /x -b 1', 'ls /x/y'),
+    /^The ACL .*does not allow this.*\n\[z\]/,
+  );
+  await run('create -p /busy/y/z');
+  const multi = client.multi.bind(client);
+  client.multi = async (operations) => {
+    if (operations.length === 1 && operations[0]?.path === '/busy') await other.create('/busy/new');
+    return multi(operations);
+  };
+  assert.match(
+    await run('deleteall /busy -b 1'),
+    /^Deleted 2 znodes\. To undo this: .* undo 0x\w+\.\.0x\w+ --session 0x\w+\n\/busy has children/,
   );
   assert.equal(shell.exitCode, 1);
 });

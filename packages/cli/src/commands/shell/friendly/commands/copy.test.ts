@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import type { MultiOperation, ZooKeeper } from '@meerkat/client';
+import { type MultiOperation, openAcl, type ZooKeeper } from '@meerkat/client';
 import { friendlyScript } from '../../../../testing/friendly-script.ts';
 
 const znodes = { '/a': '{"pool":1}', '/a/b': '\x00\x01', '/a/b/c': '猫鼬' };
@@ -39,7 +39,7 @@ test('a copy or a move that would lose something writes nothing', async (t) => {
   const refusals = {
     'cp /a /new': /has children/,
     'cp -r /a /e': /exists already/,
-    'cp -r /s /new': /cannot read 1 znode/,
+    'cp -r /s /new': /Nothing was copied .*\n {2}\/s\/secret needs the permission READ/,
     'mv /a /e': /exists already/,
     'mv /a /a/b/new': /into itself/,
     'mv /a /no/parent': /has no parent/,
@@ -57,10 +57,13 @@ test('a copy or a move that would lose something writes nothing', async (t) => {
   assert.equal(await run('cp -r /l /new'), 'Copied 2 znodes to /new.\n');
 });
 
-/** Lets `change` happen between the reads of a command and its transaction. */
+/**
+ * Lets `change` happen between the reads of a command and its transaction. Trials end with a check.
+ */
 function beforeMulti(client: ZooKeeper, change: () => Promise<unknown>): void {
   const multi = client.multi.bind(client);
   client.multi = async (operations: readonly MultiOperation[]) => {
+    if (operations.at(-1)?.op === 'check') return multi(operations);
     client.multi = multi;
     await change();
     return multi(operations);
@@ -69,11 +72,67 @@ function beforeMulti(client: ZooKeeper, change: () => Promise<unknown>): void {
 
 test('mv fails as a whole when another client changes the subtree', async (t) => {
   const { run, client, other } = await friendlyScript(t, znodes);
-  for (const change of [() => other.setData('/a/b', 'new'), () => other.create('/a/b/d', 'new')]) {
+  const changes = [
+    () => other.setData('/a/b', 'new'),
+    () => other.create('/a/b/d', 'new'),
+    () => other.create('/a/b/gone').then((path) => other.delete(path)),
+    () => other.setAcl('/a/b', openAcl),
+  ];
+  for (const change of changes) {
     beforeMulti(client, change);
-    assert.match(await run('mv /a /z'), /^Nothing was moved: another client .* \/a\/b\./);
+    assert.match(await run('mv /a /z'), /^Nothing was moved\. Another client .* \/a\/b\./);
   }
   assert.equal(await run('find -data new', 'ls /'), '/a/b\n/a/b/d\n[a, zookeeper]\n');
+});
+
+test('mv fails when another client replaces a znode by one with the same version', async (t) => {
+  const { run, client, other } = await friendlyScript(t, znodes);
+  beforeMulti(client, () => other.delete('/a/b/c').then(() => other.create('/a/b/c', 'new')));
+  assert.match(await run('mv /a /z'), /^Nothing was moved\. Another client .* \/a\/b\/c\./);
+  assert.equal(await run('get /a/b/c', 'ls /'), 'new\n[a, zookeeper]\n');
+});
+
+test('a queue goes on with the next number after mv and cp, and mv keeps versions', async (t) => {
+  const { run, client } = await friendlyScript(t, { '/q': '' });
+  for (let i = 0; i < 5; i++) await run('create -s /q/n-', 'set /q again');
+  await run(...[0, 1, 2].map((number) => `delete /q/n-000000000${number}`));
+  await run('mv /q /moved', 'cp -r /moved /copy');
+  assert.equal((await client.exists('/moved'))?.version, 5);
+  for (const path of ['/moved', '/copy'])
+    assert.equal(await run(`create -s ${path}/n-`), `Created ${path}/n-0000000005\n`);
+});
+
+test('import -f writes no value under a wider ACL than the export has', async (t) => {
+  const { run, file } = await friendlyScript(t, {});
+  await run('addauth digest ann:secret', 'create /key old auth::cdrwa', `export /key ${file}`);
+  await run('set /key public', 'setAcl /key world:anyone:cdrwa');
+  assert.match(await run(`import -f /key ${file}`, 'get /key'), /has a wider ACL.*\npublic\n$/);
+  await run('setAcl /key auth::cdrwa');
+  assert.match(await run(`import -f /key ${file}`, 'get /key'), /\nold\n$/);
+});
+
+test('an import with a value or a path beyond the limits writes nothing', async (t) => {
+  const { run, file } = await friendlyScript(t, {});
+  const first = Array.from({ length: 1500 }, (_, at) => ({ path: at ? `/${at}` : '/' }));
+  const deep = Array.from({ length: 10_000 }, (_, at) => ({ path: '/d'.repeat(at + 1) }));
+  for (const [znodes, message] of [
+    [[{ path: '/large', data: 'x'.repeat(1_100_000) }], /\/z\/large needs a request of/],
+    [deep, /has over 10000 levels/],
+  ] as const) {
+    writeFileSync(
+      file,
+      [...first, ...znodes].map((znode) => `${JSON.stringify(znode)}\n`).join(''),
+    );
+    assert.match(await run(`import /z ${file}`), message);
+    assert.equal(await run('ls /'), '[zookeeper]\n');
+  }
+});
+
+test('an export that meets an unreadable znode leaves no file', async (t) => {
+  const { run, file } = await friendlyScript(t, znodes);
+  await run('create /a/secret x world:anyone:c');
+  assert.match(await run(`export /a ${file}`), /cannot read \/a\/secret/);
+  assert.equal(existsSync(file), false);
 });
 
 test('import replaces data only with -f, and only the version that it has compared', async (t) => {
@@ -82,7 +141,7 @@ test('import replaces data only with -f, and only the version that it has compar
   assert.match(await run(`import /a ${file}`), /^Nothing was written.*\n {2}\/a has other data/);
   assert.match(await run(`import -n -f /a ${file}`), /^change \/a\ncreate \/a\/b\/c\nWould/);
   beforeMulti(client, () => other.setData('/a', 'newest'));
-  assert.match(await run(`import -f /a ${file}`), /another version.*\nStopped after writing 0/);
+  assert.match(await run(`import -f /a ${file}`), /^Nothing was written\. Another client .* \/a\./);
   assert.equal(await run('get /a', 'ls /a/b'), 'newest\n[]\n');
   await run(`import -f /a ${file}`);
   assert.equal(await run(`diff /a -file ${file}`), 'No differences in 3 znodes.\n');

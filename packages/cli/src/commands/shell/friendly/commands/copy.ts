@@ -1,13 +1,9 @@
 import { counted } from '@meerkat/api/text';
-import { isReserved, type TreeSource, type TreeTarget } from '@meerkat/api/transfer';
-import { BadArgumentsError, ErrorCode, type MultiOperation, ZooKeeperError } from '@meerkat/client';
-import { isInSubtree } from '@meerkat/protocol';
 import { CliError, type CommandContext, checkPath, noOptions } from '@meerkat/shell';
-import { clientTree, operationOf } from '../base/client-tree.ts';
+import { type LiveTree, type Preview, planCopy, planMove } from '@meerkat/subtree';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
-import { loadSubtree, reportEphemerals, type Subtree } from '../base/load-subtree.ts';
-import { shellLine } from '../base/shell-line.ts';
-import { storeSubtree, writeFailureText } from '../base/store-subtree.ts';
+import { reportEphemerals } from '../base/read-subtree.ts';
+import { runSeries, totalOf } from '../base/run-series.ts';
 
 export const cpCommand: FriendlyCommand = {
   name: 'cp',
@@ -17,20 +13,16 @@ export const cpCommand: FriendlyCommand = {
   argsMin: 2,
   operands: ['path', 'path'],
   async run({ args: [, from = '', to = ''], options }, context) {
-    await checkPaths(from, to, context);
-    if (!options.has('r') && (await context.client.exists(from))?.numChildren) {
+    const { numChildren } = await checkPaths(from, to, context);
+    if (!options.has('r') && numChildren > 0)
       throw new CliError(`${from} has children. Copy them too with: cp -r`);
-    }
-    const subtree = await loadSubtree(context, from);
-    await storeSubtree(clientTree(context), to, subtree.znodes);
-    report('Copied', subtree, to, context);
+    const plan = (tree: LiveTree) => planCopy(tree, from, to);
+    const series = { plan, total: await totalOf(context, from) };
+    const words = { verb: 'copied', rest: `Or delete ${to}, and copy again.` };
+    report('Copied', await runSeries(context, series, words), to, context);
   },
 };
 
-/**
- * Moves in one transaction. It deletes each znode with the version that was read, so it fails as a
- * whole if another client has changed data or added a child.
- */
 export const mvCommand: FriendlyCommand = {
   name: 'mv',
   summary: 'move a subtree to a new path, in one transaction',
@@ -40,80 +32,23 @@ export const mvCommand: FriendlyCommand = {
   operands: ['path', 'path'],
   async run({ args: [, from = '', to = ''] }, context) {
     await checkPaths(from, to, context);
-    if (isInSubtree(to, from)) throw new CliError(`Cannot move ${from} into itself.`);
-    if (isReserved(from)) throw new CliError(`Cannot move ${from}: it belongs to the server.`);
-    const { source, target, operations } = recordMove(clientTree(context));
-    const subtree = await loadSubtree(context, from, source);
-    if (subtree.counts.ephemerals > 0) {
-      throw new CliError(
-        `Cannot move ${from}: ephemeral znodes belong to their sessions. See them with: ${shellLine('find -e', from)}`,
-      );
-    }
-    const { unchanged } = await storeSubtree(target, to, subtree.znodes);
-    if (unchanged > 0) throw new CliError(concurrentChangeText(to));
-    context.signal.throwIfAborted();
-    await context.client.multi(operations()).catch((error: unknown) => {
-      throw new CliError(moveFailureText(error));
-    });
-    report('Moved', subtree, to, context);
+    const plan = (tree: LiveTree) => planMove(tree, from, to);
+    report('Moved', await runSeries(context, { plan }, { verb: 'moved' }), to, context);
   },
 };
 
-/** Wraps a tree so that a copy writes nothing, and results in the operations of a move. */
-function recordMove(tree: TreeSource) {
-  const creates: MultiOperation[] = [];
-  const deletes: MultiOperation[] = [];
-  const source: TreeSource = {
-    ...tree,
-    async read(paths) {
-      const znodes = await tree.read(paths);
-      for (const [at, path] of paths.entries()) {
-        const znode = znodes[at];
-        if (typeof znode === 'object') deletes.push({ op: 'delete', path, version: znode.version });
-      }
-      return znodes;
-    },
-  };
-  const target: TreeTarget = {
-    ...tree,
-    write: async (writes) => void creates.push(...writes.map(operationOf)),
-  };
-  return { source, target, operations: () => [...creates, ...deletes.toReversed()] };
-}
-
-function moveFailureText(error: unknown): string {
-  if (!(error instanceof ZooKeeperError) || error.mayHaveHappened) return writeFailureText(error);
-  if (error instanceof BadArgumentsError) {
-    return 'Nothing was moved: the subtree is too large for one transaction. Stop its writers, then use cp -r, diff and deleteall.';
-  }
-  return conflictCodes.has(error.code)
-    ? concurrentChangeText(error.path)
-    : `Nothing was moved. ${writeFailureText(error)}`;
-}
-
-function concurrentChangeText(path: string | null): string {
-  return `Nothing was moved: another client has just changed ${path}. Try again.`;
-}
-
-async function checkPaths(from: string, to: string, { client }: CommandContext): Promise<void> {
+/** Returns the Stat of the source. The plan checks the same, but as conflicts. */
+async function checkPaths(from: string, to: string, { client }: CommandContext) {
   checkPath(from);
   checkPath(to);
-  if ((await client.exists(to)) !== null) {
+  if ((await client.exists(to)) !== null)
     throw new CliError(`${to} exists already. Name the whole new path, or delete it first.`);
-  }
+  return (await client.getData(from)).stat;
 }
 
-function report(verb: string, subtree: Subtree, to: string, context: CommandContext): void {
-  context.err(`${verb} ${counted(subtree.znodes.length, 'znode')} to ${to}.`);
-  reportEphemerals(subtree, context);
-  if (subtree.znodes.some(({ path }) => /\d{10}$/.test(path))) {
+function report(verb: string, preview: Preview, to: string, context: CommandContext): void {
+  context.err(`${verb} ${counted(preview.counts.create, 'znode')} to ${to}.`);
+  reportEphemerals({ ephemerals: preview.noteCount('ephemeral') }, context);
+  if (preview.noteCount('lowCounter') > 0)
     context.err('New sequential znodes there can get lower numbers than the existing ones.');
-  }
 }
-
-const conflictCodes = new Set<number>([
-  ErrorCode.badVersion,
-  ErrorCode.notEmpty,
-  ErrorCode.noNode,
-  ErrorCode.nodeExists,
-]);

@@ -1,5 +1,8 @@
-import { asUnread } from '../base/client-tree.ts';
+import type { ReadZnode } from '@meerkat/client/walk';
+import { checkPath } from '@meerkat/shell';
+import { observePhase } from '@meerkat/subtree';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
+import { totalOf } from '../base/run-series.ts';
 import { walkSubtree } from '../base/walk-subtree.ts';
 
 export const findCommand: FriendlyCommand = {
@@ -19,15 +22,19 @@ export const findCommand: FriendlyCommand = {
     const [, root = context.workingPath.current] = args;
     const text = options.get('data');
     let isFound = false;
-    for await (const { path, name, stat } of walkSubtree(context, root)) {
-      if (!matches(name, options.get('name') ?? '*')) continue;
-      if (options.has('e') && !stat?.ephemeralOwner) continue;
-      if (text !== undefined) {
-        const reply = await context.client.getData(path).catch(asUnread);
-        if (typeof reply === 'string' || !Buffer.from(reply.data ?? []).includes(text)) continue;
-      }
-      context.out(path);
-      isFound = true;
+    checkPath(root);
+    const phase = { name: 'Searching', unit: 'znode', total: await totalOf(context, root) };
+    const advance = observePhase(context.platform.progress?.(), phase);
+    for await (const visits of walkSubtree(context, root, { withData: text !== undefined })) {
+      const found = visits.filter(({ name, znode }) => {
+        const { stat, data } = znode === 'unreadable' ? ({} as Partial<ReadZnode>) : znode;
+        if (!matches(name, options.get('name') ?? '*')) return false;
+        if (options.has('e') && !stat?.ephemeralOwner) return false;
+        return text === undefined || (data !== undefined && Buffer.from(data ?? []).includes(text));
+      });
+      if (found.length > 0) context.out(found.map(({ path }) => path).join('\n'));
+      isFound ||= found.length > 0;
+      advance(visits.length);
     }
     if (!isFound) context.err(`No znode in ${root} matches.`);
   },

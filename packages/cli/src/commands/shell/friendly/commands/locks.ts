@@ -10,12 +10,12 @@ import {
   parseLockName,
   proofPathOf,
 } from '@meerkat/api/locks';
+import { asUnread } from '@meerkat/client/walk';
 import { isInSubtree } from '@meerkat/protocol';
 import { hex, noOptions } from '@meerkat/shell';
 import { lockLines } from '../../../../admin/lock-lines.ts';
-import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
-import { walkSubtree } from '../base/walk-subtree.ts';
+import { walkEphemerals } from '../base/walk-subtree.ts';
 
 /**
  * Finds locks in the tree, so it works with every server and has the rights of the session. An
@@ -49,8 +49,8 @@ async function locksIn(root: string, context: FriendlyContext) {
   const nodes: LockNode[] = [];
   const statOf = (path: string) => client.exists(path).catch(asUnread);
   const collect = async (subtree: string): Promise<void> => {
-    for await (const { path, name, stat } of walkSubtree(context, subtree)) {
-      if (!stat?.ephemeralOwner || !(parseLockName(name) ?? parseApplicationPath(path))) continue;
+    for await (const { path, name, stat } of walkEphemerals(context, subtree)) {
+      if (!(parseLockName(name) ?? parseApplicationPath(path))) continue;
       const reply = await client.getData(path).catch(asUnread);
       if (typeof reply === 'string') continue;
       const { ephemeralOwner, czxid, ctimeMs } = stat;

@@ -1,9 +1,11 @@
 import type { Stat } from '@meerkat/client';
+import { asUnread } from '@meerkat/client/walk';
 import { childPath } from '@meerkat/protocol';
 import {
   checkPath,
   formatStat,
   hex,
+  listChildren,
   lsCommand,
   type ParsedCommandLine,
   shellLimits,
@@ -11,7 +13,6 @@ import {
 } from '@meerkat/shell';
 import { type Column, tableLines } from '../../../../base/terminal/table.ts';
 import { utcText } from '../../../../base/time-text.ts';
-import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
 
 export const longLsCommand: FriendlyCommand = {
@@ -52,10 +53,10 @@ export async function listZnodes(
   const [, path = workingPath.current] = args;
   checkPath(path);
   const watch = options.has('w') ? { watch: watcher } : {};
-  const { children, stat } = await client.getChildrenWithStat(path, watch);
-  if (!options.has('R')) return { path, stat, names: children.toSorted() };
+  if (!options.has('R')) return { path, ...(await listChildren(client, path, watch)) };
+  const { stat } = await client.getData(path);
   const names: string[] = [];
-  await visitSubtree(client, path, { ...watch, signal }, (each) => void names.push(each));
+  await visitSubtree(client, path, { ...watch, signal }, (paths) => void names.push(...paths));
   return { path, stat, names };
 }
 

@@ -1,9 +1,9 @@
 import { counted } from '@meerkat/api/text';
+import { asUnread } from '@meerkat/client/walk';
 import { CliError, hex, UsageError } from '@meerkat/shell';
 import { type Column, tableLines } from '../../../../base/terminal/table.ts';
-import { asUnread } from '../base/client-tree.ts';
 import type { FriendlyCommand, FriendlyContext } from '../base/friendly-command.ts';
-import { walkSubtree } from '../base/walk-subtree.ts';
+import { walkEphemerals } from '../base/walk-subtree.ts';
 
 /** Prints the tables of `meerkat sessions`. Without an admin server, it searches the tree. */
 export const sessionsCommand: FriendlyCommand = {
@@ -43,9 +43,8 @@ interface Owner {
 
 async function ownersOfEphemerals(context: FriendlyContext): Promise<Owner[]> {
   const owners = new Map<bigint, Owner>();
-  for await (const { path, stat } of walkSubtree(context, '/')) {
-    const id = stat?.ephemeralOwner ?? 0n;
-    if (id === 0n) continue;
+  for await (const { path, stat } of walkEphemerals(context, '/')) {
+    const id = stat.ephemeralOwner;
     const owner = owners.get(id) ?? { id, firstPath: path, ephemerals: 0 };
     owner.ephemerals++;
     owners.set(id, owner);

@@ -1,21 +1,22 @@
-import { writeFile } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
-import { counted } from '@meerkat/api/text';
-import {
-  type ExportedZnode,
-  formatEnd,
-  formatHeader,
-  formatZnode,
-  parseExport,
-} from '@meerkat/api/transfer';
+import { bytesText, counted } from '@meerkat/api/text';
 import { decodeText, readBytes } from '@meerkat/protocol/node';
 import { CliError, checkPath, noOptions, shellLimits } from '@meerkat/shell';
+import {
+  type ExportedZnode,
+  exportTree,
+  isMasked,
+  type LiveTree,
+  noCounts,
+  parseExport,
+  planImport,
+} from '@meerkat/subtree';
 import { ownerOf } from '../../../../machine/file-owner.ts';
 import { asUser } from '../../../../machine/service-user.ts';
-import { clientTree } from '../base/client-tree.ts';
 import type { FriendlyCommand } from '../base/friendly-command.ts';
-import { loadSubtree, reportEphemerals } from '../base/load-subtree.ts';
-import { storeSubtree } from '../base/store-subtree.ts';
+import { readSubtree, reportEphemerals } from '../base/read-subtree.ts';
+import { runSeries } from '../base/run-series.ts';
 
 export const exportCommand: FriendlyCommand = {
   name: 'export',
@@ -25,33 +26,49 @@ export const exportCommand: FriendlyCommand = {
   argsMin: 1,
   operands: ['path', 'file'],
   async run({ args: [, root = '', file] }, context) {
-    const subtree = await loadSubtree(context, root);
-    const text =
-      formatHeader(root) + subtree.znodes.map(formatZnode).join('') + formatEnd(subtree.counts);
-    if (Buffer.byteLength(text) > shellLimits.subtreeBytesMax) {
-      throw new CliError(
-        `${root} is too large to be imported again. Export its children one by one.`,
-      );
-    }
+    const counts = noCounts();
+    let [hasMasked, bytes] = [false, 0];
+    const onZnode = ({ acl }: ExportedZnode): void => {
+      hasMasked ||= acl.some(isMasked);
+    };
+    const copy = async (write: (text: string) => unknown): Promise<void> => {
+      for await (const text of readSubtree(context, root, { counts, onZnode }, exportTree)) {
+        await write(text);
+        bytes += Buffer.byteLength(text);
+      }
+    };
     // The escapes of `write` are those of JSON, so the output has the same values as a file.
-    if (file === undefined) context.write(text);
-    else
-      await asUser(ownerOf(file), () =>
-        writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }),
-      ).catch(failTo('write', file));
-    context.err(`Exported ${counted(subtree.znodes.length, 'znode')}.`);
-    reportEphemerals(subtree, context);
-    if (
-      subtree.znodes.some(({ acl }) =>
-        acl.some(({ scheme, id }) => scheme === 'digest' && id.endsWith(':x')),
-      )
-    ) {
+    await (file === undefined ? copy(context.write) : writeNewFile(file, copy));
+    context.err(`Exported ${counted(counts.znodes, 'znode')}.`);
+    reportEphemerals(counts, context);
+    if (hasMasked)
       context.err(
         'Some ACLs cannot be restored: only the ADMIN right shows their password hashes.',
       );
-    }
+    if (bytes > shellLimits.importBytesMax)
+      context.err(
+        `An import takes up to ${bytesText(shellLimits.importBytesMax)}. For that, export the children one by one.`,
+      );
   },
 };
+
+/** Creates a private file, and removes it again unless `copy` has written all of it. */
+async function writeNewFile(
+  file: string,
+  copy: (write: (text: string) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const [owner, fail] = [ownerOf(file), failTo('write', file)];
+  const handle = await asUser(owner, () => open(file, 'wx', 0o600)).catch(fail);
+  try {
+    await copy((text) => handle.writeFile(text).catch(fail));
+    await handle.sync().catch(fail);
+  } catch (error) {
+    await asUser(owner, () => rm(file, { force: true }));
+    throw error;
+  } finally {
+    await handle.close();
+  }
+}
 
 export const importCommand: FriendlyCommand = {
   name: 'import',
@@ -68,31 +85,35 @@ export const importCommand: FriendlyCommand = {
   operands: ['path', 'file'],
   async run({ args: [, root = '', file = ''], options }, context) {
     checkPath(root);
-    const report = await storeSubtree(clientTree(context), root, await readExportFile(file), {
-      dryRun: options.has('n'),
-      overwrite: options.has('f'),
-      ignoreAcls: options.has('open'),
-    });
-    const { applied, created, changed, unchanged, entries } = report;
-    if (!applied) for (const { action, path } of entries) context.out(`${action} ${path}`);
-    const outcome = applied ? 'Imported' : 'Would import';
-    context.err(`${outcome} ${created} new, ${changed} changed and ${unchanged} unchanged znodes.`);
+    const text = await readExportFile(file);
+    const flags = { overwrite: options.has('f'), ignoreAcls: options.has('open') };
+    const plan = (tree: LiveTree) => planImport(tree, root, parseExport(text), flags);
+    const words = { verb: 'written', rest: 'To write the rest, run the command again.' };
+    const isDryRun = options.has('n');
+    const preview = await runSeries(context, { plan }, words, isDryRun);
+    const { counts, paths } = preview;
+    if (isDryRun) {
+      for (const path of paths.set) context.out(`change ${path}`);
+      for (const path of paths.create) context.out(`create ${path}`);
+    }
+    const numbers = `${counts.create} new, ${counts.set} changed and ${preview.noteCount('unchanged')} unchanged`;
+    context.err(`${isDryRun ? 'Would import' : 'Imported'} ${numbers} znodes.`);
   },
 };
 
-/** Reads and validates a whole export. The file may be a pipe, and compressed with gzip. */
-export async function readExportFile(file: string): Promise<ExportedZnode[]> {
-  const text = await asUser(ownerOf(file), () => readBytes(file, shellLimits.subtreeBytesMax))
+/** Returns the text of an export. The file may be a pipe, and compressed with gzip. */
+export async function readExportFile(file: string): Promise<string> {
+  const text = await asUser(ownerOf(file), () => readBytes(file, shellLimits.importBytesMax))
     .then(withoutGzip)
     .then((bytes) => decodeText(bytes, null))
     .catch(failTo('read', file));
   if (text === '') throw new CliError(`Cannot read ${file}: it is empty.`);
-  return parseExport(text);
+  return text;
 }
 
 function withoutGzip(bytes: Buffer): Buffer {
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
-  const maxOutputLength = shellLimits.subtreeBytesMax;
+  const maxOutputLength = shellLimits.importBytesMax;
   try {
     return gunzipSync(bytes, { maxOutputLength });
   } catch (cause) {

@@ -18,13 +18,18 @@ export const treeCommand: FriendlyCommand = {
     const { style } = context.display;
     const margins: string[] = [];
     let count = 0;
-    for await (const { name, depth, isLastChild, stat } of walkSubtree(context, root, depthMax)) {
-      const branch = margins.slice(1, depth).join('') + (isLastChild ? '└── ' : '├── ');
-      margins[depth] = isLastChild ? '    ' : '│   ';
-      const label = depth === 0 ? printable(root) : style('dim', branch) + printable(name);
-      const notes = notesOf(stat, depth >= depthMax).join(', ');
-      context.show([notes === '' ? label : `${label}  ${style('dim', notes)}`]);
-      count++;
+    for await (const visits of walkSubtree(context, root, { depthMax })) {
+      const lines = visits.map(({ name, depth, isLastChild, znode }) => {
+        const branch = margins.slice(1, depth).join('') + (isLastChild ? '└── ' : '├── ');
+        margins[depth] = isLastChild ? '    ' : '│   ';
+        const label = depth === 0 ? printable(root) : style('dim', branch) + printable(name);
+        const notes = notesOf(znode === 'unreadable' ? null : znode.stat, depth >= depthMax).join(
+          ', ',
+        );
+        return notes === '' ? label : `${label}  ${style('dim', notes)}`;
+      });
+      context.show(lines);
+      count += lines.length;
     }
     context.out(counted(count, 'znode'));
   },

@@ -1,0 +1,98 @@
+import { counted } from '@meerkat/api/text';
+import { errorOf } from '@meerkat/client';
+import { ErrorCode, formatZxid } from '@meerkat/protocol';
+import { CliError, type CommandContext, hex, liveTreeOf } from '@meerkat/shell';
+import {
+  checkSeries,
+  type EditConflict,
+  inexactText,
+  type Preview,
+  RefusedPartError,
+  type Series,
+  Written,
+} from '@meerkat/subtree';
+import { commandLine } from '../../../../base/command-line.ts';
+import { hasStatusLine } from '../../../../base/terminal/status-line.ts';
+import { plainError } from './plain-error.ts';
+
+/** The words for the result of a series. */
+export interface SeriesWords {
+  /** As in `Nothing was moved`. */
+  readonly verb: string;
+  /** How to go on after a stop. */
+  readonly rest?: string;
+}
+
+/**
+ * Checks a series, and writes it unless this is a dry run.
+ *
+ * @throws CliError with the conflicts, or with what was written before a failure
+ */
+export async function runSeries(
+  context: CommandContext,
+  series: Series,
+  { verb, rest = '' }: SeriesWords,
+  isDryRun = false,
+): Promise<Preview> {
+  const { preview, apply } = await checkSeries(liveTreeOf(context), series, isDryRun);
+  if (preview.conflictCount > 0) {
+    const lines = preview.conflicts.map((conflict) => `  ${conflictText(conflict)}`);
+    const head = `Nothing was ${verb} because of ${counted(preview.conflictCount, 'conflict')}:`;
+    throw new CliError([head, ...lines].join('\n'));
+  }
+  if (!preview.isExact) context.err(inexactText);
+  if (isDryRun) return preview;
+  const written = new Written();
+  await apply(written).catch((error: unknown) => {
+    const exitCode = error instanceof CliError ? error.exitCode : 1;
+    const isNothing = written.editCount === 0 && !written.isUnanswered;
+    const count = counted(written.editCount, 'znode');
+    const lines = isNothing
+      ? [`Nothing was ${verb}. ${failureText(error)}`]
+      : [
+          failureText(error),
+          `Stopped after writing ${count}. ${takeBackText(context, written)}`,
+          rest,
+        ];
+    throw new CliError(
+      lines
+        .map((line) => line.trim())
+        .join('\n')
+        .trim(),
+      exitCode,
+    );
+  });
+  return preview;
+}
+
+/** Returns the sentence with the command that takes the known transactions of a run back. */
+export function takeBackText({ client }: CommandContext, { zxids }: Written): string {
+  const [first, last] = [zxids[0], zxids.at(-1)];
+  if (first === undefined || last === undefined) return '';
+  const range = `${formatZxid(first)}..${formatZxid(last)}`;
+  return `To undo this: ${commandLine(['undo', range], { session: hex(client.sessionId) })}`;
+}
+
+/**
+ * The number of znodes in a subtree. ZooKeeper has to walk it, so it is asked only for a terminal.
+ */
+export async function totalOf(
+  { client }: CommandContext,
+  root: string,
+): Promise<number | undefined> {
+  return hasStatusLine() ? 1 + (await client.getAllChildrenNumber(root)) : undefined;
+}
+
+function conflictText({ path, reason, name, code }: EditConflict): string {
+  if (name === 'differs') return `${path} ${reason}, which import -f replaces`;
+  return `${path} ${reason}${code === ErrorCode.noAuth ? '. Sign in with addauth' : ''}`;
+}
+
+function failureText(error: unknown): string {
+  if (!(error instanceof RefusedPartError)) return plainError(error);
+  const { path, code } = error;
+  if (error.isChanged) return `Another client has just changed ${path}. Try again.`;
+  if (code === ErrorCode.noAuth)
+    return `The ACL of ${path} or of its parent does not allow this. Sign in with addauth.`;
+  return code === ErrorCode.quotaExceeded ? plainError(errorOf(code, { path })) : error.message;
+}

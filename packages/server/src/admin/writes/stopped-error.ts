@@ -1,0 +1,59 @@
+import { counted } from '@meerkat/api/text';
+import { errorName, formatZxid } from '@meerkat/protocol';
+import {
+  ChangedSeriesError,
+  type EditConflict,
+  PlanTooLargeError,
+  RefusedPartError,
+  type Written,
+} from '@meerkat/subtree';
+import { ApiError } from '../base/api-error.ts';
+import { hex } from '../znodes/stats.ts';
+import { codedError, writeError } from './write-errors.ts';
+
+/** Returns the error for the conflict that keeps a plan from being written. */
+export function conflictError({ path, reason, code }: EditConflict): ApiError {
+  const name = code === undefined ? 'BADARGUMENTS' : errorName(code);
+  return codedError(name, `${path} ${reason}.`, { path });
+}
+
+/**
+ * Returns the error of a plan that has stopped. It says what is written, and how to take that back.
+ *
+ * @param details further fields of the answer
+ */
+export function stoppedError(
+  error: unknown,
+  written: Pick<Written, 'zxids' | 'isUnanswered'>,
+  sessionId: bigint,
+  details: Record<string, number> = {},
+): unknown {
+  const cause = apiErrorOf(error);
+  if (!(cause instanceof ApiError)) return cause;
+  const { zxids, isUnanswered } = written;
+  const [from, to] = [zxids[0], zxids.at(-1)].map((zxid) => zxid && formatZxid(zxid));
+  const session = hex(sessionId);
+  const next = isUnanswered ? ', and perhaps a further one' : '';
+  const outcome = from
+    ? `It has written ${counted(zxids.length, 'transaction')}${next}. \`meerkat undo ${from}..${to} --session ${session}\` takes ${isUnanswered ? 'the known ones' : 'that'} back, and a new preview shows the rest.`
+    : isUnanswered
+      ? ''
+      : 'Nothing is written.';
+  return new ApiError(cause.code, cause.message, `${outcome} ${cause.hint}`.trim(), {
+    status: cause.status,
+    details: { ...cause.details, ...details, ...(from && { written: { from, to, session } }) },
+  });
+}
+
+function apiErrorOf(error: unknown): unknown {
+  if (error instanceof PlanTooLargeError)
+    return new ApiError('TOOLARGE', error.message, 'Use meerkat shell.');
+  if (error instanceof ChangedSeriesError) return changedError(error.message);
+  if (!(error instanceof RefusedPartError)) return writeError(error, {});
+  return codedError(errorName(error.code), error.message, { path: error.path });
+}
+
+/** Returns the error for a plan that is no longer the one of its preview. */
+export function changedError(message: string): ApiError {
+  return new ApiError('BADVERSION', message, 'Look at a new preview.');
+}

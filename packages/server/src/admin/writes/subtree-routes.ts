@@ -1,0 +1,289 @@
+import {
+  apiLimits,
+  Conditions,
+  CopyQuery,
+  Deleted,
+  DeletePreview,
+  DeleteQuery,
+  type ImportEntry,
+  ImportQuery,
+  ImportReport,
+  isSet,
+  JobHeaders,
+  ZnodeParams,
+} from '@meerkat/api';
+import type { ZooKeeper } from '@meerkat/client';
+import { ErrorCode } from '@meerkat/protocol';
+import {
+  checkSeries,
+  clientLiveTree,
+  type LiveTree,
+  type Preview,
+  planCopy,
+  planDeletion,
+  planImport,
+  planMove,
+  previewSeries,
+  type ReadableTree,
+  RefusedPartError,
+  type Series,
+  Written,
+} from '@meerkat/subtree';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Type } from 'typebox';
+import { ApiError } from '../base/api-error.ts';
+import { adminLimits } from '../base/limits.ts';
+import type { Admin } from '../channel/admin.ts';
+import type { Api } from '../http/api.ts';
+import { patiently } from '../http/idle-timeout.ts';
+import type { Jobs } from '../http/jobs.ts';
+import { requireWriter } from '../identity/require-writer.ts';
+import { firstNames } from '../znodes/first-names.ts';
+import { linesType } from '../znodes/routes.ts';
+import type { TreeReader } from '../znodes/tree-reader.ts';
+import { found, validPath } from '../znodes/znode-errors.ts';
+import { importedZnodes } from './imported-znodes.ts';
+import { hash, requireDigest } from './plan-digest.ts';
+import { conflictError, stoppedError } from './stopped-error.ts';
+import { expectedVersion } from './write-arguments.ts';
+import type { WriteSessions } from './write-sessions.ts';
+
+/** The services that the routes share with others. */
+export interface SubtreeParts {
+  readonly reader: TreeReader;
+  readonly sessions: WriteSessions;
+  readonly jobs: Jobs;
+}
+
+/** The routes `DELETE /znodes/{path}`, `/import`, `/copy` and `/move`. */
+export class SubtreeRoutes {
+  readonly #admin: Admin;
+  readonly #parts: SubtreeParts;
+
+  constructor(admin: Admin, parts: SubtreeParts) {
+    this.#admin = admin;
+    this.#parts = parts;
+  }
+
+  add(api: Api): void {
+    const onRequest = (request: FastifyRequest) => requireWriter(this.#admin, request);
+    api.delete('/znodes/*', { schema: schemas.delete }, async (request, reply) => {
+      const { query, headers } = request;
+      const path = validPath(`/${request.params['*']}`);
+      if (isSet(query.dryRun)) return this.#previewDeletion({ request, reply }, path, query);
+      await onRequest(request);
+      const version = expectedVersion(headers['if-match']);
+      if (isSet(query.recursive) || query.digest !== undefined)
+        return this.#delete({ request, reply }, path, query, version);
+      await this.#parts.sessions.run(request, (zk) => zk.delete(path, { version }));
+      return { deleted: 1 };
+    });
+    for (const [name, plan] of [
+      ['copy', planCopy],
+      ['move', planMove],
+    ] as const) {
+      api.post(`/${name}`, { schema: schemas[name], onRequest }, async (request, reply) => {
+        const [from, to] = [validPath(request.query.from), validPath(request.query.to)];
+        const total = found(
+          from,
+          await this.#admin.main.ask('subtreeSize', request.visitor, from),
+        ).znodes;
+        const series = { plan: (tree: LiveTree) => plan(tree, from, to), hash, total };
+        return this.#transfer({ request, reply }, series, request.query);
+      });
+    }
+    // In a scope of its own, because JSON of this length could fill the heap in one step.
+    void api.register(async (scope: Api) => {
+      scope.removeContentTypeParser('application/json');
+      const options = { schema: schemas.import, onRequest, bodyLimit: adminLimits.importBytesMax };
+      scope.post('/import', options, (request, reply) => {
+        const { query } = request;
+        const path = validPath(query.path);
+        const { znodes, text } = importedZnodes(request.body);
+        const flags = { overwrite: isSet(query.overwrite), ignoreAcls: isSet(query.ignoreAcls) };
+        const plan = (tree: LiveTree) => planImport(tree, path, znodes(), flags);
+        return this.#transfer({ request, reply }, { plan, hash }, query, [
+          text,
+          JSON.stringify(flags),
+        ]);
+      });
+    });
+  }
+
+  /**
+   * A preview needs no session, so the permissions to delete are checked only with the deletion.
+   */
+  async #previewDeletion(call: Call, path: string, query: DeleteQuery): Promise<DeletePreview> {
+    const total = await this.#deletedCount(call, path, query);
+    const series = { plan: (tree: ReadableTree) => planDeletion(tree, path), hash, total };
+    const { preview, digest } = await this.#read(call, (tree) => previewSeries(tree, series));
+    if (preview.conflicts[0] !== undefined) throw conflictError(preview.conflicts[0]);
+    return {
+      znodes: preview.counts.delete,
+      ephemerals: preview.noteCount('ephemeral'),
+      dataBytes: preview.deletedBytes,
+      paths: firstNames(preview.paths.delete),
+      digest,
+    };
+  }
+
+  /** Without a digest, nothing was confirmed, and the deletion takes whatever is there. */
+  async #delete(
+    call: Call,
+    path: string,
+    query: DeleteQuery,
+    rootVersion: number,
+  ): Promise<Deleted> {
+    const isUnconditional = query.digest === undefined;
+    const series = {
+      plan: (tree: LiveTree) => planDeletion(tree, path, { isUnconditional, rootVersion }),
+      total: await this.#deletedCount(call, path, query),
+      ...(!isUnconditional && { hash }),
+    };
+    const attemptsMax =
+      isUnconditional && isSet(query.inParts) ? adminLimits.deletionAttemptsMax : 1;
+    const written = new Written();
+    return this.#write(
+      call,
+      written,
+      async (tree) => {
+        for (let attempts = 1; ; attempts++) {
+          const { preview, digest, apply } = await checkSeries(tree, series, false);
+          const [conflict] = preview.conflicts;
+          if (conflict?.code === ErrorCode.noNode && written.editCount > 0) break;
+          if (conflict !== undefined) throw conflictError(conflict);
+          requireDigest(query.digest, digest);
+          try {
+            await apply(written);
+            break;
+          } catch (error) {
+            const isOutdated =
+              error instanceof RefusedPartError && outdatedCodes.includes(error.code);
+            if (!isOutdated || attempts === attemptsMax) throw error;
+          }
+        }
+        return { deleted: written.editCount };
+      },
+      () => ({ deleted: written.editCount }),
+    );
+  }
+
+  /** @throws ApiError if the query does not ask for a subtree of that size */
+  async #deletedCount({ request }: Call, path: string, query: DeleteQuery): Promise<number> {
+    const { znodes } = found(
+      path,
+      await this.#admin.main.ask('subtreeSize', request.visitor, path),
+    );
+    if (znodes > 1 && !isSet(query.recursive))
+      throw new ApiError('NOTEMPTY', `${path} has children.`, 'Add ?recursive.');
+    if (znodes <= apiLimits.deletedZnodesMax || isSet(query.inParts)) return znodes;
+    const message = `Cannot delete ${path}: it has over ${apiLimits.deletedZnodesMax} znodes.`;
+    throw new ApiError('TOOLARGE', message, 'If that is meant, add inParts.');
+  }
+
+  /** @param input what the plans depend on besides the tree */
+  #transfer(
+    call: Call,
+    series: Series,
+    query: Pick<ImportQuery, 'dryRun' | 'digest'>,
+    input: readonly string[] = [],
+  ): Promise<ImportReport> {
+    const written = new Written();
+    return this.#write(call, written, async (tree) => {
+      const isDryRun = isSet(query.dryRun);
+      const checked = await checkSeries(tree, series, isDryRun);
+      const { preview } = checked;
+      const report = reportOf(preview, hash([checked.digest, ...input]));
+      if (isDryRun) return report;
+      const [first] = preview.conflicts;
+      if (first?.code !== undefined && first.name === undefined) throw conflictError(first);
+      if (first !== undefined) return report;
+      requireDigest(query.digest, report.digest);
+      await checked.apply(written);
+      return { ...report, applied: true };
+    });
+  }
+
+  #read<Result>(
+    { request, reply }: Call,
+    work: (tree: ReadableTree) => Promise<Result>,
+  ): Promise<Result> {
+    const { reader, jobs } = this.#parts;
+    const running = reader.walk(request.visitor, reply.raw, (tree) =>
+      jobs.run(request, (observer) => work({ ...tree, observer })),
+    );
+    return patiently({ admin: this.#admin, request }, running);
+  }
+
+  /** Reads without the session, which is faster, and shows the kinds of znodes. */
+  #write<Result>(
+    call: Call,
+    written: Written,
+    work: (tree: LiveTree) => Promise<Result>,
+    details?: () => Record<string, number>,
+  ): Promise<Result> {
+    const run = (readable: ReadableTree, zk: ZooKeeper): Promise<Result> => {
+      const own = clientLiveTree(zk, this.#admin.settings.frameBytesMax);
+      return work({ ...own, ...readable, sync: () => own.sync() }).catch((error: unknown) => {
+        throw stoppedError(error, written, zk.sessionId, details?.());
+      });
+    };
+    return this.#read(call, (tree) =>
+      this.#parts.sessions.run(call.request, (zk) => run(tree, zk)),
+    );
+  }
+}
+
+interface Call {
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+}
+
+function reportOf(preview: Preview, digest: string): ImportReport {
+  const { counts, paths, conflicts, conflictCount, isExact } = preview;
+  const listed = firstNames(conflicts.map(({ path }) => path)).length;
+  const entries = (action: ImportEntry['action'], all: readonly string[]): ImportEntry[] =>
+    firstNames(all).map((path) => ({ path, action }));
+  return {
+    applied: false,
+    created: counts.create,
+    changed: counts.set,
+    unchanged: preview.noteCount('unchanged'),
+    ephemerals: preview.noteCount('ephemeral'),
+    conflicts: conflictCount,
+    entries: [
+      ...conflicts.slice(0, listed).map(({ path, name, reason }): ImportEntry => {
+        return { path, action: 'conflict', ...(name && { reason: name }), detail: reason };
+      }),
+      ...entries('change', paths.set),
+      ...entries('create', paths.create),
+    ],
+    isExact,
+    digest,
+  };
+}
+
+const outdatedCodes: readonly ErrorCode[] = [ErrorCode.noNode, ErrorCode.notEmpty];
+
+const transfer = { querystring: CopyQuery, headers: JobHeaders, response: { 200: ImportReport } };
+
+const schemas = {
+  delete: {
+    summary: 'Deletes a znode or a subtree',
+    params: ZnodeParams,
+    querystring: DeleteQuery,
+    headers: Type.Object({
+      ...Type.Pick(Conditions, ['if-match']).properties,
+      ...JobHeaders.properties,
+    }),
+    response: { 200: Type.Union([Deleted, DeletePreview]) },
+  },
+  import: {
+    ...transfer,
+    summary: 'Writes an export below a path, unless a znode is in conflict',
+    querystring: ImportQuery,
+    consumes: [linesType],
+  },
+  copy: { ...transfer, summary: 'Copies a subtree to a new path, without its ephemerals' },
+  move: { ...transfer, summary: 'Moves a subtree to a new path, in one transaction' },
+};

@@ -1,0 +1,41 @@
+/** The evidence for a part without an answer in the journals of earlier releases. */
+import { parentOf } from '@meerkat/protocol';
+import type { Edit } from '../plan/edit.ts';
+import type { LiveZnode } from '../tree/live-tree.ts';
+
+/** The numbers of a znode before a part. They show later whether the part has changed it. */
+export type Mark = Pick<
+  LiveZnode,
+  'czxid' | 'version' | 'aversion' | 'createCounter' | 'childCount'
+>;
+
+/**
+ * Whether the present proves that a part was not written. A part is atomic, so one edit is enough.
+ *
+ * @param present has the znodes of the marks and of the edits
+ */
+export function isUnwritten(
+  edits: readonly Edit[],
+  marks: ReadonlyMap<string, Mark>,
+  present: ReadonlyMap<string, LiveZnode>,
+): boolean {
+  const children = new Map<string, { created: number; missing: number }>();
+  for (const { type, path } of edits) {
+    const marked = type === 'create' ? parentOf(path) : path;
+    const [mark, now] = [marks.get(marked), present.get(marked)];
+    if (mark === undefined || now?.czxid !== mark.czxid) continue;
+    if (type === 'delete') return true;
+    if (type === 'set' && now.version === mark.version) return true;
+    if (type === 'setAcl' && now.aversion === mark.aversion) return true;
+    if (type !== 'create') continue;
+    const counts = children.get(marked) ?? { created: 0, missing: 0 };
+    children.set(marked, counts);
+    counts.created++;
+    if (!present.has(path)) counts.missing++;
+    // Each create advances the parent's counter, and each missing child would have been deleted.
+    const creates = (now.createCounter - mark.createCounter) & 0x7fffffff;
+    const deletes = creates - (now.childCount - mark.childCount);
+    if (creates < counts.created || deletes < counts.missing) return true;
+  }
+  return false;
+}

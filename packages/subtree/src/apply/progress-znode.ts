@@ -1,0 +1,69 @@
+/**
+ * The progress znode of a run with a journal. Each of its multis also writes that znode, so the
+ * version tells exactly whether a part without an answer was written.
+ */
+import {
+  type Acl,
+  childPath,
+  creatorAllAcl,
+  ErrorCode,
+  errorName,
+  openAclUnsafe,
+} from '@meerkat/protocol';
+import { PlanError } from '../base/plan-error.ts';
+import { tryWrites } from '../tree/abilities.ts';
+import { type LiveTree, type LiveZnode, persistent, type Write } from '../tree/live-tree.ts';
+import { Present } from '../tree/present.ts';
+
+/** Where a run keeps its progress znode. */
+export interface ProgressPlace {
+  readonly path: string;
+  readonly acl: readonly Acl[];
+}
+
+/** Whether a path is that of a progress znode. */
+export function isProgressPath(path: string): boolean {
+  return /^(\/zookeeper)?\/\.meerkat-progress-[\da-f]+$/.test(path);
+}
+
+/**
+ * Returns the first place that a session may use; null if there is none. Applications do not list
+ * `/zookeeper`. Other users cannot write the znode of a session that has signed in.
+ */
+export async function findProgressPlace(
+  tree: LiveTree,
+  sessionId: bigint,
+): Promise<ProgressPlace | null> {
+  const name = `.meerkat-progress-${BigInt.asUintN(64, sessionId).toString(16)}`;
+  for (const parent of ['/zookeeper', '/']) {
+    for (const acl of [creatorAllAcl, openAclUnsafe]) {
+      const place = { path: childPath(parent, name), acl };
+      if ((await tryWrites(tree, [createOf(place), deleteOf(place)])) === null) return place;
+    }
+  }
+  return null;
+}
+
+/** Returns the progress znode. Creates it if it is missing. */
+export async function openProgressZnode(tree: LiveTree, place: ProgressPlace): Promise<LiveZnode> {
+  const outcome = await tree.write([createOf(place)]);
+  const present = await Present.synced({ ...tree, observer: undefined });
+  await present.read([place.path]);
+  const znode = present.znodes.get(place.path);
+  if (znode !== undefined) return znode;
+  const reason = errorName('code' in outcome ? outcome.code : ErrorCode.noNode);
+  throw new PlanError(`Cannot create ${place.path}, which records the progress: ${reason}.`);
+}
+
+/** Deletes the progress znode, if it exists. */
+export async function removeProgressZnode(tree: LiveTree, place: ProgressPlace): Promise<void> {
+  await tree.write([deleteOf(place)]);
+}
+
+function createOf({ path, acl }: ProgressPlace): Write {
+  return { op: 'create', path, data: null, acl, ...persistent };
+}
+
+function deleteOf({ path }: ProgressPlace): Write {
+  return { op: 'delete', path, version: -1 };
+}

@@ -1,0 +1,150 @@
+/**
+ * A deletion, a copy or an import of any size is a series of plans, of which the memory has only
+ * one. All of them are checked first. A long series is then planned again while it is written.
+ */
+import { subtreeLimits } from '../base/limits.ts';
+import { observePhase } from '../base/phases.ts';
+import { PlanError } from '../base/plan-error.ts';
+import { PlanChecker, type ScheduledPlan, schedulePlan } from '../check/check-plan.ts';
+import { factsOf } from '../check/plan-report.ts';
+import { Preview } from '../check/preview.ts';
+import type { EditPlan } from '../plan/edit-plan.ts';
+import type { LiveTree, ReadableTree } from '../tree/live-tree.ts';
+import { memoryOf } from '../tree/present.ts';
+import { type Written, writeParts } from './write-parts.ts';
+
+/** A change of a subtree. */
+export interface Series<Tree extends ReadableTree = LiveTree> {
+  /** Yields its plans. They are the same each time while the tree is. */
+  plan(tree: Tree): AsyncIterable<EditPlan>;
+  /**
+   * Returns a digest of texts. A series with it writes only the plans that it has checked. One
+   * without it has shown no preview, and writes the plans that it makes last.
+   */
+  readonly hash?: (texts: Iterable<string>) => string;
+  /** Number of its znodes, if that is known. */
+  readonly total?: number | undefined;
+}
+
+/** A series after its check. */
+export interface CheckedSeries {
+  readonly preview: Preview;
+  /** Changes with the plans, and with each znode that they hold; empty without a `hash`. */
+  readonly digest: string;
+  /**
+   * Writes the series. Its preview must have no conflicts.
+   *
+   * @param written is brought up to date, also if this fails
+   * @throws ChangedSeriesError; the errors of `writeParts`
+   */
+  readonly apply: (written: Written) => Promise<void>;
+}
+
+/** A plan of a series is no longer the one that was checked. */
+export class ChangedSeriesError extends PlanError {
+  override readonly name: string = 'ChangedSeriesError';
+}
+
+/** Plans a series without a session, so its preview lacks the obstacles to its writes. */
+export async function previewSeries<Tree extends ReadableTree>(
+  tree: Tree,
+  series: Series<Tree>,
+  onPlan: (plan: EditPlan, preview: Preview, digest: string) => Promise<void> = async () => {},
+): Promise<Pick<CheckedSeries, 'preview' | 'digest'>> {
+  const advance = observePhase(tree.observer, {
+    name: 'Checking',
+    unit: 'znode',
+    total: series.total,
+  });
+  const preview = new Preview();
+  const digests: string[] = [];
+  for await (const plan of series.plan({ ...tree, observer: () => advance(0) })) {
+    preview.add(plan);
+    digests.push(digestOf(series, plan));
+    await onPlan(plan, preview, digests.at(-1) as string);
+    advance(plan.edits.length + plan.conflicts.length);
+  }
+  return { preview, digest: series.hash?.(digests) ?? '' };
+}
+
+/**
+ * Plans a series, and finds out whether the ensemble would accept all of it. Changes no znode.
+ *
+ * @param isDryRun false saves the trials of a single transaction, which is its own trial
+ */
+export async function checkSeries(
+  tree: LiveTree,
+  series: Series,
+  isDryRun: boolean,
+): Promise<CheckedSeries> {
+  const checker = new PlanChecker({ ...tree, observer: undefined });
+  const digests: string[] = [];
+  const kept: ScheduledPlan[] = [];
+  let [bytes, parts] = [0, 0];
+  const { preview, digest } = await previewSeries(
+    tree,
+    series,
+    async (unchecked, sum, ownDigest) => {
+      const plan = await checker.add(unchecked);
+      sum.refuse(plan.schedule.obstacles);
+      sum.isExact &&= plan.isExact;
+      digests.push(ownDigest);
+      parts += plan.schedule.parts.length;
+      bytes += memoryOfPlan(plan);
+      if (bytes <= subtreeLimits.keptSeriesBytesMax) kept.push(plan);
+      else kept.length = 0;
+    },
+  );
+  preview.refuse(await checker.finish(isDryRun || parts > 1));
+  const apply = (written: Written): Promise<void> => {
+    const phase = { name: 'Writing', unit: 'znode', total: written.editCount + preview.editCount };
+    const observed = { ...tree, observer: () => tree.observer?.(phase, written.editCount) };
+    return writeAll(
+      observed,
+      kept.length > 0 ? kept : plannedAgain(observed, series, digests),
+      written,
+    );
+  };
+  return { preview, digest, apply };
+}
+
+function memoryOfPlan({ edits, present, notes }: EditPlan): number {
+  let bytes = notes.length * subtreeLimits.znodeOverheadBytes;
+  for (const edit of edits) {
+    const data = edit.type === 'create' ? edit.content.data : edit.type === 'set' ? edit.to : null;
+    bytes += memoryOf(edit.path, data);
+  }
+  for (const { data } of present.values()) bytes += data?.length ?? 0;
+  return bytes;
+}
+
+async function writeAll(
+  tree: LiveTree,
+  plans: Iterable<ScheduledPlan> | AsyncIterable<ScheduledPlan>,
+  written: Written,
+): Promise<void> {
+  for await (const plan of plans) await writeParts(tree, plan, written);
+}
+
+async function* plannedAgain(
+  tree: LiveTree,
+  series: Series,
+  digests: readonly string[],
+): AsyncGenerator<ScheduledPlan> {
+  let at = 0;
+  for await (const unchecked of series.plan(tree)) {
+    const plan = await schedulePlan(tree, unchecked);
+    const [conflict] = [...plan.conflicts, ...plan.schedule.obstacles];
+    if (conflict !== undefined)
+      throw new ChangedSeriesError(`Cannot go on: ${conflict.path} ${conflict.reason}.`);
+    if (series.hash !== undefined && digestOf(series, plan) !== digests[at++]) {
+      const near = plan.edits[0] === undefined ? '' : ` near ${plan.edits[0].path}`;
+      throw new ChangedSeriesError(`Cannot go on: a znode${near} has changed since the plan.`);
+    }
+    yield plan;
+  }
+}
+
+function digestOf({ hash }: Pick<Series, 'hash'>, plan: EditPlan): string {
+  return hash?.(factsOf(plan, plan.present.keys())) ?? '';
+}

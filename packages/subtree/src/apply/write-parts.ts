@@ -1,0 +1,101 @@
+import { ErrorCode, errorName, parentOf, type Zxid } from '@meerkat/protocol';
+import { observePhase } from '../base/phases.ts';
+import { PlanError } from '../base/plan-error.ts';
+import type { ScheduledPlan } from '../check/check-plan.ts';
+import type { Part } from '../check/parts.ts';
+import type { LiveTree, Refusal, Write } from '../tree/live-tree.ts';
+import { Expectations, findUnexpected } from './expectations.ts';
+
+/** What a run has written so far. */
+export class Written {
+  readonly zxids: Zxid[] = [];
+  editCount = 0;
+  /** Whether a further part was sent, and may be written too. */
+  isUnanswered = false;
+}
+
+/** Sends the writes of a part. */
+export type PartSender = (writes: readonly Write[], part: Part) => ReturnType<LiveTree['write']>;
+
+/**
+ * Writes the parts of a plan one after the other. The observer of the tree can stop it between two.
+ *
+ * @param written is brought up to date, also if this fails
+ * @throws RefusedPartError; the error of the observer, or of the session
+ */
+export async function writeParts(
+  tree: LiveTree,
+  plan: ScheduledPlan,
+  written: Written,
+  send: PartSender = (writes) => tree.write(writes),
+): Promise<void> {
+  const phase = { name: 'Writing to the ensemble', unit: 'change', total: plan.edits.length };
+  const advance = observePhase(tree.observer, phase);
+  const expectations = new Expectations(plan);
+  let unreported = 0;
+  for (const part of plan.schedule.parts) {
+    advance(unreported);
+    let writes = plan.isUnconditional ? part.writes : expectations.addTo(part);
+    const index = plan.isExact ? -1 : await findUnexpected(tree, writes);
+    if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
+    while (writes.length > 0) {
+      written.isUnanswered = true;
+      const outcome = await send(writes, part);
+      written.isUnanswered = false;
+      if ('zxid' in outcome) {
+        written.zxids.push(outcome.zxid);
+        expectations.onWritten(writes, outcome.zxid);
+        break;
+      }
+      const isContainerGone = written.zxids.length > 0 && isGoneParent(plan, outcome, writes);
+      if (!isContainerGone) throw new RefusedPartError(outcome, writes);
+      writes = writes.toSpliced(outcome.index as number, 1);
+    }
+    written.editCount += part.editCount;
+    unreported = part.editCount;
+  }
+}
+
+/** The servers have refused a part, and written nothing of it. */
+export class RefusedPartError extends PlanError {
+  override readonly name: string = 'RefusedPartError';
+  readonly code: ErrorCode;
+  /** The znode at fault. */
+  readonly path: string;
+  /** Whether another client has changed it. */
+  readonly isChanged: boolean;
+
+  constructor({ code, index }: Refusal, writes: readonly Write[]) {
+    const write = writes[index ?? 0] as Write;
+    const isParent = write.op === 'create' && code === ErrorCode.badVersion;
+    const path = isParent ? parentOf(write.path) : write.path;
+    const isChanged = changeCodes.has(code);
+    const reason = isChanged ? 'it has changed since the plan' : 'the servers refuse it';
+    super(`Cannot write ${path}: ${reason} (${errorName(code)}).`);
+    this.code = code;
+    this.path = path;
+    this.isChanged = isChanged;
+  }
+}
+
+/**
+ * Whether a deletion has missed a parent whose children earlier parts have deleted. Servers delete
+ * empty containers themselves. A plan that can be rolled back has to know who did, and stops.
+ */
+function isGoneParent(
+  plan: ScheduledPlan,
+  { code, index }: Refusal,
+  writes: readonly Write[],
+): boolean {
+  const write = writes[index ?? -1];
+  if (code !== ErrorCode.noNode || write?.op !== 'delete' || plan.partWritesMax === undefined)
+    return false;
+  return (plan.present.get(write.path)?.childCount ?? 0) > 0;
+}
+
+const changeCodes: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.badVersion,
+  ErrorCode.noNode,
+  ErrorCode.nodeExists,
+  ErrorCode.notEmpty,
+]);

@@ -1,0 +1,227 @@
+import { type Acl, depthOf, ErrorCode, parentOf, pathDepthMax } from '@meerkat/protocol';
+import { subtreeLimits } from '../base/limits.ts';
+import { closedAcl } from '../plan/curtain.ts';
+import { type Edit, isSameAcl } from '../plan/edit.ts';
+import type { EditConflict, EditPlan } from '../plan/edit-plan.ts';
+import { tooLargeReason } from '../plan/plan-copy.ts';
+import type { Abilities } from '../tree/abilities.ts';
+import type { LiveTree, Write } from '../tree/live-tree.ts';
+import { Counters } from './counters.ts';
+import { joinParts, multiBytes, type Part, type SizedPart, writesBytes } from './parts.ts';
+
+/** The transactions of a plan. Each write expects the version that the plan has read. */
+export class Schedule {
+  readonly parts: readonly Part[];
+  /** The znodes whose sequence counters are raised. */
+  readonly raisedCounters: readonly string[];
+  /** The edits that exceed a limit, or whose numbers cannot be kept. */
+  readonly obstacles: EditConflict[] = [];
+  readonly #plan: EditPlan;
+  readonly #raises: Abilities['raises'];
+  readonly #tree: Pick<LiveTree, 'chroot' | 'requestBytesMax'>;
+  readonly #counters: Counters;
+  /** ACL versions after the writes so far. */
+  readonly #aversions = new Map<string, number>();
+  #stepsLeft: number = subtreeLimits.stepsMax;
+
+  constructor(
+    plan: EditPlan,
+    raises: Abilities['raises'],
+    tree: Pick<LiveTree, 'chroot' | 'requestBytesMax'>,
+  ) {
+    this.#plan = plan;
+    this.#raises = raises;
+    this.#tree = tree;
+    this.#counters = new Counters(plan, raises);
+    this.raisedCounters = this.#counters.parents;
+    const aclParts = (isEarly: boolean): Part[] =>
+      plan.edits
+        .filter((edit) => edit.type === 'setAcl')
+        .filter((edit) => (edit.isEarly ?? false) === isEarly)
+        .map((edit) => ({ ...this.#setAcl(edit.path, edit.to), editCount: 1, lastEdit: edit }));
+    const creates = [
+      ...(plan.earlierEdits ?? []).filter((edit) => this.#keepsAcl(edit)),
+      ...plan.edits,
+    ];
+    this.parts = [
+      ...aclParts(true),
+      ...this.#behindCurtain(this.#multis()),
+      ...creates.flatMap((edit) =>
+        edit.type === 'create' ? this.#raiseAversion(edit.path, edit.content.acl) : [],
+      ),
+      ...aclParts(false),
+    ];
+  }
+
+  /** Returns one multi if the plan allows that and all fits, and otherwise short ones. */
+  #multis(): Part[] {
+    const { edits, partWritesMax, isAtomic, guard } = this.#plan;
+    const { chroot, requestBytesMax } = this.#tree;
+    const units: SizedPart[] = [];
+    for (const edit of edits) if (edit.type !== 'setAcl') units.push(this.#unitOf(edit));
+    for (const { path, pair, count } of this.#counters.low) {
+      const unit = { writes: pair, editCount: 0, bytes: writesBytes(pair, chroot) };
+      if (count > 1 && !this.#takeSteps(path, 'sequence counter', count)) continue;
+      for (let i = 0; i < count; i++) units.push(unit);
+    }
+    const ownBytes = units.reduce((sum, { writes }) => sum + writesBytes(writes, chroot), 0);
+    const bytes = ownBytes + this.#bytesOfEmptyParents();
+    // A transaction is somewhat longer than its request.
+    const guards = guard ? [guard] : [];
+    const roomBytes = isAtomic ? requestBytesMax - multiBytes : 0.9 * requestBytesMax;
+    const bytesMax = roomBytes - writesBytes(guards, chroot);
+    if (isAtomic && bytes > bytesMax && this.obstacles.length === 0)
+      this.#refuse(edits.at(-1)?.path ?? '/', tooLargeReason, ErrorCode.marshallingError);
+    const parts =
+      partWritesMax === undefined && bytes <= bytesMax
+        ? joinParts(units, Infinity, Infinity)
+        : joinParts(
+            units,
+            partWritesMax === undefined
+              ? bytesMax - progressWriteBytes
+              : Math.min(bytesMax, subtreeLimits.partBytesMax),
+            partWritesMax ?? subtreeLimits.partWritesMax,
+          );
+    return parts.map((part) => ({
+      ...part,
+      writes: [...guards, ...this.#counters.raise(part.writes)],
+    }));
+  }
+
+  /** The size of the temporary children that a single transaction needs for its raises. */
+  #bytesOfEmptyParents(): number {
+    const parents = new Set(this.#counters.parents);
+    if (parents.size === 0) return 0;
+    for (const { type, path } of this.#plan.edits)
+      if (type === 'create') parents.delete(parentOf(path));
+    const writes = [...parents].flatMap((path) => this.#counters.mayAdd(path));
+    return writesBytes(writes, this.#tree.chroot);
+  }
+
+  #unitOf(edit: Exclude<Edit, { type: 'setAcl' }>): SizedPart {
+    const { path } = edit;
+    const { chroot, requestBytesMax } = this.#tree;
+    const writes = this.#writesOf(edit);
+    const added = edit.type === 'create' ? this.#counters.mayAdd(path) : [];
+    const bytes = writesBytes(writes, chroot) + writesBytes(added, chroot);
+    if (bytes + multiBytes > requestBytesMax) {
+      const reason =
+        writes.length > 2
+          ? cannotKeep('version')
+          : `needs a request of ${bytes + multiBytes} bytes, and the limit is ${requestBytesMax}: see jute.maxbuffer`;
+      this.#refuse(path, reason, ErrorCode.marshallingError);
+    }
+    if (
+      edit.type === 'create' &&
+      path.length > pathDepthMax &&
+      depthOf(chroot + path) > pathDepthMax
+    )
+      this.#refuse(
+        path,
+        `has over ${pathDepthMax} levels, which is the limit`,
+        ErrorCode.badArguments,
+      );
+    return { writes, editCount: 1, lastEdit: edit, bytes };
+  }
+
+  #writesOf(edit: Exclude<Edit, { type: 'setAcl' }>): Write[] {
+    const { path } = edit;
+    const { present, minimums, isUnconditional } = this.#plan;
+    const version = edit.type === 'create' ? 0 : (present.get(path)?.version ?? 0);
+    if (edit.type === 'delete')
+      return [{ op: 'delete', path, version: isUnconditional ? -1 : version }];
+    const minimum = minimums.get(path)?.version ?? 0;
+    if (edit.type === 'set')
+      return this.#setData(path, edit.to, version, minimum, this.#raises === 'all');
+    const { data, acl, kind, ttlMs } = edit.content;
+    if (minimum <= 0) return [{ op: 'create', path, data, acl, kind, ttlMs }];
+    // Only a setData has a version. The data is sent once, or a large value would not fit.
+    return [
+      { op: 'create', path, data: null, acl, kind, ttlMs },
+      ...this.#setData(path, data, version, minimum, this.#raises !== 'none'),
+    ];
+  }
+
+  /**
+   * Without `raise`, each missing version takes a write. They are in one transaction, and unseen.
+   */
+  #setData(
+    path: string,
+    data: Uint8Array | null,
+    version: number,
+    minimum: number,
+    canRaise: boolean,
+  ): Write[] {
+    const missing = minimum - Math.max(0, version + 1);
+    if (missing <= 0) return [{ op: 'setData', path, data, version }];
+    if (canRaise) return [{ op: 'setData', path, data, version, raiseTo: minimum }];
+    const length = 1 + (this.#takeSteps(path, 'version', missing) ? missing : 0);
+    return Array.from({ length }, (_, step) => {
+      return {
+        op: 'setData',
+        path,
+        data: step === length - 1 ? data : null,
+        version: version + step,
+      };
+    });
+  }
+
+  /** Whether a number may be advanced by so many writes. If not, that is an obstacle. */
+  #takeSteps(path: string, number: string, count: number): boolean {
+    const isAffordable = count <= this.#stepsLeft;
+    if (isAffordable) this.#stepsLeft -= count;
+    else this.#refuse(path, cannotKeep(number), ErrorCode.noAuth);
+    return isAffordable;
+  }
+
+  #refuse(path: string, reason: string, code: ErrorCode): void {
+    this.obstacles.push({ path, reason, code });
+  }
+
+  /** Whether the znode of a create exists with the ACL that it was given. */
+  #keepsAcl(edit: Edit): boolean {
+    const znode = this.#plan.present.get(edit.path);
+    if (edit.type !== 'create' || znode === undefined || znode.isEphemeral) return false;
+    return isSameAcl(znode.acl, edit.content.acl);
+  }
+
+  /** An ACL version has no `raise`, so each step is a transaction. */
+  #raiseAversion(path: string, acl: readonly Acl[]): Part[] {
+    const length = (this.#plan.minimums.get(path)?.aversion ?? 0) - this.#aversionOf(path);
+    if (length <= 0 || !this.#takeSteps(path, 'ACL version', length)) return [];
+    return Array.from({ length }, () => this.#setAcl(path, acl));
+  }
+
+  #behindCurtain(multis: readonly Part[]): readonly Part[] {
+    const { curtain, present, edits } = this.#plan;
+    if (curtain === null || (!curtain.isClosed && multis.length < 2)) return multis;
+    const { path } = curtain;
+    if (edits.some((edit) => edit.type === 'delete' && edit.path === path)) return multis;
+    const acl = closedAcl(curtain);
+    const closing = present.has(path) && !curtain.isClosed ? [this.#setAcl(path, acl)] : [];
+    const closed = multis.map((part) => ({
+      ...part,
+      writes: part.writes.map((write) =>
+        write.op === 'create' && write.path === path ? { ...write, acl } : write,
+      ),
+    }));
+    return [...closing, ...closed, this.#setAcl(path, curtain.acl)];
+  }
+
+  #setAcl(path: string, acl: readonly Acl[]): Part {
+    const version = this.#aversionOf(path);
+    this.#aversions.set(path, version + 1);
+    return { writes: [{ op: 'setAcl', path, acl, version }], editCount: 0 };
+  }
+
+  #aversionOf(path: string): number {
+    return this.#aversions.get(path) ?? this.#plan.present.get(path)?.aversion ?? 0;
+  }
+}
+
+/** Room in each part of a long plan for the write to its progress znode. */
+const progressWriteBytes = 100;
+
+function cannotKeep(number: string): string {
+  return `cannot keep its ${number}, which would take too many writes without a superuser and Meerkat as leader`;
+}

@@ -1,0 +1,34 @@
+/**
+ * The one way to change a live subtree: walk, plan, check, apply. The playground runs it in a
+ * browser, so it must not lead to a module of Node.
+ */
+export * from './apply/journal.ts';
+export * from './apply/plan-rest.ts';
+export { isProgressPath } from './apply/progress-znode.ts';
+export * from './apply/run-plan.ts';
+export * from './apply/series.ts';
+export * from './apply/write-parts.ts';
+export * from './base/limits.ts';
+export * from './base/phases.ts';
+export * from './base/plan-error.ts';
+export * from './base/quota-limits.ts';
+export { type CheckedPlan, checkPlan, inexactText } from './check/check-plan.ts';
+export * from './check/plan-report.ts';
+export * from './check/preview.ts';
+export * from './export/export-format.ts';
+export * from './export/export-tree.ts';
+export { type Edit, editsBetween, isSameAcl, isSameData } from './plan/edit.ts';
+export {
+  type EditConflict,
+  type EditPlan,
+  fitEdits,
+  type KeyChange,
+  type PlanNote,
+} from './plan/edit-plan.ts';
+export { planCopy, planMove } from './plan/plan-copy.ts';
+export { planDeletion } from './plan/plan-deletion.ts';
+export * from './plan/plan-import.ts';
+export { isMasked } from './plan/readers.ts';
+export * from './tree/client-live-tree.ts';
+export * from './tree/live-tree.ts';
+export { Present } from './tree/present.ts';

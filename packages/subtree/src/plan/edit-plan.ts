@@ -1,0 +1,166 @@
+import { type Acl, type ErrorCode, parentOf, type Zxid } from '@meerkat/protocol';
+import type { LiveZnode, Numbers, Write } from '../tree/live-tree.ts';
+import type { Present } from '../tree/present.ts';
+import type { Curtain } from './curtain.ts';
+import { compareEdits, type Edit, isSameAcl, isSameData } from './edit.ts';
+import { isWider } from './readers.ts';
+
+/** Edits that fit the present state of a running ensemble. */
+export interface EditPlan {
+  /** In the order of writing. That is the one of `compareEdits` if the plan can have a journal. */
+  readonly edits: readonly Edit[];
+  /** The edits that do not fit. They are not among `edits`. */
+  readonly conflicts: readonly EditConflict[];
+  /** The existing znodes among those of edits, their parents, and `minimums`. */
+  readonly present: ReadonlyMap<string, LiveZnode>;
+  /** The numbers that znodes must reach. */
+  readonly minimums: ReadonlyMap<string, Numbers>;
+  /** The edits of interrupted runs. The ACL versions of their creates may still be too low. */
+  readonly earlierEdits?: readonly Edit[];
+  readonly curtain: Curtain | null;
+  readonly notes: readonly PlanNote[];
+  /** The ACLs of the parents that the earlier plans of a series create. */
+  readonly plannedAcls?: ReadonlyMap<string, readonly Acl[]>;
+  /** Number of writes in a part. Without it, the plan is one transaction if it fits into one. */
+  readonly partWritesMax?: number;
+  /** Whether the plan has to be one transaction. */
+  readonly isAtomic?: boolean;
+  /** Whether it writes whatever has become of its znodes, as zkCli's `deleteall` does. */
+  readonly isUnconditional?: boolean;
+  /** A check that each of its multis begins with. */
+  readonly guard?: Write | undefined;
+}
+
+/** The fields of a plan that has nothing but edits. */
+export const plainPlan: Pick<EditPlan, 'conflicts' | 'minimums' | 'curtain' | 'notes'> = {
+  conflicts: [],
+  minimums: new Map(),
+  curtain: null,
+  notes: [],
+};
+
+/** A znode that prevents an edit. */
+export interface EditConflict {
+  readonly path: string;
+  /** The rest of a sentence that starts with the path. */
+  readonly reason: string;
+  /** The error with which a server would refuse the edit, if it would. */
+  readonly code?: ErrorCode;
+  /** The name of the reason in the report of an import. */
+  readonly name?: 'differs' | 'ephemeral' | 'unreadable' | 'noParent' | 'maskedAcl' | 'reserved';
+}
+
+/** A key of a JSON value that changes. Null stands for a missing key. */
+export interface KeyChange {
+  readonly key: string;
+  readonly before: string | null;
+  readonly after: string | null;
+}
+
+/** A fact about a znode that an operator should know before applying a plan. */
+export type PlanNote = { readonly path: string } & (
+  | {
+      readonly type:
+        | 'ephemeral'
+        | 'extra'
+        | 'otherAcl'
+        | 'unseenDeletion'
+        | 'unchanged'
+        | 'lowCounter';
+    }
+  | { readonly type: 'merged'; readonly keys: readonly KeyChange[] }
+);
+
+/**
+ * Compares edits with the present: drops those that are done, and separates the conflicts.
+ *
+ * @param veto returns a further reason against the edit of an existing znode
+ */
+export async function fitEdits(
+  wanted: readonly Edit[],
+  present: Present,
+  veto: (edit: Edit, znode: LiveZnode) => string | null = () => null,
+): Promise<Pick<EditPlan, 'edits' | 'conflicts' | 'present'> & { reasons: Map<Edit, string> }> {
+  await present.read(
+    wanted.flatMap((edit) => ('content' in edit ? [edit.path, parentOf(edit.path)] : [edit.path])),
+  );
+  const { znodes } = present;
+  const childCounts = new Map<string, number>();
+  for (const [path, znode] of znodes)
+    if (!znode.isEphemeral) childCounts.set(path, znode.childCount);
+  const edits: Edit[] = [];
+  const reasons = new Map<Edit, string>();
+  const edited = new Map<string, LiveZnode>();
+  for (const edit of wanted.toSorted(compareEdits)) {
+    const znode = znodes.get(edit.path);
+    if (isDone(edit, znode)) continue;
+    const reason =
+      stateConflict(edit, znode) ??
+      (znode && (veto(edit, znode) ?? exposure(edit, edited.get(edit.path) ?? znode))) ??
+      updateChildCounts(edit, childCounts);
+    if (reason !== null) reasons.set(edit, reason);
+    else edits.push(edit);
+    if (reason !== null || znode === undefined) continue;
+    // No zxid and no version stands for a value that is not written yet.
+    if (edit.type === 'set')
+      edited.set(edit.path, { ...znode, data: edit.to, mzxid: unwritten as Zxid });
+    if (edit.type === 'setAcl')
+      edited.set(edit.path, { ...znode, acl: edit.to, aversion: unwritten });
+  }
+  const conflicts = [...reasons].map(([{ path }, reason]) => ({ path, reason }));
+  return { edits, conflicts, reasons, present: znodes };
+}
+
+/** Returns why an edit would show a value to clients that could not read it where it comes from. */
+export function exposure(edit: Edit, znode: LiveZnode): string | null {
+  const state = 'states' in edit ? edit.states?.[1] : undefined;
+  if (state === undefined) return null;
+  if (edit.type === 'set') {
+    const hasSameAcl = znode.czxid === state.czxid && znode.aversion === state.aversion;
+    if (hasSameAcl || !isWider(znode.acl, state.acl)) return null;
+    return 'has a wider ACL than that value had, so more clients could read it: narrow the ACL first, or take it back too';
+  }
+  const hasSameData =
+    znode.mzxid === state.mzxid ||
+    (znode.data !== undefined && isSameData(edit.path, znode.data, state.data));
+  if (hasSameData || !isWider(state.acl, znode.acl)) return null;
+  return 'has another value than it had under that ACL, which would show it to more clients';
+}
+
+function isDone(edit: Edit, znode: LiveZnode | undefined): boolean {
+  if (znode === undefined) return edit.type === 'delete';
+  if (znode.isEphemeral || edit.type === 'delete') return false;
+  if (edit.type === 'setAcl') return isSameAcl(znode.acl, edit.to);
+  if (znode.data === undefined) return false;
+  if (edit.type === 'set') return isSameData(edit.path, znode.data, edit.to);
+  return (
+    isSameData(edit.path, znode.data, edit.content.data) && isSameAcl(znode.acl, edit.content.acl)
+  );
+}
+
+function stateConflict(edit: Edit, znode: LiveZnode | undefined): string | null {
+  if (znode === undefined) return edit.type === 'create' ? null : 'was deleted since';
+  if (znode.isEphemeral) return 'is an ephemeral znode now';
+  if (edit.type === 'create') return 'exists again';
+  if (edit.type === 'setAcl') return isSameAcl(znode.acl, edit.from) ? null : 'has another ACL now';
+  if (znode.data === undefined) return 'needs the permission READ';
+  const expected = edit.type === 'set' ? edit.from : edit.content.data;
+  return isSameData(edit.path, znode.data, expected) ? null : 'has changed since';
+}
+
+/**
+ * Applies an edit to the numbers of children, or returns why it is impossible.
+ *
+ * @param childCounts has the znodes that may have children
+ */
+function updateChildCounts({ type, path }: Edit, childCounts: Map<string, number>): string | null {
+  if (type !== 'create' && type !== 'delete') return null;
+  const siblings = childCounts.get(parentOf(path));
+  if (siblings === undefined) return 'has a missing or ephemeral parent';
+  if (type === 'create') childCounts.set(path, 0);
+  else if (childCounts.get(path) !== 0) return 'has children that stay';
+  childCounts.set(parentOf(path), siblings + (type === 'create' ? 1 : -1));
+  return null;
+}
+
+const unwritten = Number.NaN;

@@ -1,0 +1,119 @@
+import {
+  type Acl as ClientAcl,
+  type MultiOperation,
+  type ZooKeeper,
+  ZooKeeperError,
+} from '@meerkat/client/browser';
+import { clientSource, type ReadZnode, type WalkAccess } from '@meerkat/client/walk';
+import { type Acl, asZxid, ErrorCode } from '@meerkat/protocol';
+import type { PhaseObserver } from '../base/phases.ts';
+import type { LiveTree, LiveZnode, Write } from './live-tree.ts';
+
+/** The part of a client that plans use. */
+export type TreeClient = WalkAccess &
+  Pick<ZooKeeper, 'chroot' | 'lastZxid' | 'multi' | 'setAcl' | 'state' | 'sync'>;
+
+/** Returns the tree behind a client. */
+export function clientLiveTree(
+  client: TreeClient,
+  requestBytesMax: number,
+  observer?: PhaseObserver,
+): LiveTree {
+  const heads = clientSource(client, { withAcl: true });
+  const values = clientSource(client, { withAcl: true, withData: true });
+  const aclOf = aclConverter();
+  return {
+    chroot: client.chroot === '/' ? '' : client.chroot,
+    requestBytesMax,
+    observer,
+    async sync() {
+      if (client.state.status !== 'connectedReadOnly') await client.sync();
+    },
+    async read(paths, withData) {
+      const znodes = await (withData ? values : heads).read(paths);
+      return znodes.map((znode) =>
+        typeof znode === 'string' ? znode : liveZnodeOf(znode, aclOf(znode.acl as ClientAcl)),
+      );
+    },
+    children: (path, after) => heads.children(path, after),
+    async write(writes) {
+      try {
+        await send(client, writes);
+        return { zxid: asZxid(Number(client.lastZxid)) };
+      } catch (error) {
+        if (!(error instanceof ZooKeeperError)) throw error;
+        // All other errors are failures of the session, not the leader's answer.
+        if (error.multi === null && !refusalCodes.has(error.code)) throw error;
+        const index = error.multi?.index ?? (writes[0]?.op === 'setAcl' ? 0 : null);
+        return { code: error.code as ErrorCode, index };
+      }
+    },
+  };
+}
+
+function liveZnodeOf(
+  { stat, data }: Pick<ReadZnode, 'stat' | 'data'>,
+  acl: readonly Acl[],
+): LiveZnode {
+  return {
+    data,
+    dataBytes: stat.dataLength,
+    acl,
+    version: stat.version,
+    aversion: stat.aversion,
+    createCounter: (stat.cversion + stat.numChildren) >>> 1,
+    childCount: stat.numChildren,
+    isEphemeral: stat.ephemeralOwner !== 0n,
+    czxid: asZxid(Number(stat.czxid)),
+    mzxid: asZxid(Number(stat.mzxid)),
+  };
+}
+
+/** Returns a conversion that gives equal ACLs in a row one object. */
+function aclConverter(): (acl: ClientAcl) => readonly Acl[] {
+  let last: readonly Acl[] = [];
+  return (acl) => {
+    const isSame =
+      acl.length === last.length &&
+      last.every(({ perms, id }, at) => {
+        const entry = acl[at];
+        return perms === entry?.perms && id.scheme === entry.scheme && id.id === entry.id;
+      });
+    if (!isSame) last = acl.map(({ perms, scheme, id }) => ({ perms, id: { scheme, id } }));
+    return last;
+  };
+}
+
+function send(client: TreeClient, writes: readonly Write[]): Promise<unknown> {
+  const operations: MultiOperation[] = [];
+  for (const write of writes) {
+    if (write.op === 'setAcl') {
+      const { path, acl, version, expect } = write;
+      return client.setAcl(path, clientAcl(acl), { version, expect });
+    }
+    operations.push(write.op === 'create' ? createOf(write) : write);
+  }
+  return client.multi(operations);
+}
+
+function createOf(write: Extract<Write, { op: 'create' }>): MultiOperation {
+  const { path, data, kind, ttlMs, raiseTo, expect } = write;
+  const mode = kind === 'ttl' ? 'persistentWithTtl' : kind;
+  const create = { op: 'create', path, data, mode, acl: clientAcl(write.acl), expect } as const;
+  if (ttlMs === null && raiseTo === undefined) return create;
+  return { ...create, ...(ttlMs !== null && { ttlMs }), ...(raiseTo !== undefined && { raiseTo }) };
+}
+
+function clientAcl(acl: readonly Acl[]): ClientAcl {
+  return acl.map(({ perms, id }) => ({ perms, scheme: id.scheme, id: id.id }));
+}
+
+/** The errors of a setACL, and those of a multi that is too long, or that a leader cannot read. */
+const refusalCodes: ReadonlySet<number> = new Set([
+  ErrorCode.noNode,
+  ErrorCode.noAuth,
+  ErrorCode.badVersion,
+  ErrorCode.invalidAcl,
+  ErrorCode.badArguments,
+  ErrorCode.marshallingError,
+]);
