@@ -34,6 +34,7 @@ export interface Visit<Znode> {
   readonly znode: Znode | 'unreadable';
   /** The sorted names of its children, up to `namesBytesMax`. */
   readonly names: readonly string[];
+  readonly hasMoreNames: boolean;
 }
 
 /** The bounds of a walk. By default it has none. */
@@ -227,6 +228,7 @@ class Level<Znode extends Parent> {
       isLastChild: at === siblings.names.length - 1 && siblings.next === null,
       znode,
       names,
+      hasMoreNames: next !== null,
       siblings,
       children: names.length > 0 || next !== null ? { parent: path, names, at: 0, next } : null,
     };

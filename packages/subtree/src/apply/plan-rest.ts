@@ -133,13 +133,17 @@ async function fitRest(
   );
   const unanswered = plan.edits.slice(written, next.written);
   const doubtful = await fitEdits(unanswered, present);
-  const fitted = await fitEdits(plan.edits.slice(next.written), present, veto);
+  const unwritten = new Set([...(progress.unwritten ?? [])].filter((position) => position < sent));
+  // An unanswered part without a witness is planned again, but not the edits that it has left out.
+  const isOpen = (position: number): boolean =>
+    position >= next.written && !unwritten.has(position);
+  const open = plan.edits.filter((_, position) => isOpen(position));
+  const fitted = await fitEdits(open, present, veto);
   const reasons = new Map([...doubtful.reasons, ...fitted.reasons]);
   for (const edit of doubtful.edits)
     reasons.set(edit, 'may have been written before the interruption, and changed back since');
   const fitting = new Set(fitted.edits);
-  const unwritten = new Set([...(progress.unwritten ?? [])].filter((position) => position < sent));
-  const skipped = new Map([...(progress.skipped ?? [])].filter(([at]) => at < next.written));
+  const skipped = new Map([...(progress.skipped ?? [])].filter(([at]) => !isOpen(at)));
   for (const [position, edit] of plan.edits.entries()) {
     if (position >= sent && !fitting.has(edit)) unwritten.add(position);
     const reason = reasons.get(edit);

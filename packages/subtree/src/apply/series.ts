@@ -91,7 +91,7 @@ export async function checkSeries(
       digests.push(ownDigest);
       parts += plan.schedule.parts.length;
       bytes += memoryOfPlan(plan);
-      if (bytes <= subtreeLimits.keptSeriesBytesMax) kept.push(plan);
+      if (bytes <= (tree.limits ?? subtreeLimits).keptSeriesBytesMax) kept.push(plan);
       else kept.length = 0;
     },
   );
@@ -143,6 +143,8 @@ async function* plannedAgain(
     }
     yield plan;
   }
+  if (series.hash !== undefined && at < digests.length)
+    throw new ChangedSeriesError('Cannot go on: the last znodes were deleted since the plan.');
 }
 
 function digestOf({ hash }: Pick<Series, 'hash'>, plan: EditPlan): string {

@@ -38,6 +38,7 @@ export async function writeParts(
     let writes = plan.isUnconditional ? part.writes : expectations.addTo(part);
     const index = plan.isExact ? -1 : await findUnexpected(tree, writes);
     if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
+    let { editCount } = part;
     while (writes.length > 0) {
       written.isUnanswered = true;
       const outcome = await send(writes, part);
@@ -50,8 +51,9 @@ export async function writeParts(
       const isContainerGone = written.zxids.length > 0 && isGoneParent(plan, outcome, writes);
       if (!isContainerGone) throw new RefusedPartError(outcome, writes);
       writes = writes.toSpliced(outcome.index as number, 1);
+      editCount--;
     }
-    written.editCount += part.editCount;
+    written.editCount += editCount;
     unreported = part.editCount;
   }
 }

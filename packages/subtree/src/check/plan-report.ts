@@ -45,9 +45,16 @@ export function reportOf(plan: CheckedPlan, charactersMax: number = Infinity): P
 
 /** Yields texts that change with the edits of a plan, and with each of these znodes. */
 export function* factsOf({ edits, present }: EditPlan, paths: Iterable<string>): Generator<string> {
-  for (const { type, path } of edits) yield `${type} ${path}\0`;
+  const edited = new Set<string>();
+  for (const { type, path } of edits) {
+    edited.add(path);
+    yield `${type} ${path}\0`;
+  }
   for (const path of paths) {
     const znode = present.get(path);
-    if (znode !== undefined) yield `${path}\0${znode.czxid} ${znode.mzxid} ${znode.aversion}\0`;
+    if (znode === undefined) continue;
+    // The value of a mere parent does not matter, and an earlier plan of the series may set it.
+    const mzxid = znode.data !== undefined || edited.has(path) ? znode.mzxid : '';
+    yield `${path}\0${znode.czxid} ${mzxid} ${znode.aversion}\0`;
   }
 }

@@ -43,8 +43,8 @@ export class Placement {
 
   /** Whether the added znodes fill a plan. */
   get isFull(): boolean {
-    const { planZnodesMax, planBytesMax } = subtreeLimits;
-    return this.#znodes.length >= planZnodesMax || this.#bytes >= planBytesMax;
+    const { planZnodesMax } = this.#tree.limits ?? subtreeLimits;
+    return this.#znodes.length >= planZnodesMax || this.#bytes >= subtreeLimits.planBytesMax;
   }
 
   add(znode: PlacedZnode): void {

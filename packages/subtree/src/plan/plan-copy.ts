@@ -18,13 +18,18 @@ export async function* planCopy(
 ): AsyncGenerator<EditPlan, void, undefined> {
   await tree.sync();
   const copy = new Copy(tree, from, to);
+  // The ancestors of a visit. Null is one that is left out.
+  const branch: (LiveZnode | null)[] = [];
   for await (const visits of walkLiveTree(tree, from, true, { skipped: [to] })) {
     for (const visit of visits) {
       if (copy.placement.isFull) yield await copy.take();
-      const { path, names } = visit;
-      const znode = copy.accept(visit);
+      const { path, names, depth, hasMoreNames } = visit;
+      const parent = branch[depth - 1];
+      const isLeftOut = parent === null || (parent !== undefined && isNewItem(visit, parent));
+      const znode = isLeftOut ? null : copy.accept(visit);
+      branch[depth] = znode;
       if (znode === null) continue;
-      const isQueue = names.some((name) => /\d{10}$/.test(name));
+      const isQueue = hasMoreNames || names.some((name) => sequenceNumber.test(name));
       const keepsCounter = isQueue && (await abilitiesOf(tree)).raises !== 'none';
       if (isQueue && !keepsCounter) copy.notes.push({ type: 'lowCounter', path });
       const minimum = keepsCounter
@@ -34,6 +39,15 @@ export async function* planCopy(
     }
   }
   yield await copy.take();
+}
+
+/**
+ * Whether a sequential znode was created after its parent was read. The counter of the parent's
+ * copy would give its number out again.
+ */
+function isNewItem({ name, znode }: Visit<LiveZnode>, parent: LiveZnode): boolean {
+  if (znode === 'unreadable' || znode.czxid <= parent.pzxid) return false;
+  return Number(sequenceNumber.exec(name)?.[0]) >= parent.createCounter;
 }
 
 /**
@@ -89,6 +103,7 @@ export async function* planMove(
 export const tooLargeReason =
   'is too large for one transaction: stop its writers, copy it, and delete it';
 
+const sequenceNumber = /\d{10}$/;
 const operationsBytesMin = 100;
 const noNumbers = { version: 0, aversion: 0, createCounter: 0 };
 

@@ -33,7 +33,7 @@ export async function* planDeletion(
     isFound = true;
     for (const { path, depth, znode } of visits) {
       deletion.leave(depth);
-      if (deletion.isFull) yield deletion.take();
+      if (deletion.isFull(tree)) yield deletion.take();
       if (znode === 'unreadable') deletion.refuse(unreadableConflict(path));
       else deletion.enter(path, znode);
     }
@@ -81,9 +81,9 @@ class Deletion {
     this.#options = options;
   }
 
-  get isFull(): boolean {
+  isFull({ limits = subtreeLimits }: ReadableTree): boolean {
     const count = this.#edits.length + this.#conflicts.length;
-    return count >= subtreeLimits.planZnodesMax || this.#bytes >= subtreeLimits.planBytesMax;
+    return count >= limits.planZnodesMax || this.#bytes >= subtreeLimits.planBytesMax;
   }
 
   enter(path: string, znode: LiveZnode): void {

@@ -66,6 +66,7 @@ function liveZnodeOf(
     isEphemeral: stat.ephemeralOwner !== 0n,
     czxid: asZxid(Number(stat.czxid)),
     mzxid: asZxid(Number(stat.mzxid)),
+    pzxid: asZxid(Number(stat.pzxid)),
   };
 }
 

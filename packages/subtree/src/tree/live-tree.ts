@@ -17,6 +17,8 @@ export interface ReadableTree {
   readonly observer?: PhaseObserver | undefined;
   /** See `WalkBounds`. */
   readonly namesBytesMax?: number | undefined;
+  /** Default: `subtreeLimits`. With lower ones, a small tree takes a long series. */
+  readonly limits?: Readonly<Record<'planZnodesMax' | 'keptSeriesBytesMax', number>>;
   /** Waits until reads show all writes that were committed before. */
   sync(): Promise<void>;
   /** Returns a result for the first paths: for at least one, and for fewer if they are large. */
@@ -67,6 +69,7 @@ export interface LiveZnode extends Numbers {
   readonly childCount: number;
   readonly czxid: Zxid;
   readonly mzxid: Zxid;
+  readonly pzxid: Zxid;
 }
 
 /** An operation of the protocol. `raiseTo` makes it a `raise`. */

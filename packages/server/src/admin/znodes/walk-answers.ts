@@ -96,6 +96,7 @@ export class WalkAnswers {
       isEphemeral: kind === 'ephemeral',
       czxid: asZxid(znodes.czxid(node)),
       mzxid: asZxid(znodes.mzxid(node)),
+      pzxid: asZxid(znodes.pzxid(node)),
       ...(kind !== 'persistent' && { lifetime: { kind, ttlMs } }),
     };
   }
