@@ -27,7 +27,7 @@ npm run simulate -- --seeds 1000 --from K  runs many, with a line for each that 
   --recipes                                processes that use recipes, each seed one of them
   --recipe NAME                            all seeds this one
   --backup                                 with archivers and their store
-  --subtree                                undo subtree and undo, beside other clients
+  --subtree                                delete, copy, move, import and undo, beside other clients
   --liveness                               permanent faults outside of a healthy quorum, which has to serve in time
   --harm                                   one fault, which may cost no session, election or time needlessly
   --crowd                                  the same for more input than a member can handle, and for late timers

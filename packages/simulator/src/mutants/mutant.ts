@@ -34,14 +34,16 @@ export interface Mutant extends Mutation {
   readonly isOfHarm?: true;
   /** Whether the simulation of crowds must detect it instead. */
   readonly isOfCrowd?: true;
+  /** Whether the simulation of subtrees must detect it, although its file is not theirs. */
+  readonly isOfSubtrees?: true;
   /** Options of `simulate` for its seeds, if few would draw the settings that the fault needs. */
   readonly choices?: Choices;
 }
 
 /** Returns the simulation whose seeds must detect a mutant. */
 export function simulationOf(mutant: Mutant): SimulationOptions {
-  const { file, recipe, isOfLiveness, isOfHarm, isOfCrowd, choices = {} } = mutant;
-  if (/^(archive\/)?subtree\//.test(file)) return { kind: 'subtree' };
+  const { file, recipe, isOfLiveness, isOfHarm, isOfCrowd, isOfSubtrees, choices = {} } = mutant;
+  if (isOfSubtrees || /^(archive\/)?subtree\//.test(file)) return { kind: 'subtree' };
   if (file.startsWith('archive/')) return { kind: 'backup' };
   if (recipe !== undefined) return { kind: 'recipes', recipe };
   if (isOfHarm) return { kind: 'harm' };

@@ -53,15 +53,24 @@ export class MutationRun {
   constructor() {
     const packages = fileURLToPath(new URL('../../../', import.meta.url));
     this.#folder = mkdtempSync(join(tmpdir(), 'meerkat-mutants-'));
-    for (const name of ['protocol', 'engine', 'world', 'client', 'archive', 'simulator']) {
+    for (const name of [
+      'protocol',
+      'engine',
+      'world',
+      'client',
+      'subtree',
+      'archive',
+      'simulator',
+    ]) {
       const target = this.#packageFolder(name);
       mkdirSync(target, { recursive: true });
       cpSync(join(packages, name, 'package.json'), join(target, 'package.json'));
       const dist = join(packages, name, 'dist');
       cpSync(dist, join(target, 'dist'), { recursive: true, filter: isNeeded });
     }
-    // The libraries that the archive and the world import.
-    for (const library of ['node_modules/diff', 'node_modules/@noble']) {
+    // The libraries that the archive, the subtrees and the world import.
+    for (const name of ['diff', '@noble', '@meerkat/api']) {
+      const library = join('node_modules', name);
       symlinkSync(join(packages, '..', library), join(this.#folder, library), 'junction');
     }
     // The scripts replay recordings of real clients.

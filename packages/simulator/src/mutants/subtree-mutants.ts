@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Deliberate faults of `undo subtree` and `undo`. Their simulation must detect each of them. */
+/** Deliberate faults in the changes of subtrees. Their simulation must detect each of them. */
 export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'plan-ignores-versions',
@@ -100,5 +100,63 @@ export const subtreeMutants: readonly Mutant[] = [
     file: 'subtree/check/schedule.js',
     find: 'plan.earlierEdits ?? []',
     replace: '[]',
+  },
+  {
+    name: 'expectations-ignored',
+    fault: 'the leader checks only the versions in a multi',
+    detectedBy: { violation: 'a confirmed change meets only what its preview saw' },
+    isOfSubtrees: true,
+    file: 'engine/requests/writes/prepare-multi.js',
+    find: 'target === null || meetsExpectation(view, at, target)',
+    replace: 'true',
+  },
+  {
+    name: 'wider-acl-accepted',
+    fault: 'a value is written into a znode that more clients can read',
+    detectedBy: { violation: 'no value gets a wider ACL' },
+    file: 'subtree/plan/edit-plan.js',
+    find: 'hasSameAcl || !isWider(znode.acl, state.acl)',
+    replace: 'true',
+  },
+  {
+    name: 'acl-after-value',
+    fault: 'an ACL that hides a value is set after that value',
+    detectedBy: { violation: 'no value gets a wider ACL' },
+    file: 'subtree/check/schedule.js',
+    find: '(edit.isEarly ?? false) === isEarly',
+    replace: '!isEarly',
+  },
+  {
+    name: 'page-skips-child',
+    fault: 'the next page begins after the first child that a page has no room for',
+    detectedBy: { violation: 'a success means the wanted state' },
+    isOfSubtrees: true,
+    file: 'engine/tree/walks/child-page.js',
+    find: 'return child === noNode ? null : czxid;',
+    replace: 'return child === noNode ? null : znodes.czxid(child);',
+  },
+  {
+    name: 'digest-not-compared',
+    fault: 'a long series writes plans that differ from its preview',
+    detectedBy: { violation: 'a confirmed change meets only what its preview saw' },
+    file: 'subtree/apply/series.js',
+    find: 'digestOf(series, plan) !== digests[at++]',
+    replace: 'digests[at++] === undefined',
+  },
+  {
+    name: 'move-resets-versions',
+    fault: 'the znodes of a move begin with version 0',
+    detectedBy: { violation: 'a move continues versions' },
+    file: 'subtree/plan/plan-copy.js',
+    find: '{ ...znode, aversion: 0 }',
+    replace: '{ ...znode, version: 0, aversion: 0 }',
+  },
+  {
+    name: 'counters-raised-last',
+    fault: 'the counter of a restored parent is raised in the last part',
+    detectedBy: { violation: 'no sequence number is given out twice' },
+    file: 'subtree/check/counters.js',
+    find: "raises === 'none' || (raises === 'new' && !content)",
+    replace: 'true',
   },
 ];

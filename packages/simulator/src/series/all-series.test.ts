@@ -52,11 +52,20 @@ test('backups keep their guarantees under faults', async (t) => {
   await assertPasses(t, { kind: 'backup' }, seedRange('BACKUP_SEEDS', 20));
 });
 
-test('undo subtree and undo keep their guarantees beside other writers', async (t) => {
+test('changes of subtrees keep their guarantees beside other writers', async (t) => {
   const outcomes = await assertPasses(t, { kind: 'subtree' }, seedRange('SUBTREE_SEEDS', 10));
   if (outcomes.length < 10) return;
   for (const ending of ['written at once', 'written in parts', 'resumed', 'rolled back'])
     assert.ok(`plans ${ending}` in totalOf(outcomes).counts, `a plan is ${ending}`);
+  for (const kind of [
+    'of delete',
+    'of deleteall',
+    'of copy',
+    'of move',
+    'of import',
+    'stopped halfway',
+  ])
+    assert.ok(`series ${kind}` in totalOf(outcomes).counts, `there is a series ${kind}`);
 });
 
 test('recipes keep their guarantees under faults', async (t) => {

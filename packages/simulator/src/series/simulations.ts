@@ -104,10 +104,15 @@ function subtree({ seed }: SeedJob): Simulation {
   const run = async (): Promise<SeedReport> => {
     await simulation.run();
     const counts: Record<string, number> = {};
-    for (const attempt of simulation.world.attempts) {
-      const name = `plans ${endingOf(attempt)}`;
-      counts[name] = (counts[name] ?? 0) + 1;
-    }
+    const { attempts, seriesRuns } = simulation.world;
+    const names = [
+      ...attempts.map((attempt) => `plans ${endingOf(attempt)}`),
+      ...seriesRuns.map(({ job, end, written }) => {
+        if (end?.isDone) return `series of ${job.command}`;
+        return written.zxids.length > 0 ? 'series stopped halfway' : 'series refused or lost';
+      }),
+    ];
+    for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
     return { counts };
   };
   return { trace: simulation.world.trace, allowances: simulation.world.allowances, run };

@@ -1,7 +1,8 @@
-import { formatZxid, isInSubtree, OpCode, Perms } from '@meerkat/protocol';
+import { formatZxid, isInSubtree, OpCode } from '@meerkat/protocol';
 import { isProgressPath } from '@meerkat/subtree';
 import { demand } from '@meerkat/world';
 import type { Attempt, Job, Run } from './job.ts';
+import { withRead } from './readers.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
 
 /** The two values of a znode that are written separately. */
@@ -93,9 +94,4 @@ export class AttemptTruth {
 /** Returns a znode unless it is ephemeral. */
 export function lasting(state: ZnodeState | null): ZnodeState | null {
   return state?.kind === 'ephemeral' ? null : state;
-}
-
-/** Adds READ to all entries of an ACL. Those of applications always have it. */
-export function withRead(acl: string): string {
-  return acl.replace(/(?<==)\d+/g, (perms) => String(Number(perms) | Perms.read));
 }

@@ -3,11 +3,12 @@ import test from 'node:test';
 import { ConnectionLossError, openAcl, type ZooKeeper } from '@meerkat/client/browser';
 import { asZxid, Perms } from '@meerkat/protocol';
 import type { Journal } from '@meerkat/subtree';
-import { SeededRandom } from '@meerkat/world';
+import type { Step } from './command.ts';
 import type { Attempt, Job, Run } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
-import { type Step, SubtreeCommand } from './subtree-command.ts';
-import { SubtreeWorld } from './subtree-world.ts';
+import { runScript } from './run-script.ts';
+import { SubtreeCommand } from './subtree-command.ts';
+import type { SubtreeWorld } from './subtree-world.ts';
 
 /** A restore of `/app`, one run after the other. */
 class Script {
@@ -74,27 +75,8 @@ class Script {
   }
 }
 
-/** Runs a script without other faults, and then all checkers. */
 function scripted(name: string, body: (script: Script) => Promise<void>): void {
-  test(name, () => runScript(body));
-}
-
-async function runScript(body: (script: Script) => Promise<void>): Promise<void> {
-  let isDone = false;
-  const world: SubtreeWorld = new SubtreeWorld(new SeededRandom(1), async (process) => {
-    if (process !== world.operator) return;
-    await process.zk.connected();
-    await body(new Script(world));
-    isDone = true;
-  });
-  await world.start();
-  await world.runUntil(
-    () => isDone,
-    60_000,
-    'a script ends',
-    () => 'it still runs',
-  );
-  world.check();
+  test(name, () => runScript((world) => body(new Script(world))));
 }
 
 function large(text: string): string {
@@ -147,6 +129,17 @@ scripted('a resume reports the znodes that an interrupted resume has skipped', a
   await script.run('begin', ['request', 1]);
   await script.zk.setData('/app/a', 'newer');
   await script.run('resume', ['request', 2]);
+  assert.deepEqual(await script.finish('resume'), ['/app/a']);
+});
+
+scripted('a resume reports a znode that a part without a witness has left out', async (script) => {
+  await wrongValues(script);
+  await script.run('begin', ['request', 1]);
+  await script.zk.setData('/app/a', 'newer');
+  await script.run('resume', ['reply', 1]);
+  // A huge value leaves no room for the witness.
+  const journal = script.folder.readJournal() as Journal;
+  journal.save({ ...journal.progress, witness: undefined });
   assert.deepEqual(await script.finish('resume'), ['/app/a']);
 });
 

@@ -1,6 +1,7 @@
 import { isInSubtree, parentOf } from '@meerkat/protocol';
-import { type AttemptTruth, type Field, fields, lasting, withRead } from './attempt-truth.ts';
+import { type AttemptTruth, type Field, fields, lasting } from './attempt-truth.ts';
 import type { Run } from './job.ts';
+import { isWider, withRead } from './readers.ts';
 import type { ZnodeState } from './timeline.ts';
 
 type Result = NonNullable<Run['result']>;
@@ -33,9 +34,16 @@ function checkRefusal(truth: AttemptTruth): void {
   const hasCause = timeline.paths.some((path) => {
     if (!isInSubtree(path, job.path)) return false;
     const isEphemeral = timeline.at(path, job.badZxid)?.kind === 'ephemeral';
-    return isEphemeral || truth.others(path, job.badZxid).length > 0;
+    return isEphemeral || wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
   });
-  truth.demand(hasCause, 'only later changes and ephemerals make a command refuse', job.path);
+  truth.demand(hasCause, 'a command refuses only for a cause', job.path);
+}
+
+/** Whether each order of the writes to a znode would show one of its two values to more clients. */
+function wouldExpose(truth: AttemptTruth, path: string): boolean {
+  const [good, bad] = [truth.good(path), truth.timeline.at(path, truth.job.badZxid)];
+  if (good === null || bad === null || good.data === bad.data) return false;
+  return isWider(bad.acl, good.acl) && (!truth.asksFor(path, 'acl') || isWider(good.acl, bad.acl));
 }
 
 function checkSkipped(truth: AttemptTruth, { skipped, endZxid }: Result): void {

@@ -8,6 +8,8 @@ import type { ServerTruth } from '../recipes/world/server-truth.ts';
  * ACL but the open one is written twice, so each value has one author.
  */
 export class RandomWrites {
+  /** The share of new ACLs that are private. */
+  privatePercent = 0;
   readonly #random: SeededRandom;
   readonly #truth: ServerTruth;
   #count = 0;
@@ -32,7 +34,7 @@ export class RandomWrites {
 
   /** Returns new data. Some of it fills most of a small part. */
   data(): string {
-    const length = this.#random.percent(40) ? this.#random.below(600) : 0;
+    const length = this.#random.percent(40) ? this.#random.below(540) : 0;
     return `v${++this.#count}`.padEnd(length, '.');
   }
 
@@ -64,15 +66,18 @@ export class RandomWrites {
   #create(zk: ZooKeeper, parent: string): Promise<string> {
     const random = this.#random;
     const mode = modes[random.below(modes.length)] ?? 'persistent';
-    const acl = random.percent(25) ? this.#acl() : openAcl;
+    const acl = random.percent(25 + this.privatePercent / 2) ? this.#acl() : openAcl;
     return zk.create(`${parent}/${'abcd'[random.below(4)]}`, this.data(), { mode, acl });
   }
 
-  /** Every client keeps all permissions. */
+  /** Every process keeps all permissions. The entry without READ makes the ACL unique. */
   #acl(): Acl {
     const count = ++this.#count;
-    const id = `10.1.${count >> 8}.${count & 255}`;
-    return [...openAcl, { perms: Perms.read | Perms.write, scheme: 'ip', id }];
+    const ip = (id: string, perms: number) => ({ perms, scheme: 'ip', id });
+    const unique = ip(`10.1.${count >> 8}.${count & 255}`, Perms.write);
+    if (!this.#random.percent(this.privatePercent)) return [...openAcl, unique];
+    const readers = ['10.2.0.1', '10.2.0.2'].filter(() => this.#random.percent(40));
+    return [ip('10.0.0.0/24', Perms.all), ...readers.map((id) => ip(id, Perms.read)), unique];
   }
 }
 

@@ -1,17 +1,20 @@
-import { asZxid, parentOf } from '@meerkat/protocol';
+import { parentOf } from '@meerkat/protocol';
 import { demand, onUnhandledRejection, SeededRandom } from '@meerkat/world';
 import { FaultSchedule } from '../faults/fault-schedule.ts';
 import { faultsOfProcesses } from '../recipes/recipe-simulation.ts';
 import { isSessionEnd, type RecipeProcess } from '../recipes/world/recipe-process.ts';
-import type { Attempt, Job, Run } from './job.ts';
+import type { Command, Step } from './command.ts';
+import { drawJob } from './draw-job.ts';
+import type { Attempt, Job, Run, SeriesJob } from './job.ts';
 import { MemoryFolder } from './memory-folder.ts';
 import { RandomWrites } from './random-writes.ts';
+import { SeriesCommand } from './series-command.ts';
 import { SubtreeCommand } from './subtree-command.ts';
 import { SubtreeWorld } from './subtree-world.ts';
 
 /**
- * An operator takes accidents back with `undo subtree` and `undo`, while members, the network and
- * the commands fail, and applications write. The seed determines everything.
+ * An operator deletes, copies, moves and imports subtrees, and takes accidents back, while members,
+ * the network and the commands fail, and applications write. The seed determines everything.
  */
 export class SubtreeSimulation {
   readonly world: SubtreeWorld;
@@ -22,7 +25,9 @@ export class SubtreeSimulation {
   readonly #aimedPercent: number;
   readonly #folder = new MemoryFolder();
   /** The first one is in progress. */
-  readonly #jobs: Job[] = [];
+  readonly #jobs: (Job | SeriesJob)[] = [];
+  /** The last command of the job in progress. */
+  #command: Command | null = null;
   #isPrepared = false;
   #applications: Applications = idle;
 
@@ -83,16 +88,15 @@ export class SubtreeSimulation {
 
   /** A life of the operator's process. The jobs and the journal outlive it. */
   async #operate(process: RecipeProcess): Promise<void> {
-    const { world } = this;
     if (!this.#isPrepared) await this.#prepare(process);
     while (this.#jobs.length > 0) {
       await process.sleep(this.#random.below(this.#random.percent(60) ? 50 : 1500));
-      const next = this.#nextRun();
-      if (next === null) continue;
-      const command = new SubtreeCommand(world, next.attempt, this.#folder, next.mode);
-      await command.execute(() => this.#aim(command));
-      const isLeft = command.run.result !== null && this.#folder.readJournal() !== null;
-      demand(!isLeft, 'no journal stays', this.#waiting);
+      const job = this.#jobs[0] as Job | SeriesJob;
+      if (this.#command === null) this.#applications = drawApplications(this.#random);
+      const command = 'target' in job ? this.#nextSeries(job) : this.#nextUndo(job);
+      this.#command = command;
+      if (command === null) this.#jobs.shift();
+      else await command.execute((step) => this.#aim(command, step));
     }
   }
 
@@ -104,29 +108,34 @@ export class SubtreeSimulation {
   }
 
   /** Decides as an operator would. Returns null when a job is over. */
-  #nextRun(): { attempt: Attempt; mode: Run['mode'] } | null {
+  #nextUndo(job: Job): Command | null {
     const { world } = this;
-    const job = this.#jobs[0] as Job;
+    const commandOf = (attempt: Attempt, mode: Run['mode']): Command =>
+      new SubtreeCommand(world, attempt, this.#folder, mode);
     const attempts = world.attempts.filter((attempt) => attempt.job === job);
     const attempt = attempts.at(-1);
+    const last = attempt?.runs.at(-1);
     const journal = this.#folder.readJournal();
+    demand(!last?.result || journal === null, 'no journal stays', this.#waiting);
     if (attempt !== undefined && journal !== null) {
       const isRollBack = journal.progress.isRollingBack || this.#random.percent(35);
-      return { attempt, mode: isRollBack ? 'rollBack' : 'resume' };
+      return commandOf(attempt, isRollBack ? 'rollBack' : 'resume');
     }
-    const last = attempt?.runs.at(-1);
     const isRestored = last !== undefined && last.result !== null && last.mode !== 'rollBack';
-    if (isRestored || attempts.length === attemptsMax) {
-      this.#jobs.shift();
-      return null;
-    }
-    if (attempt === undefined) this.#applications = drawApplications(this.#random);
-    return { attempt: world.beginAttempt(job), mode: 'begin' };
+    if (isRestored || attempts.length === attemptsMax) return null;
+    return commandOf(world.beginAttempt(job), 'begin');
   }
 
-  #aim(command: SubtreeCommand): void {
+  #nextSeries(job: SeriesJob): Command | null {
+    const runs = this.world.seriesRuns.filter((run) => run.job === job);
+    const isOver = runs.at(-1)?.end?.isDone || runs.length === attemptsMax;
+    return isOver ? null : new SeriesCommand(this.world, job);
+  }
+
+  #aim(command: Command, step: Step): void {
     const { world } = this;
     this.#interfere();
+    if (step === 'read') return;
     if (world.isCalm || !this.#random.percent(this.#aimedPercent)) return;
     const [name, fault] = Object.entries(aimedFaults)[this.#random.below(aimedKinds)] ?? [];
     if (fault === undefined) return world.after(this.#random.below(20), () => this.#injectFault());
@@ -144,12 +153,14 @@ export class SubtreeSimulation {
 
   async #write(process: RecipeProcess): Promise<void> {
     const { insidePercent, waitsForPlan } = this.#applications;
-    const attempt = this.world.attempts.at(-1);
-    if (attempt === undefined || attempt.job !== this.#jobs[0]) return;
-    if (waitsForPlan && attempt.runs[0]?.parts === null) return;
-    const { path } = attempt.job;
+    const [job] = this.#jobs;
+    if (job === undefined || this.#command === null) return;
+    if (waitsForPlan && this.#command.isPlanning) return;
+    const target = 'target' in job ? job.target : job.path;
+    const path = this.#random.percent(this.world.truth.get(target) ? 40 : 3) ? target : job.path;
     const outside = this.#random.percent(70) ? path : parentOf(path);
     const root = this.#random.percent(insidePercent) ? path : `${outside}2`;
+    this.#writes.privatePercent = this.#applications.privatePercent;
     await this.#writes.send(process.zk, root, 25);
   }
 
@@ -174,6 +185,8 @@ interface Applications {
   readonly insidePercent: number;
   /** Whether they leave the time alone in which a plan is made, so that fewer are refused. */
   readonly waitsForPlan: boolean;
+  /** See `RandomWrites`. */
+  readonly privatePercent: number;
 }
 
 function drawApplications(random: SeededRandom): Applications {
@@ -181,52 +194,23 @@ function drawApplications(random: SeededRandom): Applications {
     thinkMs: random.percent(40) ? 150 : 1500,
     aimedPercent: random.percent(50) ? 0 : 30,
     insidePercent: random.percent(30) ? 0 : 80,
-    waitsForPlan: random.percent(70),
+    waitsForPlan: random.percent(60),
+    privatePercent: random.percent(50) ? 0 : 70,
   };
 }
 
-const idle: Applications = { thinkMs: 500, aimedPercent: 0, insidePercent: 0, waitsForPlan: true };
-const jobCount = 6;
+const idle: Applications = {
+  thinkMs: 500,
+  aimedPercent: 0,
+  insidePercent: 0,
+  waitsForPlan: true,
+  privatePercent: 0,
+};
+const jobCount = 8;
 /** New plans for one job, after roll-backs and refusals. */
 const attemptsMax = 3;
 /** The longest time for all jobs without faults. */
 const endingTicksMax = 200;
-
-/** Builds a subtree below a new znode `base`, has an accident in it, and draws a command line. */
-async function drawJob(
-  base: string,
-  world: SubtreeWorld,
-  random: SeededRandom,
-  writes: RandomWrites,
-): Promise<Job> {
-  const { zk } = world.operator;
-  const [parent, root] = [`${base}/p`, `${base}/p/app`];
-  for (const path of [base, parent, root, `${root}2`]) await zk.create(path, writes.data());
-  for (let left = 3 + random.below(30); left > 0; left--) await writes.send(zk, root, 70);
-  await zk.setData(base, writes.data());
-  const goodZxid = asZxid(Number(zk.lastZxid));
-  const isDeleted = random.percent(45);
-  for (let left = isDeleted ? random.below(6) : 1 + random.below(25); left > 0; left--)
-    await writes.send(zk, root, 30);
-  const command = random.percent(65) ? 'restore' : 'undo';
-  if (isDeleted) await zk.deleteTree(command === 'restore' && random.percent(30) ? parent : root);
-  await zk.setData(base, writes.data());
-  const isRestore = command === 'restore';
-  return {
-    command,
-    path: root,
-    goodZxid,
-    badZxid: asZxid(Number(zk.lastZxid)),
-    source: await world.leaderFiles(),
-    acl: isRestore && random.percent(50),
-    deleteExtra: isRestore && random.percent(60),
-    curtain: isRestore && random.percent(50),
-    raise: random.percent(90),
-    isSuperuser: random.percent(50),
-    // The lowest value of --max-buffer, and its default.
-    maxBuffer: random.percent(75) ? 1024 : 1_048_575,
-  };
-}
 
 /**
  * Faults for the moments at which a command writes. Random times would seldom meet them. `server`

@@ -14,8 +14,9 @@ import type { Life, RecipeProcess } from '../recipes/world/recipe-process.ts';
 import { RecipeWorld } from '../recipes/world/recipe-world.ts';
 import { subtreeOf } from '../recipes/world/true-znode.ts';
 import { AttemptTruth } from './attempt-truth.ts';
-import type { Attempt, Job } from './job.ts';
+import type { Attempt, Job, SeriesRun } from './job.ts';
 import { checkOutcome } from './outcome-checker.ts';
+import { SeriesChecker } from './series-checker.ts';
 import { aclText, Timeline } from './timeline.ts';
 import { checkWrites } from './write-checker.ts';
 
@@ -23,6 +24,7 @@ import { checkWrites } from './write-checker.ts';
 export class SubtreeWorld extends RecipeWorld {
   readonly history: CommittedHistory = new CommittedHistory();
   readonly attempts: Attempt[] = [];
+  readonly seriesRuns: SeriesRun[] = [];
   readonly operator: RecipeProcess = this.clients[0] as RecipeProcess;
   /** The members in `--server` of the next command. */
   servers: readonly EnsembleMember[] = this.members;
@@ -30,7 +32,9 @@ export class SubtreeWorld extends RecipeWorld {
   constructor(random: SeededRandom, life: Life) {
     // The timeline learns of the deletion of ephemerals only from the list in a closeSession.
     const settings = { ...drawRecipeSettings(random), clients: 3, closeSessionTxnEnabled: true };
-    super(settings, random, life);
+    // A page has up to six names.
+    const limits = { ...settings.limits, childPageBytes: 1 + random.below(30) };
+    super({ ...settings, limits }, random, life);
     this.onApplied = (bytes) => this.history.onApplied(bytes);
     this.onStep = () => this.history.observe(this.members);
   }
@@ -70,6 +74,7 @@ export class SubtreeWorld extends RecipeWorld {
       checkWrites(truth);
       checkOutcome(truth);
     }
+    for (const run of this.seriesRuns) new SeriesChecker(run, timeline).check();
     const left = timeline.paths.find((path) => isProgressPath(path) && timeline.at(path, Infinity));
     demand(left === undefined, 'no progress znode stays', () => `${left} does`);
   }

@@ -1,6 +1,7 @@
 import { isInSubtree } from '@meerkat/protocol';
 import { isProgressPath } from '@meerkat/subtree';
 import { type AttemptTruth, type Field, fields } from './attempt-truth.ts';
+import { isExposed } from './readers.ts';
 import type { Revision } from './timeline.ts';
 
 /** Checks each change that an attempt has made, however it has ended. @throws Violation */
@@ -13,7 +14,9 @@ export function checkWrites(truth: AttemptTruth): void {
     const isInside = isInSubtree(path, job.path) || isAncestor;
     truth.demand(isInside, 'nothing outside the subtree changes', path);
     for (const field of fieldsOf[type]) checkOverwritten(truth, revision, field);
+    truth.demand(!isExposed(truth.timeline, revision), 'no value gets a wider ACL', path);
     if (truth.isNeutral(revision)) continue;
+    if (type === 'create' && job.raise) checkCounter(truth, revision);
     const step = `${truth.isRollBack(revision)} ${type} ${path}`;
     truth.demand(!steps.has(step), 'each step takes effect at most once', path);
     steps.add(step);
@@ -44,6 +47,17 @@ function checkOverwritten(truth: AttemptTruth, revision: Revision, field: Field)
     before?.[field] === expected?.[field] ||
     (field === 'acl' && (truth.isNeutral(revision) || wasOwnAcl(truth, revision)));
   truth.demand(isKnown, 'no write of another client is overwritten', path);
+}
+
+/** Other clients can take a sequence number as soon as a znode is back, also between two parts. */
+function checkCounter(truth: AttemptTruth, revision: Revision): void {
+  const { job, timeline } = truth;
+  const { path, zxid } = revision;
+  const deletion = truth.own.find((own) => own.path === path && own.type === 'delete');
+  const used = truth.isRollBack(revision)
+    ? timeline.counter(path, (deletion?.zxid ?? zxid) - 1)
+    : timeline.counter(path, job.goodZxid, job.badZxid);
+  truth.demand(timeline.counter(path, zxid) >= used, 'no sequence number is given out twice', path);
 }
 
 function wasOwnAcl(truth: AttemptTruth, { path, zxid, before }: Revision): boolean {

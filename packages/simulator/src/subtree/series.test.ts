@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { ZooKeeper } from '@meerkat/client/browser';
+import { openAclUnsafe, utf8 } from '@meerkat/protocol';
+import {
+  ChangedSeriesError,
+  checkSeries,
+  clientLiveTree,
+  type LiveTree,
+  planCopy,
+  planDeletion,
+  planImport,
+  type Series,
+  Written,
+} from '@meerkat/subtree';
+import { runScript } from './run-script.ts';
+
+/** Each znode of the tree takes a plan of its own, which is made again before it is written. */
+function scripted(name: string, body: (zk: ZooKeeper, tree: LiveTree) => Promise<void>): void {
+  test(name, () =>
+    runScript(async ({ operator: { zk } }) => {
+      const limits = { planZnodesMax: 1, keptSeriesBytesMax: 0 };
+      await zk.create('/app', 'old');
+      await body(zk, { ...clientLiveTree(zk, 1_048_575), limits });
+    }),
+  );
+}
+
+async function write(tree: LiveTree, series: Series, afterCheck?: () => Promise<unknown>) {
+  const { preview, apply } = await checkSeries(tree, series, false);
+  assert.deepEqual(preview.conflicts, []);
+  await afterCheck?.();
+  const written = new Written();
+  await apply(written);
+  return written;
+}
+
+const hash = (texts: Iterable<string>): string => [...texts].join();
+const copy: Series = { plan: (tree) => planCopy(tree, '/app', '/copy') };
+const sequential = { mode: 'persistentSequential' } as const;
+const exported = ['/', '/a'].map((path) => ({ path, data: utf8('new'), acl: openAclUnsafe }));
+const confirmedImport: Series = {
+  plan: (tree) => planImport(tree, '/app', exported, { overwrite: true }),
+  hash,
+};
+
+scripted('a long import goes on below a znode that it has overwritten', async (zk, tree) => {
+  assert.equal((await write(tree, confirmedImport)).editCount, 2);
+  assert.equal((await zk.getData('/app/a')).text, 'new');
+});
+
+scripted('a long import stops at a value that is newer than its check', async (zk, tree) => {
+  const writing = write(tree, confirmedImport, () => zk.setData('/app', 'newer'));
+  await assert.rejects(writing, ChangedSeriesError);
+  assert.equal((await zk.getData('/app')).text, 'newer');
+});
+
+scripted('a long copy fails if the last znodes of its preview are gone', async (zk, tree) => {
+  await zk.create('/app/a');
+  const writing = write(tree, { ...copy, hash }, () => zk.delete('/app/a'));
+  await assert.rejects(writing, ChangedSeriesError);
+});
+
+scripted('a copy leaves out an item that is newer than its counter', async (zk, tree) => {
+  await zk.create('/app/n', null, sequential);
+  const children: LiveTree['children'] = async (path, after) => {
+    if (path === '/app' && after === null) {
+      const item = await zk.create('/app/n', null, sequential);
+      await zk.create(`${item}/child`);
+    }
+    return tree.children(path, after);
+  };
+  await write({ ...clientLiveTree(zk, 1_048_575), children }, copy);
+  assert.deepEqual(await zk.getChildren('/copy'), ['n0000000000']);
+  assert.equal(await zk.create('/copy/n', null, sequential), '/copy/n0000000001');
+});
+
+scripted('a copy has a znode whose name only looks like a later item', async (zk, tree) => {
+  await zk.create('/app/log-1700000000');
+  await write(tree, copy);
+  assert.deepEqual(await zk.getChildren('/copy'), ['log-1700000000']);
+});
+
+scripted('a copy keeps the counter of a queue whose first names are no items', async (zk, tree) => {
+  for (const name of ['x'.repeat(40), 'gone']) await zk.create(`/app/${name}`);
+  await zk.delete('/app/gone');
+  await zk.create('/app/n', null, sequential);
+  await write({ ...tree, namesBytesMax: 1 }, copy);
+  assert.ok((await zk.create('/copy/n', null, sequential)) > '/copy/n0000000002');
+});
+
+scripted('a deletion does not count a parent that another client has deleted', async (zk, tree) => {
+  await zk.create('/app/a');
+  const hasty: LiveTree['write'] = async (writes) => {
+    if (writes.length === 1 && writes[0]?.path === '/app') await zk.delete('/app');
+    return tree.write(writes);
+  };
+  const deletion: Series = { plan: (each) => planDeletion(each, '/app', { partWritesMax: 1 }) };
+  assert.equal((await write({ ...tree, write: hasty }, deletion)).editCount, 1);
+});
