@@ -59,6 +59,8 @@ Scenarios (default: throughput):
   crowd-page  writes a summary of these two into docs/internals/performance.md and the READMEs
   busy        speed and closed connections of three saturated members, beside the newest release
   recipes     requests of each recipe, beside Curator
+  tools       walks, copies, deletions, imports, undo and history through each interface, at two sizes;
+              beside zkCli (Linux, GNU time)
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
   zones       writes, locks and missed writes of members that are 1 and 10 ms apart and have network
               disks, beside Java; writes its figures (Linux)
@@ -81,14 +83,15 @@ Options:
   --rows <a,b>         of failures, such as kill, leader-dead or leader-dead-6: see
                        docs/internals/benchmarks.md; of recipes, such as Mutex;
                        of zones: plain, observer, secure, one, many, lock, missed (all);
-                       of crowd: reads, large, list, follower, leader, restart (all)
+                       of crowd: reads, large, list, follower, leader, restart (all);
+                       of tools: a row or an interface, such as deleteall or http (all)
   --participants <a,b> of recipes, and the instances of pick (10,100,1000)
   --systems <a,b>      of failures: meerkat, release, java, etcd (all but etcd);
                        of secure: meerkat, java, etcd, plain, floor (all);
                        of zones: java, meerkat, early (all);
                        of crowd and crowd-idle: meerkat, release, java (meerkat, java)
   --results <directory> where failures and crowd save their results (.build/failures, .build/crowd)
-  --sizes <a,b>        sessions of crowd (1000,10000) and crowd-idle (50000)
+  --sizes <a,b>        sessions of crowd (1000,10000) and crowd-idle (50000); znodes of tools (100000,1000000)
   --transports <a,b>   of crowd: plain, tls (both; crowd-idle: plain)
   --limits <a,b>       of crowd: the cores that each member may use; 0 for no limit (0,0.25)
   --parallel <n>       trials of failures at a time (four for each core)
@@ -175,6 +178,7 @@ async function runScenarios(names) {
   const { tlsChains } = await import('./tls/tls-chains.mjs');
   const { clientSpeed, pickSpeed } = await import('./client/client.mjs');
   const { recipeRequests } = await import('./recipes/requests.mjs');
+  const { tools } = await import('./tools/tools.mjs');
   const { watches } = await import('./watches/watches.mjs');
   const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
   const chosen = names.flatMap((name) => (name === 'tls' ? Object.keys(tls) : name));
@@ -201,6 +205,7 @@ async function runScenarios(names) {
     ...crowdScenarios,
     busy,
     recipes: recipeRequests,
+    tools,
     linearizable,
     secure,
     zones,
