@@ -15,6 +15,9 @@ import { readRaiseHeader } from './records/generated.ts';
  */
 export const raiseType = 0x4d01;
 
+/** The child that Meerkat's tools create and delete in one transaction, to advance a counter. */
+export const temporaryChildName = '.meerkat-raise';
+
 /**
  * Returns the code of an operation in a multi, and skips its `RaiseHeader` if it has one.
  *

@@ -17,8 +17,17 @@ import {
   readAcl,
   type ZooKeeper,
 } from '@meerkat/client';
-import { checkSeries, clientLiveTree, planCopy, planDeletion, Written } from '@meerkat/subtree';
+import {
+  checkSeries,
+  clientLiveTree,
+  type LiveTree,
+  planCopy,
+  planDeletion,
+  planMove,
+  Written,
+} from '@meerkat/subtree';
 import { hash } from '#packages/server/dist/admin/writes/plan-digest.js';
+import { findProgressPlace } from '#packages/subtree/dist/apply/progress-znode.js';
 import { until } from '../../harness/until.ts';
 import { type AdminServer, startAdminServer } from '../../support/admin/admin-servers.ts';
 import { ApiUser, accepted, aclFor, refused } from '../../support/admin/api-user.ts';
@@ -84,6 +93,67 @@ describe('a change of a subtree does what its preview said', () => {
       transfer(`/move?from=/calm&to=/moved&digest=${digest}`),
     );
     assert.deepEqual([applied, await zk.exists('/calm')], [true, null]);
+  });
+
+  test('the data of a parent may change after the preview of a deletion below it', async () => {
+    await createChildren('/busy', 1);
+    const { digest } = await accepted<DeletePreview>(api.delete('/busy/1000000?dryRun'));
+    await zk.setData('/busy', 'newer');
+    assert.deepEqual(await accepted(api.delete(`/busy/1000000?digest=${digest}`)), { deleted: 1 });
+  });
+
+  test('a long import is not stopped by its own write to the root', async () => {
+    await zk.create('/refill', 'old');
+    const lines = Array.from({ length: 70_000 }, (_, at) => `{"path":"/${at}"}\n`);
+    const text = `{"path":"/","data":"new"}\n${lines.join('')}`;
+    const report = await accepted<ImportReport>(api.import('path=/refill&overwrite', text));
+    assert.deepEqual([report.applied, await zk.getAllChildrenNumber('/refill')], [true, 70_000]);
+  });
+
+  test('deleteall goes on when other clients delete some of its znodes', async () => {
+    await createChildren('/eaten', 2500);
+    const plan = (tree: LiveTree) => planDeletion(tree, '/eaten', { isUnconditional: true });
+    const { apply } = await checkSeries(clientLiveTree(zk, 1_048_575), { plan }, false);
+    for (const name of [1_000_000, 1_001_500, 1_001_501]) await zk.delete(`/eaten/${name}`);
+    const written = new Written();
+    await apply(written);
+    assert.deepEqual([written.editCount, await zk.exists('/eaten')], [2498, null]);
+  });
+
+  test('a confined user moves a read-only znode with its numbers, and a rule is a conflict', async () => {
+    await zk.create('/bobs');
+    await zk.create('/shown');
+    const rule = { kind: 'confine', client: 'digest:bob', write: ['/bobs'], read: ['/shown'] };
+    await accepted(api.send('POST', '/rules', { json: rule }));
+    await using bob = await connect(admin.server.connectString, {
+      auth: [{ scheme: 'digest', auth: 'bob:b' }],
+    });
+    await bob.create('/bobs/a');
+    await bob.create('/bobs/a/fixed');
+    await bob.delete(await bob.create('/bobs/a/gone'));
+    await bob.setData('/bobs/a/fixed', 'v1');
+    await bob.setAcl('/bobs/a/fixed', readAcl);
+    const tree = clientLiveTree(bob, 1_048_575);
+    const move = await checkSeries(
+      tree,
+      { plan: (own) => planMove(own, '/bobs/a', '/bobs/b') },
+      true,
+    );
+    assert.deepEqual([move.preview.conflicts, move.preview.isExact], [[], true]);
+    await move.apply(new Written());
+    const stats = [await bob.exists('/bobs/b'), await bob.exists('/bobs/b/fixed')];
+    assert.deepEqual([stats[0]?.cversion, stats[1]?.version], [3, 1]);
+    const copy = await checkSeries(
+      tree,
+      { plan: (own) => planCopy(own, '/bobs/b', '/shown/b') },
+      true,
+    );
+    assert.match(copy.preview.conflicts[0]?.reason ?? '', /by a rule/);
+    assert.match(
+      (await findProgressPlace(tree, 1n, [{ type: 'set', path: '/bobs/b', from: null, to: null }]))
+        ?.path ?? '',
+      /^\/bobs\/\./,
+    );
   });
 
   test('an import stops for a znode that its preview has found unchanged, and for another file', async () => {
@@ -162,7 +232,7 @@ describe('a change of a subtree does what its preview said', () => {
   test('a series that is too long to be kept stops at a change, and keeps that znode', async () => {
     await createChildren('/long', 80_000);
     const series = {
-      plan: (tree: Parameters<typeof planDeletion>[0]) => planDeletion(tree, '/long'),
+      plan: (tree: LiveTree) => planDeletion(tree, '/long'),
       hash,
     };
     const { apply } = await checkSeries(clientLiveTree(zk, 1_048_575), series, false);

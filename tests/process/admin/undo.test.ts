@@ -315,6 +315,10 @@ test('a server for development needs no sign-in, as far back as nothing was secr
   await createTree(zk, '/app', 3);
   await zk.deleteTree('/app');
   assert.match(await meerkat.output('undo /app --apply'), /created 4 znodes/);
+  // The move raises the counter of /app/0 with a temporary child.
+  await zk.delete(await zk.create('/app/0/lock'));
+  await meerkat.output(`shell -server ${server.connectString} mv /app/0 /moved`);
+  assert.match(await meerkat.output('undo /app/0 --apply'), /created 1 znode, deleted 1 znode/);
 
   await zk.create('/secret', 'password', { acl: aclFor('ann:a') });
   assert.match(await meerkat.refusal('history /app'), /Only a superuser/);

@@ -66,7 +66,7 @@ function journalOf(plan: CheckedPlan): Journal {
   return journal;
 }
 
-const place = (await findProgressPlace(tree, zk.sessionId)) ?? assert.fail();
+const place = (await findProgressPlace(tree, zk.sessionId, [])) ?? assert.fail();
 
 async function write(plan: CheckedPlan, journal: Journal | null, lossy = tree): Promise<void> {
   const send = journal ? await recordingSender(lossy, journal, place) : undefined;

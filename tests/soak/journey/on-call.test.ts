@@ -61,7 +61,8 @@ async function stopClient(journey: Journey): Promise<void> {
   assert.doesNotMatch(await journey.run(operator, 'meerkat rules'), /CN=orders/);
   assert.match(await journey.follow(operator, heading, 3), /LARGEST SUBTREE.*\n\/\S* +\d/);
   await journey.run(operator, 'meerkat shell create -p /orders/leaked/1');
-  assert.match(await journey.follow(operator, heading, 4), /"deleted":2/);
+  await journey.follow(operator, heading, 4);
+  assert.doesNotMatch(await journey.run(operator, 'meerkat shell --bare ls /orders'), /leaked/);
 }
 
 async function repair(journey: Journey): Promise<void> {

@@ -1,2 +1,3 @@
-/** The data of znodes in JSON. Does not load the schemas. */
+/** The data of znodes in JSON, and the limits. Does not load the schemas. */
+export { apiLimits } from '../base/limits.ts';
 export { decodeData, encodeData } from './data-encoding.ts';

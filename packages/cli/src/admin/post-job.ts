@@ -10,12 +10,14 @@ import type { AdminClient } from './admin-client.ts';
 /**
  * Sends a long POST, and shows its progress at a terminal. Ctrl-C cancels it on the server, whose
  * answer then tells what it has written. A second Ctrl-C ends the process.
+ *
+ * @param content without `apply` it asks for a preview, which fails after Ctrl-C in any case
  */
 export async function postJob<Schema extends TSchema>(
   client: AdminClient,
   path: string,
   schema: Schema,
-  content: object,
+  content: { readonly apply?: boolean },
 ): Promise<Static<Schema>> {
   const id = randomUUID();
   const show = terminalProgress();
@@ -36,7 +38,9 @@ export async function postJob<Schema extends TSchema>(
   const timer = setInterval(() => void poll(), cliLimits.jobPollMs);
   process.once('SIGINT', cancel);
   try {
-    return await client.post(path, schema, content, id);
+    const answer = await client.post(path, schema, content, id);
+    if (isCancelled && !content.apply) throw new Error('Interrupted. Nothing is written.');
+    return answer;
   } finally {
     isRunning = false;
     process.off('SIGINT', cancel);

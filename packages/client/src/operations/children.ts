@@ -1,9 +1,10 @@
 import {
-  beforeAllChildren,
   childPageMarker,
   childPath,
   type JuteReader,
   OpCode,
+  type PageRange,
+  wholeList,
 } from '@meerkat/protocol';
 import { badArgument } from '../base/arguments.ts';
 import { toClientPath } from '../base/paths.ts';
@@ -24,10 +25,10 @@ export interface ChildrenPage extends ChildrenAndStat {
   readonly next: ChildCursor | null;
 }
 
-/** The last child of a page. */
-export interface ChildCursor {
+/** The place in a list at which a page has ended. */
+export interface ChildCursor extends PageRange {
+  /** Of its last child. */
   readonly name: string;
-  readonly czxid: number;
 }
 
 export const getChildren: Operation<WatchFlag, string[]> = {
@@ -57,23 +58,26 @@ export const getChildrenPage: Operation<ChildCursor | null, ChildrenPage> = {
   action: 'get the children of',
   isRead: true,
   validate(after, path) {
-    if (after === null || (typeof after.name === 'string' && Number.isSafeInteger(after.czxid)))
-      return;
+    if (after === null) return;
+    const { name, afterCzxid, endCzxid } = after;
+    if (typeof name === 'string' && [afterCzxid, endCzxid].every(Number.isSafeInteger)) return;
     const expected = 'the field next of the page before';
     throw badArgument(`get the children of ${path}`, 'after', after, expected, path);
   },
   encode(writer, serverPath, after) {
     encodePathAndWatch(writer, serverPath, false);
     writer.writeInt(childPageMarker);
-    writer.writeLongFromDouble(after?.czxid ?? beforeAllChildren);
+    writer.writeLongFromDouble((after ?? wholeList).afterCzxid);
+    writer.writeLongFromDouble((after ?? wholeList).endCzxid);
     writer.writeString(after === null ? '' : childPath(serverPath, after.name));
   },
   decode(reader) {
     const children = decodeStrings(reader);
     const stat = readStat(reader);
     const name = reader.remaining > 0 ? children.at(-1) : undefined;
-    const next = name === undefined ? null : { name, czxid: reader.readLongAsDouble() };
-    return { children, stat, next };
+    if (name === undefined) return { children, stat, next: null };
+    const [afterCzxid, endCzxid] = [reader.readLongAsDouble(), reader.readLongAsDouble()];
+    return { children, stat, next: { name, afterCzxid, endCzxid } };
   },
 };
 

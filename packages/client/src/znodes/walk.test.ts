@@ -88,7 +88,7 @@ test('walk() gives no value the ACL that its znode had before', async () => {
 });
 
 for (const perTransaction of [1, 50]) {
-  test(`pages have each lasting child once, if ${perTransaction} share a transaction and others are deleted`, async () => {
+  test(`pages have each lasting child once, if ${perTransaction} share a transaction and others are replaced`, async () => {
     const [server, zk] = await serverAndClient();
     const names = await server.run(createWide(zk, 700, perTransaction));
     const listed: string[] = [];
@@ -98,7 +98,8 @@ for (const perTransaction of [1, 50]) {
       listed.push(...page.children);
       after = page.next;
       // The cursor names this child.
-      if (pages++ % 2 === 0) await server.run(zk.delete(`/wide/${listed.at(-1)}`));
+      const last = `/wide/${listed.at(-1)}`;
+      if (pages++ % 2 === 0) await server.run(zk.delete(last).then(() => zk.create(last)));
     } while (after !== null);
     assert.ok(pages > 3, `${pages} pages`);
     assert.deepEqual(listed, names);
@@ -115,8 +116,9 @@ test('a walk has the order of a recursion, whatever its batches and runs are', a
   const source: WalkSource<{ childCount: number }> = {
     read: async (some) => some.slice(0, 77).map((path) => ({ childCount: namesOf(path).length })),
     async children(path, after) {
-      const [start, all] = [after?.czxid ?? 0, namesOf(path)];
-      const next = start + 300 < all.length ? { name: '', czxid: start + 300 } : null;
+      const [start, all] = [after?.afterCzxid ?? 0, namesOf(path)];
+      const next =
+        start + 300 < all.length ? { name: '', afterCzxid: start + 300, endCzxid: 0 } : null;
       return { children: all.slice(start, start + 300), next };
     },
   };

@@ -100,9 +100,7 @@ export async function readNames(
     for (const name of page.children) bytes += walkLimits.nameOverheadBytes + name.length;
     next = page.next;
   } while (next !== null && bytes < bytesMax);
-  // A child that is created again meanwhile is in two pages.
-  const children = pages.flat().sort();
-  return { children: children.filter((name, at) => at === 0 || name !== children[at - 1]), next };
+  return { children: pages.flat().sort(), next };
 }
 
 /** The children of one parent, and how far they are read. */

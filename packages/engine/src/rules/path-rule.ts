@@ -8,6 +8,7 @@ import {
   type JuteReader,
   OpCode,
   skipKeeperFields,
+  skipRaiseHeader,
 } from '@meerkat/protocol';
 import { skipAclVector } from '../access/acl-wire.ts';
 
@@ -53,10 +54,11 @@ export function allowsWrite(rule: PathRule, type: OpCode, reader: JuteReader): b
   try {
     if (type !== OpCode.multi) return allowsOperation(rule, type, reader);
     for (;;) {
-      const part = reader.readInt() as OpCode;
+      const named = reader.readInt();
       const isDone = reader.readBoolean();
       reader.readInt();
       if (isDone) return true;
+      const part = skipRaiseHeader(reader, named);
       // No leader accepts it in a multi, and its record is not read to its end.
       if (part === OpCode.setACL || !allowsOperation(rule, part, reader)) return false;
     }

@@ -178,7 +178,7 @@ export class AdminServer {
     void thread.listening.then(([result]) => {
       const [port] = this.#ports;
       if (port?.kind === 'admin' && result && 'port' in result)
-        local?.publish(urlOf({ ...port, port: result.port }));
+        local?.publish(urlOf({ ...port, port: result.port }), port.host);
     });
     void thread.ended.then((reason) => {
       this.#thread = null;

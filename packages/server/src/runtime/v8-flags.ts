@@ -37,6 +37,11 @@ export function raiseHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=300');
 }
 
+/** Lets the heap of a command that streams only double between full collections. */
+export function lowerHeapGrowth(): void {
+  setFlagsFromString('--heap-growing-percent=100');
+}
+
 let collect: ((options?: { type: 'minor' }) => void) | undefined;
 
 /** Lets `collectGarbage` and `prepareTrim` work, also in the threads that start afterwards. */

@@ -34,13 +34,26 @@ export async function visitSubtree(
   client: ShellClient,
   root: string,
   options: WatchOptions,
-  visit: (paths: readonly string[]) => Promise<void> | void,
+  visit: Visitor,
 ): Promise<void> {
   await client.getData(root, options);
   await visit([root]);
+  await visitBelow(client, root, options, visit);
+}
+
+async function visitBelow(
+  client: ShellClient,
+  root: string,
+  given: WatchOptions,
+  visit: Visitor,
+): Promise<void> {
+  const { signal, ...options } = given;
   // Like zkCli, it lists every znode. That checks the permission, and sets the watch.
   const source: WalkSource<{ childCount: number }> = {
-    read: async (paths) => paths.map(() => anyParent),
+    async read(paths) {
+      signal?.throwIfAborted();
+      return paths.map(() => anyParent);
+    },
     children: (path, after) =>
       (after
         ? client.getChildrenPage(path, after, options)
@@ -49,7 +62,10 @@ export async function visitSubtree(
   };
   for await (const visits of walkTree(source, root)) {
     for (const { path, znode, names } of visits) {
-      if (znode === 'unreadable') throw new NoAuthError({ action: 'get the children of', path });
+      if (znode === 'unreadable' && path === root)
+        throw new NoAuthError({ action: 'get the children of', path });
+      // The walk reads ahead, and `visit` may have opened the znode since.
+      if (znode === 'unreadable') await visitBelow(client, path, given, visit);
       for (let at = 0; at < names.length; at += linesMax)
         await visit(names.slice(at, at + linesMax).map((name) => childPath(path, name)));
     }
@@ -61,6 +77,8 @@ async function firstPage(client: ShellClient, path: string, options: WatchOption
   if (options.watch === undefined) return client.getChildrenPage(path, null, options);
   return { ...(await client.getChildrenWithStat(path, options)), next: null };
 }
+
+type Visitor = (paths: readonly string[]) => Promise<void> | void;
 
 const anyParent = { childCount: 1 };
 const linesMax = 1000;

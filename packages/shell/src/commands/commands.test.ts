@@ -158,6 +158,15 @@ test('deleteall deletes in batches and reports a failed one', async (t) => {
   assert.equal(err, 'Failed to delete some node(s) in the subtree!\n');
 });
 
+test('setAcl -R opens a subtree that only its administrator could change', async () => {
+  const script = await ShellScript.start();
+  const paths = ['/x', '/x/a', '/x/a/c', '/x/b', '/x/b/c', '/x/b/c/d'];
+  await script.run(...paths.map((path) => `create ${path}`));
+  await script.run(...paths.slice(1).map((path) => `setAcl ${path} world:anyone:a`));
+  assert.equal((await script.run('setAcl -R /x world:anyone:cdrwa')).err, '');
+  assert.deepEqual((await script.run('ls -R /x')).out.trim().split('\n').sort(), paths);
+});
+
 test('addWatch and removewatches pass their options to the client', async (t) => {
   const script = await ShellScript.start();
   const added = t.mock.method(script.client, 'addWatch').mock;

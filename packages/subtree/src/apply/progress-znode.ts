@@ -4,13 +4,18 @@
  */
 import {
   type Acl,
+  anyoneIdUnsafe,
   childPath,
   creatorAllAcl,
   ErrorCode,
   errorName,
+  isInSubtree,
   openAclUnsafe,
+  Perms,
+  parentOf,
 } from '@meerkat/protocol';
 import { PlanError } from '../base/plan-error.ts';
+import type { Edit } from '../plan/edit.ts';
 import { tryWrites } from '../tree/abilities.ts';
 import { type LiveTree, type LiveZnode, persistent, type Write } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
@@ -23,25 +28,44 @@ export interface ProgressPlace {
 
 /** Whether a path is that of a progress znode. */
 export function isProgressPath(path: string): boolean {
-  return /^(\/zookeeper)?\/\.meerkat-progress-[\da-f]+$/.test(path);
+  return /\/\.meerkat-progress-[\da-f]+$/.test(path);
 }
 
 /**
- * Returns the first place that a session may use; null if there is none. Applications do not list
- * `/zookeeper`. Other users cannot write the znode of a session that has signed in.
+ * Returns the first place that a session may use; undefined if there is none. Applications do not
+ * list `/zookeeper`. A confined user gets the highest parent of its edits that it may change.
  */
 export async function findProgressPlace(
   tree: LiveTree,
-  sessionId: bigint,
-): Promise<ProgressPlace | null> {
-  const name = `.meerkat-progress-${BigInt.asUintN(64, sessionId).toString(16)}`;
-  for (const parent of ['/zookeeper', '/']) {
-    for (const acl of [creatorAllAcl, openAclUnsafe]) {
+  id: bigint,
+  edits: readonly Edit[],
+): Promise<ProgressPlace | undefined> {
+  const name = `.meerkat-progress-${BigInt.asUintN(64, id).toString(16)}`;
+  // Other users cannot write the znode of a session that has signed in. Only its path can be
+  // secret.
+  const [open, hidden] = [
+    [...creatorAllAcl, { perms: Perms.read, id: anyoneIdUnsafe }],
+    creatorAllAcl,
+  ];
+  for (const parent of ['/zookeeper', ...lastingParents(edits)]) {
+    for (const acl of [parent === '/' || parent === '/zookeeper' ? open : hidden, openAclUnsafe]) {
       const place = { path: childPath(parent, name), acl };
       if ((await tryWrites(tree, [createOf(place), deleteOf(place)])) === null) return place;
     }
   }
-  return null;
+  return undefined;
+}
+
+/** Returns the znodes above all edits that no edit creates or deletes, from the top. */
+function lastingParents(edits: readonly Edit[]): string[] {
+  let parent = edits[0]?.path ?? '/';
+  for (const { type, path } of edits) {
+    const kept = type === 'create' || type === 'delete' ? parentOf(path) : path;
+    while (!isInSubtree(kept, parent)) parent = parentOf(parent);
+  }
+  const parents = [parent];
+  for (; parent !== '/'; parent = parentOf(parent)) parents.unshift(parentOf(parent));
+  return parents;
 }
 
 /** Returns the progress znode. Creates it if it is missing. */

@@ -64,10 +64,12 @@ export async function beginRun(run: PlanRun, unchecked: EditPlan): Promise<RunRe
     `\`${run.historyCommand(unchecked.conflicts[0]?.path ?? '/')}\` shows the later changes. Undo them first, or limit the plan with --path.`,
   );
   const plan = await check(run, unchecked);
-  const place = plan.schedule.parts.length > 1 ? await requireProgressPlace(run, plan) : undefined;
+  const hasParts = plan.schedule.parts.length > 1;
+  if (hasParts) refuse(run.conflictLines(irreversibleDeletes(plan)), permissionAdvice);
   run.show(plan);
   if (!options.apply) return { plan, zxids: [] };
-  const journal = place && folder.beginJournal(plan);
+  const place = hasParts ? await findProgressPlace(tree, run.id, plan.edits) : undefined;
+  const journal = hasParts ? folder.beginJournal(plan) : undefined;
   const session = await run.beginWriting();
   journal?.save({ ...journal.progress, session, place });
   const written = new Written();
@@ -97,7 +99,8 @@ export async function finishRun(run: PlanRun, journal: Journal): Promise<RunResu
   if (options.apply) await endLastSession(run, journal);
   const rest = await (options.rollBack ? planRollBack : planResume)(tree, journal);
   const plan = await check(run, rest);
-  const place = journal.progress.place ?? (await findProgressPlace(tree, run.id)) ?? undefined;
+  const place =
+    journal.progress.place ?? (await findProgressPlace(tree, run.id, journal.plan.edits));
   run.show(plan);
   if (!options.apply) return { plan, zxids: [] };
   journal.save({ ...rest.progress, session: await run.beginWriting(), place });
@@ -128,19 +131,11 @@ async function writeRecorded(
   if (place) await removeProgressZnode(tree, place);
 }
 
-/** @throws PlanError unless a plan of several parts could be resumed and rolled back */
-async function requireProgressPlace(run: PlanRun, { edits }: CheckedPlan): Promise<ProgressPlace> {
-  const place = await findProgressPlace(run.tree, run.id);
-  const obstacles = edits
+function irreversibleDeletes({ edits }: EditPlan): EditConflict[] {
+  const reason = 'needs the permission ADMIN, to save its ACL for a roll-back';
+  return edits
     .filter((edit) => edit.type === 'delete' && edit.content.acl.some(isMasked))
-    .map(({ path }) => ({
-      path,
-      reason: 'needs the permission ADMIN, to save its ACL for a roll-back',
-    }));
-  const reason = 'or / needs the permissions CREATE and DELETE, to record the progress';
-  if (place === null) obstacles.push({ path: '/zookeeper', reason });
-  refuse(run.conflictLines(obstacles), permissionAdvice);
-  return place as ProgressPlace;
+    .map(({ path }) => ({ path, reason }));
 }
 
 /** @throws PlanError if there is a reason not to write a plan */

@@ -4,6 +4,7 @@ import { PlanError } from '../base/plan-error.ts';
 import type { ScheduledPlan } from '../check/check-plan.ts';
 import type { Part } from '../check/parts.ts';
 import type { LiveTree, Refusal, Write } from '../tree/live-tree.ts';
+import { Present } from '../tree/present.ts';
 import { Expectations, findUnexpected } from './expectations.ts';
 
 /** What a run has written so far. */
@@ -38,7 +39,7 @@ export async function writeParts(
     let writes = plan.isUnconditional ? part.writes : expectations.addTo(part);
     const index = plan.isExact ? -1 : await findUnexpected(tree, writes);
     if (index !== -1) throw new RefusedPartError({ code: ErrorCode.badVersion, index }, writes);
-    let { editCount } = part;
+    let goneCount = 0;
     while (writes.length > 0) {
       written.isUnanswered = true;
       const outcome = await send(writes, part);
@@ -48,12 +49,14 @@ export async function writeParts(
         expectations.onWritten(writes, outcome.zxid);
         break;
       }
-      const isContainerGone = written.zxids.length > 0 && isGoneParent(plan, outcome, writes);
-      if (!isContainerGone) throw new RefusedPartError(outcome, writes);
-      writes = writes.toSpliced(outcome.index as number, 1);
-      editCount--;
+      // A plan that can be rolled back has to know who has deleted a znode, and stops.
+      const mayGoOn = outcome.code === ErrorCode.noNode && plan.partWritesMax !== undefined;
+      const rest = mayGoOn ? await withoutGone(tree, plan, writes) : writes;
+      if (rest.length === writes.length) throw new RefusedPartError(outcome, writes);
+      goneCount += writes.length - rest.length;
+      writes = rest;
     }
-    written.editCount += editCount;
+    written.editCount += part.editCount - goneCount;
     unreported = part.editCount;
   }
 }
@@ -81,18 +84,24 @@ export class RefusedPartError extends PlanError {
 }
 
 /**
- * Whether a deletion has missed a parent whose children earlier parts have deleted. Servers delete
- * empty containers themselves. A plan that can be rolled back has to know who did, and stops.
+ * Returns writes without the deletions that are done. Servers delete emptied containers themselves,
+ * and an unconditional deletion does not mind what other clients delete.
  */
-function isGoneParent(
+async function withoutGone(
+  tree: LiveTree,
   plan: ScheduledPlan,
-  { code, index }: Refusal,
   writes: readonly Write[],
-): boolean {
-  const write = writes[index ?? -1];
-  if (code !== ErrorCode.noNode || write?.op !== 'delete' || plan.partWritesMax === undefined)
-    return false;
-  return (plan.present.get(write.path)?.childCount ?? 0) > 0;
+): Promise<readonly Write[]> {
+  const paths = writes
+    .filter(
+      ({ op, path }) =>
+        op === 'delete' && (plan.isUnconditional || plan.present.get(path)?.childCount),
+    )
+    .map(({ path }) => path);
+  const present = await Present.synced({ ...tree, observer: undefined });
+  const unreadable = await present.tryToRead(paths, false);
+  const gone = new Set(paths.filter((path) => !present.znodes.has(path) && !unreadable.has(path)));
+  return writes.filter(({ op, path }) => op !== 'delete' || !gone.has(path));
 }
 
 const changeCodes: ReadonlySet<ErrorCode> = new Set([

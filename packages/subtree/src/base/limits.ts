@@ -21,8 +21,6 @@ export const subtreeLimits = {
   trialsMax: 64,
   /** Number of further writes with which a plan advances numbers that it cannot `raise`. */
   stepsMax: 100_000,
-  /** Edits of each type, and conflicts, that a preview lists. The others are only counted. */
-  listedPathsMax: 100,
   /** Characters outside of strings in a line of an export. Each can become an object. */
   lineStructureMax: 262_144,
 } as const;

@@ -45,7 +45,10 @@ export async function checkPlan(
 export async function schedulePlan(tree: LiveTree, plan: EditPlan): Promise<ScheduledPlan> {
   const hasConditions = !plan.isUnconditional && plan.edits.some(({ type }) => type !== 'create');
   const isPlain = !hasConditions && plan.minimums.size === 0;
-  const { isExact, raises } = isPlain ? needless : await abilitiesOf(tree);
+  const [path = '/'] = plan.minimums.keys();
+  const { isExact, raises } = isPlain
+    ? needless
+    : await abilitiesOf(tree, plan.edits.at(-1)?.path ?? path);
   const schedule = new Schedule(plan, raises, tree);
   return { ...plan, schedule, isExact: isExact || !hasConditions };
 }

@@ -1,4 +1,4 @@
-import { childPath, Perms, parentOf } from '@meerkat/protocol';
+import { childPath, Perms, parentOf, temporaryChildName } from '@meerkat/protocol';
 import type { EditPlan } from '../plan/edit-plan.ts';
 import type { Abilities } from '../tree/abilities.ts';
 import type { Content, Write } from '../tree/live-tree.ts';
@@ -79,7 +79,7 @@ export class Counters {
 }
 
 function temporaryChild(parent: string, raiseTo?: number): Write[] {
-  const path = childPath(parent, '.meerkat-raise');
+  const path = childPath(parent, temporaryChildName);
   return [
     { op: 'create', path, ...temporaryContent, ...(raiseTo !== undefined && { raiseTo }) },
     { op: 'delete', path, version: 0 },

@@ -1,4 +1,4 @@
-import { subtreeLimits } from '../base/limits.ts';
+import { apiLimits } from '@meerkat/api/transfer';
 import type { Edit } from '../plan/edit.ts';
 import type { EditConflict, EditPlan, PlanNote } from '../plan/edit-plan.ts';
 
@@ -29,7 +29,7 @@ export class Preview {
       this.counts[type]++;
       if (type === 'delete') this.deletedBytes += present.get(path)?.dataBytes ?? 0;
       const paths = this.paths[type];
-      const isFull = paths.length === subtreeLimits.listedPathsMax;
+      const isFull = paths.length === apiLimits.listedPathsMax;
       if (isFull && path > (paths.at(-1) as string)) continue;
       paths.splice(paths.findLastIndex((other) => other < path) + 1, 0, path);
       if (isFull) paths.pop();
@@ -40,8 +40,6 @@ export class Preview {
 
   refuse(conflicts: readonly EditConflict[]): void {
     this.conflictCount += conflicts.length;
-    this.conflicts.push(
-      ...conflicts.slice(0, subtreeLimits.listedPathsMax - this.conflicts.length),
-    );
+    this.conflicts.push(...conflicts.slice(0, apiLimits.listedPathsMax - this.conflicts.length));
   }
 }

@@ -28,6 +28,8 @@ export class Rehearsal {
     const earlyAcls = new Map<string, readonly Acl[]>();
     for (const { writes, lastEdit } of parts) {
       for (const write of writes) {
+        // The ability to raise is all that this needs.
+        if (write.op === 'setData' && write.raiseTo !== undefined) continue;
         const guard = guardOf(write);
         const [planned, early] = [plannedAcl(guard), earlyAcls.get(guard)];
         const own = 'acl' in write ? write.acl : plan.present.get(write.path)?.acl;
@@ -63,8 +65,13 @@ export class Rehearsal {
     const outcome = await (writes[0]?.op === 'setAcl'
       ? this.#tree.write(writes)
       : tryWrites(this.#tree, writes));
+    if (outcome === null || !('code' in outcome)) return [];
+    if (outcome.index === null && outcome.code === ErrorCode.noAuth)
+      return [
+        { path: write.path, reason: 'is closed to this client by a rule', code: outcome.code },
+      ];
     // The failure of a stand-in is reported by the trial of the znode that it stands for.
-    if (outcome === null || !('code' in outcome) || outcome.index !== writes.length - 1) return [];
+    if (outcome.index !== writes.length - 1) return [];
     const reason = reasonOf(outcome.code, write);
     return reason === null ? [] : [{ path: write.path, reason, code: outcome.code }];
   }

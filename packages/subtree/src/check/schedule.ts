@@ -138,7 +138,10 @@ export class Schedule {
     // Only a setData has a version. The data is sent once, or a large value would not fit.
     return [
       { op: 'create', path, data: null, acl, kind, ttlMs },
-      ...this.#setData(path, data, version, minimum, this.#raises !== 'none'),
+      // A raise also writes a znode whose ACL has no WRITE.
+      ...(this.#raises === 'none'
+        ? this.#setData(path, data, version, minimum, false)
+        : [{ op: 'setData', path, data, version, raiseTo: minimum } as const]),
     ];
   }
 

@@ -86,8 +86,12 @@ export class Placement {
 
   /** Reads the znodes and their parents, except for those below a znode that is to be created. */
   async #read(present: Present, znodes: readonly PlacedZnode[]): Promise<Set<string>> {
-    const listed = new Set(znodes.map(({ path }) => path));
-    const paths = [...listed].filter((path) => !this.#planned.has(parentOf(path)));
+    const [listed, belowNew] = [new Set<string>(), new Set<string>()];
+    for (const { path } of znodes) {
+      const parent = parentOf(path);
+      (this.#planned.has(parent) || belowNew.has(parent) ? belowNew : listed).add(path);
+    }
+    const paths = [...listed];
     // The tops come first, so that nothing is read below those that are missing.
     const tops = paths.filter((path) => path === '/' || !listed.has(parentOf(path)));
     const above = tops.map(parentOf).filter((path) => !listed.has(path));
@@ -104,12 +108,8 @@ export class Placement {
     unreadable: ReadonlySet<string>,
   ): Edit | EditConflict | null {
     const { path, data, acl, kind, ttlMs } = znode;
-    const conflict = (name: keyof typeof reasons): EditConflict => ({
-      path,
-      name,
-      reason: reasons[name],
-    });
-    if (this.#tree.chroot === '' && isInSubtree(path, '/zookeeper')) return conflict('reserved');
+    if (this.#tree.chroot === '' && isInSubtree(path, '/zookeeper'))
+      return conflictOf(path, 'reserved');
     const existing = present.get(path);
     if (existing === undefined && !unreadable.has(path)) {
       const parent = parentOf(path);
@@ -117,22 +117,26 @@ export class Placement {
         this.#planned.has(parent) ||
         unreadable.has(parent) ||
         present.get(parent)?.isEphemeral === false;
-      if (!hasParent) return conflict('noParent');
-      if (acl.some(isMasked)) return conflict('maskedAcl');
+      if (!hasParent) return conflictOf(path, 'noParent');
+      if (acl.some(isMasked)) return conflictOf(path, 'maskedAcl');
       return { type: 'create', path, content: { data, acl, kind, ttlMs } };
     }
     if (this.#options.mustBeNew) return { path, reason: existsReason, code: ErrorCode.nodeExists };
-    if (existing?.data === undefined) return conflict('unreadable');
-    if (existing.isEphemeral) return conflict('ephemeral');
+    if (existing?.data === undefined) return conflictOf(path, 'unreadable');
+    if (existing.isEphemeral) return conflictOf(path, 'ephemeral');
     // Empty data and none count as equal.
     if (!existing.data?.length && !data?.length) return null;
     const from = { ...existing, data: existing.data, kind, ttlMs };
     const edit = editsBetween(path, from, znode).find(({ type }) => type === 'set');
     if (edit === undefined) return null;
-    if (!this.#options.overwrite) return conflict('differs');
+    if (!this.#options.overwrite) return conflictOf(path, 'differs');
     const reason = exposure(edit, existing);
     return reason === null ? edit : { path, reason };
   }
+}
+
+function conflictOf(path: string, name: keyof typeof reasons): EditConflict {
+  return { path, name, reason: reasons[name] };
 }
 
 const existsReason = 'exists already: name the whole new path, or delete it first';

@@ -30,7 +30,7 @@ export async function* planCopy(
       branch[depth] = znode;
       if (znode === null) continue;
       const isQueue = hasMoreNames || names.some((name) => sequenceNumber.test(name));
-      const keepsCounter = isQueue && (await abilitiesOf(tree)).raises !== 'none';
+      const keepsCounter = isQueue && (await abilitiesOf(tree, to)).raises !== 'none';
       if (isQueue && !keepsCounter) copy.notes.push({ type: 'lowCounter', path });
       const minimum = keepsCounter
         ? { ...noNumbers, createCounter: znode.createCounter }

@@ -2,11 +2,16 @@ import { type Acl, Perms } from '@meerkat/protocol';
 
 /**
  * Whether an ACL may show a value to a client from which another ACL hides it. Ids are compared as
- * text, so a range of addresses does not cover its parts, and a masked hash covers no real one.
+ * text, so a range of addresses does not cover its parts. A masked hash in `other` covers its user.
  */
 export function isWider(acl: readonly Acl[], other: readonly Acl[]): boolean {
   const known = new Set(readersOf(other));
-  return !known.has('world:anyone') && readersOf(acl).some((reader) => !known.has(reader));
+  return (
+    !known.has('world:anyone') &&
+    readersOf(acl).some(
+      (reader) => !known.has(reader) && !known.has(reader.replace(/^(digest:.*:).*/s, '$1x')),
+    )
+  );
 }
 
 /** Whether a server has hidden the hash in an ACL entry. */

@@ -13,11 +13,15 @@ export interface Abilities {
   readonly raises: 'all' | 'new' | 'none';
 }
 
-/** Returns the abilities of a session. The leader is asked once. */
-export function abilitiesOf(tree: LiveTree): Promise<Abilities> {
+/**
+ * Returns the abilities of a session. The leader is asked once.
+ *
+ * @param path one that the session is to change. A rule may confine it to some paths
+ */
+export function abilitiesOf(tree: LiveTree, path: string): Promise<Abilities> {
   // Copies of a tree with another observer share this function.
   const { write } = tree;
-  const abilities = known.get(write) ?? ask(tree);
+  const abilities = known.get(write) ?? ask(tree, path);
   known.set(write, abilities);
   return abilities;
 }
@@ -26,24 +30,21 @@ export function abilitiesOf(tree: LiveTree): Promise<Abilities> {
  * Runs writes in a transaction that fails after them. Returns the refusal of one of them, or null.
  */
 export async function tryWrites(tree: LiveTree, writes: readonly Write[]): Promise<Refusal | null> {
+  const path = writes[0]?.path ?? '/';
+  // No znode has two versions.
+  const contradiction = [0, 1].map((version): Write => ({ op: 'check', path, version }));
   const outcome = await tree.write([...writes, ...contradiction]);
   return 'code' in outcome && (outcome.index ?? 0) < writes.length ? outcome : null;
 }
 
-async function ask(tree: LiveTree): Promise<Abilities> {
+async function ask(tree: LiveTree, path: string): Promise<Abilities> {
   const [invalid, raise] = await Promise.all([
-    tryWrites(tree, [{ op: 'check', path: '/', version: -1, expect: { czxid: -2 } }]),
-    tryWrites(tree, [{ op: 'setData', path: '/', data: null, version: -1, raiseTo: 0 }]),
+    tryWrites(tree, [{ op: 'check', path, version: -1, expect: { czxid: -2 } }]),
+    tryWrites(tree, [{ op: 'setData', path, data: null, version: -1, raiseTo: 0 }]),
   ]);
   const isExact = invalid?.code === ErrorCode.badArguments;
-  return { isExact, raises: raise === null ? 'all' : isExact ? 'new' : 'none' };
+  const raisesAll = raise === null || raise.code === ErrorCode.noNode;
+  return { isExact, raises: raisesAll ? 'all' : isExact ? 'new' : 'none' };
 }
 
 const known = new WeakMap<LiveTree['write'], Promise<Abilities>>();
-
-/** No znode has two versions. */
-const contradiction: readonly Write[] = [0, 1].map((version) => ({
-  op: 'check',
-  path: '/',
-  version,
-}));

@@ -3,6 +3,7 @@ import { addAbortSignal } from 'node:stream';
 import { type ConnectOptions, open } from '@meerkat/client';
 import { errorText } from '@meerkat/protocol';
 import { FileContentError, readLines } from '@meerkat/protocol/node';
+import { lowerHeapGrowth } from '@meerkat/server/offline';
 import { CliError, invalidInvocation, Shell, type ShellPorts, zkCliDialect } from '@meerkat/shell';
 import { commandLine, nameEnsemble } from '../../base/command-line.ts';
 import { outputFailed } from '../../base/output.ts';
@@ -66,6 +67,7 @@ const reads = `config export find get getAcl getAllChildrenNumber getEphemerals 
 async function start(options: StartOptions): Promise<number> {
   const { connectString, client, waitForConnection, words, scriptForm } = options;
   const { stdin, stdout, stderr } = process;
+  lowerHeapGrowth();
   const isAtTerminal = stdin.isTTY && stdout.isTTY && scriptForm === undefined;
   const terminal = isAtTerminal ? new Terminal(stdin, stdout) : undefined;
   const output = terminal ?? stdout;

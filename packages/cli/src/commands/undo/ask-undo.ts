@@ -102,7 +102,10 @@ async function previewOf(options: AskedUndoOptions, body: UndoBody): Promise<Pla
   } catch (error) {
     if (!(error instanceof AdminError && ofOneMember.includes(error.code))) throw error;
     for (const other of await members.others()) {
-      const planned = await ask(other).catch(() => null);
+      const planned = await ask(other).catch((next: unknown) => {
+        if (next instanceof AdminError && next.code !== 'CANCELLED') return null;
+        throw next;
+      });
       if (planned !== null) return planned;
     }
     throw error;

@@ -133,14 +133,16 @@ function getChildPage(
   const node = findReadable(state, connection, reader.bytes, readPath(reader));
   // The watch and the marker.
   reader.position += 5;
-  const afterCzxid = reader.readLongAsDouble();
+  const [afterCzxid, endCzxid] = [reader.readLongAsDouble(), reader.readLongAsDouble()];
   const { start, end } = readPath(reader);
   if (node < 0) return node as ErrorCode;
   const hint = findZnode(tree, reader.bytes, start, end);
   const bytesMax = Math.min(limits.childPageBytes, limits.responseBytesMax / 2);
-  const lastCzxid = writeChildPage(tree, reply, node, { afterCzxid, hint, bytesMax });
+  const next = writeChildPage(tree, reply, node, { afterCzxid, endCzxid, hint, bytesMax });
   tree.encoder.writeStat(reply, node);
-  if (lastCzxid !== null) reply.writeLongFromDouble(lastCzxid);
+  if (next === null) return ErrorCode.ok;
+  reply.writeLongFromDouble(next.afterCzxid);
+  reply.writeLongFromDouble(next.endCzxid);
   return ErrorCode.ok;
 }
 
@@ -186,7 +188,8 @@ export function isAnswerReady(
   nowMs: number,
 ): boolean {
   if (type !== OpCode.getChildren && type !== OpCode.getChildren2) return true;
-  // Length, path and watch. Anything else is an error, which is answered quickly.
+  // Length, path and watch. Anything else names no znode here: it is a page or an error, both
+  // short.
   const pathEnd = end - 1;
   if (pathEnd < start + 4) return true;
   const node = findReadable(state, connection, bytes, new PathRange(start + 4, pathEnd));

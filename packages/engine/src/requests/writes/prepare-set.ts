@@ -18,7 +18,8 @@ import { exceedsCapacity, exceedsQuota, isMalformedQuota } from './quota-check.t
 /**
  * Prepares setData (`PrepRequestProcessor.pRequest2Txn`).
  *
- * @param versionMin the minimum of a `raise` for the new version
+ * @param versionMin the minimum of a `raise` for the new version. That needs no WRITE: the client
+ * is   a superuser, or has just created the znode, and could have given it any data
  * @throws JuteError when the request does not decode; nothing has changed then
  */
 export function prepareSetData(context: WriteContext, versionMin?: number): ErrorCode {
@@ -36,7 +37,8 @@ export function prepareSetData(context: WriteContext, versionMin?: number): Erro
   if (record === null) {
     return checkPath(bytes, start, end) === 0 ? ErrorCode.noNode : ErrorCode.badArguments;
   }
-  if (!state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
+  const needsWrite = versionMin === undefined;
+  if (needsWrite && !state.permissions.isPermitted(record.acl, Perms.write, context.authIds)) {
     return ErrorCode.noAuth;
   }
   if (isMalformedQuota(bytes, start, end, bytes, dataEnd, dataLength))

@@ -1,13 +1,11 @@
-import type { JuteWriter } from '@meerkat/protocol';
+import type { JuteWriter, PageRange } from '@meerkat/protocol';
 import { type NodeId, noNode } from '../memory/node-table.ts';
 import type { ZnodeEncoder } from '../znodes/znode-encoder.ts';
 import type { ZnodeReader } from '../znodes/znode-reader.ts';
 
 /** The part of a list of children that a page has. */
-export interface PageBounds {
-  /** The page begins with the oldest child that was created after this transaction. */
-  readonly afterCzxid: number;
-  /** Probably a child of that transaction; `noNode` if none is known. */
+export interface PageBounds extends PageRange {
+  /** Probably a child with `afterCzxid`; `noNode` if none is known. */
   readonly hint: NodeId;
   /** The page ends with the transaction whose children take it beyond this size. */
   readonly bytesMax: number;
@@ -16,20 +14,22 @@ export interface PageBounds {
 /**
  * Writes a page of names as a vector; see `protocol/child-pages.ts`.
  *
- * @returns the czxid of its last child; null if the list has ended
+ * @returns the range of the next page; null if the list has ended
  */
 export function writeChildPage(
   { znodes, encoder }: { readonly znodes: ZnodeReader; readonly encoder: ZnodeEncoder },
   writer: JuteWriter,
   parent: NodeId,
   bounds: PageBounds,
-): number | null {
+): PageRange | null {
   const newest = znodes.firstChild(parent);
   const countAt = writer.reserve(4);
   let count = 0;
   let czxid = bounds.afterCzxid;
   let child = firstAfter(znodes, parent, bounds);
   for (; child !== noNode; child = child === newest ? noNode : znodes.youngerSibling(child)) {
+    if (znodes.czxid(child) > bounds.endCzxid) child = noNode;
+    if (child === noNode) break;
     const isFull = count > 0 && writer.length - countAt >= bounds.bytesMax;
     if (isFull && znodes.czxid(child) !== czxid) break;
     czxid = znodes.czxid(child);
@@ -37,7 +37,8 @@ export function writeChildPage(
     count++;
   }
   writer.view.setInt32(countAt, count);
-  return child === noNode ? null : czxid;
+  if (child === noNode) return null;
+  return { afterCzxid: czxid, endCzxid: Math.min(bounds.endCzxid, znodes.czxid(newest)) };
 }
 
 /**

@@ -8,7 +8,14 @@ import {
   rootNode,
   type TreeObserver,
 } from '@meerkat/engine';
-import { type Acl, isInSubtree, Perms, parentOf, utf8 } from '@meerkat/protocol';
+import {
+  type Acl,
+  isInSubtree,
+  Perms,
+  parentOf,
+  temporaryChildName,
+  utf8,
+} from '@meerkat/protocol';
 import { isLoopback } from '../../base/loopback.ts';
 import type { ServerConfig } from '../../configuration/settings/server-config.ts';
 import { ApiError } from '../base/api-error.ts';
@@ -242,7 +249,10 @@ export class VisitorAccess implements TreeObserver {
   /** See `TreeObserver`. Most znodes have their parent's ACL, which then stands for theirs. */
   beforeDeletion(node: NodeId, parent: NodeId, zxid: number): void {
     const { znodes } = this.#state.tree;
-    if (znodes.aclId(node) !== znodes.aclId(parent)) this.#keepAcl(node, zxid);
+    if (znodes.aclId(node) === znodes.aclId(parent)) return;
+    // The child with which a plan raises a counter hides nothing.
+    const isTemporary = znodes.czxid(node) === zxid && znodes.nameOf(node) === temporaryChildName;
+    if (!isTemporary) this.#keepAcl(node, zxid);
   }
 
   #rulesOf({ ids }: Visitor): ClientRules | null {

@@ -164,7 +164,7 @@ export const adminLimits = {
   /** Old data that a search for revisions holds at a time. Further data is reported as unknown. */
   oldDataBytesMax: 67_108_864,
   /** Size of the heap of an undo. Its thread is ended earlier if the server needs the memory. */
-  undoHeapMegabytesMax: 4096,
+  undoHeap: { heapMegabytesMax: 4096, youngHeapMegabytesMax: 48 },
   /** Length of the paths of each kind that the report of an undo lists. */
   undoListedCharactersMax: 4_000_000,
   /** Number of undos and their previews that run or wait. More are answered with 429. */

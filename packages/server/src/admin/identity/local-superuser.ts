@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { errorText } from '@meerkat/protocol';
@@ -25,8 +26,17 @@ export class LocalSuperuser {
     this.#log = log;
   }
 
-  /** Writes the files. The port of `consoleUrl` must be open. */
-  publish(consoleUrl: string): void {
+  /**
+   * Writes the files. The port of `consoleUrl` must be open. @param host its `admin.serverAddress`
+   */
+  publish(consoleUrl: string, host: string | null | undefined): void {
+    // The port is open at only one address of a name. Another account could listen at the other.
+    if (host && isIP(host) === 0) {
+      this.#log.warn(
+        `there is no local superuser, because admin.serverAddress is the name ${host}. Write an IP address, such as 127.0.0.1`,
+      );
+      return;
+    }
     const { key } = this;
     const { listener, replica } = this.#config;
     // The name also stands for ::1, where another account can listen.

@@ -15,7 +15,7 @@ export class PastThread {
   readonly #settings: PastSettings;
   readonly #memory: SecondTree;
   readonly #queryMsMax: number;
-  readonly #heapMegabytesMax: number;
+  readonly #heap: Heap;
   readonly #requests = new Sequence();
   #thread: TaskThread | undefined;
   /** Aborts when `#thread` is stopped. Each thread has its own. */
@@ -26,9 +26,9 @@ export class PastThread {
   constructor(
     { main, settings: { dataDir, dataLogDir, memoryLimitBytes } }: Admin,
     queryMsMax: number = adminLimits.pastQueryMsMax,
-    heapMegabytesMax: number = adminLimits.heapMegabytesMax,
+    heap: Heap = adminLimits,
   ) {
-    this.#heapMegabytesMax = heapMegabytesMax;
+    this.#heap = heap;
     this.#queryMsMax = queryMsMax;
     this.#settings = { dataDir, dataLogDir, memoryLimitBytes };
     this.#memory = new SecondTree(memoryLimitBytes);
@@ -80,8 +80,8 @@ export class PastThread {
     return new TaskThread('#past-worker', this.#memory, {
       workerData: this.#settings,
       resourceLimits: {
-        maxOldGenerationSizeMb: this.#heapMegabytesMax,
-        maxYoungGenerationSizeMb: adminLimits.youngHeapMegabytesMax,
+        maxOldGenerationSizeMb: this.#heap.heapMegabytesMax,
+        maxYoungGenerationSizeMb: this.#heap.youngHeapMegabytesMax,
       },
     });
   }
@@ -99,6 +99,8 @@ export class PastThread {
     this.#thread = undefined;
   }
 }
+
+type Heap = Readonly<Record<'heapMegabytesMax' | 'youngHeapMegabytesMax', number>>;
 
 /** The thread was ended in the middle of a query, for lack of memory. */
 export class PastMemoryError extends ApiError {

@@ -48,7 +48,7 @@ export class UndoRoutes {
   constructor(admin: Admin, parts: UndoParts) {
     this.#admin = admin;
     this.#parts = parts;
-    this.#thread = new PastThread(admin, adminLimits.undoMsMax, adminLimits.undoHeapMegabytesMax);
+    this.#thread = new PastThread(admin, adminLimits.undoMsMax, adminLimits.undoHeap);
   }
 
   add(api: Api): void {

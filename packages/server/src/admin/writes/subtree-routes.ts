@@ -153,6 +153,7 @@ export class SubtreeRoutes {
           if (conflict?.code === ErrorCode.noNode && written.editCount > 0) break;
           if (conflict !== undefined) throw conflictError(conflict);
           requireDigest(query.digest, digest);
+          const before = written.editCount;
           try {
             await apply(written);
             break;
@@ -160,6 +161,7 @@ export class SubtreeRoutes {
             const isOutdated =
               error instanceof RefusedPartError && outdatedCodes.includes(error.code);
             if (!isOutdated || attempts === attemptsMax) throw error;
+            if (written.editCount > before) attempts = 0;
           }
         }
         return { deleted: written.editCount };

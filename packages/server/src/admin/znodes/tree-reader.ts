@@ -85,15 +85,15 @@ export class TreeReader {
         requests.slice(pages.length),
       );
       const reader = new JuteReader(names);
-      for (const czxid of ends) {
-        if (typeof czxid === 'string') {
-          pages.push(czxid);
+      for (const rest of ends) {
+        if (typeof rest === 'string') {
+          pages.push(rest);
           continue;
         }
         const children = Array.from({ length: reader.readInt() }, () => reader.readString());
         pages.push({
           children,
-          next: czxid === null ? null : { name: children.at(-1) as string, czxid },
+          next: rest && { ...rest, name: children.at(-1) as string },
         });
       }
     }

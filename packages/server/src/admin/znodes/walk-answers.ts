@@ -8,7 +8,7 @@ import {
   ttlMsOf,
   writeChildPage,
 } from '@meerkat/engine';
-import { asZxid, beforeAllChildren, childPath, JuteWriter, Perms } from '@meerkat/protocol';
+import { asZxid, childPath, JuteWriter, type PageRange, Perms, wholeList } from '@meerkat/protocol';
 import type { LiveZnode } from '@meerkat/subtree';
 import type { AdminContext } from '../access/admin-context.ts';
 import { adminLimits } from '../base/limits.ts';
@@ -23,8 +23,8 @@ export type PageRequest = readonly [path: string, after: ChildCursor | null];
 export interface Pages {
   /** A jute vector of names for each readable page. */
   readonly names: Uint8Array;
-  /** For each page, the czxid of its last child; null for a last page. */
-  readonly ends: (number | null | Unread)[];
+  /** For each page, the rest of its list; null for a last page. */
+  readonly ends: (PageRange | null | Unread)[];
 }
 
 /** Answers the reads of walks, with the rights of a visitor. Each ends when its answer is large. */
@@ -70,7 +70,7 @@ export class WalkAnswers {
       yield;
       const node = findReadable(this.#context, visitor, path);
       const bounds = {
-        afterCzxid: after?.czxid ?? beforeAllChildren,
+        ...(after ?? wholeList),
         hint: after === null ? noNode : tree.znodes.findString(childPath(path, after.name)),
         bytesMax: limits.childPageBytes,
       };
