@@ -132,8 +132,8 @@ export const subtreeMutants: readonly Mutant[] = [
     detectedBy: { violation: 'a success means the wanted state' },
     isOfSubtrees: true,
     file: 'engine/tree/walks/child-page.js',
-    find: 'return child === noNode ? null : czxid;',
-    replace: 'return child === noNode ? null : znodes.czxid(child);',
+    find: 'return { afterCzxid: czxid,',
+    replace: 'return { afterCzxid: znodes.czxid(child),',
   },
   {
     name: 'digest-not-compared',
