@@ -14,6 +14,7 @@ import { LocksScreen } from './locks/locks-screen.tsx';
 import { MemberScreen } from './member/member-screen.tsx';
 import { OverviewScreen } from './overview/overview-screen.tsx';
 import { TreeScreen } from './tree/tree-screen.tsx';
+import { LateOutcomeDialog } from './widgets/dialog.tsx';
 import { Loaded } from './widgets/loaded.tsx';
 import { Notice } from './widgets/status.tsx';
 
@@ -30,6 +31,7 @@ export function App() {
       <Frame cluster={cluster}>
         <CurrentScreen key={screen} cluster={cluster} />
       </Frame>
+      <LateOutcomeDialog />
     </Visit>
   );
 }

@@ -27,6 +27,6 @@ addEventListener('keydown', (event) => {
 function isShortcut(event: KeyboardEvent): boolean {
   if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return false;
   const isTyping = event.target instanceof Element && event.target.matches('input,textarea,select');
-  if (isTyping || document.querySelector('dialog[open]') !== null) return false;
+  if (isTyping || document.querySelector('dialog') !== null) return false;
   return event.key === 'Escape' || shortcutsPreference.value === 'on';
 }

@@ -1,14 +1,14 @@
-import type { Change, UndoBody, UndoReport } from '@meerkat/api';
+import type { Change, ChangesPage, UndoBody, UndoReport } from '@meerkat/api';
 import { paragraph } from '@meerkat/api/text';
 import { isInSubtree, parentOf } from '@meerkat/protocol';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import { limits } from '../base/limits.ts';
 import { navigate } from '../base/navigation.ts';
-import { linkTo } from '../base/route.ts';
+import { linkTo, withQuery } from '../base/route.ts';
 import { Code } from '../content/code.tsx';
 import { useWriteButton, Visit } from '../data/access.ts';
-import type { Job } from '../data/job.ts';
-import { send } from '../data/request.ts';
+import { failConfirmed, type Job } from '../data/job.ts';
+import { getJson, send } from '../data/request.ts';
 import { useAction } from '../data/use-action.ts';
 import { language, t } from '../language/translate.ts';
 import { Button } from '../widgets/buttons.tsx';
@@ -33,25 +33,23 @@ export function UndoButton({ onClick }: { onClick: () => void }) {
 
 /** Takes a change back, after the user has seen the plan. Then it shows the znode. */
 export function UndoDialog({ change, onClose }: { change: Change; onClose: () => void }) {
-  const { zxid: to, session, folded } = change;
-  const { path, from } = folded ?? { path: change.path, from: to };
-  // One transaction goes back as a whole, so a move leaves no copy. The rules need their path.
-  const isWhole = from === to && !isInSubtree(path, '/zookeeper');
-  const selection = { ...(!isWhole && { path }), from, to, session };
-  const ask = (job: Job, more: UndoBody = {}) =>
-    send<UndoReport>('POST', '/undo', { ...selection, ...more }, job.headers());
+  const { path } = change.folded ?? change;
+  const ask = (job: Job, body: UndoBody) => send<UndoReport>('POST', '/undo', body, job.headers());
   const [report, setReport] = useState<UndoReport>();
   const planning = useAction();
-  const plan = () => planning.run((job) => ask(job).then(setReport));
+  const plan = () =>
+    planning.run(async (job) => setReport(await ask(job, await selectionOf(change))));
   useEffect(plan, []);
   const undo = async (shown: UndoReport, job: Job) => {
-    const result = await ask(job, { apply: true, digest: shown.digest }).catch((error: unknown) => {
-      // The next attempt confirms the plan that is left.
-      setReport(undefined);
-      plan();
-      throw error;
-    });
+    const { selection, digest } = shown;
+    const result = await ask(job, { ...selection, apply: true, digest }).catch((error: unknown) =>
+      failConfirmed(error, () => {
+        setReport(undefined);
+        plan();
+      }),
+    );
     if (result.conflicts.length > 0) return setReport(result);
+    job.onWritten();
     onClose();
     navigate(linkTo('tree', { path: change.type === 'create' ? parentOf(path) : path }));
   };
@@ -59,7 +57,7 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
     <WriteDialog
       title={t('Undo the change of {path}', { path })}
       submitText={t('Undo')}
-      isDangerous={change.type === 'create' || report?.repeats !== undefined}
+      isDangerous={Boolean(report?.plan.counts?.delete) || report?.repeats !== undefined}
       canSubmit={report !== undefined && report.conflicts.length === 0 && report.plan.parts > 0}
       onSubmit={async (job) => report && undo(report, job)}
       onClose={onClose}
@@ -70,6 +68,17 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
       {report && (report.conflicts.length > 0 ? <Conflicts {...report} /> : <Plan {...report} />)}
     </WriteDialog>
   );
+}
+
+/** One transaction goes back as a whole, so a move leaves no copy. */
+async function selectionOf({ zxid: to, session, folded, ...change }: Change): Promise<UndoBody> {
+  const { path, from } = folded ?? { path: change.path, from: to };
+  // The rules need their path.
+  if (isInSubtree(path, '/zookeeper')) return { path, from, to, session };
+  // The row of a move also has the deletions that its session has made there before.
+  const creations = withQuery('/changes', { from: to, to, only: 'create', limit: 1 });
+  const isWhole = from === to || (await getJson<ChangesPage>(creations)).changes.length > 0;
+  return isWhole ? { from: to, to, session } : { path, from, to, session };
 }
 
 function Conflicts({ conflicts }: UndoReport) {

@@ -1,32 +1,52 @@
 import type { JobProgress } from '@meerkat/api';
 import { limits } from '../base/limits.ts';
-import { getJson, request } from './request.ts';
+import { Store } from '../base/store.ts';
+import { t } from '../language/translate.ts';
+import { getJson, RequestError, request } from './request.ts';
+
+/** The end of a job that the user has to know, but whose dialog is gone. */
+export const lateOutcome = new Store<RequestError | 'complete' | undefined>(undefined);
 
 /** Follows the long requests of one action on the server, and can cancel them. */
 export class Job {
   readonly #onProgress: (progress: JobProgress) => void;
   readonly #id = crypto.getRandomValues(new Uint32Array(6)).join('-').padEnd(16, '0').slice(0, 64);
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #isCancelled = false;
+  #progress: JobProgress = { name: 'Waiting', done: 0 };
+  #stop: 'cancelled' | 'abandoned' | undefined;
   #hasEnded = false;
 
   constructor(onProgress: (progress: JobProgress) => void) {
     this.#onProgress = onProgress;
   }
 
-  /** Returns the headers that make a request this job. */
+  get isCancelled(): boolean {
+    return this.#stop !== undefined;
+  }
+
+  /** Returns the headers that make a request this job. @throws RequestError if it is cancelled */
   headers(): Record<string, string> {
+    if (this.isCancelled) throw new RequestError({ code: 'CANCELLED' }, 0);
     this.#timer ??= setTimeout(() => void this.#poll(), limits.jobQuietMs);
     return { 'meerkat-job': this.#id };
   }
 
-  /** Returns false if no request has become this job. */
-  cancel(): boolean {
+  /**
+   * Returns false if no request has become this job.
+   *
+   * @param reason `abandoned` if its part of the page has disappeared
+   */
+  cancel(reason: 'cancelled' | 'abandoned'): boolean {
+    this.#stop ??= reason;
     if (this.#timer === undefined) return false;
-    this.#isCancelled = true;
     clearTimeout(this.#timer);
     void this.#poll();
     return true;
+  }
+
+  /** Tells the user if a change is complete in spite of Cancel. */
+  onWritten(): void {
+    if (this.#stop === 'cancelled') lateOutcome.set('complete');
   }
 
   end(): void {
@@ -42,13 +62,26 @@ export class Job {
       headers: { 'content-type': 'application/json' },
       body: '{}',
     };
-    if (this.#isCancelled) await request(url, cancel).catch(() => {});
-    const progress = this.#isCancelled
-      ? undefined
-      : await getJson<JobProgress>(url).catch(() => undefined);
+    if (this.isCancelled) await request(url, cancel).catch(() => {});
+    else this.#progress = await getJson<JobProgress>(url).catch(() => this.#progress);
     if (this.#hasEnded) return;
-    if (progress !== undefined) this.#onProgress(progress);
+    this.#onProgress(this.#progress);
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => void this.#poll(), limits.jobPollMs);
   }
+}
+
+/**
+ * Handles the failure of a confirmed change, and throws what its dialog shows.
+ *
+ * @param previewAgain is called if the preview no longer describes the znodes
+ */
+export async function failConfirmed(error: unknown, previewAgain: () => unknown): Promise<never> {
+  const { code = '', written } = RequestError.of(error).body;
+  const isOutdated = ['BADVERSION', 'NOTEMPTY'].includes(code);
+  if (isOutdated || written !== undefined) await previewAgain();
+  if (!isOutdated || written !== undefined) throw error;
+  throw new Error(
+    t('The znodes have changed since the preview, so nothing is written. Check the new preview.'),
+  );
 }

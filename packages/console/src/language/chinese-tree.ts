@@ -119,15 +119,30 @@ export const treeTexts = {
   'The leader checks only versions. It does not notice a znode that is replaced, or gets another ACL, just before its write.':
     '领导者只检查版本号。如果某个 znode 恰在写入前被替换或改了 ACL，它不会察觉。',
   Progress: '进度',
+  Starting: '正在开始',
+  Checking: '正在检查',
+  Reading: '正在读取',
+  'Reading a snapshot': '正在读取快照',
+  'Reading the log': '正在读取日志',
+  Writing: '正在写入',
+  Cancelling: '正在取消',
   'Cancelled.': '已取消。',
+  'Only a part is written.': '只写入了一部分。',
+  'The change has stopped': '变更已中止',
+  'Too late to cancel': '已来不及取消',
+  'The whole change is written. A superuser can undo it in Changes.':
+    '变更已全部写入。超级用户可以在“变更”中撤销。',
+  'The znodes have changed since the preview, so nothing is written. Check the new preview.':
+    '节点在预览之后已被修改，因此未写入任何内容。请查看新的预览。',
   conflict: '冲突',
   'Exported file': '导出的文件',
   'The file is compressed with gzip. Unpack it first.': '该文件是 gzip 压缩文件，请先解压。',
   'Path of its root': '导入到的路径',
   'Replace the data of existing znodes': '覆盖现有节点的数据',
   'Ignore ACLs: new znodes are open to anyone': '忽略 ACL：新节点对任何人开放',
-  '{created} to create, {changed} to change, {unchanged} unchanged, {conflicts} in conflict. Nothing has been written.':
-    '将创建 {created} 个，修改 {changed} 个；{unchanged} 个不变，{conflicts} 个冲突。尚未写入任何内容。',
+  '{created} to create, {changed} to change, {unchanged} unchanged, {conflicts} in conflict.':
+    '将创建 {created} 个，修改 {changed} 个；{unchanged} 个不变，{conflicts} 个冲突。',
+  'Nothing can be written while there is a conflict.': '存在冲突时无法写入任何内容。',
   'has other data': '数据不同',
   'has no parent': '缺少父节点',
   'ACL is masked': 'ACL 已脱敏',

@@ -5,8 +5,9 @@ interface ButtonProps {
   icon?: IconName;
   /** The tooltip, and the name of a button without text. */
   label?: string | undefined;
-  /** `danger` needs a press of its own: it ignores a held key and the rest of a double click. */
   look?: 'normal' | 'primary' | 'danger' | 'quiet';
+  /** Ignores a held key and the rest of a double click. Default: with the look `danger`. */
+  needsOwnPress?: boolean;
   disabled?: boolean | undefined;
   /** Without it, the button submits its form. */
   onClick?: () => void;
@@ -14,17 +15,19 @@ interface ButtonProps {
 }
 
 /** A button with a text, an icon, or both. */
-export function Button({ icon, label, look = 'normal', children, onClick, ...rest }: ButtonProps) {
+export function Button({ icon, label, look = 'normal', children, onClick, ...more }: ButtonProps) {
+  const { needsOwnPress = look === 'danger', ...rest } = more;
   const hasText = children !== undefined;
-  const isDangerous = look === 'danger';
   return (
     <button
       type={onClick ? 'button' : 'submit'}
       class={`button ${look} ${hasText ? '' : 'square'}`}
       title={label}
       aria-label={hasText ? undefined : label}
-      onKeyDown={(event) => isDangerous && ignoreHeldEnter(event)}
-      onClick={(event) => (isDangerous && event.detail > 1 ? event.preventDefault() : onClick?.())}
+      onKeyDown={(event) => needsOwnPress && ignoreHeldEnter(event)}
+      onClick={(event) =>
+        needsOwnPress && event.detail > 1 ? event.preventDefault() : onClick?.()
+      }
       {...rest}
     >
       {icon && <Icon name={icon} />}

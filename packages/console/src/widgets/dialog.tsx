@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { useStore } from '../base/store.ts';
 import { useWriteButton } from '../data/access.ts';
-import type { Job } from '../data/job.ts';
+import { type Job, lateOutcome } from '../data/job.ts';
 import { useAction } from '../data/use-action.ts';
 import { t } from '../language/translate.ts';
 import { Button, ignoreHeldEnter } from './buttons.tsx';
@@ -15,6 +16,24 @@ export function Dialog(props: DialogProps) {
   return <Modal {...props} closeLabel={t('Close')} />;
 }
 
+/** Shows the end of a job whose own dialog is gone. */
+export function LateOutcomeDialog() {
+  const outcome = useStore(lateOutcome);
+  if (outcome === undefined) return null;
+  const close = () => lateOutcome.set(undefined);
+  return outcome === 'complete' ? (
+    <Dialog title={t('Too late to cancel')} onClose={close}>
+      <Notice tone="warning" isAlert>
+        {t('The whole change is written. A superuser can undo it in Changes.')}
+      </Notice>
+    </Dialog>
+  ) : (
+    <Dialog title={t('The change has stopped')} onClose={close}>
+      <Failure error={outcome} />
+    </Dialog>
+  );
+}
+
 interface FormDialogProps extends DialogProps {
   submitText: string;
   isDangerous?: boolean;
@@ -24,7 +43,8 @@ interface FormDialogProps extends DialogProps {
 }
 
 /**
- * A dialog with a form and its two buttons. Cancel stops a running job, whose answer it then shows.
+ * A dialog with a form and its two buttons. While a job runs, each way to close it stops that job
+ * instead, and the dialog stays to show the answer.
  */
 export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
   const action = useAction();
@@ -32,10 +52,22 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
     event.preventDefault();
     action.run(props.onSubmit);
   };
+  const form = useRef<HTMLFormElement>(null);
+  const hasNews = action.error !== undefined || action.progress !== undefined;
+  // A long preview, which may arrive later, must not push the news out of sight.
+  useEffect(() => {
+    if (!hasNews || form.current === null) return undefined;
+    const observer = new ResizeObserver(() =>
+      form.current?.lastElementChild?.scrollIntoView({ block: 'nearest' }),
+    );
+    observer.observe(form.current);
+    return () => observer.disconnect();
+  }, [hasNews]);
   const cancel = () => void (action.cancel() || props.onClose());
   return (
-    <Dialog title={props.title} onClose={props.onClose}>
+    <Dialog title={props.title} onClose={cancel}>
       <form
+        ref={form}
         class="stack"
         aria-busy={action.isRunning}
         onSubmit={submit}
@@ -45,8 +77,14 @@ export function FormDialog({ canSubmit = true, ...props }: FormDialogProps) {
         <Progress action={action} />
         <Failure error={action.error} />
         <div class="controls end">
-          <Button onClick={cancel}>{t('Cancel')}</Button>
-          <Button look={props.isDangerous ? 'danger' : 'primary'} disabled={!canSubmit}>
+          <Button needsOwnPress onClick={cancel}>
+            {t('Cancel')}
+          </Button>
+          <Button
+            look={props.isDangerous ? 'danger' : 'primary'}
+            needsOwnPress
+            disabled={!canSubmit}
+          >
             {props.submitText}
           </Button>
         </div>

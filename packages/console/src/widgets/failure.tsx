@@ -4,6 +4,7 @@ import type { RequestError } from '../data/request.ts';
 import { type PlainText, t } from '../language/translate.ts';
 import { Button } from './buttons.tsx';
 import { Notice } from './status.tsx';
+import { Prose } from './values.tsx';
 
 /** The server's messages are in English. These titles give their gist in the user's language. */
 const titles: Readonly<Record<number, PlainText>> = {
@@ -35,18 +36,20 @@ export function Failure({
 }) {
   if (error === undefined) return null;
   const { status, body } = error;
-  const title = body.code === undefined ? undefined : (titlesByCode[body.code] ?? titles[status]);
+  const gist = body.code === undefined ? undefined : (titlesByCode[body.code] ?? titles[status]);
+  const title = body.written ? 'Only a part is written.' : gist;
+  const hint = <Prose text={body.hint ?? ''} />;
   const signIn = <Button onClick={() => openDialog.set('signIn')}>{t('Sign in')}</Button>;
   return (
     <Notice
-      tone={error.isTemporary ? 'warning' : 'critical'}
+      tone={error.isTemporary || title === 'Cancelled.' ? 'warning' : 'critical'}
       isAlert
       action={status === 401 ? signIn : action}
     >
       {title && <strong>{t(title)} </strong>}
       <span lang={body.code && 'en'}>
-        {body.message}
-        <small>{body.hint}</small>
+        {title !== 'Cancelled.' && <Prose text={body.message ?? ''} />}
+        {body.written || title === 'Cancelled.' ? <> {hint}</> : <small>{hint}</small>}
       </span>
     </Notice>
   );

@@ -9,7 +9,10 @@ export interface DialogProps {
   children: ComponentChildren;
 }
 
-/** A modal dialog. The browser keeps the focus inside, closes it on Esc and restores the focus. */
+/**
+ * A modal dialog. The browser keeps the focus inside and restores it. Esc calls `onClose`, and the
+ * dialog stays open for as long as it is rendered.
+ */
 export function Modal({
   title,
   closeLabel,
@@ -28,12 +31,19 @@ export function Modal({
     <dialog
       ref={element}
       aria-labelledby={titleId}
-      // A file input sends the same event when its picker is cancelled.
-      onCancel={(event) => event.target === element.current && onClose()}
+      onKeyDown={(event) => event.key === 'Escape' && event.repeat && event.preventDefault()}
+      onCancel={(event) => {
+        // A file input sends the same event when its picker is cancelled.
+        if (event.target !== element.current) return;
+        event.preventDefault();
+        onClose();
+      }}
+      // Browsers do not let a page prevent a second Esc.
+      onClose={() => element.current?.isConnected && element.current.showModal()}
     >
       <div class="dialog-title">
         <h2 id={titleId}>{title}</h2>
-        <Button look="quiet" icon="close" label={closeLabel} onClick={onClose} />
+        <Button look="quiet" icon="close" label={closeLabel} needsOwnPress onClick={onClose} />
       </div>
       <div class="stack">{children}</div>
     </dialog>

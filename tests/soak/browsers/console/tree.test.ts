@@ -191,6 +191,17 @@ peerTest(
       },
     );
 
+    await suite.test('a parent with 200,000 children is deleted', async () => {
+      await createTasks(zk, '/leak', 200_000);
+      await openZnode('/leak');
+      await button(page, 'Delete').click();
+      await see(dialog, 'This deletes 200,001 znodes');
+      await dialog.getByRole('textbox').fill('shop');
+      await button(dialog, 'Delete').click();
+      await untilOpen(page, '/');
+      assert.equal(await zk.exists('/leak'), null);
+    });
+
     await suite.test(
       'a page of another origin can neither write nor reset the statistics',
       async (t) => {

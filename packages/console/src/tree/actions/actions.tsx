@@ -38,9 +38,13 @@ export function Actions({ znode }: { znode: Znode }) {
     beginDraft(znode);
   };
   const saveExport = async (job: Job) => {
-    const { text, counts } = await exportSubtree(path, job);
-    download(path, 'jsonl', text);
-    setExported(counts);
+    setExported(undefined);
+    const result = await exportSubtree(path, job).catch((error: unknown) => {
+      if (!job.isCancelled) throw error;
+    });
+    if (!result || job.isCancelled) return;
+    download(path, 'jsonl', result.text);
+    setExported(result.counts);
   };
   useShortcuts({ e: edit });
   const props = { znode, onClose: () => setDialog(undefined) };
@@ -70,7 +74,12 @@ export function Actions({ znode }: { znode: Znode }) {
         </Button>
         <small>{write.label}</small>
       </div>
-      <Progress action={action} />
+      {action.progress && (
+        <div class="controls">
+          <Progress action={action} />
+          <Button onClick={action.cancel}>{t('Cancel')}</Button>
+        </div>
+      )}
       <Failure error={action.error} />
       {exported && (
         <Notice tone={exported.unreadable > 0 ? 'warning' : 'ok'}>

@@ -5,7 +5,7 @@ import { navigate } from '../../base/navigation.ts';
 import { linkTo, type Parameters } from '../../base/route.ts';
 import { Code } from '../../content/code.tsx';
 import { clusterName, Visit } from '../../data/access.ts';
-import type { Job } from '../../data/job.ts';
+import { failConfirmed, type Job } from '../../data/job.ts';
 import { send, znodeUrl } from '../../data/request.ts';
 import { useAction } from '../../data/use-action.ts';
 import { formatBytes } from '../../language/format.ts';
@@ -31,13 +31,14 @@ export function DeleteDialog({ znode, onClose }: { znode: Znode; onClose: () => 
     counting.run((job) => ask<DeletePreview>({ dryRun: true }, job).then(setPreview));
   useEffect(count, []);
   const remove = async (job: Job) => {
-    await ask({ digest: preview?.digest }, job).catch((error: unknown) => {
-      // The next attempt confirms what is there now.
-      setPreview(undefined);
-      setTyped('');
-      count();
-      throw error;
-    });
+    await ask({ digest: preview?.digest }, job).catch((error: unknown) =>
+      failConfirmed(error, () => {
+        setPreview(undefined);
+        setTyped('');
+        count();
+      }),
+    );
+    job.onWritten();
     onClose();
     navigate(linkTo('tree', { path: parentOf(path) }));
   };

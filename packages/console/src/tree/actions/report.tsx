@@ -25,9 +25,10 @@ export function Report({ report }: { report: ImportReport }) {
     <>
       <Notice tone={report.conflicts > 0 ? 'critical' : 'info'} isAlert={report.conflicts > 0}>
         {t(
-          '{created} to create, {changed} to change, {unchanged} unchanged, {conflicts} in conflict. Nothing has been written.',
+          '{created} to create, {changed} to change, {unchanged} unchanged, {conflicts} in conflict.',
           report,
         )}
+        {report.conflicts > 0 && <> {t('Nothing can be written while there is a conflict.')}</>}
       </Notice>
       {!report.isExact && <InexactNotice />}
       {entries.length > 0 && (
@@ -37,7 +38,9 @@ export function Report({ report }: { report: ImportReport }) {
               <li key={`${action} ${path} ${detail}`} class="controls apart">
                 <span>
                   <code>{path}</code>
-                  {!reason && detail && <small lang="en"> {detail}</small>}
+                  {(!reason || reason === 'maskedAcl') && detail && (
+                    <small lang="en"> {detail}</small>
+                  )}
                 </span>
                 <Badge tone={tones[action]}>{reason ? t(reasons[reason]) : t(verbs[action])}</Badge>
               </li>

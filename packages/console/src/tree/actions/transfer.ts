@@ -1,7 +1,7 @@
 import type { ImportReport } from '@meerkat/api';
 import { useState } from 'preact/hooks';
 import { withQuery } from '../../base/route.ts';
-import type { Job } from '../../data/job.ts';
+import { failConfirmed, type Job } from '../../data/job.ts';
 import { RequestError, request } from '../../data/request.ts';
 import { t } from '../../language/translate.ts';
 
@@ -56,16 +56,19 @@ export function useTransfer(
   const report = tried?.form === form ? tried?.report : undefined;
   const isReady = report?.conflicts === 0;
   const submit = async (job: Job): Promise<boolean> => {
-    setTried(undefined);
-    try {
-      const result = await ask(isReady ? { digest: report.digest } : { dryRun: true }, job);
-      setTried({ form, report: result });
-      return result.applied;
-    } catch (error) {
-      if (isReady && RequestError.of(error).body.code === 'BADVERSION')
-        setTried({ form, report: await ask({ dryRun: true }, job) });
-      throw error;
-    }
+    const preview = async () => {
+      setTried(undefined);
+      setTried({ form, report: await ask({ dryRun: true }, job) });
+    };
+    if (!isReady) return preview().then(() => false);
+    const result = await ask({ digest: report.digest }, job).catch((error: unknown) => {
+      setTried(undefined);
+      // No further failure may hide what is written.
+      return failConfirmed(error, () => RequestError.of(error).body.written ?? preview());
+    });
+    if (result.applied) job.onWritten();
+    else setTried({ form, report: result });
+    return result.applied;
   };
   return { report, isReady, submit };
 }

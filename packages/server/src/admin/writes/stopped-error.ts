@@ -24,18 +24,19 @@ export function conflictError({ path, reason, code }: EditConflict): ApiError {
  */
 export function stoppedError(
   error: unknown,
-  written: Pick<Written, 'zxids' | 'isUnanswered'>,
+  written: Pick<Written, 'zxids' | 'editCount' | 'isUnanswered'>,
   sessionId: bigint,
   details: Record<string, number> = {},
 ): unknown {
   const cause = apiErrorOf(error);
   if (!(cause instanceof ApiError)) return cause;
-  const { zxids, isUnanswered } = written;
+  const { zxids, editCount, isUnanswered } = written;
   const [from, to] = [zxids[0], zxids.at(-1)].map((zxid) => zxid && formatZxid(zxid));
   const session = hex(sessionId);
   const next = isUnanswered ? ', and perhaps a further one' : '';
+  const edits = editCount > 0 ? `${counted(editCount, 'change')} in ` : '';
   const outcome = from
-    ? `It has written ${counted(zxids.length, 'transaction')}${next}. \`meerkat undo ${from}..${to} --session ${session}\` takes ${isUnanswered ? 'the known ones' : 'that'} back, and a new preview shows the rest.`
+    ? `It has written ${edits}${counted(zxids.length, 'transaction')}${next}. \`meerkat undo ${from}..${to} --session ${session}\` takes ${isUnanswered ? 'the known ones' : 'that'} back.`
     : isUnanswered
       ? ''
       : 'Nothing is written.';
@@ -50,10 +51,13 @@ function apiErrorOf(error: unknown): unknown {
     return new ApiError('TOOLARGE', error.message, 'Use meerkat shell.');
   if (error instanceof ChangedSeriesError) return changedError(error.message);
   if (!(error instanceof RefusedPartError)) return writeError(error, {});
-  return codedError(errorName(error.code), error.message, { path: error.path });
+  const hint = error.isChanged ? previewHint : undefined;
+  return codedError(errorName(error.code), error.message, { path: error.path }, hint);
 }
 
 /** Returns the error for a plan that is no longer the one of its preview. */
 export function changedError(message: string): ApiError {
-  return new ApiError('BADVERSION', message, 'Look at a new preview.');
+  return new ApiError('BADVERSION', message, previewHint);
 }
+
+const previewHint = 'Look at a new preview.';
