@@ -73,12 +73,20 @@ export function UndoDialog({ change, onClose }: { change: Change; onClose: () =>
 /** One transaction goes back as a whole, so a move leaves no copy. */
 async function selectionOf({ zxid: to, session, folded, ...change }: Change): Promise<UndoBody> {
   const { path, from } = folded ?? { path: change.path, from: to };
+  const [limited, whole] = [
+    { path, from, to, session },
+    { from: to, to, session },
+  ];
   // The rules need their path.
-  if (isInSubtree(path, '/zookeeper')) return { path, from, to, session };
+  if (isInSubtree(path, '/zookeeper')) return limited;
+  const countOf = async (only?: 'create') => {
+    const url = withQuery('/changes', { from: to, to, only, limit: 2 });
+    return (await getJson<ChangesPage>(url)).changes.length;
+  };
   // The row of a move also has the deletions that its session has made there before.
-  const creations = withQuery('/changes', { from: to, to, only: 'create', limit: 1 });
-  const isWhole = from === to || (await getJson<ChangesPage>(creations)).changes.length > 0;
-  return isWhole ? { from: to, to, session } : { path, from, to, session };
+  if (from !== to) return (await countOf('create')) > 0 ? whole : limited;
+  // Only with a path does the server tell whether a change is itself an undo.
+  return (await countOf()) === 1 ? limited : whole;
 }
 
 function Conflicts({ conflicts }: UndoReport) {

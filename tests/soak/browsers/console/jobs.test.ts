@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict';
-import { runMeerkatOk } from '../../harness/meerkat.ts';
-import { peerTest } from '../../harness/peers.ts';
-import { freePort } from '../../harness/ports.ts';
-import { ServerProcess } from '../../harness/server-process.ts';
-import { until } from '../../harness/until.ts';
-import { adminKeys } from '../../support/admin/admin-servers.ts';
-import { superuserKey } from '../../support/admin/superuser.ts';
-import { button, openPage, see } from '../../support/browser.ts';
-import { signIn, visit } from '../../support/console/console-page.ts';
-import { connectFrom, createTasks } from '../../support/console/sample-data.ts';
+import { runMeerkatOk } from '../../../harness/meerkat.ts';
+import { peerTest } from '../../../harness/peers.ts';
+import { freePort } from '../../../harness/ports.ts';
+import { ServerProcess } from '../../../harness/server-process.ts';
+import { until } from '../../../harness/until.ts';
+import { adminKeys } from '../../../support/admin/admin-servers.ts';
+import { superuserKey } from '../../../support/admin/superuser.ts';
+import { button, openPage, see } from '../../../support/browser.ts';
+import { signIn, visit } from '../../../support/console/console-page.ts';
+import { connectFrom, createTasks } from '../../../support/console/sample-data.ts';
 import {
   closeDialog,
   confirmDeletion,
   dialogKeys,
   openAction,
   previewTransfer,
-} from '../../support/console/subtree-dialogs.ts';
-import { SlowDisk } from '../../support/slow-disk.ts';
+} from '../../../support/console/subtree-dialogs.ts';
+import { SlowDisk } from '../../../support/slow-disk.ts';
 
 peerTest('the console follows and stops long jobs', ['chromium', 'gcc'], async (suite) => {
   const disk = new SlowDisk();
