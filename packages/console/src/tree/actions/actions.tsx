@@ -5,7 +5,7 @@ import { setParameters } from '../../base/navigation.ts';
 import { useShortcuts } from '../../base/shortcuts.ts';
 import { useWriteButton } from '../../data/access.ts';
 import type { Job } from '../../data/job.ts';
-import { useAction } from '../../data/use-action.ts';
+import { type Action, useAction } from '../../data/use-action.ts';
 import { t } from '../../language/translate.ts';
 import { Button } from '../../widgets/buttons.tsx';
 import { Failure } from '../../widgets/failure.tsx';
@@ -74,6 +74,21 @@ export function Actions({ znode }: { znode: Znode }) {
         </Button>
         <small>{write.label}</small>
       </div>
+      <ExportState action={action} exported={exported} />
+      {dialog === 'create' && <CreateDialog {...props} />}
+      {(dialog === 'copy' || dialog === 'move') && (
+        <CopyDialog {...props} isMove={dialog === 'move'} />
+      )}
+      {dialog === 'import' && <ImportDialog {...props} />}
+      {dialog === 'delete' && <DeleteDialog {...props} />}
+    </>
+  );
+}
+
+function ExportState(props: { action: Action; exported: ExportCounts | undefined }) {
+  const { action, exported } = props;
+  return (
+    <>
       {action.progress && (
         <div class="controls">
           <Progress action={action} />
@@ -87,12 +102,6 @@ export function Actions({ znode }: { znode: Znode }) {
           {skippedText(exported)}
         </Notice>
       )}
-      {dialog === 'create' && <CreateDialog {...props} />}
-      {(dialog === 'copy' || dialog === 'move') && (
-        <CopyDialog {...props} isMove={dialog === 'move'} />
-      )}
-      {dialog === 'import' && <ImportDialog {...props} />}
-      {dialog === 'delete' && <DeleteDialog {...props} />}
     </>
   );
 }
