@@ -64,7 +64,7 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'unanswered-part-dropped',
     fault: 'a part without a reply counts as written',
-    detectedBy: { violation: 'only other clients make a command skip a znode' },
+    detectedBy: { violation: 'a success means the wanted state' },
     file: 'subtree/apply/plan-rest.js',
     find: 'now.version === witness.version',
     replace: 'false',
@@ -80,7 +80,10 @@ export const subtreeMutants: readonly Mutant[] = [
   {
     name: 'last-session-stays',
     fault: 'a resume or roll-back does not end the session of the interrupted run',
-    detectedBy: { violation: 'nothing is written after the end' },
+    detectedBy: {
+      script: 'interruptions.test.ts',
+      test: 'an ACL that a follower holds back is not set after the roll-back',
+    },
     file: 'subtree/apply/run-plan.js',
     find: 'if (progress.session === undefined)',
     replace: 'if (true)',

@@ -183,16 +183,16 @@ scripted('an interrupted roll-back does not create a consumed item again', async
   assert.deepEqual(await script.names(), ['a', 'b', 'c', 'y']);
 });
 
-scripted('a part that a follower holds back is not written after the roll-back', async (script) => {
+/** A follower holds a part back until the command has failed, and its plan is rolled back. */
+async function rollBackBeforePart(script: Script, part: number): Promise<void> {
   const { world } = script;
   const { fabric, operator } = world;
   const [leader, slow] = ['leading', 'following'].map((role) => {
     return world.members.find((member) => member.role === role);
   });
   assert.ok(leader !== undefined && slow !== undefined);
-  await emptiedQueue(script);
   world.servers = [slow];
-  const first = await script.run('begin', ['request', 1], () => {
+  const first = await script.run('begin', ['request', part], () => {
     fabric.setSlow(slow.host, leader.host, 1500);
     world.after(50, () => fabric.cutAllOf(operator.host));
   });
@@ -200,7 +200,27 @@ scripted('a part that a follower holds back is not written after the roll-back',
   world.servers = [leader];
   assert.deepEqual(await script.finish('rollBack'), []);
   await operator.sleep(2500);
-  assert.deepEqual(world.truth.children('/app'), []);
+}
+
+scripted('a part that a follower holds back is not written after the roll-back', async (script) => {
+  await emptiedQueue(script);
+  await rollBackBeforePart(script, 1);
+  assert.deepEqual(script.world.truth.children('/app'), []);
+});
+
+// A setACL cannot depend on the progress znode, so only the end of its session stops it.
+scripted('an ACL that a follower holds back is not set after the roll-back', async (script) => {
+  const { zk } = script;
+  const acl = [...openAcl, { perms: Perms.write, scheme: 'ip', id: '10.1.0.1' }];
+  await script.create('/app', '/app/a');
+  const damage = () => Promise.all([zk.delete('/app/a'), zk.setAcl('/app', acl)]);
+  await script.accident(damage, { acl: true });
+  await rollBackBeforePart(script, 2);
+  assert.equal(
+    script.world.history.transactions().filter(({ changes }) => changes[0]?.type === 'setAcl')
+      .length,
+    1,
+  );
 });
 
 scripted('a resume raises the ACL versions of the znodes of earlier runs', async (script) => {

@@ -45,7 +45,10 @@ export class RandomWrites {
     const path = random.percent(15) ? root : (paths[random.below(paths.length)] as string);
     if (random.percent(createPercent)) return this.#create(zk, path);
     const choice = random.below(20);
-    if (choice < 7) return zk.setData(path, this.data());
+    if (choice < 6) return zk.setData(path, this.data());
+    // The ACL is then no longer that of the earlier value.
+    if (choice < 8)
+      return Promise.all([zk.setData(path, this.data()), zk.setAcl(path, this.#acl())]);
     if (choice < 10) return zk.setAcl(path, this.#acl());
     if (choice < 15) return zk.delete(path);
     if (choice < 19) return this.#replace(zk, paths);
