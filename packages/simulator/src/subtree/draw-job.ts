@@ -52,8 +52,18 @@ export async function drawJob(
 }
 
 const commands = [
-  ...['restore', 'restore', 'restore', 'restore', 'undo', 'undo'],
-  ...['delete', 'deleteall', 'copy', 'move', 'import', 'import'],
+  'restore',
+  'restore',
+  'restore',
+  'restore',
+  'undo',
+  'undo',
+  'delete',
+  'deleteall',
+  'copy',
+  'move',
+  'import',
+  'import',
 ] as const;
 
 function drawSeries(
