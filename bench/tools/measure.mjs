@@ -37,6 +37,7 @@ import { cpuMs } from '../shared/servers.mjs';
  */
 export async function measure(site, use) {
   const { server, zk } = site;
+  await untilIdle(server);
   const figures = { seconds: 0, megabytes: 0, waitMs: 0 };
   const [startMs, startMegabytes] = [cpuMs(server), residentMegabytes(server)];
   const work = use(async (command, ...args) => {
@@ -53,6 +54,15 @@ export async function measure(site, use) {
     figures.megabytes = Math.max(figures.megabytes, residentMegabytes(server) - startMegabytes);
   } while (!(await Promise.race([hasEnded, delay(20, false)])));
   return { ...figures, seconds: figures.seconds + (cpuMs(server) - startMs) / 1000 };
+}
+
+/**
+ * Waits for the snapshots and indexes that earlier writes have caused.
+ * @param {ServerProcess} server
+ */
+async function untilIdle(server) {
+  for (let beforeMs = -Infinity; cpuMs(server) - beforeMs > 50; await delay(500))
+    beforeMs = cpuMs(server);
 }
 
 /**
@@ -75,7 +85,8 @@ async function runTimed({ directory, server, adminUrl }, command, args) {
   };
   const timed = ['-f', '%U %S %M', '-o', `${usage}`, command, ...args];
   const child = spawn('/usr/bin/time', timed, { env, stdio: ['ignore', ...files] });
-  const [code] = await once(child, 'exit');
+  await once(child, 'exit');
+  const code = child.exitCode;
   for (const file of files) closeSync(file);
   if (code !== 0) {
     const problem = readFileSync(`${errors}`, 'utf8').slice(-1000);

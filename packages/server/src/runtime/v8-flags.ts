@@ -37,9 +37,9 @@ export function raiseHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=300');
 }
 
-/** Lets the heap of a command that streams only double between full collections. */
+/** Keeps the heap of a command that streams near its live size, at some cost in processor time. */
 export function lowerHeapGrowth(): void {
-  setFlagsFromString('--heap-growing-percent=100');
+  setFlagsFromString('--heap-growing-percent=70');
 }
 
 let collect: ((options?: { type: 'minor' }) => void) | undefined;

@@ -121,7 +121,7 @@ export class Placement {
       if (acl.some(isMasked)) return conflictOf(path, 'maskedAcl');
       return { type: 'create', path, content: { data, acl, kind, ttlMs } };
     }
-    if (this.#options.mustBeNew) return { path, reason: existsReason, code: ErrorCode.nodeExists };
+    if (this.#options.mustBeNew) return existsConflict(path);
     if (existing?.data === undefined) return conflictOf(path, 'unreadable');
     if (existing.isEphemeral) return conflictOf(path, 'ephemeral');
     // Empty data and none count as equal.
@@ -139,7 +139,11 @@ function conflictOf(path: string, name: keyof typeof reasons): EditConflict {
   return { path, name, reason: reasons[name] };
 }
 
-const existsReason = 'exists already: name the whole new path, or delete it first';
+/** The conflict of a path that has to be new. */
+export function existsConflict(path: string): EditConflict {
+  const reason = 'exists already: name the whole new path, or delete it first';
+  return { path, reason, code: ErrorCode.nodeExists };
+}
 
 const reasons = {
   differs: 'has other data',

@@ -4,7 +4,7 @@ import { abilitiesOf } from '../tree/abilities.ts';
 import { type LiveTree, type LiveZnode, persistent, walkLiveTree } from '../tree/live-tree.ts';
 import { Present } from '../tree/present.ts';
 import { type EditConflict, type EditPlan, type PlanNote, plainPlan } from './edit-plan.ts';
-import { type PlacedZnode, Placement } from './placement.ts';
+import { existsConflict, type PlacedZnode, Placement } from './placement.ts';
 import { deleteEdit, missingConflict, unreadableConflict } from './plan-deletion.ts';
 
 /**
@@ -16,7 +16,7 @@ export async function* planCopy(
   from: string,
   to: string,
 ): AsyncGenerator<EditPlan, void, undefined> {
-  await tree.sync();
+  if (await exists(await Present.synced(tree), to)) return yield refusalOf(existsConflict(to));
   const copy = new Copy(tree, from, to);
   // The ancestors of a visit. Null is one that is left out.
   const branch: (LiveZnode | null)[] = [];
@@ -59,16 +59,13 @@ export async function* planMove(
   from: string,
   to: string,
 ): AsyncGenerator<EditPlan, void, undefined> {
-  const refusal = (reason: string): EditPlan => ({
-    ...plainPlan,
-    edits: [],
-    present: new Map(),
-    conflicts: [{ path: from, reason, code: ErrorCode.badArguments }],
-  });
+  const refusal = (reason: string) =>
+    refusalOf({ path: from, reason, code: ErrorCode.badArguments });
   if (isInSubtree(to, from)) return yield refusal('cannot be moved into itself');
   if (tree.chroot === '' && isInSubtree(from, '/zookeeper'))
     return yield refusal('belongs to the server');
   const above = await Present.synced(tree);
+  if (await exists(above, to)) return yield refusalOf(existsConflict(to));
   await above.tryToRead([parentOf(from)], false);
   const copy = new Copy(tree, from, to);
   const moved: (readonly [string, LiveZnode])[] = [];
@@ -97,6 +94,15 @@ export async function* planMove(
     notes: [],
     isAtomic: true,
   };
+}
+
+async function exists(present: Present, path: string): Promise<boolean> {
+  await present.tryToRead([path], false);
+  return present.znodes.has(path);
+}
+
+function refusalOf(conflict: EditConflict): EditPlan {
+  return { ...plainPlan, edits: [], present: new Map(), conflicts: [conflict] };
 }
 
 /** Why a subtree cannot be moved, as the rest of a sentence. */
