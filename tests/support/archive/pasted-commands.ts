@@ -16,9 +16,10 @@ export async function paste(
   command: string,
   cwd: string,
   env: NodeJS.ProcessEnv = {},
+  timeoutMs = 90_000,
 ): Promise<string> {
   // The real npx could ask a registry.
   const npx = `npx() { shift; '${process.execPath}' '${meerkatPath}' "$@"; }`;
-  const options = { cwd, env: { PATH: pathWithMeerkat, ...env } };
+  const options = { cwd, env: { PATH: pathWithMeerkat, ...env }, timeoutMs };
   return (await runProgramOk('bash', ['-c', `${npx}\n${command}`], options)).stdout;
 }
