@@ -25,11 +25,11 @@ test('a missing folder is a new store only directly in a mounted volume', posix,
   const { point, store, escaped } = mountPoint(t);
   const automounter = `systemd-1 ${escaped} autofs rw 0 0`;
   const mounted = tables(`${automounter}\nfiles:/zk ${escaped} nfs4 rw 0 0`);
-  assert.equal(doubtOfStore(store, false, mounted), null);
-  assert.match(doubtOfStore(join(store, 'deeper'), false, mounted) ?? '', missing);
-  assert.match(doubtOfStore(store, false, tables(automounter)) ?? '', missing);
-  assert.match(doubtOfStore(store, false, tables('')) ?? '', missing);
-  assert.equal(doubtOfStore(point, false, tables('')), null);
+  assert.equal(doubtOfStore(store, {}, mounted), null);
+  assert.match(doubtOfStore(join(store, 'deeper'), {}, mounted) ?? '', missing);
+  assert.match(doubtOfStore(store, {}, tables(automounter)) ?? '', missing);
+  assert.match(doubtOfStore(store, {}, tables('')) ?? '', missing);
+  assert.equal(doubtOfStore(point, {}, tables('')), null);
 });
 
 test(
@@ -37,12 +37,21 @@ test(
   posix,
   (t) => {
     const { base, store } = mountPoint(t);
-    assert.equal(doubtOfStore(join(base, 'zk'), true, tables('')), null);
-    assert.match(doubtOfStore(join(base, 'zk'), false, tables('')) ?? '', missing);
+    assert.equal(doubtOfStore(join(base, 'zk'), { isFromInit: true }, tables('')), null);
+    assert.match(doubtOfStore(join(base, 'zk'), {}, tables('')) ?? '', missing);
     for (const folder of [store, join(store, 'deeper'), '/no-such-store'])
-      assert.match(doubtOfStore(folder, true, tables('')) ?? '', missing);
+      assert.match(doubtOfStore(folder, { isFromInit: true }, tables('')) ?? '', missing);
   },
 );
+
+test('a missing folder is new in a directory that holds the zoo.cfg, except in /', posix, (t) => {
+  const { base, point, store } = mountPoint(t);
+  const server = { configFile: join(base, 'conf', 'zoo.cfg') };
+  assert.equal(doubtOfStore(join(base, 'zk'), server, tables('')), null);
+  mkdirSync(join(point, 'left by another program'));
+  for (const folder of [store, join(base, 'volume', 'zk'), '/no-such-store'])
+    assert.match(doubtOfStore(folder, server, tables('')) ?? '', missing);
+});
 
 test('a folder on a volume of fstab is no new store while that is not mounted', posix, (t) => {
   const { base, point, store, escaped } = mountPoint(t);
@@ -51,12 +60,12 @@ test('a folder on a volume of fstab is no new store while that is not mounted', 
   const unmounted = tables(`/dev/sda ${escaped} ext4 rw 0 0`, `/dev/sda / ext4 rw 0 1\n${line}`);
   const refusal = /is in \/etc\/fstab, but is not mounted. Mount it/;
   for (const folder of [point, store])
-    assert.match(doubtOfStore(folder, true, unmounted) ?? '', refusal);
+    assert.match(doubtOfStore(folder, { isFromInit: true }, unmounted) ?? '', refusal);
   assert.match(doubtOfCreation(store, unmounted) ?? '', refusal);
-  assert.equal(doubtOfStore(base, false, unmounted), null);
+  assert.equal(doubtOfStore(base, {}, unmounted), null);
   for (const other of [`# ${line}`, `/srv ${escaped} none bind 0 0`, '/swap none swap sw 0 0'])
-    assert.equal(doubtOfStore(point, false, tables('', other)), null, other);
-  assert.equal(doubtOfStore('/dev', false, tables('', 'udev /dev devtmpfs rw 0 0')), null);
+    assert.equal(doubtOfStore(point, {}, tables('', other)), null, other);
+  assert.equal(doubtOfStore('/dev', {}, tables('', 'udev /dev devtmpfs rw 0 0')), null);
 });
 
 test('set-up creates no store in an empty directory of the root file system', posix, (t) => {

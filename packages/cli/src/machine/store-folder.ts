@@ -11,16 +11,25 @@ export interface MountTables {
   readonly present: string;
 }
 
+/** A server without a history. */
+export interface NewServer {
+  /**
+   * Whether it has the first data of `meerkat init`, which names a store that no member has used.
+   */
+  readonly isFromInit?: boolean;
+  readonly configFile?: string | undefined;
+}
+
 /**
  * Returns why a folder without a backup may not be the real store; null if it is a new one.
  *
- * A missing folder is new if its parent is a mounted volume, as in a container. For the first data
- * of `meerkat init`, which names a store that no member has used, any parent will do that does not
- * look like a mount point.
+ * A missing folder is new if its parent is a mounted volume, as in a container. So it is in a
+ * parent that does not look like a mount point, if the server has read its zoo.cfg from that parent
+ * or has the first data of `meerkat init`.
  */
 export function doubtOfStore(
   folder: string,
-  isFromInit: boolean,
+  { isFromInit = false, configFile }: NewServer,
   tables: () => MountTables = readMountTables,
 ): string | null {
   // The access comes first, because it makes an automounter mount the volume.
@@ -30,8 +39,10 @@ export function doubtOfStore(
   if (exists || unmounted !== null) return unmounted;
   const parent = dirname(folder);
   if (!existsSync(parent)) return missingText(folder);
-  const isNew = volumesOf(present).includes(realpathSync(parent));
-  return isNew || (isFromInit && !mayHideVolume(folder)) ? null : missingText(folder);
+  const realParent = realpathSync(parent);
+  if (volumesOf(present).includes(realParent)) return null;
+  const hasConfigFile = configFile !== undefined && isInside(realPathOf(configFile), realParent);
+  return (isFromInit || hasConfigFile) && !mayHideVolume(folder) ? null : missingText(folder);
 }
 
 /**

@@ -200,10 +200,12 @@ async function watchStore(job: ArchiverJob, server: ServerChannel): Promise<void
 
 /** Returns the reason if it cannot tell. */
 async function hasBackup(job: ArchiverJob): Promise<boolean | string> {
-  const { keyFile, isFromInit = false } = job;
+  const { keyFile, isFromInit = false, place, dataDir } = job;
   const store = await openStore(job.store);
-  if (!(await hasRepository(store)))
-    return isBucket(store.address) ? false : (doubtOfStore(store.address, isFromInit) ?? false);
+  if (!(await hasRepository(store))) {
+    const server = { isFromInit, configFile: place === resolve(dataDir) ? undefined : place };
+    return isBucket(store.address) ? false : (doubtOfStore(store.address, server) ?? false);
+  }
   for (const line of await (await Repository.open(store, openCodec(keyFile))).lines()) {
     if (await line.hasBegun()) return true;
   }
