@@ -19,7 +19,7 @@ folder. That needs the directory authority there. A user that exists stays as it
 
 Examples:
   meerkat user add reports --folder cluster
-  meerkat user add billing=/billing --folder cluster    may use only this subtree
+  meerkat user add payment=/payment --folder cluster    may use only this subtree
 `;
 
 const removeHelp = `
@@ -27,8 +27,8 @@ Blocks the user at once, which closes its connections, and takes it out of the A
 stay. Keep the rule that blocks it until its certificates have expired.
 
 Examples:
-  meerkat user remove billing --folder cluster --dry-run
-  meerkat user remove billing --folder cluster
+  meerkat user remove payment --folder cluster --dry-run
+  meerkat user remove payment --folder cluster
 `;
 
 const listHelp = `
