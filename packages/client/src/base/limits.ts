@@ -80,11 +80,6 @@ export const recipeLimits = {
   consumerPauseMsMax: 1000,
   /** The age of a priority queue's list. Only a new list shows an item that was released. */
   queueListAgeMsMax: 1000,
-  /**
-   * How long a `take` that has timed out or was aborted still waits for a deletion in flight. A
-   * program that stops closes its client next, and the item could not be put back.
-   */
-  deletionWaitMsMax: 1000,
   /** How long `close` of a cache waits for the removal of its watches. */
   cacheCloseMsMax: 1000,
 } as const;

@@ -37,20 +37,20 @@ test('a call that times out at any of its requests leaves no znode and no watch'
   }
 });
 
-test('a take that times out during its deletion returns the item, or puts it back', async () => {
+test('a take that times out during its deletion returns the item', async () => {
   const [server, zk] = await serverAndClient();
   const queue = new SimpleQueue(zk, '/q');
   for (const item of 'abc') await queue.put(item);
+  await zk.create('/q-receipts');
   server.answerDelayMs = 100;
-  assert.equal(textOf(await server.run(queue.take({ timeoutMs: 250 }), 300)), 'a');
+  assert.equal(textOf(await server.run(queue.take({ timeoutMs: 250 }), 400)), 'a');
   server.answerDelayMs = 1500;
-  assert.equal(
-    await server.run(outcome(queue.take({ timeoutMs: 1600 })), 2600),
-    'WaitTimeoutError',
-  );
+  assert.equal(textOf(await server.run(queue.take({ timeoutMs: 1600 }), 3000)), 'b');
+  const early = outcome(queue.take({ timeoutMs: 100 }));
+  assert.equal(await server.run(early, 100), 'WaitTimeoutError');
   server.answerDelayMs = 0;
   await server.pass(3000);
-  assert.deepEqual([textOf(await queue.take()), textOf(await queue.take())], ['b', 'c']);
+  assert.equal(textOf(await queue.take()), 'c');
 });
 
 test('a process whose leave() times out does not block the others', async () => {

@@ -29,8 +29,8 @@ export const problemListeners: WeakMap<AbortSignal, ProblemListener> = new WeakM
 export interface LateResult<T> {
   /** Releases a result that no caller has received. */
   readonly undo?: (result: T) => Promise<unknown> | undefined;
-  /** How long the call still waits for work that does not stop at its signal, ms. Default 0. */
-  readonly graceMs?: number;
+  /** Asked at the limit. If true, the call waits for the work, whose result cannot be released. */
+  readonly mustFinish?: () => boolean;
 }
 
 /**
@@ -44,7 +44,7 @@ export async function withTimeLimit<T>(
   { signal, timeoutMs }: RequestOptions,
   timeoutError: (problem: Error | null) => Error,
   run: (signal: AbortSignal) => Promise<T>,
-  { undo, graceMs = 0 }: LateResult<T> = {},
+  { undo, mustFinish }: LateResult<T> = {},
 ): Promise<T> {
   signal?.throwIfAborted();
   const controller = new AbortController();
@@ -53,18 +53,17 @@ export async function withTimeLimit<T>(
     problem = error;
     if (signal !== undefined) problemListeners.get(signal)?.(error);
   });
-  const timers: TimerHandle[] = [];
+  let timer = null as TimerHandle | null;
   let running: Promise<T> | undefined;
   try {
     return await waitForCallback<T>(undefined, (resolve, reject) => {
       const abort = (reason: unknown): void => {
         controller.abort(reason);
-        if (graceMs === 0) reject(reason);
-        else timers.push(clock.startTimer(graceMs, () => reject(reason)));
+        if (mustFinish?.() !== true) reject(reason);
       };
       const onAbort = (): void => abort(signal?.reason);
       if (timeoutMs !== undefined && timeoutMs !== Infinity)
-        timers.push(clock.startTimer(timeoutMs, () => abort(timeoutError(problem))));
+        timer = clock.startTimer(timeoutMs, () => abort(timeoutError(problem)));
       running = run(controller.signal);
       running.then(resolve, reject);
       if (signal?.aborted === true) onAbort();
@@ -77,7 +76,7 @@ export async function withTimeLimit<T>(
     if (error === controller.signal.reason) replaceStack(error, captureStack(), signal);
     throw error;
   } finally {
-    for (const timer of timers) clock.cancelTimer(timer);
+    if (timer !== null) clock.cancelTimer(timer);
   }
 }
 

@@ -264,12 +264,6 @@ export const allowanceTable: Readonly<Record<AllowanceId, Allowance>> = {
       'lease for a third of the timeout.',
     pinned: 'pinned/recipes',
   },
-  'item-of-lost-take': {
-    reason:
-      'A take without a lock deletes its item. If the consumer crashes or loses the reply, nobody ' +
-      'gets that item.',
-    pinned: 'pinned/recipes',
-  },
 };
 
 export const allowanceIds: readonly AllowanceId[] = Object.keys(allowanceTable) as AllowanceId[];
@@ -318,5 +312,4 @@ export type AllowanceId =
   | 'small-observer-master-limit'
   | 'zxids-exhausted'
   | 'claim-after-fault'
-  | 'claim-after-block'
-  | 'item-of-lost-take';
+  | 'claim-after-block';

@@ -231,10 +231,18 @@ export const recipeMutants: readonly Mutant[] = [
     name: 'unanswered-is-taken',
     fault: 'an item counts as taken although the answer was lost',
     detectedBy: { violation: 'no item is taken twice' },
-    file: 'client/recipes/queues/queue-nodes.js',
-    find: 'await this.#zk.delete(path, untimed);',
-    replace:
-      'await this.#zk.delete(path, untimed).catch((error) => { if (!isUnanswered(error)) throw error; });',
+    file: 'client/recipes/queues/item-deleter.js',
+    find: 'await hasHappened().catch(() => true)',
+    replace: 'true',
+    recipe: 'simple-queue',
+  },
+  {
+    name: 'unanswered-is-lost',
+    fault: 'a consumer does not look for its receipt after a lost answer',
+    detectedBy: { violation: 'items are lost only with their caller' },
+    file: 'client/recipes/queues/item-deleter.js',
+    find: 'await hasHappened().catch(() => true)',
+    replace: 'false',
     recipe: 'simple-queue',
   },
   {
@@ -242,9 +250,9 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'an item counts as taken although another client has taken it',
     detectedBy: { violation: 'no item is taken twice' },
     file: 'client/recipes/queues/queue-nodes.js',
-    find: 'await this.#zk.delete(path, untimed);',
+    find: 'await this.#deleter.delete(path, taker);',
     replace:
-      'await this.#zk.delete(path, untimed).catch((error) => { if (!(error instanceof NoNodeError)) throw error; });',
+      'await this.#deleter.delete(path, taker).catch((error) => { if (!(error instanceof NoNodeError)) throw error; });',
     recipe: 'priority-queue',
   },
   {
@@ -351,8 +359,8 @@ export const recipeMutants: readonly Mutant[] = [
     fault: 'a cancelled call waits until its work has stopped',
     detectedBy: { violation: 'a cancelled call ends on time' },
     file: 'client/requests/waits.js',
-    find: 'if (graceMs === 0)',
-    replace: 'if (graceMs === 0) return;\nif (false)',
+    find: 'if (mustFinish?.() !== true)',
+    replace: 'if (false)',
     recipe: 'semaphore',
   },
   {

@@ -5,14 +5,13 @@ import { CloseXid, formatRules, rulesPath, rulesRoot } from '@meerkat/engine';
 import { SeededRandom, textOf } from '@meerkat/world';
 import type { AllowanceId } from '../allowances/allowance-table.ts';
 import { superCredentials } from '../model/model-reconfig.ts';
-import { factoryOf } from '../recipes/recipe-scenarios.ts';
-import { drawRecipeSettings, RecipeSimulation } from '../recipes/recipe-simulation.ts';
+import { drawRecipeSettings } from '../recipes/recipe-simulation.ts';
 import { drawConditions } from '../recipes/world/conditions.ts';
 import { exclusive, LeaseLedger } from '../recipes/world/lease-ledger.ts';
 import type { RecipeProcess } from '../recipes/world/recipe-process.ts';
 import { RecipeScenario, type ScenarioHost } from '../recipes/world/recipe-scenario.ts';
 import { RecipeWorld } from '../recipes/world/recipe-world.ts';
-import { pin, pinFirstSeed } from '../testing/pin.ts';
+import { pin } from '../testing/pin.ts';
 
 /** Takes a lock, and asks all the time whether it is held. */
 class Holding extends RecipeScenario {
@@ -86,8 +85,4 @@ pin('claim-after-block', 'a holder that a rule blocks', async (withheld) => {
   });
   operator.start();
   await world.runFor(world.holder.zk.sessionTimeoutMs);
-});
-
-pinFirstSeed('item-of-lost-take', 'a simple queue', (seed) => {
-  return new RecipeSimulation(seed, factoryOf('simple-queue'));
 });

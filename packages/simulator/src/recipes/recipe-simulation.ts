@@ -51,6 +51,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
   readonly #faults: FaultSchedule;
   readonly #refusals: Refusals | null;
   readonly #progress: ProgressChecker;
+  /** Draws the lost replies; null if the seed loses none. */
+  readonly #replies: SeededRandom | null;
   /** Until this time, a recipe may be in the pause after a refusal. */
   #pausingUntilMs = 0;
 
@@ -76,6 +78,8 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
     this.#faults = new FaultSchedule(schedule, this, hasFailures ? faultsOfProcesses : {});
     this.#refusals = hasRefusals ? new Refusals(this, schedule) : null;
     this.#progress = new ProgressChecker(2 * (distanceMs + settings.latencyMs[1]));
+    const replies = new SeededRandom(random.below(2 ** 32));
+    this.#replies = replies.percent(35) ? replies : null;
     this.logEvent(`seed ${seed}: ${JSON.stringify(this.settings)}`);
     this.logEvent(`conditions: ${JSON.stringify(this.conditions)}`);
     for (const [name] of others) this.logEvent(`the processes also run ${name}`);
@@ -85,6 +89,14 @@ export class RecipeSimulation extends RecipeWorld implements ScenarioHost {
   override clientOptions(): ClientOptions {
     const { requestTimeoutMs } = this.conditions;
     return requestTimeoutMs === null ? {} : { requestTimeoutMs, hooks: forbidRepeatedReads(this) };
+  }
+
+  override losesReply(process: RecipeProcess): boolean {
+    if (this.isCalm || !this.clients.includes(process)) return false;
+    if (this.#replies?.percent(3) !== true) return false;
+    this.logEvent(`${process.alias} loses a reply`);
+    this.impairedMs = this.nowMs();
+    return true;
   }
 
   /**

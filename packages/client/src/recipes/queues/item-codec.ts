@@ -33,26 +33,33 @@ export function encodeItems(items: readonly Data[]): Uint8Array {
 
 /** Decodes the items of a znode. @throws DataInconsistencyError if the bytes have another format */
 export function decodeItems(bytes: Uint8Array | null, path: string): Uint8Array[] {
-  if (bytes === null || bytes.length < 5) throw corruptItems(path, `${bytes?.length ?? 0} bytes`);
+  if (bytes === null || bytes.length < 5)
+    throw corruptItems(path, bytes, `${bytes?.length ?? 0} bytes`);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  if (view.getInt32(0) !== version) throw corruptItems(path, `version ${view.getInt32(0)}`);
+  if (view.getInt32(0) !== version) throw corruptItems(path, bytes, `version ${view.getInt32(0)}`);
   const items: Uint8Array[] = [];
   for (let at = 4; ; ) {
     const mark = bytes[at];
     if (mark === endMark) return items;
     if (mark !== itemMark || at + 5 > bytes.length)
-      throw corruptItems(path, `mark ${mark} at ${at}`);
+      throw corruptItems(path, bytes, `mark ${mark} at ${at}`);
     const length = view.getInt32(at + 1);
     if (length < 0 || at + 5 + length > bytes.length)
-      throw corruptItems(path, `a length of ${length}`);
+      throw corruptItems(path, bytes, `a length of ${length}`);
     items.push(bytes.slice(at + 5, at + 5 + length));
     at += 5 + length;
   }
 }
 
-function corruptItems(path: string, value: string): DataInconsistencyError {
-  return new DataInconsistencyError({
+function corruptItems(
+  path: string,
+  data: Uint8Array | null,
+  value: string,
+): DataInconsistencyError {
+  const error = new DataInconsistencyError({
     path,
     message: `Cannot read the queue item ${path}: its data has ${value}`,
   });
+  // A queue without locks has deleted the item. Not enumerable, so that no log prints it.
+  return Object.defineProperty(error, 'data', { value: data });
 }

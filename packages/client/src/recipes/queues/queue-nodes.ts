@@ -1,10 +1,9 @@
-import { childPath, znodeName } from '@meerkat/protocol';
+import { childPath } from '@meerkat/protocol';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { recipeLimits } from '../../base/limits.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { RequestOptions } from '../../requests/request.ts';
-import { cleanUp, isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { retry, untimed } from '../../requests/retry.ts';
 import { LockNode } from '../locks/lock-node.ts';
 import { releaseClaim, tryClaim } from '../primitives/claims.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
@@ -12,6 +11,7 @@ import { isInContact } from '../primitives/lease-state.ts';
 import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren, readZnode, syncAndRead, unlessMissing } from '../primitives/znodes.ts';
+import { ItemDeleter, type Taker } from './item-deleter.ts';
 import { type QueueLayout, QueueOrder } from './queue-order.ts';
 
 /** An item that was taken from a queue. */
@@ -32,6 +32,7 @@ export class QueueNodes {
   readonly layout: QueueLayout;
   readonly #zk: ZooKeeper;
   readonly #order: QueueOrder;
+  readonly #deleter: ItemDeleter;
 
   constructor(zk: ZooKeeper, layout: QueueLayout) {
     validatePath(layout.path, 'create a queue at');
@@ -39,6 +40,7 @@ export class QueueNodes {
     this.#zk = zk;
     this.layout = layout;
     this.#order = new QueueOrder(zk, layout);
+    this.#deleter = new ItemDeleter(zk, layout.path, layout.acl);
   }
 
   /**
@@ -124,23 +126,28 @@ export class QueueNodes {
   }
 
   #takeNext(options: WaitOptions, unfinished: string, waits: boolean): Promise<TakenItem | null> {
-    const run = (signal: AbortSignal): Promise<TakenItem | null> =>
-      this.#order.takeFirst(
-        (name) => retry(this.#zk, () => this.#tryTakeItem(name, signal), signal),
+    let current: Taker | null = null;
+    const run = (signal: AbortSignal): Promise<TakenItem | null> => {
+      const taker = { signal, mayHaveItem: false };
+      current = taker;
+      return this.#order.takeFirst(
+        (name) => retry(this.#zk, () => this.#tryTakeItem(name, taker), signal),
         waits,
         signal,
       );
+    };
     return withTimeout(this.#zk, options, unfinished, run, {
       undo: (item) => (item === null ? undefined : this.#putBack(item)),
-      graceMs: this.layout.lockPath === null ? recipeLimits.deletionWaitMsMax : 0,
+      mustFinish: () => current?.mayHaveItem === true,
     });
   }
 
   /** Returns null if another client was faster. */
-  async #tryTakeItem(name: string, signal: AbortSignal): Promise<TakenItem | null> {
+  async #tryTakeItem(name: string, taker: Taker): Promise<TakenItem | null> {
     const { lockPath, acl } = this.layout;
+    const { signal } = taker;
     const path = childPath(this.layout.path, name);
-    if (lockPath === null) return unlessMissing(this.#deleteItem(path, signal));
+    if (lockPath === null) return unlessMissing(this.#deleteItem(path, taker));
     const claim = await tryClaim(this.#zk, childPath(lockPath, name), acl, signal);
     if (claim === null) return null;
     const lock = new LockNode(this.#zk, claim.path, claim.token);
@@ -159,26 +166,16 @@ export class QueueNodes {
     return null;
   }
 
-  /** After a lost answer, a missing item counts as another client's, so none is taken twice. */
-  async #deleteItem(path: string, signal: AbortSignal): Promise<TakenItem> {
-    const { data, stat } = await this.#zk.getData(path, { ...untimed, signal });
-    await this.#zk.delete(path, untimed);
+  async #deleteItem(path: string, taker: Taker): Promise<TakenItem> {
+    const { data, stat } = await this.#zk.getData(path, { ...untimed, signal: taker.signal });
+    await this.#deleter.delete(path, taker);
     return { path, data: data?.slice() ?? null, czxid: stat.czxid, lock: null };
   }
 
-  /** Returns an item that no caller has received to its place in the queue. */
-  async #putBack({ path, data, lock }: TakenItem): Promise<void> {
-    const create = async (): Promise<void> => {
-      try {
-        // A further number keeps the order, and the name unique even below a new parent.
-        await this.put(znodeName(path), data);
-      } catch (error) {
-        // If it has been created, a client may have taken it since.
-        if (!isUnanswered(error) || !error.mayHaveHappened) throw error;
-      }
-    };
+  /** Unlocks an item that no caller has received. */
+  #putBack({ lock }: TakenItem): Promise<void> {
     this.#order.reset();
-    await (lock === null ? cleanUp(this.#zk, create) : this.unlock(lock));
+    return this.unlock(lock);
   }
 }
 

@@ -14,8 +14,9 @@ export interface SimpleQueueOptions {
 /**
  * A FIFO queue of bytes.
  *
- * Guarantee: each item is taken at most once, in the order in which the items were added. An item
- * is lost if its consumer fails, and may be lost with a connection. To prevent that, use
+ * Guarantee: an item leaves the queue only as the result of a call, in the order in which the items
+ * were added. It is taken once, unless a client cannot find out whether its deletion has happened,
+ * as when its session ends first. An item is lost if its consumer crashes. To prevent that, use
  * `WorkQueue` with a `lockPath`.
  *
  * ```ts
@@ -25,7 +26,7 @@ export interface SimpleQueueOptions {
  * ```
  *
  * Layout: ZooKeeper's queue recipe and Curator's `SimpleDistributedQueue`, `qn-0000000000` with the
- * bytes.
+ * bytes. A take has an ephemeral znode in `<path>-receipts` for a moment.
  */
 export class SimpleQueue {
   readonly path: string;

@@ -127,8 +127,8 @@ export abstract class WorkSource {
  *
  * Guarantee: with a `lockPath` each item is processed at least once, by one worker at a time. If a
  * worker fails or loses its session, another worker gets its items, possibly before the first one
- * notices. Without a `lockPath` each item is taken at most once. Items are taken in the order in
- * which they were added.
+ * notices. Without a `lockPath` it has the guarantee of `SimpleQueue`. Items are taken in the
+ * order in which they were added.
  *
  * ```ts
  * const queue = new WorkQueue(zk, '/queues/images', { lockPath: '/queues/images-locks' });

@@ -20,8 +20,12 @@ export interface Entry {
   };
   /** Whether `open` creates no znode, so that a full server does not delay it. */
   readonly needsNoRoom?: true;
-  /** How much longer than its limit the manual allows `open` to take. */
-  readonly graceMs?: number;
+  /** Whether `open` deletes the item of `supply`, so that it cannot stop once it has asked to. */
+  readonly deletesItem?: true;
+  /** Whether it may fail with `mayHaveHappened`, since another client could write the same. */
+  readonly mayNotKnow?: true;
+  /** The number of supplied items that wait for a caller. */
+  readonly itemsLeft?: (other: ZooKeeper, path: string) => Promise<number>;
   /** Runs participants at the same time. Default: each one opens and closes. */
   readonly crowd?: (zk: ZooKeeper, path: string, count: number) => Promise<unknown>;
 }
@@ -123,6 +127,10 @@ function calls<T>(
   };
 }
 
+function updates(entry: Entry): Entry {
+  return { ...entry, mayNotKnow: true };
+}
+
 /** A queue with a `lockPath`. */
 function queue<T extends recipes.WorkSource>(
   Queue: new (zk: ZooKeeper, path: string, options: recipes.DelayQueueOptions) => T,
@@ -131,6 +139,7 @@ function queue<T extends recipes.WorkSource>(
   const create = (zk: ZooKeeper, path: string): T =>
     new Queue(zk, path, { lockPath: `${path}-locks`, nowMs: () => 0 });
   return {
+    itemsLeft,
     supply: (other, path) => put(create(other, path)),
     open: async (zk, path, limits) => {
       const work = await create(zk, path).take(limits);
@@ -145,6 +154,24 @@ function queue<T extends recipes.WorkSource>(
       return times(count, async () => (await source.take()).done());
     },
   };
+}
+
+/** A queue without a `lockPath`. */
+function unlockedQueue<T extends recipes.WorkSource>(
+  Queue: new (zk: ZooKeeper, path: string) => T,
+  put: (queue: T) => Promise<void>,
+): Entry {
+  return {
+    ...calls(Queue, async (source, limits) => (await source.take(limits)).items),
+    needsNoRoom: true,
+    deletesItem: true,
+    itemsLeft,
+    supply: (other, path) => put(new Queue(other, path)),
+  };
+}
+
+async function itemsLeft(other: ZooKeeper, path: string): Promise<number> {
+  return (await other.exists(path))?.numChildren ?? 0;
 }
 
 /** Makes concurrent calls. */
@@ -247,7 +274,8 @@ export const entries: Readonly<Record<string, Entry>> = {
       (queue, limits) => queue.peek(limits),
     ),
     needsNoRoom: true,
-    graceMs: 1000,
+    deletesItem: true,
+    itemsLeft,
     supply: (other, path) => new recipes.SimpleQueue(other, path).put('x'),
     obstruct: async (other, path) => {
       const queue = new recipes.SimpleQueue(other, path);
@@ -258,25 +286,36 @@ export const entries: Readonly<Record<string, Entry>> = {
   WorkQueue: queue(recipes.WorkQueue, (queue) => queue.put('x')),
   PriorityQueue: queue(recipes.PriorityQueue, (queue) => queue.put(1, 'x')),
   DelayQueue: queue(recipes.DelayQueue, (queue) => queue.put({ delayMs: 0 }, 'x')),
-  AtomicValue: calls(
-    recipes.AtomicValue,
-    (value, limits) => value.update((before) => `${textOf(before)}x`, limits),
-    (value, limits) => value.get(limits),
+  'WorkQueue (without locks)': unlockedQueue(recipes.WorkQueue, (queue) => queue.put('x')),
+  'PriorityQueue (without locks)': unlockedQueue(recipes.PriorityQueue, (queue) =>
+    queue.put(1, 'x'),
   ),
-  AtomicLong: calls(
-    recipes.AtomicLong,
-    (value, limits) => value.add(1n, limits),
-    (value, limits) => value.get(limits),
+  AtomicValue: updates(
+    calls(
+      recipes.AtomicValue,
+      (value, limits) => value.update((before) => `${textOf(before)}x`, limits),
+      (value, limits) => value.get(limits),
+    ),
+  ),
+  AtomicLong: updates(
+    calls(
+      recipes.AtomicLong,
+      (value, limits) => value.add(1n, limits),
+      (value, limits) => value.get(limits),
+    ),
   ),
   'AtomicLong (an object for each caller)': {
+    mayNotKnow: true,
     open: async (zk, path, limits) => ({
       result: await new recipes.AtomicLong(zk, path).add(1n, limits),
     }),
   },
-  AtomicInteger: calls(
-    recipes.AtomicInteger,
-    (value, limits) => value.add(1, limits),
-    (value, limits) => value.get(limits),
+  AtomicInteger: updates(
+    calls(
+      recipes.AtomicInteger,
+      (value, limits) => value.add(1, limits),
+      (value, limits) => value.get(limits),
+    ),
   ),
   IdSequence: calls(recipes.IdSequence, (ids, limits) => ids.next(limits)),
   WorkerId: {

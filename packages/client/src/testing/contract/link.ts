@@ -7,6 +7,8 @@ export class Link implements Transport {
   delayMs = 0;
   /** The number of replies and events that still get through. The others wait for `restore`. */
   framesLeft = Infinity;
+  /** Whether the last request may delete a znode. */
+  isDeleting = false;
   /** Set whenever the client dials or writes. */
   isUsed = false;
   readonly #transport: Transport;
@@ -75,7 +77,13 @@ class LinkStream implements Stream {
 
   write(bytes: Uint8Array): boolean {
     this.#link.isUsed = true;
-    this.#inner?.write(Buffer.from(bytes));
+    const frames = Buffer.from(bytes);
+    for (let at = 0; at + 12 <= frames.length; at += 4 + frames.readInt32BE(at)) {
+      const opcode = frames.readInt32BE(at + 8);
+      if (opcode === OpCode.ping) continue;
+      this.#link.isDeleting = opcode === OpCode.multi || opcode === OpCode.delete;
+    }
+    this.#inner?.write(frames);
     return true;
   }
 

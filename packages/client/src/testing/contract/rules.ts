@@ -235,6 +235,30 @@ export const rules: Readonly<Record<string, Rule>> = {
   'a signal ends a call of a recipe at each step, also if its reply is lost': (trial, entry) =>
     cancelAtEachStep(trial, entry, 'signal', () => trial.link.cut()),
 
+  'a call of a recipe gets its result and loses no item, whichever reply is lost': async (
+    trial,
+    entry,
+  ) => {
+    for (let frames = 0; frames < 50; frames++) {
+      trial.link.framesLeft = frames;
+      const opening = entry.open(trial.zk, trial.path, {});
+      const outcome = observe(opening);
+      await trial.pass(0);
+      if (outcome.value !== undefined) return;
+      trial.link.cut();
+      trial.link.restore();
+      await trial.pass(recoveryMs, () => hasEnded(outcome));
+      const isUnknown = (outcome.error as { mayHaveHappened?: boolean })?.mayHaveHappened === true;
+      if (isUnknown && entry.mayNotKnow === true) continue;
+      await trial.run((await trial.run(opening, 0)).close?.());
+      await trial.pass(recoveryMs);
+      await trial.assertNothingLeft(`a call that loses reply ${frames + 1}`);
+      assert.equal((await entry.itemsLeft?.(trial.other, trial.path)) ?? 0, 0, 'an item is left');
+      await trial.run(entry.supply?.(trial.other, trial.path));
+    }
+    assert.fail('it never succeeds');
+  },
+
   'the calls of a recipe end on time in an outage': async (trial, entry) => {
     const { reads = [], waits = [] } = await open(trial, entry);
     const openAgain = (limits: WaitOptions) => entry.open(trial.zk, trial.path, limits);
@@ -376,16 +400,17 @@ async function cancelAtEachStep(
   for (let frames = 0; frames < 50; frames++) {
     trial.link.framesLeft = frames;
     const outcome = observe(entry.open(trial.zk, trial.path, limitsOf(trial, by)));
-    await trial.pass(limitMs + (entry.graceMs ?? 0));
-    assert.ok(hasEnded(outcome), `it is late after ${frames} replies`);
+    await trial.pass(limitMs);
     if (outcome.value !== undefined) return;
-    if (!(outcome.error instanceof WaitTimeoutError)) throw outcome.error;
+    const mayBeLate = entry.deletesItem === true && trial.link.isDeleting;
+    assert.ok(hasEnded(outcome) || mayBeLate, `it is late after ${frames} replies`);
     afterwards();
     trial.link.restore();
     await trial.pass(recoveryMs);
     await trial.assertNothingLeft(`a call that is cancelled after ${frames} replies`);
-    // A queue without locks may lose an item together with a reply.
-    if (by === 'signal') await trial.run(entry.supply?.(trial.other, trial.path));
+    if (outcome.value !== undefined) return;
+    if (!(outcome.error instanceof WaitTimeoutError)) throw outcome.error;
+    assert.equal((await entry.itemsLeft?.(trial.other, trial.path)) ?? 1, 1, 'an item is lost');
   }
   assert.fail('it never succeeds');
 }

@@ -1,3 +1,4 @@
+import { isFinal } from '@meerkat/client/browser';
 import {
   DelayQueue,
   type DelayQueueOptions,
@@ -249,26 +250,45 @@ export class DelayQueueScenario extends WorkQueueScenario {
 
 /** Queues whose items are deleted when they are taken. */
 abstract class TakeOnceScenario extends QueueScenario {
-  protected override readonly graceMs: number = 1000;
+  /** Longer than the faults. The contract checks that only a deletion delays a cancelled take. */
+  protected override readonly graceMs: number = 60_000;
+  /** The calls that have not ended. Those of a crashed process never do. */
+  readonly #calls = new Set<{ readonly alias: string }>();
+  /** The items of the calls that could find out whether they had deleted them. */
+  readonly #surelyTaken = new Set<string>();
 
-  protected override onTaken(process: RecipeProcess, name: string): Item {
-    const item = super.onTaken(process, name);
-    this.demand(item.taken === 1, 'no item is taken twice', () => `${process.alias} gets ${name}`);
-    return item;
+  /** Takes an item, and checks that no other call has got it. */
+  protected async takeOnce<T>(
+    process: RecipeProcess,
+    queue: Source<T>,
+    nameOf: (result: T) => string,
+  ): Promise<T | null> {
+    const { zk, alias, interruptions } = process;
+    const call = { alias };
+    this.#calls.add(call);
+    const result = await this.take(process, queue).finally(() => this.#calls.delete(call));
+    if (result === null) return null;
+    const name = nameOf(result);
+    this.onTaken(process, name);
+    const mayLackReceipt =
+      this.host.conditions.hasRefusals && process.interruptions > interruptions;
+    if (isFinal(zk.state) || mayLackReceipt) return result;
+    const isNew = !this.#surelyTaken.has(name);
+    this.demand(isNew, 'no item is taken twice', () => `${alias} gets ${name}`);
+    this.#surelyTaken.add(name);
+    return result;
   }
 
   override checkEnd(): void {
     super.checkEnd();
     const lost = [...this.items].filter(([, item]) => item.isAcknowledged && item.taken === 0);
-    const excuses = this.host.clients.reduce((sum, { interruptions }) => sum + interruptions, 0);
-    const isExplained = lost.length <= excuses * this.host.conditions.callers;
-    this.demand(
-      lost.length === 0 || (isExplained && this.host.allowances.allow('item-of-lost-take')),
-      'items are lost only with a connection',
-      () => {
-        return `${lost.map(([name]) => name).join()}, after ${excuses} interruptions`;
-      },
-    );
+    const running = this.host.clients.filter(({ isUp }) => isUp).map(({ alias }) => alias);
+    const crashed = [...this.#calls].filter(({ alias }) => !running.includes(alias));
+    this.demand(lost.length <= crashed.length, 'items are lost only with their caller', () => {
+      return `${lost.map(([name]) => name).join()}, after ${crashed.length} crashed calls`;
+    });
+    const receipts = this.host.truth.children(`${this.path}-receipts`);
+    this.demand(receipts.length === 0, 'no znodes are left', () => receipts.join());
   }
 }
 
@@ -285,8 +305,7 @@ export class SimpleQueueScenario extends TakeOnceScenario {
     const queue = new SimpleQueue(process.zk, this.path);
     await this.asCallers(async () => {
       for (;;) {
-        const bytes = await this.take(process, queue);
-        if (bytes !== null) this.onTaken(process, textOf(bytes));
+        await this.takeOnce(process, queue, textOf);
         await process.sleep(process.random.below(100));
       }
     });
@@ -310,11 +329,8 @@ export class PriorityQueueScenario extends TakeOnceScenario {
     await this.asCallers(async () => {
       for (;;) {
         const seenZxid = Number(process.zk.lastZxid);
-        const work = await this.take(process, queue);
-        if (work !== null) {
-          this.onTaken(process, firstItemText(work));
-          this.#checkOrder(work, seenZxid, overtaken);
-        }
+        const work = await this.takeOnce(process, queue, firstItemText);
+        if (work !== null) this.#checkOrder(work, seenZxid, overtaken);
         await process.sleep(process.random.below(this.#workMs));
       }
     });

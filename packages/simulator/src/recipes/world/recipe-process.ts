@@ -8,6 +8,7 @@ import {
 import { type SeededRandom, Violation } from '@meerkat/world';
 import type { FaultyClient } from '../../faults/fault.ts';
 import { type AsyncClientHost, AsyncClientPorts } from '../../members/async-client-ports.ts';
+import { losingReplies } from './lost-replies.ts';
 
 /** The environment of a process. */
 export interface RecipeProcessHost extends AsyncClientHost {
@@ -15,6 +16,8 @@ export interface RecipeProcessHost extends AsyncClientHost {
   fail(error: unknown): void;
   /** Returns further options for a new client. */
   clientOptions(): ClientOptions;
+  /** Draws whether the reply that is arriving at a process is lost, with its connection. */
+  losesReply(process: RecipeProcess): boolean;
 }
 
 /** The work of a process until it is finished or its session ends. */
@@ -103,7 +106,8 @@ export class RecipeProcess implements FaultyClient {
       onListenerError: (error) => host.fail(error),
       ...host.clientOptions(),
     };
-    const zk = new ZooKeeper(servers, options, ports);
+    const transport = losingReplies(ports, () => host.losesReply(this));
+    const zk = new ZooKeeper(servers, options, { transport, clock: ports, random: ports.random });
     this.#zk = zk;
     host.logEvent(`${this.alias} starts`);
     zk.onState((state) => {

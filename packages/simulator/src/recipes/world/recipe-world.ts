@@ -49,6 +49,10 @@ export class RecipeWorld extends MemberWorld implements FaultHost, RecipeProcess
     return {};
   }
 
+  losesReply(_process: RecipeProcess): boolean {
+    return false;
+  }
+
   touch(): void {
     this.#isTouched = true;
   }
