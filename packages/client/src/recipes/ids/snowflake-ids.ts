@@ -5,12 +5,15 @@ import { BadVersionError, DataInconsistencyError } from '../../base/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
+import type { LostWhen } from '../primitives/lease-state.ts';
 import { SerialExecutor, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { createIfMissing, createParents, readZnode } from '../primitives/znodes.ts';
 import { idToName, WorkerId, type WorkerIdOptions } from './worker-id.ts';
 
 /** Options of `SnowflakeIds.start`. */
 export interface SnowflakeOptions extends Omit<WorkerIdOptions, 'workersMax'> {
+  /** Default `expired`: the ids are unique even if two processes have the same worker id. */
+  readonly lostWhen?: LostWhen;
   /** The origin of the time in the ids, ms since 1970. It must never change. Default 2024-01-01. */
   readonly epochMs?: number;
   /** How much time to reserve with one write, ms. Default 10,000. */
@@ -87,6 +90,7 @@ export class SnowflakeIds implements AsyncDisposable {
     const run = async (signal: AbortSignal): Promise<SnowflakeIds> => {
       const worker = await WorkerId.claim(zk, childPath(path, 'workers'), {
         ...options,
+        lostWhen: options.lostWhen ?? 'expired',
         workersMax: 2 ** workerBits,
         signal,
       });

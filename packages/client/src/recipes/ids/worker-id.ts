@@ -21,7 +21,7 @@ import { readChildren, unlessMissing } from '../primitives/znodes.ts';
 export interface WorkerIdOptions extends WaitOptions {
   /** The ids are 0 to `workersMax` - 1. Default 1024. */
   readonly workersMax?: number;
-  /** Default `expired`. */
+  /** Default `disconnected`. */
   readonly lostWhen?: LostWhen;
   /** The ACL of the znodes. Default: the client's `defaultAcl`. */
   readonly acl?: Acl;
@@ -68,7 +68,7 @@ export class WorkerId implements Lease {
    * @throws WaitTimeoutError; BadArgumentsError; ZooKeeperError; or the signal's reason
    */
   static claim(zk: ZooKeeper, path: string, options: WorkerIdOptions = {}): Promise<WorkerId> {
-    const { workersMax = 1024, lostWhen = 'expired', acl = zk.defaultAcl } = options;
+    const { workersMax = 1024, lostWhen = 'disconnected', acl = zk.defaultAcl } = options;
     if (!Number.isInteger(workersMax) || workersMax < 1) {
       throw badArgument(
         `claim a worker id in ${path}`,

@@ -26,6 +26,8 @@ export interface Entry {
   readonly mayNotKnow?: true;
   /** The number of supplied items that wait for a caller. */
   readonly itemsLeft?: (other: ZooKeeper, path: string) => Promise<number>;
+  /** Whether its claim survives a short disconnection: on request, or since no overlap harms. */
+  readonly outlastsConnection?: true;
   /** Runs participants at the same time. Default: each one opens and closes. */
   readonly crowd?: (zk: ZooKeeper, path: string, count: number) => Promise<unknown>;
 }
@@ -193,6 +195,7 @@ const instances = {
 export const entries: Readonly<Record<string, Entry>> = {
   Mutex: exclusive((zk, path, limits) => locked(new recipes.Mutex(zk, path), limits)),
   'Mutex (tryAcquire, lost when expired)': {
+    outlastsConnection: true,
     open: async (zk, path, limits) => {
       const lease = await new recipes.Mutex(zk, path, { lostWhen: 'expired' }).tryAcquire(limits);
       return lease === null ? {} : held(lease);
@@ -325,6 +328,7 @@ export const entries: Readonly<Record<string, Entry>> = {
     crowd: (zk, path, count) => times(count, () => recipes.WorkerId.claim(zk, path)),
   },
   SnowflakeIds: {
+    outlastsConnection: true,
     open: async (zk, path, limits) => {
       const ids = await recipes.SnowflakeIds.start(zk, path, {
         ...limits,

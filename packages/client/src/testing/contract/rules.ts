@@ -64,6 +64,17 @@ export const rules: Readonly<Record<string, Rule>> = {
     trial.link.restore();
   }),
 
+  'the claim of a recipe ends with its connection, unless an overlap is harmless': async (
+    trial,
+    entry,
+  ) => {
+    const { claims } = await open(trial, entry);
+    if (claims === undefined) return;
+    trial.link.cut();
+    await trial.pass(0);
+    assert.equal(claims(), entry.outlastsConnection === true);
+  },
+
   'a recipe claims nothing when its server is silent': losesClaim(async (trial) => {
     trial.link.framesLeft = 0;
     await trial.pass(sessionTimeoutMs);

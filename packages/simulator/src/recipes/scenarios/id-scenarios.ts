@@ -91,7 +91,9 @@ export class WorkerIdScenario extends LockScenario {
   protected readonly queuePaths: readonly string[] = ['/workers'];
 
   protected createAcquire(process: RecipeProcess): Acquire {
-    const options = { workersMax: 2, lostWhen: this.lostWhen };
+    // The default has to pass the checks of `disconnected`.
+    const { lostWhen } = this;
+    const options = { workersMax: 2, ...(lostWhen === 'expired' && { lostWhen }) };
     return async (limits) => ({
       lease: await WorkerId.claim(process.zk, '/workers', { ...options, ...limits }),
       kind: 'number',
