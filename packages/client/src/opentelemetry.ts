@@ -4,7 +4,9 @@
  *
  * @module @meerkat/client/opentelemetry
  */
+
 import { errorText } from '@meerkat/protocol';
+import { validateOptions } from './base/option-spellings.ts';
 import type { ClientHooks } from './requests/hooks.ts';
 
 /** The used part of a span of `@opentelemetry/api`. */
@@ -66,6 +68,7 @@ export interface OpenTelemetryOptions {
  * ```
  */
 export function openTelemetryHooks(options: OpenTelemetryOptions): ClientHooks {
+  validateOptions(options, ['tracer', 'meter', 'recordPaths']);
   const { tracer, meter, recordPaths = true } = options;
   const duration = meter?.createHistogram('db.client.operation.duration', {
     unit: 's',

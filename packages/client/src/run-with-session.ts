@@ -68,7 +68,7 @@ export async function runWithSession<T>(
   work: SessionWork<T>,
   options: RunOptions = {},
 ): Promise<T | undefined> {
-  validateOptions(options, ofClients);
+  validateOptions(options, ['signal', 'stopWithinMs', 'restartDelayMaxMs', 'onRestart'], ofClients);
   const { signal: stopSignal, stopWithinMs = 5000, ...others } = options;
   const { restartDelayMaxMs = 30_000, onRestart, ...clientOptions } = others;
   // Reports an unusable key or certificate once, not at each connection attempt.

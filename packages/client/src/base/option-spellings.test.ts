@@ -86,3 +86,52 @@ test('recipes accept the create keys that ask for what they do anyway', async ()
   const lease = await new Mutex(zk, '/lock', js({ flags: 0 })).acquire(js({ ephemeral: true }));
   await lease.release();
 });
+
+test('a misspelt option fails with the right name, and changes nothing', async () => {
+  const [server, zk] = await serverAndClient();
+  const calls: [(options: never) => unknown, object, string][] = [
+    [(o) => zk.setData('/a', '', o), { verison: 0 }, 'version'],
+    [(o) => zk.setAcl('/a', openAcl, o), { aversion: 0 }, 'version'],
+    [(o) => zk.create('/a', '', o), { ACL: openAcl }, 'acl'],
+    [(o) => zk.create('/a', '', o), { parent: 'container' }, 'parents'],
+    [(o) => zk.create('/a/b', '', o), { parents: 'container', mdoe: 'ephemeral' }, 'mode'],
+    [(o) => zk.getData('/a', o), { linearisable: true }, 'linearizable'],
+    [(o) => zk.exists('/a', o), { wach: () => {} }, 'watch'],
+    [(o) => zk.sync('/a', o), { timeout_ms: 5 }, 'timeoutMs'],
+    [(o) => zk.walk('/a', o).next(), { maxDepth: 1 }, 'depthMax'],
+    [(o) => zk.walk('/a', o).next(), { withACL: true }, 'withAcl'],
+    [(o) => zk.multi([o]), { op: 'check', path: '/a', Version: 1 }, 'version'],
+    [(o) => zk.multi([o]), { op: 'create', path: '/a', alc: openAcl }, 'acl'],
+    [(o) => zk.addWatch('/a', () => {}, o), { mod: 'persistent' }, 'mode'],
+    [(o) => zk.watch('/a', o), { maxLag: 1 }, 'lagMax'],
+    [(o) => zk.removeWatches('/a', o), { wacher: () => {} }, 'watcher'],
+    [(o) => zk.reconfig(o), { leaving: '1', fromconfig: 1n }, 'fromConfig'],
+    [(o) => zk.close(o), { keepsession: true }, 'keepSession'],
+    [(o) => open('one:1', o), { TLS: true }, 'tls'],
+    [(o) => open('one:1', o), { defaultACL: openAcl }, 'defaultAcl'],
+    [(o) => open('one:1', o), { requestTimeout: 5 }, 'requestTimeoutMs'],
+    [(o) => open('one:1', o), { tls: { CA: 'ca.pem' } }, 'ca'],
+    [(o) => new Mutex(zk, '/a', o), { lostWhen: 'disconected' }, 'disconnected or expired'],
+    [(o) => zk.deleteTree('/a', o), { version: 1 }, 'a call of delete'],
+    [(o) => zk.multi([{ op: 'delete', path: '/a' }], o), { version: 1 }, 'it in an operation'],
+    [(o) => zk.walk('/a', o).next(), { timeoutMs: 5 }, 'signal'],
+    [(o) => zk.getChildrenPage('/a', null, o), { watch: () => {} }, 'a watch of'],
+  ];
+  server.handled.clear();
+  for (const [call, options, name] of calls)
+    await assert.rejects(
+      async () => call(js(options)),
+      { constructor: BadArgumentsError, message: new RegExp(`expected ${name}`) },
+      String(call),
+    );
+  assert.equal(server.handled.size, 0);
+});
+
+test('a Stat, and options that several calls share, are no misspelling', async () => {
+  const [, zk] = await serverAndClient();
+  const shared = { acl: openAcl, timeoutMs: 1000, version: 0, verison: undefined };
+  const { stat } = await zk.createWithStat('/a', '', shared);
+  await zk.getData('/a', shared);
+  await zk.setData('/a', 'x', stat);
+  await (await new Mutex(zk, '/lock', shared).acquire(shared)).release();
+});

@@ -1,13 +1,20 @@
 import { BadArgumentsError } from './errors.ts';
+import { isNearMiss } from './near-misses.ts';
 
 /**
- * Rejects options that were written for another client of ZooKeeper. Without types, the call would
- * ignore them, and so write without a check of the version, or wait without a limit. Other unknown
- * keys are harmless, and so are -1 and false, with which those clients say "none".
+ * Rejects options that are misspelt, or were written for another client of ZooKeeper. Without
+ * types, the call would ignore them, and so write without a check of the version, or wait without a
+ * limit. Other unknown keys are harmless, and so are -1 and false, with which those clients say
+ * "none".
  *
+ * @param keys the options of the call
  * @throws BadArgumentsError that names our spelling
  */
-export function validateOptions(options: unknown, spellings: Spellings = ofCalls): void {
+export function validateOptions(
+  options: unknown,
+  keys: readonly string[] = limitKeys,
+  spellings: Spellings = ofCalls,
+): void {
   if (isNone(options)) return;
   const wrongShape = wrongShapeOf(
     options,
@@ -16,10 +23,56 @@ export function validateOptions(options: unknown, spellings: Spellings = ofCalls
   if (wrongShape !== null) throw badOptions(`they are ${wrongShape}`);
   const given = options as Readonly<Record<string, unknown>>;
   for (const key in given) {
-    const ours = spellings.get(key);
-    if (ours === undefined || ours.isSaid(given, given[key])) continue;
-    throw badOptions(`the key ${key} has no effect here, expected ${ours.example}`);
+    if (keys.includes(key)) {
+      const choices = choicesByKey.get(key);
+      if (choices !== undefined) validateChoice(key, given[key], choices);
+      continue;
+    }
+    const expected = expectedFor(key, given, keys, spellings);
+    if (expected !== undefined)
+      throw badOptions(`the key ${key} has no effect here, expected ${expected}`);
   }
+}
+
+/** The options of every call that waits. */
+export const limitKeys: readonly string[] = ['signal', 'timeoutMs'];
+
+export const readKeys: readonly string[] = [...limitKeys, 'linearizable'];
+
+export const createKeys: readonly string[] = [
+  ...limitKeys,
+  'mode',
+  'acl',
+  'ttlMs',
+  'protection',
+  'parents',
+];
+
+/** What to write in place of an unknown key; undefined if it is harmless. */
+function expectedFor(
+  key: string,
+  given: Readonly<Record<string, unknown>>,
+  keys: readonly string[],
+  spellings: Spellings,
+): string | undefined {
+  const value = given[key];
+  const ours = spellings.get(key);
+  if (ours !== undefined) return ours.isSaid(given, value) ? undefined : ours.example;
+  if (value === undefined || value === null) return undefined;
+  // Beside the right key it is no misspelling: a Stat has `version` and `aversion`.
+  return keys.find((name) => given[name] === undefined && isNearMiss(key, name));
+}
+
+/** The options of recipes that would take a misspelt value for their other one. */
+const choicesByKey: ReadonlyMap<string, readonly string[]> = new Map([
+  ['lostWhen', ['disconnected', 'expired']],
+  ['lasts', ['session', 'always']],
+  ['layout', ['curator', 'kazoo']],
+]);
+
+function validateChoice(key: string, value: unknown, choices: readonly string[]): void {
+  if (isNone(value) || choices.includes(value as string)) return;
+  throw badOptions(`${key} is ${String(value)}, expected ${choices.join(' or ')}`);
 }
 
 /** Our options, by the keys of Java, Curator, kazoo and the other clients for Node.js. */
@@ -45,8 +98,40 @@ const numberKeys = '{ version } or { timeoutMs }, or { mode } for a create';
 
 const ofCalls: Spellings = spellingsOf(callRows);
 
+/** For an object inside of options, or a description, whose keys no other client has. */
+export const ofParts: Spellings = new Map();
+
+/**
+ * For a call that lacks an option of similar calls, and would do less than that asks for.
+ *
+ * @param instead what to use in place of each such key
+ */
+export function lacking(
+  instead: Readonly<Record<string, string>>,
+  others: Spellings = ofCalls,
+): Spellings {
+  const isSaid = (_: unknown, value: unknown): boolean => isNone(value);
+  const rows = Object.entries(instead).map(([key, example]) => [key, { example, isSaid }] as const);
+  return new Map([...others, ...rows]);
+}
+
+export const ofUnwatchedReads: Spellings = lacking({
+  watch: 'a watch of exists, getData, getChildren or addWatch',
+});
+
 /** `removeWatches` has an option `watcher`. */
 export const ofReads: Spellings = spellingsOf([...callRows, ['watch', 'watcher']]);
+
+export const ofTreeDeletions: Spellings = lacking({ version: 'a call of delete or multi' });
+
+export const ofWalks: Spellings = lacking(
+  {
+    timeout: 'signal',
+    timeoutMs: 'signal, such as AbortSignal.timeout(ms)',
+    linearizable: 'a call of sync before the walk',
+  },
+  ofUnwatchedReads,
+);
 
 export const ofCreates: Spellings = spellingsOf([
   ...createRows('persistent', 0),

@@ -1,6 +1,16 @@
+import { OpCode } from '@meerkat/protocol';
 import type { Acl } from '../base/acl.ts';
 import { badArgument, validateTimeout } from '../base/arguments.ts';
-import { ofCreates, ofReads, validateOptions } from '../base/option-spellings.ts';
+import {
+  createKeys,
+  lacking,
+  limitKeys,
+  ofCreates,
+  ofReads,
+  ofUnwatchedReads,
+  readKeys,
+  validateOptions,
+} from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { Clock } from '../base/ports.ts';
 import type { Watcher } from '../base/watch-events.ts';
@@ -81,8 +91,7 @@ export class Calls {
     options: ReadOptions | undefined,
   ): Promise<Result> {
     try {
-      if (operation.createsPath === true) validateOptions(options, ofCreates);
-      else validateOptions(options, operation.watchKind === undefined ? undefined : ofReads);
+      if (options !== undefined) validateOptionsOf(operation, options);
       if (watcher !== null && typeof watcher !== 'function')
         throw badArgument(`watch ${target.path}`, 'watcher', watcher, 'a function');
       operation.validate?.(body, target.path);
@@ -165,6 +174,21 @@ export class Calls {
     return this.submit(operation, noTarget, body, null, options);
   }
 }
+
+function validateOptionsOf<Body, Result>(
+  operation: Operation<Body, Result>,
+  options: object,
+): void {
+  if (operation.createsPath === true) validateOptions(options, createKeys, ofCreates);
+  else if (operation.watchKind !== undefined) validateOptions(options, watchKeys, ofReads);
+  else if (operation.isRead === true) validateOptions(options, readKeys, ofUnwatchedReads);
+  else if (operation.opcode === OpCode.multi) validateOptions(options, limitKeys, ofMultis);
+  else validateOptions(options, writeKeys);
+}
+
+const watchKeys = [...readKeys, 'watch'];
+const writeKeys = [...limitKeys, 'version', 'expect'];
+const ofMultis = lacking({ version: 'it in an operation' });
 
 function isList(value: unknown): boolean {
   return Array.isArray(value);

@@ -4,7 +4,7 @@ import { badArgument, isWholeNumber, wholeNumberFrom } from '../base/arguments.t
 import { BadArgumentsError } from '../base/errors.ts';
 import { type ClientLimits, defaultLimits } from '../base/limits.ts';
 import type { ListenerErrorHandler } from '../base/listeners.ts';
-import { ofClients, validateOptions } from '../base/option-spellings.ts';
+import { ofClients, ofParts, validateOptions } from '../base/option-spellings.ts';
 import type { Credential } from '../requests/credentials.ts';
 import type { ClientHooks } from '../requests/hooks.ts';
 import type { SaslCredential } from '../sasl/mechanism.ts';
@@ -89,7 +89,7 @@ export interface ClientOptions extends Partial<ClientLimits> {
  * @throws BadArgumentsError when the connect string or an option is invalid
  */
 export function settingsOf(connectString: string, options: ClientOptions): SessionSettings {
-  validateOptions(options, ofClients);
+  validateOptions(options, clientKeys, ofClients);
   const { servers, srvName, chroot } = parseConnectString(connectString);
   const numbers = { ...defaultLimits, ...defaultTimes, ...validNumbers(options) };
   const { sessionTimeoutMs, retryDelayMs, reconnectJitterMs, srvRefreshMs, ...limits } = numbers;
@@ -155,6 +155,26 @@ const defaultTimes = {
   srvRefreshMs: 60_000,
 };
 
+/** With those of `connect`, except `ports`: a key `port` is no misspelling of it. */
+const clientKeys = [
+  ...Object.keys({ ...defaultLimits, ...defaultTimes }),
+  'createChroot',
+  'defaultAcl',
+  'session',
+  'canBeReadOnly',
+  'auth',
+  'sasl',
+  'requestTimeoutMs',
+  'rearmWatches',
+  'retryReads',
+  'onListenerError',
+  'callerStacks',
+  'hooks',
+  'connectTimeoutMs',
+  'signal',
+  'tls',
+];
+
 type NumberName = keyof ClientLimits | keyof typeof defaultTimes;
 
 /** Returns the given options that are numbers, after checking them. */
@@ -174,6 +194,7 @@ function validNumbers(options: ClientOptions): Partial<Record<NumberName, number
 }
 
 function validHooks(hooks: ClientHooks): ClientHooks {
+  validateOptions(hooks, ['onCall', 'onDial', 'onState', 'onWatchEvent'], ofParts);
   const { onCall, onDial, onState, onWatchEvent } = hooks;
   for (const [name, hook] of Object.entries({ onCall, onDial, onState, onWatchEvent })) {
     if (hook !== undefined && typeof hook !== 'function')
@@ -184,6 +205,11 @@ function validHooks(hooks: ClientHooks): ClientHooks {
 
 function validSasl(sasl: SaslCredential): SaslCredential {
   if (sasl.mechanism === 'GSSAPI') {
+    validateOptions(
+      sasl,
+      ['principal', 'keytab', 'ticketCache', 'service', 'serverPrincipal'],
+      ofParts,
+    );
     for (const [name, value] of Object.entries(sasl)) {
       if (value !== undefined && (typeof value !== 'string' || value === ''))
         throw badOption(`sasl.${name}`, value, 'a string that is not empty');

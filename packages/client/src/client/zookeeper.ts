@@ -2,7 +2,15 @@ import { type Acl, openAcl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { NoWatcherError } from '../base/errors.ts';
 import type { SessionId, Zxid } from '../base/ids.ts';
-import { ofCreates, validateOptions } from '../base/option-spellings.ts';
+import {
+  createKeys,
+  limitKeys,
+  ofCreates,
+  ofParts,
+  ofTreeDeletions,
+  ofWalks,
+  validateOptions,
+} from '../base/option-spellings.ts';
 import { toServerPath, validatePath, validateSequentialPath } from '../base/paths.ts';
 import type { ClientPorts } from '../base/ports.ts';
 import type { Stat } from '../base/stat.ts';
@@ -248,6 +256,7 @@ export class ZooKeeper implements AsyncDisposable {
    */
   deleteTree(path: string, options: DeleteTreeOptions = {}): Promise<void> {
     return this.#calls.withValidOptions(options, () => {
+      validateOptions(options, ['atOnceMax'], ofTreeDeletions);
       validatePath(path, 'delete');
       const { atOnceMax = 1000 } = options;
       if (!Number.isInteger(atOnceMax) || atOnceMax < 1)
@@ -352,7 +361,7 @@ export class ZooKeeper implements AsyncDisposable {
     path: string,
     options: WalkOptions = {},
   ): AsyncGenerator<WalkedZnode, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['depthMax', 'withData', 'withAcl', 'signal'], ofWalks);
     validatePath(path, 'walk');
     const { depthMax = Infinity } = options;
     if (depthMax !== Infinity && !(Number.isInteger(depthMax) && depthMax >= 0))
@@ -413,6 +422,7 @@ export class ZooKeeper implements AsyncDisposable {
    * `persistentRecursive` changes of the znode and of all znodes below it.
    */
   async addWatch(path: string, watcher: Watcher, options?: AddWatchOptions): Promise<void> {
+    validateOptions(options, ['mode']);
     const mode = options?.mode ?? 'persistentRecursive';
     if (!Object.hasOwn(watching.addWatch, mode))
       throw badArgument(`watch ${path}`, 'mode', mode, oneOf(watching.addWatch));
@@ -439,7 +449,7 @@ export class ZooKeeper implements AsyncDisposable {
    * NoAuthError
    */
   async watch(path: string, options: WatchStreamOptions = {}): Promise<WatchStream> {
-    validateOptions(options);
+    validateOptions(options, [...limitKeys, 'mode', 'lagMax']);
     validatePath(path, 'watch');
     validateWatchStream(path, options);
     const { signal, timeoutMs } = options;
@@ -462,7 +472,7 @@ export class ZooKeeper implements AsyncDisposable {
    * @throws NoWatcherError when there is no such watch
    */
   async removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
-    validateOptions(options);
+    validateOptions(options, [...limitKeys, 'type', 'watcher', 'local']);
     const { type = 'any', watcher = null, local = false } = options;
     if (!Object.hasOwn(watching.watchKindsByType, type))
       throw badArgument(
@@ -486,6 +496,7 @@ export class ZooKeeper implements AsyncDisposable {
 
   /** Returns whether the server has a watch of this type for this session on the path. */
   async checkWatches(path: string, options?: CheckWatchesOptions): Promise<boolean> {
+    validateOptions(options, ['type']);
     const type = options?.type ?? 'any';
     if (!Object.hasOwn(watching.watchKindsByType, type))
       throw badArgument(
@@ -580,6 +591,8 @@ export class ZooKeeper implements AsyncDisposable {
    * session until it expires. That also ends an earlier `close` that waits for a silent server
    */
   close(options?: { readonly keepSession?: boolean }): Promise<void> {
+    // As a listener of an event, it gets an argument that is not its options.
+    if (options?.constructor === Object) validateOptions(options, ['keepSession'], ofParts);
     return this.#session.close(options?.keepSession === true);
   }
 
@@ -620,7 +633,7 @@ export class ZooKeeper implements AsyncDisposable {
     create: () => Promise<T>,
   ): Promise<T> {
     return this.#calls.withValidOptions(options, () => {
-      validateOptions(options, ofCreates);
+      validateOptions(options, createKeys, ofCreates);
       const { mode } = createBody(value, options, this.defaultAcl);
       if (isSequential(mode)) validateSequentialPath(path, 'create');
       else validatePath(path, 'create');

@@ -5,6 +5,7 @@ import { fileLimits, plainStore, readBytes } from '@meerkat/protocol/node';
 import { type KeyAndChain, readKeyStore, readTrustStore } from '@meerkat/security/tls/stores';
 import { Trust } from '@meerkat/security/tls/trust';
 import { BadArgumentsError } from '../base/errors.ts';
+import { ofParts, validateOptions } from '../base/option-spellings.ts';
 
 /**
  * A file or its content: a path, a URL, the text of a PEM file (recognized by `-----BEGIN`), or
@@ -88,6 +89,22 @@ export async function loadTls(
 
 /** @throws BadArgumentsError when options are invalid or contradict each other */
 export function validateTls(options: TlsOptions): void {
+  validateOptions(
+    options,
+    [
+      'ca',
+      'trustStore',
+      'cert',
+      'key',
+      'passphrase',
+      'keyStore',
+      'servername',
+      'hostnameVerification',
+      'minVersion',
+      'ciphers',
+    ],
+    ofParts,
+  );
   const { ca, trustStore, cert, key, keyStore, servername } = options;
   if ((cert === undefined) !== (key === undefined))
     throw badTls('tls', `${cert === undefined ? 'key' : 'cert'} alone`, 'both cert and key');

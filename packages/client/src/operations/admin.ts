@@ -1,5 +1,6 @@
 import { OpCode } from '@meerkat/protocol';
 import { badArgument } from '../base/arguments.ts';
+import { ofParts, validateOptions } from '../base/option-spellings.ts';
 import { decodeNodeData, type NodeData } from './data.ts';
 import { decodeNothing, type Operation } from './operation.ts';
 
@@ -22,6 +23,7 @@ export const reconfig: Operation<Reconfiguration, NodeData> = {
   opcode: OpCode.reconfig,
   action: 'reconfigure the ensemble',
   validate(body) {
+    validateOptions(body, ['joining', 'leaving', 'newMembers', 'fromConfig'], ofParts);
     const { joining, leaving, newMembers } = body;
     const isIncremental = joining !== undefined || leaving !== undefined;
     if (isIncremental !== (newMembers !== undefined)) return;

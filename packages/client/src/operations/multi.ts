@@ -13,7 +13,7 @@ import {
 import type { Acl } from '../base/acl.ts';
 import { badArgument, oneOf } from '../base/arguments.ts';
 import { type BadArgumentsError, errorOf, type ZooKeeperError } from '../base/errors.ts';
-import { ofCreates, validateOptions } from '../base/option-spellings.ts';
+import { lacking, ofCreates, ofUnwatchedReads, validateOptions } from '../base/option-spellings.ts';
 import {
   explainNoNode,
   toClientPath,
@@ -144,8 +144,14 @@ export const multiRead: Operation<MultiBody<MultiReadOperation>, MultiReadResult
 
 const readOpcodes = { getData: OpCode.getData, getChildren: OpCode.getChildren } as const;
 
+const multiReadKeys = ['op', 'path'];
+const writeKeys = ['op', 'path', 'data', 'version', 'expect', 'raiseTo'];
+const createKeys = ['op', 'path', 'data', 'mode', 'acl', 'ttlMs', 'withStat', 'expect', 'raiseTo'];
+const ofCreatesInMulti = lacking({ protection: 'a call of create' }, ofCreates);
+
 function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {
-  validateOptions(operation, operation.op === 'create' ? ofCreates : undefined);
+  if (operation.op === 'create') validateOptions(operation, createKeys, ofCreatesInMulti);
+  else validateOptions(operation, writeKeys);
   const { path } = operation;
   switch (operation.op) {
     case 'create': {
@@ -177,6 +183,7 @@ function validateWrite(operation: MultiOperation, defaultAcl: Acl): void {
 }
 
 function validateRead(operation: MultiReadOperation): void {
+  validateOptions(operation, multiReadKeys, ofUnwatchedReads);
   if (!Object.hasOwn(readOpcodes, operation.op))
     throw unknownOperation('read several znodes', operation, oneOf(readOpcodes));
   validatePath(operation.path, 'read');

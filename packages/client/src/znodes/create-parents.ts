@@ -39,7 +39,7 @@ export async function createParents(
   path: string,
   options: CreateParentsOptions = {},
 ): Promise<void> {
-  validateOptions(options, ofRecipeCreates.container);
+  validateOptions(options, ['mode', 'acl', 'signal'], ofRecipeCreates.container);
   const { mode = 'container', acl, signal } = options;
   const parent = parentOf(path);
   const create = { mode, ...(acl && { acl }) };

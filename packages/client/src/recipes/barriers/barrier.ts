@@ -34,7 +34,7 @@ export class Barrier {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: BarrierOptions = {}) {
-    validateOptions(options);
+    validateOptions(options, ['acl']);
     validatePath(path, 'create a barrier at');
     this.path = path;
     this.#zk = zk;

@@ -1,3 +1,4 @@
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import type { WatchMethod } from './cached-znodes.ts';
@@ -47,6 +48,7 @@ export class TreeCache extends ZnodeCache {
     path: string,
     options: TreeCacheOptions = {},
   ): Promise<TreeCache> {
+    validateOptions(options, ['watches']);
     const { watches } = options;
     if (watches === 'oneShot') return new TreeCache(zk, path, 'oneShot').fill(options);
     try {

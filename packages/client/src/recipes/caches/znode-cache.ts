@@ -126,7 +126,7 @@ export class ZnodeCache implements AsyncDisposable {
    * @throws SessionExpiredError
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<CacheChange, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal', 'initial', 'lagMax']);
     const { signal, initial = true, lagMax = 10_000 } = options;
     const queue = new EventQueue<CacheChange>({ lagMax, missed: { type: 'missed' } });
     const present = initial ? [...this.#znodes.copy.nodes()] : [];

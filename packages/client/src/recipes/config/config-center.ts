@@ -2,7 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { Dispatcher } from '../../base/listeners.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofParts, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { ConditionalWriter } from '../primitives/conditional-writer.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
@@ -75,7 +75,9 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   readonly #queues = new Set<EventQueue<ConfigSnapshot<K>>>();
 
   private constructor(zk: ZooKeeper, path: string, options: ConfigOptions<K>) {
+    validateOptions(options, ['keys', 'fallback', 'fallbackAfterMs', 'historyMax', 'acl']);
     const { historyMax = 20, keys, fallback, fallbackAfterMs = 3000 } = options;
+    for (const key of Object.values(keys)) validateOptions(key, ['schema', 'default'], ofParts);
     validateTimeout(fallbackAfterMs);
     if (!Number.isInteger(historyMax) || historyMax < 1) {
       throw badArgument(
@@ -209,6 +211,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     values: Partial<ConfigInputs<K>>,
     options: ConfigSetOptions<K> = {},
   ): Promise<{ readonly [N in keyof K]?: number }> {
+    validateOptions(options, ['versions', 'comment']);
     const names = Object.keys(values);
     const writes = names.map((name): [string, ConfigWrite] => {
       const write = { path: childPath(this.path, name), stored: values[name] };

@@ -2,6 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
@@ -81,6 +82,7 @@ export class NameTree {
    */
   bind(name: string, value: Data, options: BindOptions = {}): Promise<NameBinding> {
     const path = this.#bindingPath(name);
+    validateOptions(options, ['lasts', 'acl']);
     const { lasts = 'session', acl = this.#zk.defaultAcl } = options;
     const mode = lasts === 'session' ? 'ephemeral' : 'persistent';
     const zk = this.#zk;

@@ -1,5 +1,6 @@
 import { badArgument } from '../../base/arguments.ts';
 import { DataInconsistencyError } from '../../base/errors.ts';
+import { ofParts, validateOptions } from '../../base/option-spellings.ts';
 import { pathProblem } from '../../base/paths.ts';
 
 /**
@@ -67,6 +68,7 @@ export function createInstance(
   description: ServiceDescription,
   registered: { readonly id: string; readonly registrationTimeMs: number },
 ): ServiceInstance {
+  validateOptions(description, descriptionKeys, ofParts);
   const {
     name,
     address = null,
@@ -248,3 +250,16 @@ function textOf(value: unknown): string | null {
 function numberOf(value: unknown): number | null {
   return typeof value === 'number' ? value : null;
 }
+
+const descriptionKeys = [
+  'name',
+  'id',
+  'address',
+  'port',
+  'sslPort',
+  'weight',
+  'zone',
+  'metadata',
+  'type',
+  'uriSpec',
+];

@@ -1,5 +1,5 @@
 import { validateTimeout } from '../../base/arguments.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofParts, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { NoInstanceError } from '../primitives/errors.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
@@ -82,6 +82,8 @@ export class ServiceProvider implements AsyncDisposable {
     name: string,
     options: ServiceProviderOptions = {},
   ): Promise<ServiceProvider> {
+    validateOptions(options, ['strategy', 'zone', 'downPolicy', 'filter']);
+    validateOptions(options.downPolicy, ['errorsMax', 'windowMs'], ofParts);
     validateTimeout(options.downPolicy?.windowMs);
     return new ServiceProvider(zk, await ServiceCache.start(zk, basePath, name, options), options);
   }
@@ -116,7 +118,7 @@ export class ServiceProvider implements AsyncDisposable {
     call: (instance: ServiceInstance) => Promise<T>,
     options: { readonly attemptsMax?: number } = {},
   ): Promise<T> {
-    validateOptions(options);
+    validateOptions(options, ['attemptsMax']);
     const { attemptsMax = 1 } = options;
     const tried = new Set<string>();
     let failed: { readonly error: unknown } | null = null;

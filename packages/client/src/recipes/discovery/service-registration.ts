@@ -2,6 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { BadArgumentsError } from '../../base/errors.ts';
+import { ofParts, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { KeptZnode } from '../membership/kept-znode.ts';
 import { sleep, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -76,7 +77,13 @@ export class ServiceRegistration implements AsyncDisposable {
     description: ServiceDescription,
     options: RegistrationOptions,
   ) {
+    validateOptions(options, ['health', 'acl', 'nowMs']);
     const { nowMs = Date.now, acl = zk.defaultAcl, health } = options;
+    validateOptions(
+      health,
+      ['check', 'intervalMs', 'timeoutMs', 'failuresMax', 'passesMin'],
+      ofParts,
+    );
     validateTimeout(health?.intervalMs);
     validateTimeout(health?.timeoutMs);
     this.#zk = zk;

@@ -34,7 +34,7 @@ export function electionLock(
   name: string,
   options: ElectionOptions,
 ): OrderedLock {
-  validateOptions(options);
+  validateOptions(options, ['id', 'acl', 'lostWhen']);
   const { id = '', acl, lostWhen } = options;
   return new OrderedLock<Lease>(
     zk,

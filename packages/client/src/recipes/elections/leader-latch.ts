@@ -60,7 +60,7 @@ export class LeaderLatch implements AsyncDisposable {
 
   /** Joins the election at once. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: ElectionOptions = {}) {
-    validateOptions(options);
+    validateOptions(options, ['id', 'acl', 'lostWhen']);
     validatePath(path, 'hold an election at');
     this.path = path;
     this.id = options.id ?? '';

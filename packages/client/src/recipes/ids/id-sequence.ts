@@ -38,7 +38,7 @@ export class IdSequence {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `blockSize` is invalid */
   constructor(zk: ZooKeeper, path: string, options: IdSequenceOptions = {}) {
-    validateOptions(options);
+    validateOptions(options, ['blockSize', 'acl']);
     const { blockSize = 1 } = options;
     if (!Number.isSafeInteger(blockSize) || blockSize < 1) {
       throw badArgument(

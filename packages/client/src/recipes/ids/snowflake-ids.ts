@@ -2,6 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { BadVersionError, DataInconsistencyError } from '../../base/errors.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry } from '../../requests/retry.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
@@ -83,6 +84,7 @@ export class SnowflakeIds implements AsyncDisposable {
    * @throws WaitTimeoutError; ZooKeeperError; or the signal's reason
    */
   static start(zk: ZooKeeper, path: string, options: SnowflakeOptions = {}): Promise<SnowflakeIds> {
+    validateOptions(options, ['epochMs', 'aheadMs', 'nowMs', 'lostWhen', 'acl']);
     const { aheadMs = 10_000 } = options;
     if (!Number.isInteger(aheadMs) || aheadMs < 1) {
       throw badArgument(`generate ids at ${path}`, 'aheadMs', aheadMs, 'a positive integer');

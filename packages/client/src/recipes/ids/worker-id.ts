@@ -1,6 +1,7 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import { retry, untimed } from '../../requests/retry.ts';
@@ -68,6 +69,7 @@ export class WorkerId implements Lease {
    * @throws WaitTimeoutError; BadArgumentsError; ZooKeeperError; or the signal's reason
    */
   static claim(zk: ZooKeeper, path: string, options: WorkerIdOptions = {}): Promise<WorkerId> {
+    validateOptions(options, ['workersMax', 'lostWhen', 'acl']);
     const { workersMax = 1024, lostWhen = 'disconnected', acl = zk.defaultAcl } = options;
     if (!Number.isInteger(workersMax) || workersMax < 1) {
       throw badArgument(

@@ -54,7 +54,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
   readonly #options: LockOptions;
 
   constructor(zk: ZooKeeper, path: string, layout: LockLayout<L>, options: LockOptions) {
-    validateOptions(options);
+    validateOptions(options, ['data', 'acl', 'lostWhen', 'layout']);
     validatePath(path, 'lock');
     this.path = path;
     this.#zk = zk;

@@ -1,3 +1,4 @@
+import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import { problemListeners } from '../../requests/waits.ts';
@@ -46,6 +47,7 @@ export class ReentrantMutex {
    * @throws like `Mutex.acquire`
    */
   acquire(options: ReentrantAcquireOptions): Promise<Lease> {
+    validateOptions(options, ['owner']);
     const { owner } = options;
     const unfinished = `Lock ${this.path} was not acquired`;
     const problem = (): Error | null => this.#entries.get(owner)?.problem ?? null;

@@ -39,7 +39,7 @@ export class Semaphore implements Acquirable {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `leasesMax` is invalid */
   constructor(zk: ZooKeeper, path: string, options: SemaphoreOptions) {
-    validateOptions(options);
+    validateOptions(options, ['leasesMax', 'data', 'acl', 'lostWhen']);
     validatePath(path, 'create a semaphore at');
     validateCount(`create a semaphore at ${path}`, 'leasesMax', options.leasesMax, 0x7fffffff);
     this.path = path;

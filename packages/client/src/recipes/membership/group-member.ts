@@ -54,6 +54,7 @@ export class GroupMember implements AsyncDisposable {
     id: string,
     options: GroupOptions = {},
   ): Promise<GroupMember> {
+    validateOptions(options, ['data', 'acl']);
     const { data = '', acl = zk.defaultAcl } = options;
     const join = async (signal: AbortSignal): Promise<GroupMember> => {
       const node = await PersistentNode.start(zk, childPath(path, id), data, { acl, signal });

@@ -53,7 +53,7 @@ export class PersistentNode implements AsyncDisposable {
     data: Data,
     options: PersistentNodeOptions = {},
   ): Promise<PersistentNode> {
-    validateOptions(options, ofRecipeCreates.ephemeral);
+    validateOptions(options, ['mode', 'acl'], ofRecipeCreates.ephemeral);
     const znode = new KeptZnode(zk, path, data, options);
     await znode.start(options, `Znode ${path} was not created`, () => znode.setWanted(true));
     return new PersistentNode(path, znode);

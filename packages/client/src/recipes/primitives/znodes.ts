@@ -52,7 +52,7 @@ export async function createProtected(
   options: ProtectedCreateOptions = {},
 ): Promise<string> {
   const mode = 'ephemeralSequential';
-  validateOptions(options, ofRecipeCreates[mode]);
+  validateOptions(options, ['mode', 'acl', 'signal', 'prefix'], ofRecipeCreates[mode]);
   return protectedCreate(zk, path, data, { mode, parents: 'container', ...options }, retry);
 }
 

@@ -1,5 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { lacking, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -35,7 +35,7 @@ export class SimpleQueue {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: SimpleQueueOptions = {}) {
-    validateOptions(options);
+    validateOptions(options, ['acl'], ofSimpleQueues);
     this.path = path;
     this.#zk = zk;
     const dueInMs = (): number => 0;
@@ -81,3 +81,5 @@ export class SimpleQueue {
     );
   }
 }
+
+const ofSimpleQueues = lacking({ lockPath: 'a WorkQueue' });

@@ -66,7 +66,7 @@ export abstract class WorkSource {
     dueInMs: (name: string) => number,
     isFifo = false,
   ) {
-    validateOptions(options);
+    validateOptions(options, ['lockPath', 'acl', 'nowMs']);
     this.path = path;
     this.#zk = zk;
     const { lockPath = null, acl = zk.defaultAcl } = options;

@@ -1,6 +1,7 @@
 import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { DataInconsistencyError } from '../../base/errors.ts';
+import { validateOptions } from '../../base/option-spellings.ts';
 import { pathProblem } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { keepTrying } from '../../requests/retry.ts';
@@ -121,6 +122,7 @@ export class TransactionParticipant implements AsyncDisposable {
     handlers: TransactionHandlers,
     options: ParticipantOptions = {},
   ): Promise<TransactionParticipant> {
+    validateOptions(options, ['onError', 'retryAfterMs', 'atOnceMax', 'acl']);
     validateTimeout(options.retryAfterMs);
     if (name === '' || name.includes('/') || pathProblem(`/${name}`) !== null) {
       throw badArgument('take part in transactions', 'name', name, 'the name of a znode');

@@ -45,7 +45,7 @@ export class AtomicValue {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: AtomicOptions = {}) {
-    validateOptions(options);
+    validateOptions(options, ['acl']);
     validatePath(path, 'store a value in');
     this.path = path;
     this.#zk = zk;

@@ -51,12 +51,13 @@ export class SharedValue implements AsyncDisposable {
    *
    * @throws WaitTimeoutError; NoAuthError; SessionExpiredError; or the signal's reason
    */
-  static start(
+  static async start(
     zk: ZooKeeper,
     path: string,
     seed: Data,
     options: SharedOptions = {},
   ): Promise<SharedValue> {
+    validateOptions(options, ['acl']);
     const start = async (signal: AbortSignal): Promise<SharedValue> => {
       const data = toBytes(seed) ?? new Uint8Array(0);
       try {

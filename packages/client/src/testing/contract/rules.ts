@@ -3,6 +3,7 @@ import { BadArgumentsError, NoAuthError, QuotaExceededError } from '../../base/e
 import * as recipes from '../../recipes/index.ts';
 import { type WaitOptions, WaitTimeoutError } from '../../recipes/index.ts';
 import { type Entry, entries, type Opened, times } from './entries.ts';
+import { optionTakers } from './option-takers.ts';
 import { type ContractServer, hasEnded, observe, sessionTimeoutMs, Trial } from './trial.ts';
 
 /** Checks one recipe. Returns early if it has nothing to which the rule applies. */
@@ -238,6 +239,34 @@ export const rules: Readonly<Record<string, Rule>> = {
       );
     for (const call of [...reads, ...waits])
       await assert.rejects(async () => trial.run(call(200 as never)), BadArgumentsError);
+  },
+
+  'a recipe rejects a misspelling of each option that it reads': async (trial, entry, name) => {
+    const { zk, path } = trial;
+    const rejects = (call: (options: never) => unknown, key: string): Promise<void> =>
+      assert.rejects(
+        async () => trial.run(call({ [key.toUpperCase()]: 1 } as never)),
+        { name: 'BadArgumentsError', message: new RegExp(`expected ${key}$`) },
+        `it accepts a misspelt ${key}`,
+      );
+    const { reads = [], waits = [] } = await open(trial, entry);
+    for (const call of [...reads, ...waits, (limits: WaitOptions) => entry.open(zk, path, limits)])
+      for (const key of ['signal', 'timeoutMs']) await rejects(call, key);
+    if (name.includes(' ')) return;
+    for (const [call, required = {}] of optionTakers[name] ?? assert.fail('no option takers')) {
+      const keys = new Set<string | symbol>();
+      const get = (target: object, key: string | symbol): unknown => {
+        keys.add(key);
+        return Reflect.get(target, key);
+      };
+      observe(call(zk, `${path}-options`, new Proxy(required, { get }) as never));
+      await trial.pass(0);
+      for (const key of keys) {
+        if (typeof key === 'symbol' || key in Object.prototype) continue;
+        const others = Object.fromEntries(Object.entries(required).filter(([one]) => one !== key));
+        await rejects((wrong: object) => call(zk, path, { ...others, ...wrong } as never), key);
+      }
+    }
   },
 
   'a timeout ends a call of a recipe at each step, and leaves nothing': (trial, entry) =>
