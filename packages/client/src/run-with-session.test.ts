@@ -76,7 +76,7 @@ test('the work is restarted with a new session after an outage of any length', a
   await server.disconnect(clients[0] as ZooKeeper);
   await server.pass(3_600_000);
   assert.equal(clients.length, 1);
-  assert.deepEqual(reasons, ['LeaseLostError']);
+  assert.deepEqual([...new Set(reasons)], ['LeaseLostError', 'ConnectionLossError']);
   server.isDown = false;
   await server.pass(40_000);
   assert.equal(clients.length, 2);
@@ -124,7 +124,7 @@ test('errors caused by an outage do not end the run, even if they are wrapped', 
   await server.pass(60_000);
   server.isDown = false;
   await server.pass(5000);
-  assert.deepEqual(reasons, ['Error']);
+  assert.deepEqual([...new Set(reasons)], ['Error', 'ConnectionLossError']);
   assert.equal(clients.length, 2);
 });
 
@@ -225,7 +225,7 @@ test('ephemeral znodes that have survived an outage are deleted before the next 
   await server.disconnect(clients[0] as ZooKeeper);
   // The client considers the session expired, but the server was down and keeps it.
   await server.pass(60_000);
-  assert.deepEqual(reasons, ['SessionExpiredError']);
+  assert.deepEqual([...new Set(reasons)], ['SessionExpiredError', 'ConnectionLossError']);
   assert.deepEqual(server.children('/'), ['present']);
   server.isDown = false;
   await server.pass(5000);
@@ -291,4 +291,42 @@ test('a silent server delays a stop by at most a second after stopWithinMs', asy
   await server.pass(1500);
   assert.equal(clients[0]?.state.status, 'closed');
   assert.equal(await running, undefined);
+});
+
+test('each session timeout without a server is reported with its cause, until one accepts', async () => {
+  const reasons: Error[] = [];
+  const { server, running } = run(async () => 42, {
+    onRestart: (reason) => reasons.push(reason as Error),
+  });
+  server.isDown = true;
+  await server.pass(20_000);
+  assert.deepEqual(
+    reasons.map(({ cause }) => /reset by the test/.test(String(cause))),
+    [true, true],
+  );
+  server.isDown = false;
+  await server.pass(2000);
+  assert.deepEqual([await running, reasons.length], [42, 2]);
+});
+
+test('without onRestart, only a run that reaches no server warns', async () => {
+  for (const isDown of [true, false]) {
+    const server = new MemoryServer();
+    server.isDown = isDown;
+    const warnings: string[] = [];
+    const ports = { ...server.ports(), warn: (message: string) => warnings.push(message) };
+    void runWithSession('one:1', (_, signal) => aborted(signal), { ports, sessionTimeoutMs: 9000 });
+    await server.pass(10_000);
+    assert.match(warnings.join(), isDown ? /^Cannot connect: .*reset by the test/ : /^$/);
+  }
+});
+
+test('onRestart can end a run that reaches no server', async () => {
+  const onRestart = (reason: unknown): never => {
+    throw reason;
+  };
+  const { server, running } = run(async () => 42, { onRestart });
+  server.isDown = true;
+  await server.pass(10_000);
+  assert.equal(await running, 'ConnectionLossError');
 });

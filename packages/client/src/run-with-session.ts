@@ -36,7 +36,10 @@ export interface RunOptions
    * starts with one second and doubles with each restart. Default 30,000.
    */
   readonly restartDelayMaxMs?: number;
-  /** Called with the reason before each restart. */
+  /**
+   * Called with the reason before each restart, and after each session timeout in which no server
+   * has accepted the client. Without it, the second case is a warning of the process.
+   */
   readonly onRestart?: (reason: unknown) => void;
 }
 
@@ -76,19 +79,21 @@ export async function runWithSession<T>(
   validateDelay('restartDelayMaxMs', restartDelayMaxMs);
   validateDelay('stopWithinMs', stopWithinMs);
   let delayMaxMs = firstDelayMaxMs;
+  const connect = (zk: ZooKeeper, signal: AbortSignal | undefined): Promise<void> =>
+    untilConnected(zk, signal, onRestart ?? ((error) => zk.ports.warn?.(error.message)));
   const isStopped = (): boolean => stopSignal?.aborted === true;
   while (!isStopped()) {
     const zk = open(connectString, clientOptions);
     const { clock } = zk.ports;
     const startedMs = clock.nowMs();
-    const end = await runOnce(zk, work, stopSignal, stopWithinMs);
+    const end = await runOnce(zk, work, connect, stopSignal, stopWithinMs);
     if ('value' in end) return end.value;
     if (isStopped()) break;
     onRestart?.(end.reason);
     if (clock.nowMs() - startedMs > restartDelayMaxMs) delayMaxMs = firstDelayMaxMs;
     delayMaxMs = Math.min(delayMaxMs, restartDelayMaxMs);
     await sleep(zk.ports, delayMaxMs, stopSignal);
-    await endSession(zk, stopSignal, (session) =>
+    await endSession(zk, connect, stopSignal, (session) =>
       open(connectString, { ...clientOptions, session, createChroot: false, canBeReadOnly: false }),
     );
     delayMaxMs *= 2;
@@ -104,9 +109,29 @@ const closeWaitMs = 1000;
 /** The result of the work, or the reason for a restart. */
 type RunResult<T> = { readonly value: T } | { readonly reason: unknown };
 
+/** Waits for the first connection of a client. */
+type Connect = (zk: ZooKeeper, signal: AbortSignal | undefined) => Promise<void>;
+
+/** The client goes on dialling after each report, so a pause never delays its connection. */
+async function untilConnected(
+  zk: ZooKeeper,
+  signal: AbortSignal | undefined,
+  report: (error: Error) => void,
+): Promise<void> {
+  for (;;) {
+    try {
+      return await zk.connected({ timeoutMs: zk.sessionTimeoutMs, ...(signal && { signal }) });
+    } catch (error) {
+      if (signal?.aborted === true || !isUnanswered(error)) throw error;
+      report(error);
+    }
+  }
+}
+
 async function runOnce<T>(
   zk: ZooKeeper,
   work: SessionWork<T>,
+  connect: Connect,
   stopSignal: AbortSignal | undefined,
   stopWithinMs: number,
 ): Promise<RunResult<T>> {
@@ -126,7 +151,7 @@ async function runOnce<T>(
     if (isFinal(state)) controller.abort(endedError(state));
   });
   try {
-    await zk.connected({ signal });
+    await connect(zk, signal);
     const value = await work(zk, signal);
     const { state } = zk;
     if (state.status === 'authFailed') throw endedError(state);
@@ -139,7 +164,8 @@ async function runOnce<T>(
     const isStopped = stopSignal?.aborted === true;
     // Work that uses its client after closing it would fail again after a restart.
     const isClosedByWork = state.status === 'closed' && !isStopped;
-    if (isClosedByWork || !isCausedByLoss(error, zk, signal)) throw error;
+    const isOfOnRestart = state.status === 'connecting' && !isStopped;
+    if (isClosedByWork || isOfOnRestart || !isCausedByLoss(error, zk, signal)) throw error;
     // Only a server can close the session, so wait for one.
     if (!isStopped) await zk.connected({ signal }).catch(() => {});
     return { reason: error };
@@ -195,6 +221,7 @@ function validateDelay(name: string, valueMs: number): void {
  */
 async function endSession(
   { session, state, ports }: ZooKeeper,
+  connect: Connect,
   stopSignal: AbortSignal | undefined,
   resume: (session: SessionTicket) => ZooKeeper,
 ): Promise<void> {
@@ -202,9 +229,10 @@ async function endSession(
   for (;;) {
     const resumed = resume(session);
     try {
-      await resumed.connected(stopSignal === undefined ? {} : { signal: stopSignal });
-    } catch {
-      return;
+      await connect(resumed, stopSignal);
+    } catch (error) {
+      if (isFinal(resumed.state) || stopSignal?.aborted === true) return;
+      throw error;
     } finally {
       await resumed.close();
     }

@@ -201,14 +201,15 @@ export class ZooKeeper implements AsyncDisposable {
 
   /**
    * Resolves when a server serves the session, and with option `createChroot` when the chroot
-   * exists.
+   * exists. Without any limit, it warns if a session timeout passes before the first connection.
    *
    * @throws ConnectionLossError after `timeoutMs`; `cause` is the error of the last attempt
    * @throws SessionExpiredError | AuthFailedError when the session has ended
    */
   connected(options?: RequestOptions): Promise<void> {
+    const { clock, warn } = this.ports;
     return this.#calls.withValidOptions(options, () =>
-      waitForConnection(this.#session, this.ports.clock, options ?? {}, this.#chrootCreation),
+      waitForConnection(this.#session, clock, options ?? {}, this.#chrootCreation, warn),
     );
   }
 

@@ -23,6 +23,7 @@ export const nodePorts: NodePorts = {
   },
   random: { below: (bound) => randomInt(bound) },
   kerberos,
+  warn: (message) => process.emitWarning(message, 'ZooKeeperWarning'),
   resolver: {
     resolveHost: (name, callback) => {
       dns.lookup(name, { all: true }, (error, found) => {

@@ -144,6 +144,7 @@ export async function pauseAfter(
   signal?: AbortSignal,
 ): Promise<void> {
   const kind = errorKind(error);
+  if (kind === 'unanswered') warnIfNeverConnected(zk);
   // The client has its own pause before it connects again.
   if (hasPorts(zk) && (failures > 1 || !needsConnection(kind))) {
     const { firstRetryPauseMs, retryPauseMsMax } = recipeLimits;
@@ -153,6 +154,18 @@ export async function pauseAfter(
   if (kind === 'readOnly') await untilWritable(zk, signal);
   await zk.connected(signal === undefined ? {} : { signal });
 }
+
+/**
+ * Starts a `connected` without a limit, once for each client, which warns if no server accepts it.
+ * Only a session that has begun can expire, so nothing else would end or explain such a wait.
+ */
+export function warnIfNeverConnected(zk: Connection): void {
+  if (zk.state?.status !== 'connecting' || warnedClients.has(zk)) return;
+  warnedClients.add(zk);
+  zk.connected().catch(() => {});
+}
+
+const warnedClients = new WeakSet<Connection>();
 
 /** Waits until a read-write server serves the session. @throws like `pauseAfter` */
 export function untilWritable(zk: Connection, signal?: AbortSignal): Promise<void> {

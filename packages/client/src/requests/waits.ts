@@ -7,6 +7,7 @@ import { captureStack, replaceStack } from './stacks.ts';
 
 /** The connection state of a client, as waits and retries need it. */
 export interface Connection {
+  readonly state?: ConnectionState;
   connected(options?: RequestOptions): Promise<void>;
   states(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConnectionState>;
 }

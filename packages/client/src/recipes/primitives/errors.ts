@@ -1,6 +1,7 @@
 /**
  * A call reached its `timeoutMs`. Its lock nodes and watches are removed in the background; a write
- * that was sent may still take effect. `cause` has the server's refusal, if that was the reason.
+ * that was sent may still take effect. `cause` has the server's refusal or the error of the last
+ * attempt to connect, if that was the reason.
  */
 export class WaitTimeoutError extends Error {
   override readonly name: string = 'WaitTimeoutError';

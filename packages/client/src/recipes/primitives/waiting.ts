@@ -5,7 +5,7 @@ import { isConnected } from '../../base/states.ts';
 import type { WatchEvent, Watcher } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { WatchSelection } from '../../operations/watching.ts';
-import { cleanUp, retry, untimed } from '../../requests/retry.ts';
+import { cleanUp, retry, untimed, warnIfNeverConnected } from '../../requests/retry.ts';
 import { type LateResult, waitForCallback, withTimeLimit } from '../../requests/waits.ts';
 import { WaitTimeoutError } from './errors.ts';
 
@@ -37,9 +37,10 @@ export async function withTimeout<T>(
 ): Promise<T> {
   validateOptions(options);
   validateTimeout(options.timeoutMs);
+  if (options.timeoutMs === undefined) warnIfNeverConnected(zk);
   const timeoutError = (problem: Error | null): Error => {
     const message = `${unfinished} within ${options.timeoutMs} ms`;
-    const cause = problem ?? late?.problem?.() ?? null;
+    const cause = problem ?? late?.problem?.() ?? zk.lastDialError;
     if (cause === null) return new WaitTimeoutError(message);
     return new WaitTimeoutError(`${message}. ${cause.message}`, { cause });
   };

@@ -310,6 +310,22 @@ export const rules: Readonly<Record<string, Rule>> = {
     }
   },
 
+  'a call of a recipe says why no server accepts its client': async (trial, entry) => {
+    const warnings: string[] = [];
+    trial.link.cut();
+    const zk = trial.newClient((message) => warnings.push(message));
+    try {
+      observe(entry.open(zk, trial.path, { signal: new AbortController().signal }));
+      await trial.pass(sessionTimeoutMs + recoveryMs);
+      const limited = entry.open(zk, trial.path, { timeoutMs: limitMs });
+      await assert.rejects(trial.run(limited), /the link is down/);
+      assert.equal(warnings.length, 1, 'it does not warn once');
+      assert.match(warnings.join(), /the link is down/);
+    } finally {
+      await trial.run(zk.close());
+    }
+  },
+
   'a cancelled waiter of a recipe leaves nothing, and the next one is woken': async (
     trial,
     entry,

@@ -66,6 +66,11 @@ export class Trial {
     await this.other.create(this.root);
   }
 
+  /** Another client on the network of `zk`. */
+  newClient(warn: (message: string) => void): ZooKeeper {
+    return new ZooKeeper('one:1', { sessionTimeoutMs }, { ...this.zk.ports, warn });
+  }
+
   async close(): Promise<void> {
     this.link.restore();
     await this.run(Promise.all([this.zk.close(), this.other.close()]));
