@@ -1,4 +1,5 @@
 import { ErrorCode, errorTable } from '@meerkat/protocol';
+import { shareClass } from './shared-classes.ts';
 
 /** Details of a `ZooKeeperError` besides its code. */
 export interface ZooKeeperErrorDetails {
@@ -35,6 +36,10 @@ export interface FailedMulti {
  * message.
  */
 export class ZooKeeperError extends Error {
+  static {
+    shareClass(ZooKeeperError, 'ZooKeeperError');
+  }
+
   override readonly name: string = 'ZooKeeperError';
   /** ZooKeeper's code, `KeeperException.Code`. */
   readonly code: number;
@@ -349,6 +354,8 @@ export const errorClasses: ReadonlyMap<number, ZooKeeperErrorClass> = new Map<
   [-127, ThrottledOpError],
 ]);
 
+for (const [code, type] of errorClasses) shareClass(type, `ZooKeeperError(${code})`);
+
 /**
  * Creates the error of a code: of its own class, or a `ZooKeeperError` when the code is unknown.
  */
@@ -362,6 +369,10 @@ export function errorOf(code: number, details?: ZooKeeperErrorDetails): ZooKeepe
  * dropped. The cause of a `ConnectionLossError`.
  */
 export class ProtocolError extends Error {
+  static {
+    shareClass(ProtocolError, 'ProtocolError');
+  }
+
   override readonly name: string = 'ProtocolError';
 }
 
@@ -370,11 +381,19 @@ export class ProtocolError extends Error {
  * `ConnectionLossError`.
  */
 export class ConnectionTimeoutError extends Error {
+  static {
+    shareClass(ConnectionTimeoutError, 'ConnectionTimeoutError');
+  }
+
   override readonly name: string = 'ConnectionTimeoutError';
 }
 
 /** The queue of waiting requests is full, so this one was not sent. Wait for `capacity()`. */
 export class RequestQueueFullError extends Error {
+  static {
+    shareClass(RequestQueueFullError, 'RequestQueueFullError');
+  }
+
   override readonly name: string = 'RequestQueueFullError';
 }
 

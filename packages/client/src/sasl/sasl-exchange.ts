@@ -8,6 +8,7 @@ import {
 } from '@meerkat/protocol';
 import { ProtocolError } from '../base/errors.ts';
 import type { SaslMechanism, Stream } from '../base/ports.ts';
+import { shareClass } from '../base/shared-classes.ts';
 
 /**
  * SASL authentication on a new connection, before all other requests. Sends the tokens of a
@@ -84,3 +85,6 @@ export class SaslExchange {
     this.#done(error);
   }
 }
+
+// The client exports it, and the mechanism of a port may come from another copy.
+shareClass(SaslError, 'SaslError');

@@ -1,9 +1,15 @@
+import { shareClass } from '../../base/shared-classes.ts';
+
 /**
  * A call reached its `timeoutMs`. Its lock nodes and watches are removed in the background; a write
  * that was sent may still take effect. `cause` has the server's refusal or the error of the last
  * attempt to connect, if that was the reason.
  */
 export class WaitTimeoutError extends Error {
+  static {
+    shareClass(WaitTimeoutError, 'WaitTimeoutError');
+  }
+
   override readonly name: string = 'WaitTimeoutError';
   /** True if an update of an atomic value or of a configuration was sent and may take effect. */
   declare readonly mayHaveHappened?: boolean;
@@ -14,6 +20,10 @@ export class WaitTimeoutError extends Error {
  * the znode. The reason of `Lease.lost`; `cause` has the underlying error, if there is one.
  */
 export class LeaseLostError extends Error {
+  static {
+    shareClass(LeaseLostError, 'LeaseLostError');
+  }
+
   override readonly name: string = 'LeaseLostError';
 }
 
@@ -23,15 +33,27 @@ export class LeaseLostError extends Error {
  * undefined, so locks, elections and queues reject them.
  */
 export class NumbersUsedUpError extends Error {
+  static {
+    shareClass(NumbersUsedUpError, 'NumbersUsedUpError');
+  }
+
   override readonly name: string = 'NumbersUsedUpError';
 }
 
 /** No instance of the service is available. */
 export class NoInstanceError extends Error {
+  static {
+    shareClass(NoInstanceError, 'NoInstanceError');
+  }
+
   override readonly name: string = 'NoInstanceError';
 }
 
 /** Another client has bound the name. */
 export class NameTakenError extends Error {
+  static {
+    shareClass(NameTakenError, 'NameTakenError');
+  }
+
   override readonly name: string = 'NameTakenError';
 }

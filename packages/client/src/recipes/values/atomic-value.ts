@@ -132,4 +132,4 @@ export class AtomicValue {
 }
 
 /** Returned by the function of an update to keep the value. */
-export const unchanged: unique symbol = Symbol('unchanged');
+export const unchanged: unique symbol = Symbol.for('meerkat.client.unchanged');

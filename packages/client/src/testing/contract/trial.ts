@@ -11,6 +11,8 @@ import { Link } from './link.ts';
 export interface ContractServer {
   readonly address: string;
   readonly transport: Transport;
+  /** The class of the clients, if it is from another copy of the library than the recipes. */
+  readonly Client?: typeof ZooKeeper;
 }
 
 /** A call, which has neither field while it is pending. */
@@ -42,11 +44,11 @@ export class Trial {
   readonly #links: readonly Link[];
   readonly #usedPaths = new Set<string>();
 
-  constructor({ address, transport }: ContractServer) {
+  constructor({ address, transport, Client = ZooKeeper }: ContractServer) {
     const { clock } = this;
     const open = (link: Link, seed: number, options: ClientOptions): ZooKeeper => {
       const ports = { transport: link, clock, random: new SeededRandom(seed) };
-      return new ZooKeeper(address, { sessionTimeoutMs, ...options }, ports);
+      return new Client(address, { sessionTimeoutMs, ...options }, ports);
     };
     const onCall = ({ path }: { path: string }): void => {
       this.requests += 1;
