@@ -10,6 +10,7 @@ import { assertServes } from '../support/built-pages.ts';
 import {
   assertCompilesEmbedding,
   assertRunsExample,
+  assertRunsGuide,
   assertRunsTestsOfManual,
 } from './support/embedding.ts';
 import { Project } from './support/project.ts';
@@ -26,6 +27,7 @@ test('an installation in a project has the command and the libraries', async (t)
   await assertWorks(t, project, [], ['npx', 'meerkat']);
   await assertRunsExample(project);
   await assertRunsTestsOfManual(project);
+  await assertRunsGuide(project);
   await assertCompilesEmbedding(project, join(repositoryRoot, 'node_modules/typescript'));
   const koffi = './node_modules/meerkat/.build/package/node_modules/koffi';
   await project.run('node', '--eval', `require('${koffi}').load('libc.so.6')`);

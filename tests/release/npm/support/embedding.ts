@@ -26,6 +26,17 @@ export async function assertRunsTestsOfManual(project: Project): Promise<void> {
   }
 }
 
+/** Compiles the files of the guide for programmers, and runs its test. */
+export async function assertRunsGuide(project: Project): Promise<void> {
+  const files = ['service.mts', 'main.mts', 'service.test.mts'];
+  const blocks = blocksOfDocument('docs/guides/programming.md');
+  assert.equal(blocks.length, files.length);
+  for (const [index, file] of files.entries()) project.write(file, blocks[index]?.code ?? '');
+  await compile(project, join(repositoryRoot, 'node_modules/typescript'), 'nodenext', files);
+  const { stdout } = await project.run('node', '--test-reporter=tap', 'service.test.mjs');
+  assert.match(stdout, /^# pass 1$/m);
+}
+
 /**
  * Compiles and runs a program with the client, the server and the test kit of `meerkat`, in both
  * module formats.
