@@ -82,4 +82,10 @@ export const recipeLimits = {
   queueListAgeMsMax: 1000,
   /** How long `close` of a cache waits for the removal of its watches. */
   cacheCloseMsMax: 1000,
+  /** The pause before a cache looks for changes that an ACL has hidden from it. */
+  cacheComparePauseMs: 20_000,
+  /** The number of znodes, besides its root, whose Stat it reads after each pause. */
+  cacheCompareZnodesMax: 1000,
+  /** The number of new items that a priority queue remembers. After more, it lists its items. */
+  queueNewItemsMax: 10_000,
 } as const;

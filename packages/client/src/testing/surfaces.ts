@@ -67,6 +67,7 @@ const cacheCalls = {
   nodes: nothing,
   snapshot: nothing,
   fill: () => [{}],
+  sortedChildren: nothing,
   whenInStep: () => [new AbortController().signal],
   ...changes,
   ...closing,
@@ -267,7 +268,12 @@ export const classes: Readonly<Record<string, Surface>> = {
   },
   ServiceCache: {
     make: ({ zk, own }) => recipes.ServiceCache.start(zk, own, 'web'),
-    calls: { 'static start': ({ zk, own }) => [zk, own, 'web'], ...changes, ...closing },
+    calls: {
+      'static start': ({ zk, own }) => [zk, own, 'web'],
+      select: () => [() => true],
+      ...changes,
+      ...closing,
+    },
   },
   ServiceProvider: {
     make: ({ zk, own }) => recipes.ServiceProvider.start(zk, own, 'web'),

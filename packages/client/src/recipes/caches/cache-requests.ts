@@ -9,7 +9,7 @@ import { type Read, readsMax } from './read-rounds.ts';
 /** One recursive watch for the whole tree, or one-shot watches on each znode. */
 export type WatchMethod = 'recursive' | 'oneShot';
 
-/** The answer to a read. `watched` answers `exists` and `addWatch`. */
+/** The answer to a read. `watched` answers those that only set a watch. */
 export type Answer =
   | { readonly type: 'data'; readonly znode: NodeData }
   | { readonly type: 'children'; readonly names: readonly string[] }
@@ -29,13 +29,15 @@ export interface Receiver {
  * could overtake it.
  */
 export class CacheRequests {
+  /** Must not change after the first read. */
+  isRecursive: boolean;
   readonly #zk: ZooKeeper;
-  readonly #isRecursive: boolean;
   readonly #receiver: Receiver;
   /** The watched paths. */
   readonly #watches = {
     data: new Set<string>(),
     children: new Set<string>(),
+    persistent: new Set<string>(),
     persistentRecursive: new Set<string>(),
   };
   /** The requests in flight that set a watch. */
@@ -43,9 +45,9 @@ export class CacheRequests {
   /** Znodes per request. It shrinks until the server accepts it. */
   #batchSize = batchSizeMax;
 
-  constructor(zk: ZooKeeper, method: WatchMethod, receiver: Receiver) {
+  constructor(zk: ZooKeeper, isRecursive: boolean, receiver: Receiver) {
     this.#zk = zk;
-    this.#isRecursive = method === 'recursive';
+    this.isRecursive = isRecursive;
     this.#receiver = receiver;
   }
 
@@ -53,7 +55,7 @@ export class CacheRequests {
     const batched: Read[] = [];
     for (const read of reads) {
       // A multiRead sets no watches.
-      if (this.#isRecursive && read.op === 'getData') batched.push(read);
+      if (this.isRecursive && read.op === 'getData') batched.push(read);
       else this.#sendOne(read);
     }
     while (batched.length > 0) this.#sendBatch(batched.splice(0, this.#batchSize));
@@ -64,7 +66,7 @@ export class CacheRequests {
     // Without a wait, the removals precede the later calls of the client.
     if (this.#watching.size > 0) await Promise.all(this.#watching);
     const removals: Promise<void>[] = [];
-    for (const type of ['persistentRecursive', 'children', 'data'] as const) {
+    for (const type of ['persistentRecursive', 'persistent', 'children', 'data'] as const) {
       for (const path of this.#watches[type]) {
         removals.push(removeWatch(this.#zk, path, type, this.#watcher));
         if (removals.length === readsMax) await Promise.all(removals.splice(0));
@@ -84,11 +86,14 @@ export class CacheRequests {
   #sendOne(read: Read): void {
     const { op, path } = read;
     const zk = this.#zk;
-    const options = this.#isRecursive ? untimed : { ...untimed, watch: this.#watcher };
+    const options = this.isRecursive ? untimed : { ...untimed, watch: this.#watcher };
     if (op === 'getData') {
       this.#deliver(read, zk.getData(path, options), (znode) => ({ type: 'data', znode }));
     } else if (op === 'getChildren') {
       this.#deliver(read, zk.getChildren(path, options), (names) => ({ type: 'children', names }));
+    } else if (op === 'watchList') {
+      const request = zk.addWatch(path, this.#watcher, { ...untimed, mode: 'persistent' });
+      this.#deliver(read, request, () => ({ type: 'watched', mayExist: false }));
     } else {
       const request: Promise<unknown> =
         op === 'exists' ? zk.exists(path, options) : zk.addWatch(path, this.#watcher, untimed);
@@ -97,7 +102,7 @@ export class CacheRequests {
   }
 
   #deliver<T>(read: Read, request: Promise<T>, toAnswer: (result: T) => Answer): void {
-    const setsWatch = !this.#isRecursive || read.op === 'addWatch';
+    const setsWatch = !this.isRecursive || read.op === 'addWatch' || read.op === 'watchList';
     const onAnswer = (answer: Answer): void => {
       this.#watching.delete(delivery);
       if (setsWatch && answer.type !== 'error') this.#watches[watchTypes[read.op]].add(read.path);
@@ -137,6 +142,7 @@ export class CacheRequests {
 
 const watchTypes = {
   addWatch: 'persistentRecursive',
+  watchList: 'persistent',
   exists: 'data',
   getData: 'data',
   getChildren: 'children',

@@ -1,16 +1,19 @@
-import { childPath } from '@meerkat/protocol';
+import { childPath, parentOf } from '@meerkat/protocol';
 import { NoAuthError, NoNodeError, SessionExpiredError } from '../../base/errors.ts';
 import { recipeLimits } from '../../base/limits.ts';
 import { validatePath } from '../../base/paths.ts';
+import type { Stat } from '../../base/stat.ts';
 import { type ConnectionState, isConnected, isFinal } from '../../base/states.ts';
 import type { WatchEvent } from '../../base/watch-events.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import { isInContact } from '../primitives/lease-state.ts';
+import { hasPersistentWatches } from '../primitives/persistent-watches.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { type Answer, CacheRequests, type WatchMethod } from './cache-requests.ts';
 import { Condition, reportProblem } from './condition.ts';
 import { ForbiddenZnodes } from './forbidden-znodes.ts';
+import { findHiddenChanges } from './hidden-changes.ts';
 import { type Read, ReadRounds } from './read-rounds.ts';
 import { type CacheChange, ZnodeCopy } from './znode-copy.ts';
 
@@ -22,8 +25,11 @@ export interface CachedZnodesOptions {
   readonly root: string;
   /** The depth below the root: 0 for the root only, 1 for its children, too. */
   readonly depthMax: number;
-  /** Default `oneShot`. */
-  readonly method?: WatchMethod;
+  /**
+   * Default `oneShot`. With `children`, for a `depthMax` of 1, `fill` chooses persistent watches if
+   * the server has them.
+   */
+  readonly method?: WatchMethod | 'children';
   /** Selects the znodes below the root, with one-shot watches. Default: all. */
   readonly includes?: (path: string) => boolean;
   readonly onChange?: (change: CacheChange) => void;
@@ -45,13 +51,20 @@ export class CachedZnodes {
   readonly condition: Condition = new Condition();
   readonly #zk: ZooKeeper;
   readonly #options: CachedZnodesOptions;
-  readonly #isRecursive: boolean;
   readonly #reads: ReadRounds;
   readonly #requests: CacheRequests;
   readonly #stopped = new AbortController();
   readonly #stopListening: () => void;
   /** For each znode that was refused once, the value of `#rootReads` at that time. */
   readonly #refusedOnce = new Map<string, number>();
+  /** A transaction from before the first read. */
+  readonly #startZxid: bigint;
+  /** False until `fill` has chosen the watches. */
+  #hasMethod: boolean;
+  /** True between the event of a created or deleted child and that of the root's list. */
+  #isListExplained = false;
+  /** The `aversion` of the root at its last comparison. */
+  #rootAclVersion: number | null = null;
   #rootReads = 0;
   #hasCaughtUp = false;
   /** False after an event, which may be only the first of its transaction. */
@@ -71,13 +84,14 @@ export class CachedZnodes {
     validatePath(root, 'cache');
     this.#zk = zk;
     this.#options = options;
-    this.#isRecursive = method === 'recursive';
+    this.#startZxid = zk.lastZxid;
+    this.#hasMethod = method !== 'children';
     this.copy = new ZnodeCopy(root, (change) => {
       this.#revision++;
       this.#hasRemoved ||= change.type === 'removed';
       onChange?.(change);
     });
-    this.#requests = new CacheRequests(zk, method, {
+    this.#requests = new CacheRequests(zk, method === 'recursive', {
       onEvent: (event) => this.#onEvent(event),
       onAnswer: (read, answer) => this.#onAnswer(read, answer),
     });
@@ -125,9 +139,14 @@ export class CachedZnodes {
   async fill(options: WaitOptions): Promise<void> {
     const unfinished = `The cache of ${this.#options.root} was not filled`;
     try {
-      await withTimeout(this.#zk, options, unfinished, (signal) => {
+      await withTimeout(this.#zk, options, unfinished, async (signal) => {
+        if (!this.#hasMethod) {
+          const { root } = this.#options;
+          this.#requests.isRecursive = await hasPersistentWatches(this.#zk, root, signal);
+          this.#hasMethod = true;
+        }
         this.#readAll();
-        return this.whenInStep(signal);
+        await this.whenInStep(signal);
       });
     } catch (error) {
       void this.close();
@@ -202,13 +221,17 @@ export class CachedZnodes {
     return this.#closing;
   }
 
+  get #isRecursive(): boolean {
+    return this.#requests.isRecursive;
+  }
+
   #onState(state: ConnectionState): void {
     this.#hasCaughtUp = false;
     this.#reads.restart();
     if (isFinal(state)) {
       const message = `The cache of ${this.#options.root} stopped: the session is over (${state.status})`;
       this.stop(new SessionExpiredError({ message }));
-    } else if (isConnected(state)) {
+    } else if (isConnected(state) && this.#hasMethod) {
       if (this.#isRecursive) this.#options.onChange?.({ type: 'missed' });
       // The server fires one-shot watches for the changes that were missed, before any answer.
       if (!this.#isRecursive && this.#zk.rearmsWatches) this.readRoot();
@@ -219,18 +242,39 @@ export class CachedZnodes {
   #readAll(): void {
     this.#hasCaughtUp = false;
     this.#reads.restart();
-    this.#reads.add(readOf(this.#isRecursive ? 'addWatch' : 'getData', this.#options.root, true));
+    this.#isListExplained = false;
+    const { root, method } = this.#options;
+    // First, because a server before 3.9, to which the client may move, keeps the later watch.
+    if (this.#isRecursive && method === 'children') this.#reads.add(readOf('watchList', root));
+    this.#reads.add(readOf(this.#isRecursive ? 'addWatch' : 'getData', root, true));
   }
 
   /** A watch that `removeWatches` of the application has removed is set again. */
   #onEvent({ type, path }: WatchEvent): void {
     if (this.#stopped.signal.aborted || type === 'sessionEnded') return;
+    if (this.#isRecursive && this.#options.method === 'children' && !this.#isNews(type, path))
+      return;
     this.#isAfterAnswer = false;
     if (type === 'nodeDeleted') this.#onDeleted(path);
     else if (type === 'persistentWatchRemoved') this.#readAll();
     else if (type === 'nodeChildrenChanged' || type === 'childWatchRemoved')
       this.#reads.add(readOf('getChildren', path));
     else this.#reads.add(readOf('getData', path));
+  }
+
+  /**
+   * Selects among the events of the two persistent watches. The event of the list follows that of
+   * the child. It comes alone, and needs a read, only if the client may not read that child.
+   */
+  #isNews(type: WatchEvent['type'], path: string): boolean {
+    if (type === 'nodeChildrenChanged') {
+      const isExplained = this.#isListExplained;
+      this.#isListExplained = false;
+      return !isExplained;
+    }
+    const level = levelsBelow(path, this.#options.root);
+    if (level === 1 && type !== 'nodeDataChanged') this.#isListExplained = true;
+    return level <= 1;
   }
 
   /** Each event leads to a round. With one-shot watches, the event of the parent sees to that. */
@@ -326,10 +370,52 @@ export class CachedZnodes {
     if (isExtended) return;
     const isNews = !this.#hasCaughtUp || this.#revision !== this.#revisionAtRoundEnd;
     this.#hasCaughtUp = true;
-    this.#rounds++;
+    if (this.#rounds++ === 0) this.#startComparing();
     this.#revisionAtRoundEnd = this.#revision;
     if (isNews) this.#options.onChange?.({ type: 'inStep' });
     this.condition.notify();
+  }
+
+  #startComparing(): void {
+    const cache = {
+      root: this.#options.root,
+      paths: () => Array.from(this.copy.nodes(), ({ path }) => path),
+      compare: this.#compare.bind(this),
+    };
+    // Fails only when the cache stops.
+    findHiddenChanges(this.#zk, cache, this.#startZxid, this.#stopped.signal).catch(() => {});
+  }
+
+  /** Reads what differs from a Stat. After a change with an event, that read is pending already. */
+  #compare(path: string, stat: Stat | null, comparedZxid: bigint): void {
+    const { root, depthMax } = this.#options;
+    const known = this.copy.get(path)?.stat;
+    if (known === undefined && path !== root) return;
+    if (path === root && known !== undefined && stat !== null) {
+      // The ACLs below it have probably changed with it, so a large cache does not await its turns.
+      if (stat.aversion !== (this.#rootAclVersion ?? known.aversion)) this.#readAll();
+      this.#rootAclVersion = stat.aversion;
+    }
+    if (known?.czxid !== stat?.czxid) this.#reads.add(readOf('getData', path, true));
+    else if (known?.mzxid !== stat?.mzxid) this.#reads.add(readOf('getData', path));
+    // The watch for the creation of the root is lost if a forbidden one has come and gone.
+    if (!known && !stat && !this.#isRecursive) this.readRoot();
+    if (stat === null || levelsBelow(path, root) >= depthMax) return;
+    // A hidden deletion offsets a hidden creation only until the deleted znode is compared.
+    const mustList = this.#isRecursive
+      ? stat.numChildren !== this.#countChildren(path, stat.numChildren)
+      : stat.pzxid > comparedZxid && stat.cversion !== 0;
+    if (mustList) this.#reads.add(readOf('getChildren', path));
+  }
+
+  /** The children that the cache knows of. It looks further only if `expected` are not cached. */
+  #countChildren(path: string, expected: number): number {
+    const cached = this.copy.childCount(path);
+    if (cached >= expected) return cached;
+    const others = new Set(this.forbidden.errors.keys());
+    for (const read of this.#reads.pending) others.add(read.path);
+    const isChild = (one: string): boolean => one !== '/' && parentOf(one) === path;
+    return cached + [...others].filter((one) => isChild(one) && !this.copy.get(one)).length;
   }
 }
 

@@ -185,6 +185,42 @@ test('a children cache ignores deeper znodes', async () => {
   await cache.close();
 });
 
+test('a children cache sets no persistent watch on a server that may lose it', async () => {
+  const [server, zk] = await serverAndClient();
+  server.unknown.add(OpCode.checkWatches);
+  await makeTree(zk);
+  const cache = await ChildrenCache.start(zk, '/t');
+  await server.run(zk.create('/t/c'));
+  assert.deepEqual(cache.children('/t'), ['a', 'b', 'c']);
+  assert.equal(server.handled.get(OpCode.addWatch), undefined);
+});
+
+test('a children cache starts on a server that hangs up at its question for watches', async () => {
+  const [server, zk] = await serverAndClient();
+  for (let count = 0; count < 100; count++) server.loseNext(OpCode.checkWatches, 'request');
+  await makeTree(zk);
+  assert.equal((await server.run(ChildrenCache.start(zk, '/t'), 8000)).size, 3);
+});
+
+test('the children of a cache stay sorted through random changes', async () => {
+  const [server, zk] = await serverAndClient();
+  await zk.create('/t');
+  const cache = await ChildrenCache.start(zk, '/t');
+  const { random } = server.ports();
+  for (let step = 0; step < 200; step++) {
+    const path = `/t/${random.below(20)}`;
+    if (!server.exists(path)) await zk.create(path, `${step}`);
+    else await (random.below(2) === 0 ? zk.delete(path) : zk.setData(path, `${step}`));
+    if (random.below(3) > 0) continue;
+    await server.pass(0);
+    const paths = server.children('/t').map((name) => `/t/${name}`);
+    assert.deepEqual(
+      cache.all().map((node) => [node.path, node.text]),
+      paths.map((one) => [one, textOf(server.znode(one).data)]),
+    );
+  }
+});
+
 test('a node cache reports creation, change and deletion', async () => {
   const [server, zk] = await serverAndClient();
   const cache = await NodeCache.start(zk, '/n');
@@ -308,8 +344,9 @@ test('a cache does not repeat reads that take longer than requestTimeoutMs', asy
   const [server, zk] = await serverAndClient({ requestTimeoutMs: 100 });
   await makeTree(zk);
   server.answerDelayMs = 500;
-  const cache = await server.run(ChildrenCache.start(zk, '/t', { timeoutMs: 2000 }), 2000);
-  assert.equal(server.handled.get(OpCode.getData), cache.size);
+  const cache = await server.run(ChildrenCache.start(zk, '/t', { timeoutMs: 3000 }), 3000);
+  const reads = [OpCode.getData, OpCode.getChildren, OpCode.multiRead];
+  assert.deepEqual([cache.size, ...reads.map((op) => server.handled.get(op))], [3, 1, 1, 1]);
 });
 
 test('a cache repeats a refused read with a growing pause, and recovers', async (t) => {

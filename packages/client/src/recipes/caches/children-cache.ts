@@ -1,4 +1,3 @@
-import { childPath } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import type { CachedNode } from './cached-znodes.ts';
@@ -7,8 +6,9 @@ import { ZnodeCache } from './znode-cache.ts';
 /**
  * A copy of the children of a znode and of their data.
  *
- * Guarantee: that of `TreeCache`, for the znode and its children but no deeper. It sets a one-shot
- * watch on each of them; after a lost connection the server reports the changes that were missed.
+ * Guarantee: that of `TreeCache`, for the znode and its children but no deeper. It follows
+ * single children by a persistent watch, so a change costs the same among any number of them. On
+ * ZooKeeper before 3.9 it sets a one-shot watch on each, and lists them when one comes or goes.
  *
  * ```ts
  * await using workers = await ChildrenCache.start(zk, '/workers');
@@ -18,6 +18,8 @@ import { ZnodeCache } from './znode-cache.ts';
  * The znode may be missing at first. Curator's `PathChildrenCache` does the same.
  */
 export class ChildrenCache extends ZnodeCache {
+  readonly #children = this.sortedChildren();
+
   /**
    * Reads the children and watches them.
    *
@@ -28,12 +30,11 @@ export class ChildrenCache extends ZnodeCache {
   }
 
   private constructor(zk: ZooKeeper, path: string) {
-    super(zk, path, 1, 'oneShot');
+    super(zk, path, 1, 'children');
   }
 
   /** The cached children, sorted by name. */
   all(): CachedNode[] {
-    const paths = this.children(this.path).map((name) => childPath(this.path, name));
-    return paths.flatMap((path) => this.get(path) ?? []);
+    return this.#children.values.slice();
   }
 }

@@ -4,7 +4,8 @@ import { isUnanswered, pauseAfter } from '../../requests/retry.ts';
 
 /** A request that a cache needs. */
 export interface Read {
-  readonly op: 'addWatch' | 'exists' | 'getData' | 'getChildren';
+  /** `addWatch` sets the recursive watch, and `watchList` a persistent one for the children. */
+  readonly op: 'addWatch' | 'watchList' | 'exists' | 'getData' | 'getChildren';
   readonly path: string;
   /** Whether everything below the znode is read afterwards, even if it is cached. */
   isDeep: boolean;
@@ -46,6 +47,10 @@ export class ReadRounds {
 
   get isEmpty(): boolean {
     return this.#pending.size === 0;
+  }
+
+  get pending(): Iterable<Read> {
+    return this.#pending.values();
   }
 
   /** The last error that the server has answered since the last round has ended. */

@@ -10,6 +10,7 @@ import {
   CachedZnodes,
   type WatchMethod,
 } from './cached-znodes.ts';
+import { SortedChildren } from './sorted-children.ts';
 
 /** Options of `ZnodeCache.changes`. */
 export interface ChangesOptions {
@@ -42,7 +43,7 @@ export class ZnodeCache implements AsyncDisposable {
   #closed: { readonly error: Error | null } | null = null;
 
   /** @internal Use `start` of a cache. */
-  constructor(zk: ZooKeeper, path: string, depthMax: number, method: WatchMethod) {
+  constructor(zk: ZooKeeper, path: string, depthMax: number, method: WatchMethod | 'children') {
     this.path = path;
     this.#zk = zk;
     this.#znodes = new CachedZnodes(zk, {
@@ -66,7 +67,8 @@ export class ZnodeCache implements AsyncDisposable {
 
   /**
    * True while the cache follows the server, a few round trips behind at most. False from a lost
-   * connection or a refused read until it has caught up, and after its end.
+   * connection or a refused read until it has caught up, and after its end. A change that an ACL
+   * has hidden from the client is found later: within 20 s for each 1,000 cached znodes.
    */
   get isInStep(): boolean {
     return this.#znodes.isInStep;
@@ -159,6 +161,11 @@ export class ZnodeCache implements AsyncDisposable {
   async fill(options: WaitOptions): Promise<this> {
     await this.#znodes.fill(options);
     return this;
+  }
+
+  /** @internal */
+  sortedChildren(): SortedChildren<CachedNode> {
+    return new SortedChildren(this.#znodes.copy, (node) => node);
   }
 
   /** @internal */

@@ -24,17 +24,27 @@ export type CacheChange =
 /** The znodes of a cache. Reports each difference that an answer or an event makes. */
 export class ZnodeCopy {
   readonly #root: string;
-  readonly #onChange: (change: CacheChange) => void;
+  readonly #onChange: (change: Extract<CacheChange, { node: CachedNode }>) => void;
   readonly #nodes = new Map<string, CachedNode>();
   /**
    * The names of cached children by parent. Separate from `#nodes`, because a child may be read
    * before its parent.
    */
   readonly #children = new Map<string, Set<string>>();
+  readonly #childListeners: ((path: string) => void)[] = [];
 
   constructor(root: string, onChange: (change: CacheChange) => void) {
     this.#root = root;
-    this.#onChange = onChange;
+    this.#onChange = (change) => {
+      const { path } = change.node;
+      if (path !== root) for (const listener of this.#childListeners) listener(path);
+      onChange(change);
+    };
+  }
+
+  /** Calls back for each change below the root. */
+  onChildChange(listener: (path: string) => void): void {
+    this.#childListeners.push(listener);
   }
 
   get size(): number {
@@ -48,6 +58,10 @@ export class ZnodeCopy {
   /** The names of the cached children, sorted. */
   children(path: string): string[] {
     return [...(this.#children.get(path) ?? [])].sort();
+  }
+
+  childCount(path: string): number {
+    return this.#children.get(path)?.size ?? 0;
   }
 
   /** All cached znodes, in no particular order. */

@@ -2,6 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type CachedNode, CachedZnodes } from '../caches/cached-znodes.ts';
+import { SortedChildren } from '../caches/sorted-children.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren } from '../primitives/znodes.ts';
 import { decodeInstance, type ServiceInstance } from './service-instance.ts';
@@ -26,10 +27,12 @@ export class ServiceCache implements AsyncDisposable {
   readonly #cache: CachedZnodes;
   /** Caches the result for each version of a znode. */
   readonly #parsed = new WeakMap<CachedNode, ServiceInstance | Error>();
+  readonly #instances: SortedChildren<ServiceInstance>;
 
   private constructor(name: string, cache: CachedZnodes) {
     this.name = name;
     this.#cache = cache;
+    this.#instances = this.select(() => true);
   }
 
   /**
@@ -43,14 +46,15 @@ export class ServiceCache implements AsyncDisposable {
     name: string,
     options: WaitOptions = {},
   ): Promise<ServiceCache> {
-    const cache = new CachedZnodes(zk, { root: childPath(basePath, name), depthMax: 1 });
+    const root = childPath(basePath, name);
+    const cache = new CachedZnodes(zk, { root, depthMax: 1, method: 'children' });
     await cache.fill(options);
     return new ServiceCache(name, cache);
   }
 
   /** The known instances, sorted by the names of their znodes; including disabled ones. */
   get instances(): ServiceInstance[] {
-    return this.#all().flatMap(({ parsed }) => (parsed instanceof Error ? [] : [parsed]));
+    return this.#instances.values.slice();
   }
 
   /** The errors of znodes that could not be read or decoded, by path. */
@@ -74,6 +78,14 @@ export class ServiceCache implements AsyncDisposable {
   /** @internal Grows with each change of `instances`. */
   get revision(): number {
     return this.#cache.revision;
+  }
+
+  /** @internal Follows a part of the instances. `includes` may depend on the instance only. */
+  select(includes: (instance: ServiceInstance) => boolean): SortedChildren<ServiceInstance> {
+    return new SortedChildren(this.#cache.copy, (node) => {
+      const parsed = this.#parse(node);
+      return parsed instanceof Error || !includes(parsed) ? undefined : parsed;
+    });
   }
 
   /**

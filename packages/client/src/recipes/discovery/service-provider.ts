@@ -1,6 +1,7 @@
 import { validateTimeout } from '../../base/arguments.ts';
 import { ofParts, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import type { SortedChildren } from '../caches/sorted-children.ts';
 import { NoInstanceError } from '../primitives/errors.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
 import { type ProviderStrategy, roundRobin } from './provider-strategies.ts';
@@ -57,6 +58,8 @@ export class ServiceProvider implements AsyncDisposable {
   /** In the order of `sinceMs`. */
   readonly #errors = new Map<string, { count: number; readonly sinceMs: number }>();
   readonly #loads = new Map<string, number>();
+  readonly #enabled: SortedChildren<ServiceInstance>;
+  readonly #enabledInZone: SortedChildren<ServiceInstance>;
   /** Valid until the cache changes, or an instance goes down or comes back. */
   #known: KnownInstances | null = null;
 
@@ -69,6 +72,8 @@ export class ServiceProvider implements AsyncDisposable {
     this.#filter = options.filter;
     this.#errorsMax = errorsMax;
     this.#windowMs = windowMs;
+    this.#enabled = cache.select(({ enabled }) => enabled);
+    this.#enabledInZone = cache.select(({ enabled, zone }) => enabled && zone === this.#zone);
   }
 
   /**
@@ -179,8 +184,11 @@ export class ServiceProvider implements AsyncDisposable {
     this.#removeOldErrors();
     const { revision } = this.cache;
     if (this.#known?.revision !== revision) {
-      const available = this.cache.instances.filter((one) => one.enabled && !this.isDown(one));
-      this.#known = { revision, available, preferred: this.#preferZone(available) };
+      const isAnyDown = [...this.#errors.values()].some(({ count }) => count >= this.#errorsMax);
+      const up = ({ values }: SortedChildren<ServiceInstance>): readonly ServiceInstance[] =>
+        isAnyDown ? values.filter((one) => !this.isDown(one)) : values;
+      const [available, inZone] = [up(this.#enabled), up(this.#enabledInZone)];
+      this.#known = { revision, available, preferred: inZone.length > 0 ? inZone : available };
     }
     const { available, preferred } = this.#known;
     // A filter may depend on more than the instance, so its result cannot be kept.

@@ -2,7 +2,7 @@ import type { Acl } from '../../base/acl.ts';
 import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LockLease } from '../locks/lock-lease.ts';
-import { directPredecessor, OrderedLock } from '../locks/ordered-lock.ts';
+import { OrderedLock } from '../locks/ordered-lock.ts';
 import type { Lease } from '../primitives/lease.ts';
 import type { LostWhen } from '../primitives/lease-state.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
@@ -42,7 +42,6 @@ export function electionLock(
     {
       names: [name],
       node: () => ({ parent: path, name, data: id, acl }),
-      findPredecessor: directPredecessor([name]),
       lease: (node) => new LockLease(zk, node, lostWhen),
     },
     options,

@@ -4,7 +4,7 @@ import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { keepTrying, mayPass } from '../../requests/retry.ts';
 import { LockLease } from '../locks/lock-lease.ts';
 import { LockNode } from '../locks/lock-node.ts';
-import { directPredecessor, type OrderedLock } from '../locks/ordered-lock.ts';
+import type { OrderedLock } from '../locks/ordered-lock.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
 import type { Lease } from '../primitives/lease.ts';
@@ -170,7 +170,7 @@ export class LeaderLatch implements AsyncDisposable {
       await node.watch(signal);
       this.#problem = null;
       for (;;) {
-        await node.waitForTurn(directPredecessor([latchName]), signal);
+        await node.waitForTurn({ names: [latchName] }, signal);
         const leadership = new LockLease(this.#zk, node, lostWhen);
         this.#publish(leadership);
         await abortable(leadership.ended, signal);

@@ -9,8 +9,15 @@ import { protectedCreate } from '../../znodes/protected-create.ts';
 import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
-import { onWatchesLost, removeWatch, waitForChange } from '../primitives/waiting.ts';
+import {
+  onWatchesLost,
+  removeWatch,
+  waitForCallback,
+  waitForChange,
+} from '../primitives/waiting.ts';
 import { deleteEphemeral, unlessMissing } from '../primitives/znodes.ts';
+import { LocalWaiters } from './local-waiters.ts';
+import { type LockOrder, LockQueue, sequenceOf } from './lock-queue.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -32,8 +39,9 @@ export type FindPredecessor = (children: readonly string[], own: string) => stri
 /**
  * The ephemeral znode behind a lease. A sequential one is a position in the queue for a lock.
  *
- * Waits with a watch on its predecessor only, so that a release wakes one client. The order of the
- * sequence numbers is the order of creation, and therefore that of the `czxid`.
+ * Waits with a watch on its predecessor only, so that a release wakes one client. Of the waiters
+ * of one client, only the first does so. The order of the sequence numbers is the order of
+ * creation, and therefore that of the `czxid`.
  *
  * A lease must notice the deletion of its znode before its client can read of it. So the znode is
  * watched from the first list on, in the same round trip, and the release uses that watch up.
@@ -44,7 +52,10 @@ export class LockNode {
   readonly #zk: ZooKeeper;
   readonly #parent: string;
   readonly #stopListening: () => void;
-  #isPlaceKept = false;
+  /** The name of the nodes that can pass their place to a new znode; null if none can. */
+  #replaceable: string | null = null;
+  /** The order in which it has waited. */
+  #order: LockOrder | null = null;
   /** Whether the znode itself is watched. */
   #isWatched = false;
   #lease: LeaseState | null = null;
@@ -95,7 +106,7 @@ export class LockNode {
       },
     );
     const node = new LockNode(zk, path, token);
-    node.#isPlaceKept = isPlaceKept;
+    if (isPlaceKept) node.#replaceable = name;
     try {
       const number = sequenceOf(node.name, [name]) ?? '';
       validateSequenceNumber(number, parent, `Cannot join the queue for ${parent}`);
@@ -116,33 +127,40 @@ export class LockNode {
    *
    * @throws LeaseLostError if the znode is deleted or released in the meantime
    */
-  async waitForTurn(find: FindPredecessor, signal: AbortSignal): Promise<void> {
-    const zk = this.#zk;
-    const onWatch = (wake: () => void): void => {
-      this.#wake = wake;
-    };
+  async waitForTurn(order: LockOrder, signal: AbortSignal): Promise<void> {
+    this.#order = order;
     if (this.name.endsWith(firstNumber)) {
       await this.watch(signal);
-      if (this.#end === null && isInContact(zk)) return;
+      if (this.#end === null && isInContact(this.#zk)) return;
     }
-    for (;;) {
-      const { state } = zk;
-      const { children, predecessor } = await this.#findPlace(find, signal);
-      if (predecessor === null) return;
-      const others = children.filter((child) => child !== predecessor);
-      const isNext = find(others, this.name) === null;
-      if (this.#end !== null) throw this.#end;
-      const change = await waitForChange(zk, childPath(this.#parent, predecessor), signal, onWatch);
-      // No client can join ahead, so the next in line needs no new list. Its own deletion would
-      // have come before this event, unless the connection has changed.
-      const isFirst = isNext && change !== 'unknown' && !this.#isPlaceKept && !this.hasEnded;
-      if (isFirst && this.#isWatched && zk.state === state && isInContact(zk)) return;
+    let wake = (): void => {};
+    const waiter = { number: sequenceOf(this.name, order.names) ?? '', wake: () => wake() };
+    const waiters = LocalWaiters.join(this.#zk, this.#parent, order, waiter);
+    try {
+      if (!waiters.isFirst(waiter)) {
+        if (!this.#isWatched) await this.watch(signal);
+        while (this.#end === null && !waiters.isFirst(waiter)) {
+          await waitForCallback<void>(signal, (resolve) => {
+            wake = this.#wake = resolve;
+            return () => {};
+          });
+        }
+        // An ACL may have hidden the deletion of the znode during a long wait.
+        this.watch().catch(() => {});
+      }
+      await this.#waitForPredecessors(order, waiters, signal);
+    } finally {
+      waiters.leave(waiter);
     }
   }
 
   /** The node that this one waits for at present; null if none. @throws LeaseLostError */
   async findPredecessor(find: FindPredecessor, signal: AbortSignal): Promise<string | null> {
-    return (await this.#findPlace(find, signal)).predecessor;
+    for (;;) {
+      const predecessor = find(await this.#watchAndList(signal), this.name);
+      if (predecessor !== null || isInContact(this.#zk)) return predecessor;
+      await untilWritable(this.#zk, signal);
+    }
   }
 
   /** @throws LeaseLostError if the children of the parent lack this node */
@@ -188,6 +206,9 @@ export class LockNode {
 
   /** Leaves the queue. Resolves when the znode is deleted. */
   delete(): Promise<void> {
+    // A node that has ended may have passed its place on.
+    if (this.#replaceable !== null && this.#order !== null && this.#end === null)
+      LocalWaiters.noteRelease(this.#zk, this.#parent, this.#order, this.name);
     this.markReleased();
     this.#deleting ??= deleteEphemeral(this.#zk, this.path);
     return this.#deleting;
@@ -198,19 +219,68 @@ export class LockNode {
     this.delete().catch(() => {});
   }
 
-  async #findPlace(
-    find: FindPredecessor,
+  /**
+   * A list of this connection stays good enough: the deletion of this node would have been reported
+   * before any later event or reply.
+   */
+  async #waitForPredecessors(
+    order: LockOrder,
+    waiters: LocalWaiters,
     signal: AbortSignal,
-  ): Promise<{ readonly children: readonly string[]; readonly predecessor: string | null }> {
+  ): Promise<void> {
+    const zk = this.#zk;
+    const onWatch = (wake: () => void): void => {
+      this.#wake = wake;
+    };
     for (;;) {
-      // Pipelined.
-      const watching = this.#isWatched ? null : this.watch(signal);
-      const [, children] = await Promise.all([watching, this.#list(signal)]);
       if (this.#end !== null) throw this.#end;
-      const predecessor = find(children, this.name);
-      if (predecessor !== null || isInContact(this.#zk)) return { children, predecessor };
-      await untilWritable(this.#zk, signal);
+      if (!this.#isWatched || !waiters.queue?.has(this.name))
+        waiters.queue = new LockQueue(await this.#watchAndList(signal), order);
+      const predecessor = waiters.queue?.predecessorOf(this.name);
+      if (predecessor === null && isInContact(zk)) return;
+      if (typeof predecessor !== 'string') {
+        waiters.queue = null;
+        await untilWritable(zk, signal);
+        continue;
+      }
+      const change = await waitForChange(zk, childPath(this.#parent, predecessor), signal, onWatch);
+      if (this.#end !== null || change === 'unknown') continue;
+      this.#onLeft(waiters, predecessor);
+      await this.#removeDeleted(waiters, signal);
     }
+  }
+
+  /** Only a new list shows whether a znode has taken the place of a deleted one. */
+  #onLeft(waiters: LocalWaiters, name: string): void {
+    const isReplaceable = this.#replaceable !== null && name.includes(this.#replaceable);
+    if (isReplaceable && !waiters.released.delete(name)) waiters.queue = null;
+    else waiters.queue?.remove(name);
+  }
+
+  /** Finds out which further nodes ahead have left, or drops the list if a new one is cheaper. */
+  async #removeDeleted(waiters: LocalWaiters, signal: AbortSignal): Promise<void> {
+    const { queue } = waiters;
+    if (queue === null) return;
+    const countMax = 1 + Math.floor(queue.size / namesPerRequest);
+    const ahead = queue.ahead(this.name, countMax + 1);
+    const check = async (name: string): Promise<void> => {
+      const stat = await this.#zk.exists(childPath(this.#parent, name), { ...untimed, signal });
+      if (stat === null && waiters.queue === queue) this.#onLeft(waiters, name);
+    };
+    const drop = (): void => {
+      waiters.queue = null;
+    };
+    if (ahead.length > countMax) drop();
+    else await Promise.all(ahead.map(check)).catch(drop);
+    signal.throwIfAborted();
+  }
+
+  async #watchAndList(signal: AbortSignal): Promise<string[]> {
+    // Pipelined.
+    const watching = this.#isWatched ? null : this.watch(signal);
+    const [, children] = await Promise.all([watching, this.#list(signal)]);
+    if (this.#end !== null) throw this.#end;
+    return children;
   }
 
   /** @throws like `watch` */
@@ -264,36 +334,8 @@ export class LockNode {
   }
 }
 
-/**
- * The children that belong to a queue, in the order of their sequence numbers.
- *
- * @param names what precedes the number. The number follows the last occurrence, as in Curator's
- *   `standardFixForSorting`
- */
-export function sortBySequence(children: readonly string[], names: readonly string[]): string[] {
-  const numbered: { readonly child: string; readonly number: string }[] = [];
-  for (const child of children) {
-    const number = sequenceOf(child, names);
-    if (number !== null) numbered.push({ child, number });
-  }
-  // As text, like Curator: all clients must see the same order.
-  numbered.sort((a, b) => (a.number < b.number ? -1 : a.number > b.number ? 1 : 0));
-  return numbered.map(({ child }) => child);
-}
-
-/** The sequence number of a lock node, as text; null if the child is not part of the queue. */
-export function sequenceOf(child: string, names: readonly string[]): string | null {
-  for (const name of names) {
-    const at = child.lastIndexOf(name);
-    if (at === -1) continue;
-    const number = child.slice(at + name.length);
-    if (sequenceNumber.test(number)) return number;
-  }
-  return null;
-}
-
 /** The sequence number of the first child that a znode has ever had. */
 const firstNumber = '0000000000';
 
-/** Ten digits; after an overflow of the counter a minus sign replaces the first. */
-const sequenceNumber = /^(?:\d|-)\d{9,}$/;
+/** A request for one lock node costs about as much as this many names in a list. */
+const namesPerRequest = 100;

@@ -56,13 +56,13 @@ test('a release wakes one waiting client only', async () => {
     [...server.handled],
     [
       [OpCode.delete, 2],
-      [OpCode.getChildren, 1],
+      [OpCode.exists, 1],
     ],
   );
   for (const next of waiting) await (await next).release();
 });
 
-test('a free lock takes four requests, and one with a wait up to six', async () => {
+test('a free lock takes four requests, and one with a wait about five', async () => {
   const [server, zk] = await serverAndClient();
   const mutex = new Mutex(zk, '/m');
   await zk.create('/m');
@@ -72,7 +72,7 @@ test('a free lock takes four requests, and one with a wait up to six', async () 
     await server.run(Promise.all(Array.from({ length: callers }, use)));
     return [...server.handled.values()].reduce((sum, count) => sum + count);
   };
-  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 4, 33]);
+  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 4, 29]);
   assert.equal(server.watches, 0);
 });
 

@@ -4,7 +4,6 @@ import type { WaitOptions } from '../primitives/waiting.ts';
 import { uuid } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import {
-  directPredecessor,
   type LockLayout,
   type LockOptions,
   OrderedLock,
@@ -81,7 +80,6 @@ function mutexLayout(zk: ZooKeeper, parent: string, options: MutexOptions): Lock
       isKazoo
         ? { parent, name: '__lock__', prefix: uuid(zk).replaceAll('-', ''), data, acl }
         : { parent, name: 'lock-', data, acl },
-    findPredecessor: directPredecessor(mutexNames),
     lease: (node) => new LockLease(zk, node, options.lostWhen),
   };
 }

@@ -10,12 +10,8 @@ import type { Acquirable, Lease } from '../primitives/lease.ts';
 import type { LostWhen } from '../primitives/lease-state.ts';
 import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren, readZnode } from '../primitives/znodes.ts';
-import {
-  type FindPredecessor,
-  LockNode,
-  type LockNodeOptions,
-  sortBySequence,
-} from './lock-node.ts';
+import { type FindPredecessor, LockNode, type LockNodeOptions } from './lock-node.ts';
+import { type LockOrder, LockQueue, sortBySequence } from './lock-queue.ts';
 
 /** Options of locks. */
 export interface LockOptions {
@@ -35,11 +31,8 @@ export interface Participant {
 }
 
 /** The lock nodes of one kind of lock: their names, their order, and the lease they lead to. */
-export interface LockLayout<L extends Lease> {
-  /** The names, without sequence numbers, of all lock nodes in the queue. */
-  readonly names: readonly string[];
+export interface LockLayout<L extends Lease> extends LockOrder {
   readonly node: (options: LockOptions) => LockNodeOptions;
-  readonly findPredecessor: FindPredecessor;
   readonly lease: (node: LockNode) => L;
 }
 
@@ -75,7 +68,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
     }
     const unfinished = `Lock ${this.path} was not acquired`;
     return this.#withNode(options, unfinished, async (node, signal) => {
-      await node.waitForTurn(this.#layout.findPredecessor, signal);
+      await node.waitForTurn(this.#layout, signal);
       return this.#layout.lease(node);
     });
   }
@@ -84,7 +77,9 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
   tryAcquire(options: WaitOptions = {}): Promise<L | null> {
     const unfinished = `The attempt to acquire lock ${this.path} did not complete`;
     return this.#withNode(options, unfinished, async (node, signal) => {
-      const predecessor = await node.findPredecessor(this.#layout.findPredecessor, signal);
+      const find: FindPredecessor = (children, own) =>
+        new LockQueue(children, this.#layout).predecessorOf(own);
+      const predecessor = await node.findPredecessor(find, signal);
       if (predecessor === null) return this.#layout.lease(node);
       await node.delete();
       return null;
@@ -123,12 +118,4 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
     const run = (signal: AbortSignal): Promise<T> => retry(this.#zk, () => attempt(signal), signal);
     return withTimeout(this.#zk, options, unfinished, run, releaseIfLate);
   }
-}
-
-/** For exclusive locks: each node waits for the one directly before it in the queue. */
-export function directPredecessor(names: readonly string[]): FindPredecessor {
-  return (children, own) => {
-    const queue = sortBySequence(children, names);
-    return queue[queue.indexOf(own) - 1] ?? null;
-  };
 }

@@ -6,8 +6,9 @@ import { LeaseLostError } from '../primitives/errors.ts';
 import type { Lease } from '../primitives/lease.ts';
 import { deleteEphemeral, protectionPrefix } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
-import { type FindPredecessor, LockNode, sequenceOf, sortBySequence } from './lock-node.ts';
-import { directPredecessor, type LockOptions, OrderedLock } from './ordered-lock.ts';
+import { LockNode } from './lock-node.ts';
+import { sequenceOf } from './lock-queue.ts';
+import { type LockOptions, OrderedLock } from './ordered-lock.ts';
 
 /** The lease of the write lock. */
 export interface WriteLease extends Lease {
@@ -57,7 +58,7 @@ export class ReadWriteLock {
       {
         names: nodeNames,
         node: ({ data, acl }) => ({ parent: path, name: readName, data, acl }),
-        findPredecessor: lastWriter,
+        awaited: writeName,
         lease: (node) => new LockLease(zk, node, options.lostWhen),
       },
       options,
@@ -68,7 +69,6 @@ export class ReadWriteLock {
       {
         names: nodeNames,
         node: ({ data, acl }) => ({ parent: path, name: writeName, data, acl, isPlaceKept: true }),
-        findPredecessor: directPredecessor(nodeNames),
         lease: (node) => new WriteLockLease(zk, path, options, node),
       },
       options,
@@ -79,13 +79,6 @@ export class ReadWriteLock {
 const readName = '__READ__';
 const writeName = '__WRIT__';
 const nodeNames = [readName, writeName];
-
-/** A reader waits for the last writer before it: when that one releases, all earlier ones have. */
-const lastWriter: FindPredecessor = (children, own) => {
-  const queue = sortBySequence(children, nodeNames);
-  const before = queue.slice(0, queue.indexOf(own));
-  return before.findLast((name) => name.includes(writeName)) ?? null;
-};
 
 class WriteLockLease extends LockLease implements WriteLease {
   readonly #zk: ZooKeeper;

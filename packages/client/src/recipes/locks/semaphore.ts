@@ -9,7 +9,7 @@ import { type WaitOptions, waitForWatch, withTimeout } from '../primitives/waiti
 import { unlessMissing } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import { type FindPredecessor, LockNode } from './lock-node.ts';
-import { directPredecessor, type LockOptions } from './ordered-lock.ts';
+import type { LockOptions } from './ordered-lock.ts';
 
 /** Options of `Semaphore`. */
 export interface SemaphoreOptions extends LockOptions {
@@ -72,7 +72,7 @@ export class Semaphore implements Acquirable {
       const node = { parent: childPath(this.path, 'locks'), name: 'lock-', data, acl };
       const lock = await LockNode.create(this.#zk, node, signal);
       try {
-        await lock.waitForTurn(directPredecessor([node.name]), signal);
+        await lock.waitForTurn({ names: [node.name] }, signal);
         return await this.#createLeases(count, signal);
       } finally {
         // A forbidden deletion goes on in the background, and must not cost the caller its leases.

@@ -4,6 +4,7 @@ import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { CachedZnodes } from '../caches/cached-znodes.ts';
+import { SortedChildren } from '../caches/sorted-children.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { PersistentNode } from './persistent-node.ts';
 
@@ -34,12 +35,14 @@ export class GroupMember implements AsyncDisposable {
   readonly id: string;
   readonly #node: PersistentNode;
   readonly #cache: CachedZnodes;
+  readonly #members: SortedChildren<[string, Uint8Array | null]>;
 
   private constructor(path: string, id: string, node: PersistentNode, cache: CachedZnodes) {
     this.path = path;
     this.id = id;
     this.#node = node;
     this.#cache = cache;
+    this.#members = new SortedChildren(cache.copy, (one) => [znodeName(one.path), one.data]);
   }
 
   /**
@@ -59,7 +62,7 @@ export class GroupMember implements AsyncDisposable {
     const join = async (signal: AbortSignal): Promise<GroupMember> => {
       const node = await PersistentNode.start(zk, childPath(path, id), data, { acl, signal });
       try {
-        const cache = new CachedZnodes(zk, { root: path, depthMax: 1 });
+        const cache = new CachedZnodes(zk, { root: path, depthMax: 1, method: 'children' });
         await cache.fill({ signal });
         return new GroupMember(path, id, node, cache);
       } catch (error) {
@@ -73,9 +76,7 @@ export class GroupMember implements AsyncDisposable {
 
   /** The data of all members by id, including this one. */
   get members(): Map<string, Uint8Array | null> {
-    return new Map(
-      this.#cache.copy.childrenOfRoot().map(({ path, data }) => [znodeName(path), data]),
-    );
+    return new Map(this.#members.values);
   }
 
   /** Replaces the data of this member. */

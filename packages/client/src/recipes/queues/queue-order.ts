@@ -5,8 +5,10 @@ import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ChildrenAndStat } from '../../operations/children.ts';
 import { retry, untimed } from '../../requests/retry.ts';
+import { countLeading } from '../primitives/sorted-arrays.ts';
 import { abortable, SerialExecutor, sleep } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
+import { NewItems } from './new-items.ts';
 import { WatchedChildren } from './watched-children.ts';
 
 /** Location and order of a queue's znodes. */
@@ -32,6 +34,7 @@ export class QueueOrder {
   readonly #layout: QueueLayout;
   readonly #items: WatchedChildren;
   readonly #locks: WatchedChildren | null;
+  readonly #newItems: NewItems;
   readonly #waiters = new SerialExecutor();
   /** The names that consumers are trying to take. */
   readonly #reserved = new Set<string>();
@@ -58,6 +61,7 @@ export class QueueOrder {
     const { path, lockPath, acl } = layout;
     const wake = (): void => this.#wake();
     this.#items = new WatchedChildren(zk, path, acl, wake);
+    this.#newItems = new NewItems(zk, path);
     this.#locks = lockPath === null ? null : new WatchedChildren(zk, lockPath, acl, wake);
   }
 
@@ -143,7 +147,10 @@ export class QueueOrder {
     return this.#lastTried;
   }
 
-  /** Whether an item may have come before the listed ones. A Stat is much smaller than a list. */
+  /**
+   * Adds the new items that come before a listed one, and returns true if they are not known. A
+   * Stat is much smaller than a list.
+   */
   async #isOutdated(signal: AbortSignal): Promise<boolean> {
     const ageMs = this.#zk.ports.clock.nowMs() - this.#listedAtMs;
     if (ageMs > recipeLimits.queueListAgeMsMax) return true;
@@ -153,9 +160,19 @@ export class QueueOrder {
       signal,
     );
     const then = this.#listedParent;
-    if (now === null || now.czxid !== then?.czxid) return true;
-    // The deletion of a child leaves this sum as it is; a creation adds two.
-    return now.cversion + now.numChildren !== then.cversion + then.numChildren;
+    if (now === null || then === null) return true;
+    const added = this.#newItems.takeBetween(then, now);
+    if (added?.length !== 0 && this.#names.length > namesPerRequest) this.#newItems.follow();
+    if (added === null) return true;
+    this.#listedParent = now;
+    for (const name of added) this.#insert(name);
+    return false;
+  }
+
+  /** An item before a listed one is due, too. Any other one can wait for the next list. */
+  #insert(name: string): void {
+    const at = countLeading(this.#names, (other) => other > name);
+    if (at > 0 && name.startsWith(this.#layout.prefix)) this.#names.splice(at, 0, name);
   }
 
   /** Fills `#names`. Returns the time until the first free item is due, ms; Infinity for none. */

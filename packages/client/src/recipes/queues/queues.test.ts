@@ -200,6 +200,27 @@ test('an urgent item overtakes a backlog, which is listed again only when it gro
   assert.equal(server.handled.get(OpCode.getChildren2), 2);
 });
 
+test('new items take their places in a long backlog without a list', async () => {
+  const [server, one, two] = await serverAndTwoClients();
+  const [producer, worker] = [new PriorityQueue(one, '/q'), new PriorityQueue(two, '/q')];
+  await Promise.all(Array.from({ length: 300 }, () => producer.put(10, 'bulk')));
+  const putAndTake = async (): Promise<string[]> => {
+    for (const priority of [20, 2, 10, 1]) await producer.put(priority, `${priority}`);
+    return [texts(await worker.take()), texts(await worker.take()), texts(await worker.take())];
+  };
+  for (let round = 0; round < 2; round++) await putAndTake();
+  server.handled.clear();
+  for (let round = 0; round < 10; round++) assert.deepEqual(await putAndTake(), ['1', '2', 'bulk']);
+  assert.equal(server.handled.get(OpCode.getChildren2), undefined);
+  // Without its watch, the queue finds that names are missing.
+  await two.removeWatches('/q');
+  assert.deepEqual(await putAndTake(), ['1', '2', 'bulk']);
+  await server.pass(3000);
+  for (let round = 0; round < 2; round++) await putAndTake();
+  await server.pass(3000);
+  assert.equal(server.watches, 0);
+});
+
 test('an urgent item that another worker has released overtakes a backlog', async () => {
   const [server, zk] = await serverAndClient();
   const open = (): PriorityQueue => new PriorityQueue(zk, '/q', { lockPath: '/locks' });

@@ -18,6 +18,8 @@ export interface Entry {
     readonly znode: string;
     readonly encode: (number: number) => string | Uint8Array;
   };
+  /** Whether it has only one-shot watches, and so lists the children when one comes or goes. */
+  readonly listsChildren?: true;
   /** Whether `open` creates no znode, so that a full server does not delay it. */
   readonly needsNoRoom?: true;
   /** Whether `open` deletes the item of `supply`, so that it cannot stop once it has asked to. */
@@ -354,9 +356,12 @@ export const entries: Readonly<Record<string, Entry>> = {
   NodeCache: cache('', (...args) => recipes.NodeCache.start(...args)),
   ChildrenCache: cache('/one', (...args) => recipes.ChildrenCache.start(...args)),
   TreeCache: cache('/a/one', (...args) => recipes.TreeCache.start(...args)),
-  'TreeCache (one-shot watches)': cache('/a/one', (zk, path, limits) =>
-    recipes.TreeCache.start(zk, path, { ...limits, watches: 'oneShot' }),
-  ),
+  'TreeCache (one-shot watches)': {
+    ...cache('/a/one', (zk, path, limits) =>
+      recipes.TreeCache.start(zk, path, { ...limits, watches: 'oneShot' }),
+    ),
+    listsChildren: true,
+  },
   SharedValue: {
     needsNoRoom: true,
     follows: { znode: '', encode: String },
@@ -382,6 +387,7 @@ export const entries: Readonly<Record<string, Entry>> = {
     },
   },
   ConfigCenter: {
+    listsChildren: true,
     needsNoRoom: true,
     follows: { znode: '/colour', encode: (number) => `"${number}"` },
     open: async (zk, path, limits) => {

@@ -3,6 +3,8 @@ import type { Clock, HostPort, Stream, StreamHandler, Transport } from '../../ba
 
 /** The network between one client and any server. It can delay replies, hold them up, and fail. */
 export class Link implements Transport {
+  /** The size of the replies and events so far. */
+  receivedBytes = 0;
   /** The delay of replies and watch events. */
   delayMs = 0;
   /** The number of replies and events that still get through. The others wait for `restore`. */
@@ -113,6 +115,7 @@ class LinkStream implements Stream {
     for (let frame = this.#frames[0]; frame !== undefined; frame = this.#frames[0]) {
       if (this.#link.framesLeft === 0 || frame.dueMs > this.#clock.nowMs()) return;
       this.#link.framesLeft -= 1;
+      this.#link.receivedBytes += frame.bytes.length;
       this.#frames.shift();
       this.#handler.onBytes(frame.bytes);
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { BadArgumentsError, NoAuthError, QuotaExceededError } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import * as recipes from '../../recipes/index.ts';
 import { type WaitOptions, WaitTimeoutError } from '../../recipes/index.ts';
 import { type Entry, entries, type Opened, times } from './entries.ts';
@@ -169,6 +170,50 @@ export const rules: Readonly<Record<string, Rule>> = {
     await allow();
     await trial.pass(recoveryMs);
     await trial.assertNothingLeft('the release');
+  },
+
+  'a recipe finds a change that an ACL has hidden from it': async (trial, entry) => {
+    const { seen, claims, running } = await open(trial, entry);
+    if (seen === undefined) return;
+    const allow = await trial.forbid();
+    await setFollowed(trial, entry, '', 2);
+    await allow();
+    await trial.pass(recipeLimits.cacheComparePauseMs + 1000);
+    assert.deepEqual([seen(), claims?.() ?? true, running?.problem], [2, true, null]);
+    await setFollowed(trial, entry, '', 3);
+    await trial.pass(1000);
+    assert.equal(seen(), 3, 'it has lost its watch');
+  },
+
+  'a new znode costs a recipe no more among many others': async (trial, entry) => {
+    if (entry.follows === undefined || entry.listsChildren) return;
+    await open(trial, entry);
+    const bytesAmong = async (count: number): Promise<number> => {
+      await trial.run(times(count, (index) => createFollowed(trial, entry, `-${count}-${index}`)));
+      await trial.pass(0);
+      trial.link.receivedBytes = 0;
+      await trial.run(createFollowed(trial, entry, '-new'));
+      await trial.run(trial.other.delete(`${trial.path}${entry.follows?.znode}-new`));
+      await trial.pass(0);
+      return trial.link.receivedBytes;
+    };
+    const [few, many] = [await bytesAmong(5), await bytesAmong(50)];
+    assert.ok(many <= few, `it gets ${few} bytes among 5, and ${many} among 55`);
+  },
+
+  'a waiter of a recipe costs no more among many of its client': async (trial, entry) => {
+    const { zk, other, path } = trial;
+    if (entry.obstruct === undefined || entry.crowd !== undefined) return;
+    const bytesOfEach = async (count: number): Promise<number> => {
+      const obstacle = await trial.run(entry.obstruct?.(other, path, {}));
+      trial.link.receivedBytes = 0;
+      const turns = times(count, async () => (await entry.open(zk, path, {})).close?.());
+      await trial.pass(0);
+      await trial.run(Promise.all([turns, obstacle?.close?.()]));
+      return trial.link.receivedBytes / count;
+    };
+    const [few, many] = [await bytesOfEach(6), await bytesOfEach(36)];
+    assert.ok(many <= 1.2 * few, `each of 6 gets ${few} bytes, and each of 36 gets ${many}`);
   },
 
   'a recipe starts and reports changes on a busy tree': async (trial, entry) => {

@@ -1,4 +1,4 @@
-import { ZooKeeperError } from '@meerkat/client/browser';
+import { openAcl, ZooKeeperError } from '@meerkat/client/browser';
 import {
   type CacheChange,
   type CachedNode,
@@ -9,6 +9,7 @@ import {
   WaitTimeoutError,
   type ZnodeCache,
 } from '@meerkat/client/recipes';
+import { Perms } from '@meerkat/protocol';
 import { CacheChecker, type CheckedCache } from '../world/cache-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
 import { isForbidden, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
@@ -17,6 +18,9 @@ import type { TreeHistory } from '../world/tree-history.ts';
 
 const root = '/cached/tree';
 const paths = ['a', 'b', 'a/x', 'a/y', 'b/x', 'b/x/deep'].map((name) => `${root}/${name}`);
+
+/** The manual's 20 s, and some round trips. */
+const hiddenMsMax = 22_000;
 
 /** A cache and its depth. */
 export interface CacheWithDepth {
@@ -135,7 +139,24 @@ export class CacheScenario extends RecipeScenario {
       if (process.random.percent(10)) await this.#startAndClose(process);
       this.serve(process);
     }
+    if (process === this.host.clients[0]) await this.#hideChange(process);
     this.idle.add(process.alias);
+  }
+
+  /** Changes a znode while nobody may read it. It has a cache of its own, which is late. */
+  async #hideChange(process: RecipeProcess): Promise<void> {
+    const { zk } = process;
+    const path = `/cached/hidden-${process.alias}`;
+    await this.ensure(process, path);
+    const cache = await NodeCache.start(zk, path);
+    const unreadable = openAcl.map((entry) => ({ ...entry, perms: entry.perms & ~Perms.read }));
+    await process.untilAnswered(() => zk.setAcl(path, unreadable));
+    await process.untilAnswered(() => zk.setData(path, 'hidden'));
+    await process.untilAnswered(() => zk.setAcl(path, openAcl));
+    await process.sleep(hiddenMsMax);
+    const isRight = !cache.isInStep || cache.current?.text === 'hidden';
+    this.demand(isRight, 'a cache finds a change that an ACL has hidden', () => process.alias);
+    await cache.close();
   }
 
   /** A second cache of the same znodes must not take the watches of the first with it. */
