@@ -58,7 +58,7 @@ Scenarios (default: throughput):
   crowd-idle  memory and processor time for 50,000 idle sessions, and a stopped follower (Linux)
   crowd-page  writes a summary of these two into docs/internals/performance.md and the READMEs
   busy        speed and closed connections of three saturated members, beside the newest release
-  recipes     requests of each recipe, beside Curator
+  recipes     requests of each recipe, and the client's time and memory at --sizes; beside Curator
   tools       walks, copies, deletions, imports, undo and history through each interface, at two sizes;
               beside zkCli (Linux, GNU time)
   linearizable ordinary and linearizable reads of three members, beside etcd (needs Go)
@@ -92,6 +92,7 @@ Options:
                        of crowd and crowd-idle: meerkat, release, java (meerkat, java)
   --results <directory> where failures and crowd save their results (.build/failures, .build/crowd)
   --sizes <a,b>        sessions of crowd (1000,10000) and crowd-idle (50000); znodes of tools (100000,1000000)
+                       and of recipes (500,50000), whose locks get a tenth as many waiters
   --transports <a,b>   of crowd: plain, tls (both; crowd-idle: plain)
   --limits <a,b>       of crowd: the cores that each member may use; 0 for no limit (0,0.25)
   --parallel <n>       trials of failures at a time (four for each core)
@@ -178,6 +179,7 @@ async function runScenarios(names) {
   const { tlsChains } = await import('./tls/tls-chains.mjs');
   const { clientSpeed, pickSpeed } = await import('./client/client.mjs');
   const { recipeRequests } = await import('./recipes/requests.mjs');
+  const { recipeSizes } = await import('./recipes/sizes.mjs');
   const { tools } = await import('./tools/tools.mjs');
   const { watches } = await import('./watches/watches.mjs');
   const tls = { 'tls-speed': tlsSpeed, 'tls-storm': tlsStorm, 'tls-chains': tlsChains };
@@ -204,7 +206,7 @@ async function runScenarios(names) {
     'failures-page': failuresPage,
     ...crowdScenarios,
     busy,
-    recipes: recipeRequests,
+    recipes: (settings) => recipeRequests(settings).then(() => recipeSizes(settings)),
     tools,
     linearizable,
     secure,
