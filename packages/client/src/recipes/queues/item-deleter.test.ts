@@ -39,11 +39,31 @@ for (const loss of ['request', 'reply'] as const) {
   test(`a consumer that may create nothing gets its item if the ${loss} is lost`, async () => {
     const { server, other, queue } = await start();
     for (const path of ['/q', '/q-receipts']) await other.setAcl(path, noCreate);
-    server.loseNext(OpCode.delete, loss);
+    let refusals = 0;
+    server.onRequest = (opcode) => {
+      if (opcode === OpCode.multi && ++refusals === 2) server.loseNext(OpCode.multi, loss);
+    };
     assert.equal(textOf(await server.run(queue.take(), 5000)), 'a');
     assert.equal(server.children('/q').length, 1);
   });
 }
+
+test('a take deletes no new item that has got the name of the one it has read', async () => {
+  const { server, other, queue } = await start();
+  const items = server.children('/q').map((name) => `/q/${name}`);
+  server.answerDelayMs = 100;
+  server.onRequest = (opcode) => {
+    if (opcode !== OpCode.getData) return;
+    server.onRequest = () => {};
+    void other.multi([
+      ...[...items, '/q'].map((path) => ({ op: 'delete', path }) as const),
+      { op: 'create', path: '/q' },
+      { op: 'create', path: '/q/qn-', data: 'c', mode: 'persistentSequential' },
+    ]);
+  };
+  assert.equal(textOf(await server.run(queue.take(), 5000)), 'c');
+  assert.deepEqual(server.children('/q'), []);
+});
 
 test('a take returns its item if its time and its session end after a lost reply', async () => {
   const { server, zk, queue } = await start();

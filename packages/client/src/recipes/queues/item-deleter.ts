@@ -1,7 +1,9 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { NoNodeError, QuotaExceededError } from '../../base/errors.ts';
+import { BadVersionError, NoNodeError, QuotaExceededError } from '../../base/errors.ts';
+import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
+import type { MultiOperation } from '../../operations/multi.ts';
 import type { RequestOptions } from '../../requests/request.ts';
 import { errorKind, isUnanswered, retry, untimed } from '../../requests/retry.ts';
 import { createParents } from '../../znodes/create-parents.ts';
@@ -12,6 +14,12 @@ export interface Taker {
   readonly signal: AbortSignal;
   /** True while an item may have been deleted for this call, which then must not fail. */
   mayHaveItem: boolean;
+}
+
+interface DeletedItem {
+  readonly path: string;
+  readonly data: Uint8Array | null;
+  readonly czxid: bigint;
 }
 
 /**
@@ -37,59 +45,72 @@ export class ItemDeleter {
   }
 
   /**
-   * Resolves if the item belongs to the taker, and also if that can never be known: a second
+   * Returns the item if it belongs to the taker, and also if that can never be known: a second
    * delivery does less harm than a loss.
    *
    * @throws only if this call has not deleted the item; NoNodeError if another client was faster
    */
-  async delete(path: string, taker: Taker): Promise<void> {
-    const parents = [...this.#parents];
-    for (const parent of parents) {
+  async take(path: string, taker: Taker): Promise<DeletedItem> {
+    // An empty queue is removed, and its names begin again. So a deletion is for one czxid, and
+    // follows the read at once, since ZooKeeper does not check that condition.
+    for (;;) {
+      const { data, stat } = await this.#zk.getData(path, { ...untimed, signal: taker.signal });
+      const item = { path, data: data?.slice() ?? null, czxid: stat.czxid };
       try {
-        await this.#deleteWithReceipt(path, parent, taker);
-        if (parent !== this.#parents[0]) this.#parents.reverse();
-        return;
+        if (await this.#delete(item, taker)) return item;
       } catch (error) {
-        const isFaster = error instanceof NoNodeError && error.path === path;
-        const isRefused = error instanceof QuotaExceededError || errorKind(error) === 'lasting';
-        if (isFaster || !isRefused) throw error;
+        if (!(error instanceof BadVersionError)) throw error;
       }
     }
-    const isGone = async (): Promise<boolean> => !(await this.#exists(path));
-    await send(taker, () => this.#zk.delete(path, untimed), isGone);
   }
 
-  async #deleteWithReceipt(path: string, parent: string, taker: Taker): Promise<void> {
+  /** Returns false if it has only created the parent of the receipts. */
+  async #delete({ path, czxid }: DeletedItem, taker: Taker): Promise<boolean> {
+    const deletion = { op: 'delete', path, expect: { czxid: Number(czxid) } } as const;
+    for (const parent of [...this.#parents]) {
+      try {
+        if (!(await this.#deleteWithReceipt(deletion, parent, taker))) return false;
+        if (parent !== this.#parents[0]) this.#parents.reverse();
+        return true;
+      } catch (error) {
+        const isGone = error instanceof NoNodeError || error instanceof BadVersionError;
+        const isRefused = error instanceof QuotaExceededError || errorKind(error) === 'lasting';
+        if ((isGone && error.path === path) || !isRefused) throw error;
+      }
+    }
+    const isGone = async (): Promise<boolean> => (await this.#stat(path))?.czxid !== czxid;
+    await send(taker, () => this.#zk.multi([deletion], untimed), isGone);
+    return true;
+  }
+
+  async #deleteWithReceipt(
+    deletion: MultiOperation,
+    parent: string,
+    taker: Taker,
+  ): Promise<boolean> {
     const zk = this.#zk;
     const acl = this.#acl;
     this.#prefix ??= `receipt-${uuid(zk)}-`;
     const receipt = childPath(parent, this.#prefix + this.#count++);
-    const both = [
-      { op: 'delete', path },
-      { op: 'create', path: receipt, mode: 'ephemeral', acl },
-    ] as const;
-    for (;;) {
-      try {
-        await send(
-          taker,
-          () => zk.multi(both, untimed),
-          () => this.#exists(receipt),
-        );
-        deleteEphemeral(zk, receipt).catch(() => {});
-        return;
-      } catch (error) {
-        if (!(error instanceof NoNodeError && error.path === receipt)) throw error;
-      }
+    const both = [deletion, { op: 'create', path: receipt, mode: 'ephemeral', acl }] as const;
+    const hasReceipt = async (): Promise<boolean> => (await this.#stat(receipt)) !== null;
+    try {
+      await send(taker, () => zk.multi(both, untimed), hasReceipt);
+    } catch (error) {
+      if (!(error instanceof NoNodeError && error.path === receipt)) throw error;
       await createParents(zk, receipt, { acl, signal: taker.signal });
+      return false;
     }
+    deleteEphemeral(zk, receipt).catch(() => {});
+    return true;
   }
 
   /** After a `sync`, because the server of a new connection may be behind. */
-  async #exists(path: string): Promise<boolean> {
+  async #stat(path: string): Promise<Stat | null> {
     const zk = this.#zk;
-    const read = (request: RequestOptions): Promise<unknown[]> =>
+    const read = (request: RequestOptions): Promise<[unknown, Stat | null]> =>
       Promise.all([zk.sync(path, request), zk.exists(path, request)]);
-    return (await retry(zk, read))[1] !== null;
+    return (await retry(zk, read))[1];
   }
 }
 

@@ -167,9 +167,7 @@ export class QueueNodes {
   }
 
   async #deleteItem(path: string, taker: Taker): Promise<TakenItem> {
-    const { data, stat } = await this.#zk.getData(path, { ...untimed, signal: taker.signal });
-    await this.#deleter.delete(path, taker);
-    return { path, data: data?.slice() ?? null, czxid: stat.czxid, lock: null };
+    return { ...(await this.#deleter.take(path, taker)), lock: null };
   }
 
   /** Unlocks an item that no caller has received. */
