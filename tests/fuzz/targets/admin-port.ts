@@ -66,7 +66,11 @@ const seeds = [
   seed('GET /api/v1/words/srvr', ['Cookie: a=b']),
   seed('GET /api/v1/znodes/zookeeper?children&limit=10&prefix=q&after=a&stat'),
   seed('GET /api/v1/past/znodes/zookeeper?at=0x0&children&stat'),
-  seed('POST /api/v1/copy?from=/zookeeper/quota&to=/q&dryRun', ['Meerkat-Job: 0123456789abcdef']),
+  seed(
+    'POST /api/v1/copy?from=/zookeeper/quota&to=/q&dryRun',
+    [json, 'Meerkat-Job: 0123456789abcdef'],
+    '{}',
+  ),
   seed('GET /api/v1/changes?path=/zookeeper&from=0x1&limit=5&fold'),
   seed('GET /api/v1/revisions?path=/&recursive&fold&only=set,delete&from=0x1&to=-0s&limit=5'),
   seed('GET /api/v1/sessions?ended&limit=5'),
@@ -84,7 +88,7 @@ const seeds = [
   seed(
     'PUT /api/v1/acls/',
     [json, 'If-Match: 0'],
-    '{"acl":[{"scheme":"world","id":"anyone","permissions":"cdrwa"},{"scheme":"digest","id":"ann:aGFzaA==","permissions":"ra"}]}',
+    '{"acl":[{"scheme":"world","id":"anyone","permissions":"cdrwa"},{"scheme":"digest","id":"ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=","permissions":"ra"}]}',
   ),
 ];
 
