@@ -122,8 +122,11 @@ test('an undo takes rules back only if it names them', async () => {
   assert.match(await meerkat(`undo ${zxid} --path /zookeeper/rules`), /change 1/);
   const { stderr } = await runMeerkat(['undo', zxid, '--apply'], { env });
   assert.match(stderr, /pass --path \/zookeeper\/rules/);
-  const { mzxid } = await as('admin', (zk) => zk.setData('/', 'more damage'));
-  await meerkat(`undo ${damageZxid}..0x${mzxid.toString(16)} --apply`);
+  // The range leaves out the value of /, which an undo refuses beside an ACL with other users.
+  const first = `0x${(BigInt(damageZxid) + 1n).toString(16)}`;
+  await as('admin', (zk) => zk.create('/damage'));
+  const { mzxid } = await as('admin', (zk) => zk.setData('/damage', 'more damage'));
+  await meerkat(`undo ${first}..0x${mzxid.toString(16)} --apply`);
   assert.deepEqual(await rules(), expectedRules);
 });
 
