@@ -34,7 +34,7 @@ export class ItemDeleter {
   readonly #zk: ZooKeeper;
   readonly #acl: Acl;
   /** The parents for receipts. The last one that has worked is the first. */
-  readonly #parents: string[];
+  #parents: readonly string[];
   #prefix: string | null = null;
   #count = 0;
 
@@ -67,10 +67,10 @@ export class ItemDeleter {
   /** Returns false if it has only created the parent of the receipts. */
   async #delete({ path, czxid }: DeletedItem, taker: Taker): Promise<boolean> {
     const deletion = { op: 'delete', path, expect: { czxid: Number(czxid) } } as const;
-    for (const parent of [...this.#parents]) {
+    for (const parent of this.#parents) {
       try {
         if (!(await this.#deleteWithReceipt(deletion, parent, taker))) return false;
-        if (parent !== this.#parents[0]) this.#parents.reverse();
+        if (parent !== this.#parents[0]) this.#parents = this.#parents.toReversed();
         return true;
       } catch (error) {
         const isGone = error instanceof NoNodeError || error instanceof BadVersionError;
