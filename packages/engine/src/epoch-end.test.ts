@@ -24,7 +24,11 @@ function prepareWrites(lastZxid: Zxid, count: number, proposals: ProposalListene
     endRecord: (_start: number, zxid: Zxid) => logged.push(zxid),
     cancelRecord() {},
   };
-  const applier = new TransactionApplier(state, { deliver() {}, disconnect() {} });
+  const applier = new TransactionApplier(state, {
+    deliver() {},
+    disconnect() {},
+    onAclChanged() {},
+  });
   const replies = {
     onWriteApplied() {},
     onSessionEnding() {},

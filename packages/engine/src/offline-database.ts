@@ -34,7 +34,11 @@ export class OfflineDatabase {
     const events = { onSoftQuotaExceeded() {}, onWriteRefused() {} };
     this.#disk = ports.disk;
     this.#state = createReplicaState(ports, config, events, new Map(), undefined);
-    this.#applier = new TransactionApplier(this.#state, { deliver() {}, disconnect() {} });
+    this.#applier = new TransactionApplier(this.#state, {
+      deliver() {},
+      disconnect() {},
+      onAclChanged() {},
+    });
     this.#database = new Database(this.#state, this.#applier, ports.clock);
   }
 

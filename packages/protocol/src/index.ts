@@ -1,3 +1,4 @@
+export * from './access-notices.ts';
 export * from './acl.ts';
 export { assert, InvariantError } from './base/assert.ts';
 export { errorText } from './base/error-text.ts';

@@ -16,7 +16,11 @@ peerTest(
   peersOf(['java']),
   (t) =>
     withServer(options, async ({ host, port }) => {
-      const server = { address: `${host}:${port}`, transport: nodePorts.transport };
+      const server = {
+        address: `${host}:${port}`,
+        transport: nodePorts.transport,
+        hidesChanges: true,
+      };
       for (const [name, rule] of Object.entries(rules))
         await t.test(name, () => assertRule(rule, server));
     }),

@@ -82,7 +82,7 @@ export const recipeLimits = {
   queueListAgeMsMax: 1000,
   /** How long `close` of a cache waits for the removal of its watches. */
   cacheCloseMsMax: 1000,
-  /** The pause before a cache looks for changes that an ACL has hidden from it. */
+  /** The pause before a cache looks for changes that an ACL of ZooKeeper has hidden. */
   cacheComparePauseMs: 20_000,
   /** The number of znodes, besides its root, whose Stat it reads after each pause. */
   cacheCompareZnodesMax: 1000,

@@ -42,6 +42,7 @@ import { parseConnectString } from '../servers/connect-string.ts';
 import type { SessionTicket } from '../session/handshake.ts';
 import { Session } from '../session/session.ts';
 import { waitForConnection } from '../session/wait-for-connection.ts';
+import type { AccessNotices } from '../watches/access-notices.ts';
 import { removeWatches } from '../watches/watch-removal.ts';
 import {
   validateWatchStream,
@@ -460,6 +461,11 @@ export class ZooKeeper implements AsyncDisposable {
       ...(signal === undefined ? {} : { signal }),
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     });
+  }
+
+  /** @internal For the caches. */
+  get accessNotices(): AccessNotices {
+    return this.#session.watches.accessNotices;
   }
 
   /** Whether watches are set again after a reconnect (option `rearmWatches`). */

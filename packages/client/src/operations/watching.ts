@@ -1,12 +1,13 @@
 import {
   AddWatchMode,
+  accessNoticesPath,
   OpCode,
   WatcherType,
   writeSetWatches,
   writeSetWatches2,
 } from '@meerkat/protocol';
 import type { WatchKind, WatchPaths } from '../base/watch-events.ts';
-import { encodePathAndInt } from './data.ts';
+import { encodePathAndInt, encodePathAndWatch } from './data.ts';
 import { decodeNothing, type Operation } from './operation.ts';
 
 /** Modes of `addWatch`. */
@@ -75,6 +76,14 @@ export const setWatches2: Operation<SetWatchesBody, void> = {
     };
     writeSetWatches2(writer, { relativeZxid: lastZxid, ...oneShot, ...persistentWatches });
   },
+};
+
+/** Fails on servers without access notices. */
+export const askForAccessNotices: Operation<null, void> = {
+  opcode: OpCode.exists,
+  action: 'ask for access notices',
+  encode: (writer) => encodePathAndWatch(writer, accessNoticesPath, false),
+  decode: decodeNothing,
 };
 
 function addWatchOperation(mode: number, watchKind: WatchKind): Operation<null, void> {

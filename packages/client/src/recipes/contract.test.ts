@@ -21,6 +21,14 @@ for (const [name, rule] of Object.entries(rules)) {
   test(name, () => assertRule(rule, { address: 'one:1', transport: new MemoryServer() }));
 }
 
+test('recipes find the changes that a server without access notices hides', async () => {
+  const transport = new MemoryServer();
+  transport.hasAccessNotices = false;
+  for (const [name, rule] of Object.entries(rules))
+    if (/ACL|forbidden, and/.test(name))
+      await assertRule(rule, { address: 'one:1', transport, hidesChanges: true });
+});
+
 test('recipes treat the errors of a client from another package as their own', async () => {
   const { ZooKeeper: Client } = await loadSecondCopy();
   for (const [name, rule] of Object.entries(rules)) {

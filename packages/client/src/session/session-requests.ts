@@ -84,6 +84,7 @@ export class SessionRequests {
   start(stream: Stream, isReadOnly: boolean): void {
     this.queue.attach(stream);
     for (const credential of this.#credentials.forNewConnection()) this.sendCredential(credential);
+    this.#context.watches.accessNotices.onConnected(this.queue);
     const { rearmWatches, limits } = this.#context.settings;
     if (rearmWatches) {
       const { setWatchesBytesMax, requestBytesMax } = limits;

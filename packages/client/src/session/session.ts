@@ -414,6 +414,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
   #closeConnection(): void {
     this.#dialer.cancel();
     this.queue.detach();
+    this.watches.accessNotices.onDisconnected();
     this.#connection?.close();
     this.#connection = null;
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import {
+  accessNoticesPath,
   ErrorCode,
   JuteReader,
   type JuteWriter,
@@ -45,6 +46,8 @@ export class MemoryServer implements Transport {
   readonly handled: Map<number, number> = new Map();
   /** Called when a request counts as handled, before the engine gets it. */
   onRequest: (opcode: number) => void = () => {};
+  /** Whether new connections can get access notices. ZooKeeper has none. */
+  hasAccessNotices = true;
   /** Whether the server refuses connections. */
   isDown = false;
   /** Delay of replies and watch events, ms. Those of one connection stay in order. */
@@ -70,8 +73,12 @@ export class MemoryServer implements Transport {
   }
 
   /** Creates a connected client. */
-  async client(options: ClientOptions = {}): Promise<ZooKeeper> {
-    const zk = new ZooKeeper('one:1', { sessionTimeoutMs: 9000, ...options }, this.ports());
+  async client(options: ClientOptions = {}, chroot = ''): Promise<ZooKeeper> {
+    const zk = new ZooKeeper(
+      `one:1${chroot}`,
+      { sessionTimeoutMs: 9000, ...options },
+      this.ports(),
+    );
     await this.run(zk.connected());
     return zk;
   }
@@ -194,13 +201,15 @@ export class MemoryServer implements Transport {
   }
 
   /** Passes a frame of a stream to the engine, or applies a planned fault. */
-  receive(stream: EngineStream, frame: Uint8Array): void {
+  receive(stream: EngineStream, frame: Buffer): void {
     const { connection } = stream;
     if (stream.hasSentHandshake) {
       stream.isStuck ||= this.isSilent;
       if (stream.isStuck) return;
       const header = new JuteReader(frame, 4, frame.length);
       const [xid, opcode] = [header.readInt(), header.readInt()];
+      const askedAt = frame.indexOf(accessNoticesPath);
+      if (askedAt !== -1 && !this.hasAccessNotices) frame.write('/', askedAt);
       const loss = this.#takeLoss(opcode);
       if (loss === 'request') return connection.cut();
       this.handled.set(opcode, (this.handled.get(opcode) ?? 0) + 1);

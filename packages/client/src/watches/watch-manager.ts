@@ -1,4 +1,10 @@
-import { ErrorCode, type JuteReader, replayedWatchesZxid, SpecialXid } from '@meerkat/protocol';
+import {
+  accessNoticeType,
+  ErrorCode,
+  type JuteReader,
+  replayedWatchesZxid,
+  SpecialXid,
+} from '@meerkat/protocol';
 import { ProtocolError } from '../base/errors.ts';
 import type { Dispatcher } from '../base/listeners.ts';
 import { toClientPath } from '../base/paths.ts';
@@ -12,6 +18,7 @@ import { setWatches, setWatches2 } from '../operations/watching.ts';
 import type { HookRunner } from '../requests/hooks.ts';
 import { noTarget, type PendingRequest, Request } from '../requests/request.ts';
 import type { RequestQueue } from '../requests/request-queue.ts';
+import { AccessNotices } from './access-notices.ts';
 import { EventPosition } from './event-position.ts';
 import { WatchRegistry } from './watch-registry.ts';
 
@@ -21,6 +28,7 @@ import { WatchRegistry } from './watch-registry.ts';
  */
 export class WatchManager {
   readonly registry: WatchRegistry = new WatchRegistry();
+  readonly accessNotices: AccessNotices;
   readonly #chroot: string;
   readonly #dispatcher: Dispatcher;
   readonly #hooks: HookRunner | null;
@@ -36,6 +44,7 @@ export class WatchManager {
   #isPositionCommitted = true;
 
   constructor(chroot: string, dispatcher: Dispatcher, hooks: HookRunner | null) {
+    this.accessNotices = new AccessNotices(chroot, dispatcher);
     this.#chroot = chroot;
     this.#dispatcher = dispatcher;
     this.#hooks = hooks;
@@ -71,9 +80,11 @@ export class WatchManager {
    * @throws JuteError when the record is malformed
    */
   onEvent(reader: JuteReader, zxid: number): void {
-    const type = eventTypes.get(reader.readInt());
+    const code = reader.readInt();
     reader.readInt();
     const serverPath = reader.readString();
+    if (code === accessNoticeType) return this.accessNotices.onNotice(serverPath);
+    const type = eventTypes.get(code);
     // An unknown type cannot match any watch.
     if (type === undefined) return;
     if (zxid > 0 && this.registry.hasPersistent) {

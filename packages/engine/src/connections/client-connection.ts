@@ -51,6 +51,8 @@ export class ClientConnection {
   rules: ClientRules | null = null;
   /** Whether it has restored a watch for the creation of a znode that its rules hide. */
   awaitsHiddenZnode = false;
+  /** Whether it has asked for access notices (`protocol/access-notices.ts`). */
+  wantsAccessNotices = false;
   /** Whether an identity is required that the connection is not known to have yet. */
   mustSignIn = false;
   /** Whether its only SASL exchange has begun. */

@@ -1,4 +1,10 @@
-import { type EventType, type JuteWriter, KeeperState, SpecialXid } from '@meerkat/protocol';
+import {
+  type accessNoticeType,
+  type EventType,
+  type JuteWriter,
+  KeeperState,
+  SpecialXid,
+} from '@meerkat/protocol';
 
 /**
  * Writes a watch event as a frame: a reply with xid -1.
@@ -7,7 +13,7 @@ import { type EventType, type JuteWriter, KeeperState, SpecialXid } from '@meerk
  */
 export function writeNotification(
   writer: JuteWriter,
-  type: EventType,
+  type: EventType | typeof accessNoticeType,
   path: Uint8Array,
   start: number,
   end: number,

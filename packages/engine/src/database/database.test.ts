@@ -15,6 +15,7 @@ test('a tree that a leader sent while it changed is saved without a digest until
   const applier = new TransactionApplier(state as unknown as ReplicaState, {
     deliver: () => {},
     disconnect: () => {},
+    onAclChanged: () => {},
   });
   const database = new Database(state as unknown as ReplicaState, applier, {
     monotonicMs: () => 0,

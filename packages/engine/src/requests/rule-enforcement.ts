@@ -12,6 +12,7 @@ import type { ReplicaState } from '../transactions/replica-state.ts';
 interface EnforcementHost {
   readonly fairService: FairService;
   readonly connections: ConnectionTable;
+  readonly watchEvents: { onAccessChanged(connection: ClientConnection): void };
   refuse(connection: ClientConnection, kind: string, detail: string): void;
   closeSession(session: Session, xid: number): void;
 }
@@ -46,9 +47,10 @@ export class RuleEnforcement {
     for (const connection of Array.from(this.#host.connections.all())) {
       const before = connection.rules;
       if (this.#update(connection)) this.#host.refuse(connection, 'blocked', detail);
-      else if (this.#missesEvents(connection, before, hasSameReservations)) {
+      else if (readsTheSame(before, connection.rules, hasSameReservations)) continue;
+      else if (this.#missesEvents(connection, before)) {
         this.#host.refuse(connection, 'hidden-watches', hiddenWatchesDetail);
-      }
+      } else this.#host.watchEvents.onAccessChanged(connection);
     }
   }
 
@@ -65,9 +67,10 @@ export class RuleEnforcement {
 
   /** Applies the rules to a connection that may have gained an identity. */
   onSignedIn(connection: ClientConnection): void {
-    if (this.#update(connection)) this.reject(connection);
+    if (this.#update(connection)) return this.reject(connection);
+    this.#host.watchEvents.onAccessChanged(connection);
     // Like the handshake, so that new connections do not get around a limit.
-    else this.#host.fairService.chargeRules(connection, 1, 0);
+    this.#host.fairService.chargeRules(connection, 1, 0);
   }
 
   /**
@@ -85,14 +88,8 @@ export class RuleEnforcement {
    * of hidden paths are dropped, and a client finds out only by connecting again. The answer
    * depends on paths alone, so it does not show whether a hidden znode has changed.
    */
-  #missesEvents(
-    connection: ClientConnection,
-    before: ClientRules | null,
-    hasSameReservations: boolean,
-  ): boolean {
+  #missesEvents(connection: ClientConnection, before: ClientRules | null): boolean {
     const { rules, slot, awaitsHiddenZnode } = connection;
-    if (before === null && rules === null) return false;
-    if (hasSameReservations && (before?.readable ?? '') === (rules?.readable ?? '')) return false;
     if (awaitsHiddenZnode) return true;
     for (const table of ['data', 'children'] as const) {
       for (const path of this.#state.watches.table(table).pathsOf(slot)) {
@@ -108,6 +105,15 @@ export class RuleEnforcement {
     connection.rules = this.#applied.of(connection.authIds);
     return connection.rules?.isBlocked === true;
   }
+}
+
+function readsTheSame(
+  before: ClientRules | null,
+  after: ClientRules | null,
+  hasSameReservations: boolean,
+): boolean {
+  if (before === null && after === null) return true;
+  return hasSameReservations && (before?.readable ?? '') === (after?.readable ?? '');
 }
 
 function accessTo(path: Uint8Array, rules: ClientRules | null): 'read' | 'see' | 'none' {

@@ -23,6 +23,7 @@ test('a session ends although a replay has put one of its ephemerals below anoth
   const applier = new TransactionApplier(state as unknown as ReplicaState, {
     deliver: () => {},
     disconnect: () => {},
+    onAclChanged: () => {},
   });
   const header = new JuteWriter();
   // Session, cxid, zxid, time and type.

@@ -282,8 +282,10 @@ export class TransactionApplier {
     change.view = this.#reader.view;
     this.#watches.beforeAclChange(change);
     const error = tree.setAcl(change);
-    if (error === ErrorCode.ok && reply !== null) tree.encoder.writeStat(reply, tree.changedNode);
-    return error;
+    if (error !== ErrorCode.ok) return error;
+    this.#watches.aclChanged(tree.changedNode, change);
+    if (reply !== null) tree.encoder.writeStat(reply, tree.changedNode);
+    return ErrorCode.ok;
   }
 
   #createSession(): ErrorCode {

@@ -72,10 +72,18 @@ export class WatchTrigger implements WatchSink {
     this.#keepAcls(node);
   }
 
-  /** Records the ACL that a setACL replaces. It fires no watch. */
+  /** Records the ACL that a setACL replaces. */
   beforeAclChange({ bytes, view, path, zxid }: ZnodeChange): void {
     const node = this.#state.tree.znodes.find(bytes, path.start, path.end);
     if (node !== noNode) this.#record(aclReplaced, node, view, path.start, path.end, zxid);
+    this.#nodeAcl = this.#aclOf(node);
+  }
+
+  /** Reports the new ACL of a znode. It fires no watch. */
+  aclChanged(node: NodeId, change: ZnodeChange): void {
+    const acl = this.#aclOf(node);
+    if (acl === this.#nodeAcl || this.#state.watches.watchCount === 0) return;
+    this.#events.onAclChanged(change, this.#nodeAcl, acl);
   }
 
   /** Fires the watches of a deleted znode and its parent. */
@@ -145,6 +153,8 @@ const excessEventsMax = 16;
 export interface EventSink {
   /** Closes the connection of a watcher that cannot get all events of a transaction. */
   disconnect(watcher: WatcherId): void;
+  /** Sends the access notices for a new ACL. */
+  onAclChanged(change: ZnodeChange, before: readonly Acl[], after: readonly Acl[]): void;
   deliver(
     watcher: WatcherId,
     type: EventType,

@@ -248,6 +248,22 @@ export class WatchTable {
   }
 
   /**
+   * Returns the watchers of a znode, of the list of its parent, and of a subtree that contains it.
+   * Uses up no watch. The result is valid until the next change.
+   */
+  watchersAround(bytes: Uint8Array, start: number, end: number): Int32Array {
+    assert(!this.#isFiring, 'a sink does not look for watchers', start, end);
+    const found = this.#watchers;
+    found.begin();
+    for (const watcher of this.#data.watchersAt(bytes, start, end)) found.add(watcher);
+    for (const listEnd of end - start > 1 ? [end, endOfParent(bytes, start, end)] : [end]) {
+      for (const watcher of this.#children.watchersAt(bytes, start, listEnd)) found.add(watcher);
+    }
+    this.#data.takeAncestors(found, bytes, start, end);
+    return found.watchers.subarray(0, found.count);
+  }
+
+  /**
    * Removes watches for `removeWatches` (`DataTree.removeWatch`).
    * @returns false for NOWATCHER
    */

@@ -42,7 +42,7 @@ export interface CachedZnodesOptions {
  *
  * Decides which reads follow from an event or an answer. Relies on the order of one connection: an
  * event arrives before the answer of any read that shows the change, so a znode that was read after
- * its last event is up to date.
+ * its last event is up to date. An access notice counts as an event of the whole subtree.
  */
 export class CachedZnodes {
   readonly copy: ZnodeCopy;
@@ -54,7 +54,7 @@ export class CachedZnodes {
   readonly #reads: ReadRounds;
   readonly #requests: CacheRequests;
   readonly #stopped = new AbortController();
-  readonly #stopListening: () => void;
+  readonly #subscriptions: readonly (() => void)[];
   /** For each znode that was refused once, the value of `#rootReads` at that time. */
   readonly #refusedOnce = new Map<string, number>();
   /** A transaction from before the first read. */
@@ -77,7 +77,7 @@ export class CachedZnodes {
   #hasFailed = false;
   #closing: Promise<void> | null = null;
 
-  /** Does not send a request. @throws BadArgumentsError if the root is invalid */
+  /** Does not read yet. @throws BadArgumentsError if the root is invalid */
   constructor(zk: ZooKeeper, options: CachedZnodesOptions) {
     const { root, method = 'oneShot', onChange } = options;
     const { signal } = this.#stopped;
@@ -89,6 +89,7 @@ export class CachedZnodes {
     this.copy = new ZnodeCopy(root, (change) => {
       this.#revision++;
       this.#hasRemoved ||= change.type === 'removed';
+      if (change.type === 'removed') this.forbidden.keepChildren(change.node.path, []);
       onChange?.(change);
     });
     this.#requests = new CacheRequests(zk, method === 'recursive', {
@@ -99,7 +100,10 @@ export class CachedZnodes {
     this.#reads = new ReadRounds(zk, { send, onRoundEnd: () => this.#onRoundEnd() }, signal);
     const readAgain = (path: string): void => this.#reads.add(readOf('getData', path, true));
     this.forbidden = new ForbiddenZnodes(zk, readAgain, signal);
-    this.#stopListening = zk.onState((state) => this.#onState(state));
+    this.#subscriptions = [
+      zk.onState((state) => this.#onState(state)),
+      zk.accessNotices.listen(root, (path) => this.#onAccessNotice(path)),
+    ];
     // A session that ended earlier reports no further state.
     if (isFinal(zk.state)) this.#onState(zk.state);
   }
@@ -204,7 +208,7 @@ export class CachedZnodes {
     this.#hasFailed = error !== null;
     this.#hasCaughtUp = false;
     this.#stopped.abort(reason);
-    this.#stopListening();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.condition.close(reason);
     this.#options.onEnd?.(error);
   }
@@ -236,7 +240,17 @@ export class CachedZnodes {
       // The server fires one-shot watches for the changes that were missed, before any answer.
       if (!this.#isRecursive && this.#zk.rearmsWatches) this.readRoot();
       else this.#readAll();
+      // They have no such watch, and their notices are not replayed.
+      for (const path of this.forbidden.errors.keys()) this.#onAccessNotice(path);
     }
+  }
+
+  #onAccessNotice(path: string): void {
+    const { root, depthMax, includes } = this.#options;
+    if (this.#stopped.signal.aborted || !this.#hasMethod) return;
+    if (path !== root && (levelsBelow(path, root) > depthMax || includes?.(path) === false)) return;
+    this.#isAfterAnswer = false;
+    this.#reads.add(readOf('getData', path, true));
   }
 
   #readAll(): void {
@@ -264,13 +278,14 @@ export class CachedZnodes {
 
   /**
    * Selects among the events of the two persistent watches. The event of the list follows that of
-   * the child. It comes alone, and needs a read, only if the client may not read that child.
+   * the child. It comes alone only if the client may not read that child, and then needs a read
+   * unless the child has had a notice.
    */
   #isNews(type: WatchEvent['type'], path: string): boolean {
     if (type === 'nodeChildrenChanged') {
       const isExplained = this.#isListExplained;
       this.#isListExplained = false;
-      return !isExplained;
+      return !isExplained && !this.#zk.accessNotices.areSent;
     }
     const level = levelsBelow(path, this.#options.root);
     if (level === 1 && type !== 'nodeDataChanged') this.#isListExplained = true;
@@ -312,9 +327,12 @@ export class CachedZnodes {
 
   #onChildren({ path, isDeep }: Read, names: readonly string[]): Read[] {
     this.copy.keepChildren(path, names);
-    // A cached child reports its own changes.
+    this.forbidden.keepChildren(path, names);
+    // A cached child reports its own changes. The notice of a forbidden one needs the watch of this
+    // list, so it may have been missed unless that is persistent.
     const isUnknown = (child: string): boolean =>
-      this.copy.get(child) === undefined && !this.forbidden.errors.has(child);
+      this.copy.get(child) === undefined &&
+      !(this.#isRecursive && this.forbidden.errors.has(child));
     return names
       .map((name) => childPath(path, name))
       .filter((child) => (isDeep || isUnknown(child)) && this.#options.includes?.(child) !== false)
@@ -325,6 +343,7 @@ export class CachedZnodes {
     this.#hasRemoved = true;
     this.copy.remove(path);
     this.forbidden.delete(path);
+    this.forbidden.keepChildren(path, []);
     this.#refusedOnce.delete(path);
     // The creation of any other znode shows in the list of its parent.
     return path === this.#options.root && !this.#isRecursive ? [readOf('exists', path)] : [];
@@ -341,7 +360,8 @@ export class CachedZnodes {
       return [readOf('getData', this.#options.root), readOf('getData', path, true)];
     }
     this.copy.remove(path);
-    this.forbidden.add(path, error);
+    this.#refusedOnce.delete(path);
+    if (!this.forbidden.hides(path)) this.forbidden.add(path, error);
     return [];
   }
 

@@ -1,10 +1,10 @@
-import { parentOf } from '@meerkat/protocol';
+import { parentOf, znodeName } from '@meerkat/protocol';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { pauseAfter } from '../../requests/retry.ts';
 
 /**
- * The znodes below the root of a cache that the client may not read. A change of an ACL has no
- * event, so they are read again in turn, a few after each pause.
+ * The znodes below the root of a cache that the client may not read. Without access notices, a
+ * new ACL has no event, so they are read again in turn, a few after each pause.
  */
 export class ForbiddenZnodes {
   readonly #zk: ZooKeeper;
@@ -12,6 +12,8 @@ export class ForbiddenZnodes {
   readonly #stopped: AbortSignal;
   /** In the order of their last reads. */
   readonly #errors = new Map<string, Error>();
+  /** The same paths by their parent. */
+  readonly #children = new Map<string, Set<string>>();
   #pauses = 0;
   #isRepeating = false;
 
@@ -39,6 +41,9 @@ export class ForbiddenZnodes {
   add(path: string, error: Error): void {
     this.#errors.delete(path);
     this.#errors.set(path, error);
+    this.keepChildren(path, []);
+    const parent = parentOf(path);
+    this.#children.set(parent, (this.#children.get(parent) ?? new Set<string>()).add(path));
     // Fails only when the cache stops.
     if (!this.#isRepeating) this.#repeat().catch(() => {});
   }
@@ -46,14 +51,25 @@ export class ForbiddenZnodes {
   /** Returns whether the znode was forbidden. If so, others may have become readable with it. */
   delete(path: string): boolean {
     if (!this.#errors.delete(path)) return false;
+    const siblings = this.#children.get(parentOf(path));
+    if (siblings?.delete(path) && siblings.size === 0) this.#children.delete(parentOf(path));
     this.#pauses = 0;
     return true;
+  }
+
+  /** Removes the children of a znode that are not among `names`. */
+  keepChildren(path: string, names: readonly string[]): void {
+    const known = this.#children.get(path);
+    if (known === undefined) return;
+    const present = new Set(names);
+    for (const child of known) if (!present.has(znodeName(child))) this.delete(child);
   }
 
   async #repeat(): Promise<void> {
     this.#isRepeating = true;
     while (this.#errors.size > 0) {
       await pauseAfter(this.#zk, this.firstError, ++this.#pauses, this.#stopped);
+      if (this.#zk.accessNotices.areSent) continue;
       for (const path of [...this.#errors.keys()].slice(0, readsPerPause)) this.#read(path);
     }
     this.#isRepeating = false;

@@ -12,9 +12,10 @@ import type { ZnodeCache } from './znode-cache.ts';
 
 const pauseMs = recipeLimits.cacheComparePauseMs;
 
-/** The second client owns the znodes that get `creatorAllAcl`. */
+/** The server is like ZooKeeper. The second client owns the znodes that get `creatorAllAcl`. */
 async function withTree(): Promise<[MemoryServer, ZooKeeper, ZooKeeper]> {
   const [server, zk, owner] = await serverAndTwoClients({ sessionTimeoutMs: 40_000 });
+  server.hasAccessNotices = false;
   await owner.addAuth('digest', 'owner:secret');
   for (const path of ['/t', '/t/a', '/t/b']) await owner.create(path, 'old');
   return [server, zk, owner];

@@ -18,9 +18,9 @@ export interface ComparedCache {
 }
 
 /**
- * Finds the changes for which a cache has got no event. A server drops the event of a znode that
- * the client may not read at that moment, together with its one-shot watch, and says nothing when
- * the permission returns.
+ * Finds the changes for which a cache has got no event, while its server sends no access notices.
+ * ZooKeeper drops the event of a znode that the client may not read at that moment, together with
+ * its one-shot watch, and says nothing when the permission returns.
  *
  * After each pause it reads the Stat of the root, and those of the next znodes in turn. No further
  * turn begins while the ensemble has no writes.
@@ -47,7 +47,7 @@ export async function findHiddenChanges(
   };
   for (;;) {
     await sleep(zk, recipeLimits.cacheComparePauseMs, signal);
-    if (!isConnected(zk.state)) continue;
+    if (!isConnected(zk.state) || zk.accessNotices.areSent) continue;
     if (paths.length === 0) sinceZxid = turnZxid;
     const zxid = zk.lastZxid;
     if (!(await compare(cache.root))) continue;

@@ -67,8 +67,8 @@ export class ZnodeCache implements AsyncDisposable {
 
   /**
    * True while the cache follows the server, a few round trips behind at most. False from a lost
-   * connection or a refused read until it has caught up, and after its end. A change that an ACL
-   * has hidden from the client is found later: within 20 s for each 1,000 cached znodes.
+   * connection or a refused read until it has caught up, and after its end. ZooKeeper does not
+   * report a change that an ACL has hidden, so there it takes 20 s for each 1,000 cached znodes.
    */
   get isInStep(): boolean {
     return this.#znodes.isInStep;

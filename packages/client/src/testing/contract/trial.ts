@@ -13,6 +13,8 @@ export interface ContractServer {
   readonly transport: Transport;
   /** The class of the clients, if it is from another copy of the library than the recipes. */
   readonly Client?: typeof ZooKeeper;
+  /** Whether it sends no access notices, as ZooKeeper, so that caches have to compare. */
+  readonly hidesChanges?: boolean;
 }
 
 /** A call, which has neither field while it is pending. */
@@ -41,13 +43,20 @@ export class Trial {
   readonly other: ZooKeeper;
   /** The number of requests of `zk`. */
   requests = 0;
+  readonly hidesChanges: boolean;
+  /** The warnings of `zk`. */
+  readonly warnings: string[] = [];
   readonly #links: readonly Link[];
   readonly #usedPaths = new Set<string>();
 
-  constructor({ address, transport, Client = ZooKeeper }: ContractServer) {
+  constructor({ address, transport, Client = ZooKeeper, hidesChanges = false }: ContractServer) {
     const { clock } = this;
+    this.hidesChanges = hidesChanges;
     const open = (link: Link, seed: number, options: ClientOptions): ZooKeeper => {
-      const ports = { transport: link, clock, random: new SeededRandom(seed) };
+      const warn = (message: string): void => {
+        if (link === this.link) this.warnings.push(message);
+      };
+      const ports = { transport: link, clock, random: new SeededRandom(seed), warn };
       return new Client(address, { sessionTimeoutMs, ...options }, ports);
     };
     const onCall = ({ path }: { path: string }): void => {

@@ -1,5 +1,6 @@
 import {
   type Acl,
+  accessNoticesPath,
   childPageMarker,
   ErrorCode,
   type JuteReader,
@@ -49,6 +50,11 @@ export function exists(
   const path = readPath(reader);
   const watch = reader.readBoolean();
   if (containsNul(reader.bytes, path)) return ErrorCode.badArguments;
+  if (asksForNotices(reader.bytes, path)) {
+    connection.wantsAccessNotices = true;
+    reply.writeBytes(emptyStat, 0, emptyStat.length);
+    return ErrorCode.ok;
+  }
   if (connection.rules?.maySee(reader.bytes, path.start, path.end) === false) {
     return ErrorCode.noAuth;
   }
@@ -62,6 +68,13 @@ export function exists(
   if (node === noNode) return ErrorCode.noNode;
   state.tree.encoder.writeStat(reply, node);
   return ErrorCode.ok;
+}
+
+const noticesPath = utf8(accessNoticesPath);
+const emptyStat = new Uint8Array(68);
+
+function asksForNotices(bytes: Uint8Array, { start, end }: PathRange): boolean {
+  return end - start === noticesPath.length && beginsWith(bytes, start, end, noticesPath);
 }
 
 /** getData: data and Stat. */

@@ -34,3 +34,20 @@ export function mayLearnPath(
   }
   return false;
 }
+
+/** Whether one of `WatchTable.watchersAround` may learn that the ACL of that znode has changed. */
+export function mayLearnOfAcl(
+  state: ReplicaState,
+  connection: ClientConnection,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): boolean {
+  if (connection.rules?.mayRead(bytes, start, end) === false) return false;
+  const hiddenEnd = start + hiddenPrefixLength(state, connection, bytes, start, end);
+  if (hiddenEnd === start) return true;
+  for (let at = end; at >= hiddenEnd; at = endOfParent(bytes, start, at)) {
+    if (state.watches.has(connection.slot, bytes, start, at, WatcherType.any)) return true;
+  }
+  return false;
+}

@@ -1,4 +1,4 @@
-import { openAcl, ZooKeeperError } from '@meerkat/client/browser';
+import { ZooKeeperError } from '@meerkat/client/browser';
 import {
   type CacheChange,
   type CachedNode,
@@ -9,42 +9,35 @@ import {
   WaitTimeoutError,
   type ZnodeCache,
 } from '@meerkat/client/recipes';
-import { Perms } from '@meerkat/protocol';
 import { CacheChecker, type CheckedCache } from '../world/cache-checker.ts';
 import type { Outstanding } from '../world/progress-checker.ts';
 import { isForbidden, isSessionEnd, type RecipeProcess } from '../world/recipe-process.ts';
 import { RecipeScenario } from '../world/recipe-scenario.ts';
 import type { TreeHistory } from '../world/tree-history.ts';
+import { type CacheWithDepth, GuardedTree } from './guarded-tree.ts';
 
 const root = '/cached/tree';
 const paths = ['a', 'b', 'a/x', 'a/y', 'b/x', 'b/x/deep'].map((name) => `${root}/${name}`);
-
-/** The manual's 20 s, and some round trips. */
-const hiddenMsMax = 22_000;
-
-/** A cache and its depth. */
-export interface CacheWithDepth {
-  readonly cache: ZnodeCache;
-  readonly depthMax: number;
-}
 
 /** Processes change a tree and keep caches of all kinds of it. `CacheChecker` has the rules. */
 export class CacheScenario extends RecipeScenario {
   readonly #history: TreeHistory = this.host.truth.historyOf(root);
   readonly #checkers = new Map<string, CacheChecker>();
+  readonly #guarded = new GuardedTree(this);
   override readonly followedPath: string = root;
 
   override outstanding(): Outstanding[] {
-    return this.host.clients.flatMap(({ alias }) => {
+    const late = this.host.clients.flatMap(({ alias }) => {
       const stale = this.#checkers.get(alias)?.staleZnodes() ?? ['no cache'];
       const rule = 'a change is reported within a few round trips';
       return stale.map((znode) => ({ rule, detail: `${alias} has ${znode}` }));
     });
+    return [...late, ...this.#guarded.outstanding()];
   }
 
   async live(process: RecipeProcess): Promise<void> {
     await this.ensure(process, '/cached');
-    const { cache, depthMax } = await this.untilAccepted(process, () => this.start(process));
+    const { cache, depthMax } = await this.untilAccepted(process, () => this.#start(process, root));
     const isSlow = process.random.percent(25);
     const checked = { process, cache, depthMax, isSlow };
     const checker = new CacheChecker(this, checked, this.#history);
@@ -52,18 +45,24 @@ export class CacheScenario extends RecipeScenario {
     const following = this.#follow(checked, checker);
     const changing = this.#change(process);
     const copying = this.#copy(process, cache, checker);
-    await Promise.all([following, changing, copying]);
+    const guarding = this.#guarded.live(process, (path) => this.#start(process, path));
+    const finishing = Promise.all([copying, guarding]).then(() => this.idle.add(process.alias));
+    await Promise.all([following, changing, finishing]);
   }
 
   /** Starts a random kind of cache. */
-  protected async start(process: RecipeProcess, limits: WaitOptions = {}): Promise<CacheWithDepth> {
+  async #start(
+    process: RecipeProcess,
+    path: string,
+    limits: WaitOptions = {},
+  ): Promise<CacheWithDepth> {
     const { zk } = process;
     const kind = process.random.below(4);
-    if (kind === 0) return { cache: await NodeCache.start(zk, root, limits), depthMax: 0 };
-    if (kind === 1) return { cache: await ChildrenCache.start(zk, root, limits), depthMax: 1 };
+    if (kind === 0) return { cache: await NodeCache.start(zk, path, limits), depthMax: 0 };
+    if (kind === 1) return { cache: await ChildrenCache.start(zk, path, limits), depthMax: 1 };
     const watches = kind === 2 ? 'recursive' : 'oneShot';
     this.logEvent(`${process.alias} starts a tree cache with ${watches} watches`);
-    return { cache: await TreeCache.start(zk, root, { watches, ...limits }), depthMax: 9 };
+    return { cache: await TreeCache.start(zk, path, { watches, ...limits }), depthMax: 9 };
   }
 
   async #follow(checked: CheckedCache, checker: CacheChecker): Promise<void> {
@@ -139,31 +138,13 @@ export class CacheScenario extends RecipeScenario {
       if (process.random.percent(10)) await this.#startAndClose(process);
       this.serve(process);
     }
-    if (process === this.host.clients[0]) await this.#hideChange(process);
-    this.idle.add(process.alias);
-  }
-
-  /** Changes a znode while nobody may read it. It has a cache of its own, which is late. */
-  async #hideChange(process: RecipeProcess): Promise<void> {
-    const { zk } = process;
-    const path = `/cached/hidden-${process.alias}`;
-    await this.ensure(process, path);
-    const cache = await NodeCache.start(zk, path);
-    const unreadable = openAcl.map((entry) => ({ ...entry, perms: entry.perms & ~Perms.read }));
-    await process.untilAnswered(() => zk.setAcl(path, unreadable));
-    await process.untilAnswered(() => zk.setData(path, 'hidden'));
-    await process.untilAnswered(() => zk.setAcl(path, openAcl));
-    await process.sleep(hiddenMsMax);
-    const isRight = !cache.isInStep || cache.current?.text === 'hidden';
-    this.demand(isRight, 'a cache finds a change that an ACL has hidden', () => process.alias);
-    await cache.close();
   }
 
   /** A second cache of the same znodes must not take the watches of the first with it. */
   async #startAndClose(process: RecipeProcess): Promise<void> {
     try {
       const { cache } = await this.within(process, this.drawTimeoutMs(process), (limits) =>
-        this.start(process, limits),
+        this.#start(process, root, limits),
       );
       await cache.close();
     } catch (error) {
@@ -177,6 +158,7 @@ export class CacheScenario extends RecipeScenario {
       this.demand(checker !== undefined, 'every process has a cache', () => alias);
       checker?.checkEnd(this.host.truth.below(root));
     }
+    this.#guarded.checkEnd();
   }
 }
 

@@ -1,4 +1,5 @@
 import { CloseXid, noNode } from '@meerkat/engine';
+import { Perms } from '@meerkat/protocol';
 import type { EnsembleMember } from '../../members/ensemble-member.ts';
 import { TreeHistory } from './tree-history.ts';
 import { namesUnder, readZnode, subtreeOf, type TrueZnode } from './true-znode.ts';
@@ -86,6 +87,14 @@ export class ServerTruth {
   get(path: string): TrueZnode | null {
     const tree = this.#newest?.tree;
     return tree === undefined ? null : readZnode(tree, path);
+  }
+
+  /** Whether a znode of the most recent member exists, and its ACL lets nobody read it. */
+  isUnreadable(path: string): boolean {
+    const tree = this.#newest?.tree;
+    const id = tree?.znodes.findString(path) ?? noNode;
+    if (tree === undefined || id === noNode) return false;
+    return tree.acls.get(tree.znodes.aclId(id)).every(({ perms }) => (perms & Perms.read) === 0);
   }
 
   /** The names of the children in the most recent member, sorted. */
