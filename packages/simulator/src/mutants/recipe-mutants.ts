@@ -249,10 +249,10 @@ export const recipeMutants: readonly Mutant[] = [
     name: 'taken-by-both',
     fault: 'an item counts as taken although another client has taken it',
     detectedBy: { violation: 'no item is taken twice' },
-    file: 'client/recipes/queues/queue-nodes.js',
-    find: 'await this.#deleter.delete(path, taker);',
+    file: 'client/recipes/queues/item-deleter.js',
+    find: 'await this.#delete(item, taker)',
     replace:
-      'await this.#deleter.delete(path, taker).catch((error) => { if (!(error instanceof NoNodeError)) throw error; });',
+      'await this.#delete(item, taker).catch((error) => { if (error instanceof NoNodeError) return true; throw error; })',
     recipe: 'priority-queue',
   },
   {
