@@ -70,8 +70,11 @@ export function listEphemerals({ ephemerals, znodes }: Tree): Ephemeral[] {
 /**
  * Takes the permissions from the ACL of `/` that a later one does not grant. It adds none, since
  * that may be the damage. Returns the identities that have lost some, as `scheme:id`.
+ *
+ * @param listsNewUsers whether certificates that only the later ACL names get an entry without
+ *   permissions, by which `meerkat folder update` tells new users from those that were taken out
  */
-export function narrowRoot(tree: Tree, later: readonly Acl[]): string[] {
+export function narrowRoot(tree: Tree, later: readonly Acl[], listsNewUsers: boolean): string[] {
   const own = tree.acls.get(tree.znodes.aclId(rootNode));
   const nameOf = ({ id }: Acl) => `${id.scheme}:${id.id}`;
   const limited = (entry: Acl, other: readonly Acl[]): Acl => {
@@ -79,12 +82,16 @@ export function narrowRoot(tree: Tree, later: readonly Acl[]): string[] {
     return { ...entry, perms: entry.perms & matches.reduce((all, { perms }) => all | perms, 0) };
   };
   const narrowed = own.filter((entry) => limited(entry, later).perms !== entry.perms).map(nameOf);
-  if (narrowed.length === 0) return [];
-  const others = later.filter((entry) => !own.some((each) => nameOf(each) === nameOf(entry)));
-  const kept = [
-    ...own.map((entry) => limited(entry, later)),
-    ...others.map((entry) => limited(entry, own)),
-  ].filter(({ perms }) => perms !== 0);
+  const others = later
+    .filter((entry) => !own.some((each) => nameOf(each) === nameOf(entry)))
+    .map((entry) => limited(entry, own));
+  const newUsers = others.filter(
+    ({ perms, id }) => listsNewUsers && perms === 0 && id.scheme === 'x509',
+  );
+  if (narrowed.length === 0 && newUsers.length === 0) return [];
+  const kept = [...own.map((entry) => limited(entry, later)), ...others]
+    .filter(({ perms }) => perms !== 0)
+    .concat(newUsers);
   setAcl(tree, rootNode, kept.length > 0 ? kept : closedAcl);
   // The name of a digest is enough, and its hash is a secret.
   return narrowed.map((name) => name.replace(/^(digest:[^:]*):.*/, '$1'));

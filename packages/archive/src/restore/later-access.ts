@@ -78,7 +78,7 @@ export class LaterAccess {
     // Without a superuser, who has written one of these, a wrong ACL could never be taken back.
     const hasSuperuser = [rulesPath, recordPath].some((path) => dataIn(tree, path)?.length);
     const acl = isAclKept && hasSuperuser ? this.#rootAcls.last()?.value : undefined;
-    const narrowedAtRoot = acl === undefined ? [] : narrowRoot(tree, acl);
+    const narrowedAtRoot = acl === undefined ? [] : narrowRoot(tree, acl, hasLaterRecord);
     return { keptRules: without(later, own), returnedRules, hasLaterRecord, narrowedAtRoot };
   }
 

@@ -86,7 +86,7 @@ async function repairAccess(
   { own, stored, access, isAhead }: Sides,
   change: Change,
 ): Promise<void> {
-  const { admitted, blocked, confined } = access;
+  const { admitted, waiting, blocked, confined } = access;
   const removed = removedUsers(manifest);
   if (access.isNew) {
     const text = 'the ACL of /, and the rules of the users';
@@ -115,7 +115,7 @@ async function repairAccess(
     }
     // Otherwise an operator has taken the entry away.
     const isLost =
-      stored?.isRestored ||
+      (stored?.isRestored && waiting.includes(name)) ||
       ((isAhead || stored !== null) && !stored?.manifest.users.includes(name));
     if (!isUser || !isLost) continue;
     const entry = `CN=${name} to the ACL of / again`;

@@ -115,8 +115,10 @@ export async function grant(zk: ZooKeeper, added: Users): Promise<void> {
 
 /** The users as a database shows them. */
 export interface Access {
-  /** Those in the ACL of `/`. */
+  /** Those with permissions in the ACL of `/`. */
   readonly admitted: Users;
+  /** Those whose entry in that ACL has no permissions, as a restore leaves it for later users. */
+  readonly waiting: readonly string[];
   /** Those with a block that does not end. */
   readonly blocked: readonly string[];
   readonly confined: readonly string[];
@@ -131,7 +133,10 @@ export interface Access {
 export async function readAccess(zk: ZooKeeper): Promise<Access> {
   const { acl, stat } = await zk.getAcl('/');
   const hasSuperuser = acl.some(({ scheme, id }) => `${scheme}:${id}` === clientOf(superuser));
-  const users = acl.flatMap(({ scheme, id }) => userOf(`${scheme}:${id}`) ?? []);
+  const usersOf = (entries: readonly AclEntry[]): string[] =>
+    entries.flatMap(({ scheme, id }) => userOf(`${scheme}:${id}`) ?? []);
+  const users = usersOf(acl.filter(({ perms }) => perms !== 0));
+  const waiting = usersOf(acl.filter(({ perms }) => perms === 0));
   const [blocked, confined]: [string[], string[]] = [[], []];
   const subtrees: Record<string, string> = {};
   for (const rule of await readRules(zk)) {
@@ -144,7 +149,7 @@ export async function readAccess(zk: ZooKeeper): Promise<Access> {
     if (subtree !== undefined) subtrees[name] = subtree;
   }
   const admitted = { users: [...new Set(users)], subtrees };
-  return { admitted, blocked, confined, hasSuperuser, isNew: stat.aversion === 0 };
+  return { admitted, waiting, blocked, confined, hasSuperuser, isNew: stat.aversion === 0 };
 }
 
 /** Blocks a user, and takes it out of the ACL of `/`. Its znodes stay. */
@@ -166,10 +171,11 @@ async function createWithAncestors(zk: ZooKeeper, path: string, acl: AclEntry[])
 
 async function addEntries(zk: ZooKeeper, path: string, entries: AclEntry[]): Promise<void> {
   const { acl, stat } = await zk.getAcl(path);
-  const added = entries.filter(
-    ({ scheme, id }) => !acl.some((entry) => entry.scheme === scheme && entry.id === id),
-  );
-  if (added.length > 0) await zk.setAcl(path, [...acl, ...added], { version: stat.aversion });
+  const isIn = (list: readonly AclEntry[], { scheme, id }: AclEntry): boolean =>
+    list.some((entry) => entry.scheme === scheme && entry.id === id);
+  const kept = acl.filter((entry) => entry.perms !== 0 || !isIn(entries, entry));
+  const added = entries.filter((entry) => !isIn(kept, entry));
+  if (added.length > 0) await zk.setAcl(path, [...kept, ...added], { version: stat.aversion });
 }
 
 /** The inverse of `clientOf`; null for the superuser, and for what cannot be a user. */
