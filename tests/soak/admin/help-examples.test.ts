@@ -53,6 +53,7 @@ const phases = ['reading', 'changing', 'members', 'stopped'] as const;
 const changing: Need = { phase: 'changing' };
 const needs: Readonly<Record<string, Need>> = {
   'accept-loss': { phase: 'stopped' },
+  adopt: changing,
   'backup enable': changing,
   'backup join': changing,
   'backup now': changing,
@@ -68,6 +69,7 @@ const needs: Readonly<Record<string, Need>> = {
   'member can-stop': changing,
   'member discard-data': { phase: 'stopped' },
   'member remove': { phase: 'members' },
+  'member replace': changing,
   'member step-down': { phase: 'members' },
   'member take-permit': changing,
   playground: { options: '--no-open', until: /http:/ },
