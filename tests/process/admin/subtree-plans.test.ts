@@ -275,6 +275,29 @@ describe('a change of a subtree does what its preview said', () => {
     await anonymous.close();
   });
 
+  test('an undo shows neither value to the other user of a znode that was handed over', async () => {
+    const seen: string[] = [];
+    const ann = await connect(admin.server.connectString);
+    const cay = await connect(admin.server.connectString);
+    await Promise.all([ann.addAuth('digest', 'ann:a'), cay.addAuth('digest', 'cay:c')]);
+    await zk.create('/handed', 'of ann', { acl: aclFor('ann:a') });
+    await zk.setAcl('/handed', aclFor('cay:c'));
+    const from = `0x${zk.lastZxid.toString(16)}`;
+    const to = `0x${(await cay.setData('/handed', 'of cay')).mzxid.toString(16)}`;
+    for (const user of [ann, cay])
+      await user.addWatch('/handed', ({ type }) => void seen.push(type));
+    assert.deepEqual((await undo({ from, to })).plan.edits, [
+      { type: 'set', path: '/handed' },
+      { type: 'setAcl', path: '/handed' },
+    ]);
+    assert.equal((await undo({ from, to, apply: true })).written.length, 3);
+    await assert.rejects(cay.getData('/handed'), NoAuthError);
+    assert.deepEqual([(await ann.getData('/handed')).text, seen], ['of ann', []]);
+    const again = await undo({ from, to });
+    assert.deepEqual([again.plan.edits, again.conflicts], [[], []]);
+    await Promise.all([ann.close(), cay.close()]);
+  });
+
   test('an undo does not open a znode that has got a newer value', async () => {
     await zk.create('/closed', 'public');
     await zk.setAcl('/closed', aclFor('ann:a'));

@@ -115,6 +115,32 @@ test('a restore keeps the rules and the users, also for an older copy of the fol
   );
 });
 
+test('after a restore, the folder admits no user whose entry an operator has taken away', async () => {
+  await start('disk');
+  await meerkat('user add later --folder folder');
+  await as('admin', async (zk) => {
+    const { acl } = await zk.getAcl('/');
+    await zk.setAcl(
+      '/',
+      acl.filter(({ id }) => id !== 'CN=next'),
+    );
+  });
+  await server?.close();
+  copy('machine', 'edited-disk');
+  copy('folder', 'edited-folder');
+  await start('edited-disk', async () => {
+    await meerkat(
+      `restore machine/zoo.cfg --source machine/zoo.cfg --before ${damageZxid} --apply`,
+    );
+  });
+  await meerkat('folder update --folder edited-folder');
+  const { acl } = await as('admin', (zk) => zk.getAcl('/'));
+  assert.deepEqual(
+    acl.map(({ id, perms }) => `${id} ${perms}`),
+    ['CN=admin 31', 'CN=later 15'],
+  );
+});
+
 test('an undo takes rules back only if it names them', async () => {
   await start('disk');
   const stat = await as('admin', (zk) => zk.exists('/zookeeper/rules/table'));
@@ -122,11 +148,8 @@ test('an undo takes rules back only if it names them', async () => {
   assert.match(await meerkat(`undo ${zxid} --path /zookeeper/rules`), /change 1/);
   const { stderr } = await runMeerkat(['undo', zxid, '--apply'], { env });
   assert.match(stderr, /pass --path \/zookeeper\/rules/);
-  // The range leaves out the value of /, which an undo refuses beside an ACL with other users.
-  const first = `0x${(BigInt(damageZxid) + 1n).toString(16)}`;
-  await as('admin', (zk) => zk.create('/damage'));
-  const { mzxid } = await as('admin', (zk) => zk.setData('/damage', 'more damage'));
-  await meerkat(`undo ${first}..0x${mzxid.toString(16)} --apply`);
+  const { mzxid } = await as('admin', (zk) => zk.setData('/', 'more damage'));
+  await meerkat(`undo ${damageZxid}..0x${mzxid.toString(16)} --apply`);
   assert.deepEqual(await rules(), expectedRules);
 });
 

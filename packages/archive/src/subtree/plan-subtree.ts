@@ -57,17 +57,19 @@ export async function planSubtree(
     .map(({ path }): PlanNote => ({ type: 'ephemeral', path }));
   const edits: Edit[] = [];
   for (const path of [...wanted.keys(), ...extraPaths]) {
-    for (const edit of editsBetween(path, presentContent(path, present, later), wanted.get(path))) {
+    const own = editsBetween(path, presentContent(path, present, later), wanted.get(path));
+    if (!request.acl && own.some(({ type }) => type === 'setAcl'))
+      notes.push({ type: 'otherAcl', path });
+    for (const edit of own) {
       if (edit.type === 'delete' && !request.deleteExtra) notes.push({ type: 'extra', path });
-      else if (edit.type === 'setAcl' && !request.acl) notes.push({ type: 'otherAcl', path });
-      else edits.push(edit);
+      else if (edit.type !== 'setAcl' || request.acl) edits.push(edit);
     }
   }
   const fitted = await fitEdits(edits, present);
-  const isNarrowed = fitted.edits.some(
-    (edit) => edit.type === 'setAcl' && edit.isEarly && edit.path === root,
-  );
-  const acl = ((isNarrowed ? undefined : present.znodes.get(root)) ?? wanted.get(root))?.acl;
+  const early = fitted.edits
+    .filter((edit) => edit.type === 'setAcl')
+    .find((edit) => edit.isEarly && edit.path === root);
+  const acl = early?.to ?? (present.znodes.get(root) ?? wanted.get(root))?.acl;
   return {
     ...fitted,
     minimums: request.acl ? later.minimums : withoutAclVersions(later.minimums),

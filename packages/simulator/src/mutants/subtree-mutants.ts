@@ -130,6 +130,14 @@ export const subtreeMutants: readonly Mutant[] = [
     replace: '!isEarly',
   },
   {
+    name: 'no-temporary-acl',
+    fault: 'a znode whose value and readers have both changed cannot be taken back',
+    detectedBy: { violation: 'a command refuses only for a cause' },
+    file: 'subtree/plan/edit.js',
+    find: 'losesReaders !== gainsReaders',
+    replace: 'true',
+  },
+  {
     name: 'page-skips-child',
     fault: 'the next page begins after the first child that a page has no room for',
     detectedBy: { violation: 'a success means the wanted state' },

@@ -2,7 +2,7 @@ import { formatZxid, isInSubtree, OpCode } from '@meerkat/protocol';
 import { isProgressPath } from '@meerkat/subtree';
 import { demand } from '@meerkat/world';
 import type { Attempt, Job, Run } from './job.ts';
-import { withRead } from './readers.ts';
+import { isWider, withCommonReaders, withRead } from './readers.ts';
 import type { Revision, Timeline, ZnodeState } from './timeline.ts';
 
 /** The two values of a znode that are written separately. */
@@ -76,6 +76,17 @@ export class AttemptTruth {
   /** Whether a change leaves all values alone: it moves the curtain, or raises an ACL version. */
   isNeutral({ path, before, after, type }: Revision): boolean {
     return type === 'setAcl' && this.value(path, before, 'acl') === this.value(path, after, 'acl');
+  }
+
+  /**
+   * Whether a change takes from an ACL just the readers that the wanted one lacks, because that one
+   * has further readers, who must not see the present value.
+   */
+  isTemporaryAcl({ path, before, after, type }: Revision): boolean {
+    const good = this.good(path);
+    const [from, to] = [before, after].map((state) => this.value(path, state, 'acl'));
+    if (type !== 'setAcl' || good === null || from === undefined) return false;
+    return isWider(good.acl, from) && to !== from && to === withCommonReaders(from, good.acl);
   }
 
   /** @throws Violation of `rule` unless `holds` */

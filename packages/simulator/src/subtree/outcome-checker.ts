@@ -18,7 +18,7 @@ export function checkOutcome(truth: AttemptTruth): void {
   if (result === null) {
     const isAtomic = runs.length === 1 && (runs[0]?.parts ?? 0) <= 1;
     truth.demand(isAtomic || truth.own.length === 0, 'a plan of several parts is ended', job.path);
-    if (error?.includes('Nothing is written')) checkRefusal(truth);
+    if (error?.includes('Nothing is written')) checkRefusal(truth, error);
     return;
   }
   const acl = truth.timeline.at(job.path, result.endZxid)?.acl ?? '';
@@ -29,7 +29,7 @@ export function checkOutcome(truth: AttemptTruth): void {
 }
 
 /** Without this rule, a command that refuses every plan would pass. */
-function checkRefusal(truth: AttemptTruth): void {
+function checkRefusal(truth: AttemptTruth, error: string): void {
   const { job, timeline } = truth;
   const hasCause = timeline.paths.some((path) => {
     if (!isInSubtree(path, job.path)) return false;
@@ -37,13 +37,17 @@ function checkRefusal(truth: AttemptTruth): void {
     return isEphemeral || wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
   });
   truth.demand(hasCause, 'a command refuses only for a cause', job.path);
+  for (const [, path = ''] of error.matchAll(/^(\S+) has a wider ACL/gm)) {
+    const isExposing = wouldExpose(truth, path) || truth.others(path, job.badZxid).length > 0;
+    truth.demand(isExposing, 'a command refuses only for a cause', path);
+  }
 }
 
-/** Whether each order of the writes to a znode would show one of its two values to more clients. */
+/** Whether a value would return under an ACL that stays, and shows it to more clients. */
 function wouldExpose(truth: AttemptTruth, path: string): boolean {
   const [good, bad] = [truth.good(path), truth.timeline.at(path, truth.job.badZxid)];
   if (good === null || bad === null || good.data === bad.data) return false;
-  return isWider(bad.acl, good.acl) && (!truth.asksFor(path, 'acl') || isWider(good.acl, bad.acl));
+  return isWider(bad.acl, good.acl) && !truth.asksFor(path, 'acl');
 }
 
 function checkSkipped(truth: AttemptTruth, { skipped, endZxid }: Result): void {
@@ -78,6 +82,9 @@ function checkRolledBack(truth: AttemptTruth, { skipped, endZxid }: Result): voi
     const { path, type, before, zxid } = step;
     if (truth.isRollBack(step) || truth.isNeutral(step)) continue;
     if (skipped.includes(path)) continue;
+    // The step from a temporary ACL is taken back with the step to it.
+    const first = truth.own.find((own) => own.path === path && truth.isTemporaryAcl(own));
+    if (type === 'setAcl' && first !== undefined && first !== step) continue;
     const isRestored = truth.own.some((own) => own.path === path && own.zxid > zxid);
     const written: readonly Field[] =
       type === 'delete' && isRestored ? fields : [type === 'setAcl' ? 'acl' : 'data'];

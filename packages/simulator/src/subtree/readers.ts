@@ -15,6 +15,14 @@ export function isWider(acl: string, other: string): boolean {
   return !known.includes('world:anyone') && readersOf(acl).some((id) => !known.includes(id));
 }
 
+/** Returns an ACL without the readers that another one lacks. */
+export function withCommonReaders(acl: string, other: string): string {
+  return acl
+    .split(',')
+    .filter((entry) => !isWider(entry, other))
+    .join();
+}
+
 /** Whether a change gives a value a wider ACL than each one that it has had, at any path. */
 export function isExposed(timeline: Timeline, { zxid, after }: Revision): boolean {
   if (after === null) return false;

@@ -17,7 +17,7 @@ export function checkWrites(truth: AttemptTruth): void {
     truth.demand(!isExposed(truth.timeline, revision), 'no value gets a wider ACL', path);
     if (truth.isNeutral(revision)) continue;
     if (type === 'create' && job.raise) checkCounter(truth, revision);
-    const step = `${truth.isRollBack(revision)} ${type} ${path}`;
+    const step = `${truth.isRollBack(revision)} ${type} ${path} ${isOfTemporaryAcl(truth, revision)}`;
     truth.demand(!steps.has(step), 'each step takes effect at most once', path);
     steps.add(step);
     const isLeftAlone = before?.kind !== 'ephemeral';
@@ -26,6 +26,14 @@ export function checkWrites(truth: AttemptTruth): void {
     else checkWanted(truth, revision);
   }
   checkTransactions(truth);
+}
+
+/** Whether a change sets a temporary ACL, or takes that step back. */
+function isOfTemporaryAcl(truth: AttemptTruth, revision: Revision): boolean {
+  const { before, after } = revision;
+  return truth.isTemporaryAcl(
+    truth.isRollBack(revision) ? { ...revision, before: after, after: before } : revision,
+  );
 }
 
 /** The values that a change replaces. The plan of a deletion compares the data alone. */
@@ -71,6 +79,11 @@ function checkWanted(truth: AttemptTruth, revision: Revision): void {
   const good = truth.good(path);
   const written = type === 'create' ? fields : fieldsOf[type];
   const isAsked = type === 'create' || written.every((field) => truth.asksFor(path, field));
+  if (truth.isTemporaryAcl(revision)) {
+    const isNeeded = isAsked && truth.asksFor(path, 'data');
+    truth.demand(isNeeded, 'a command writes only the wanted state', path);
+    return;
+  }
   const isGood =
     written.every((field) => truth.value(path, after, field) === good?.[field]) &&
     (type !== 'create' || after?.kind === good?.kind);
@@ -80,9 +93,10 @@ function checkWanted(truth: AttemptTruth, revision: Revision): void {
 function checkInverse(truth: AttemptTruth, revision: Revision): void {
   const { path, type, after } = revision;
   const inverse = type === 'create' ? 'delete' : type === 'delete' ? 'create' : type;
-  const step = truth.own.find((own) => {
+  const steps = truth.own.filter((own) => {
     return own.path === path && own.type === inverse && !truth.isNeutral(own);
   });
+  const step = steps.find((own) => truth.isTemporaryAcl(own) === isOfTemporaryAcl(truth, revision));
   if (step === undefined || step === revision) {
     truth.demand(false, 'a roll-back takes back only its own steps', path);
   } else {

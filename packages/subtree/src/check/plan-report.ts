@@ -1,4 +1,4 @@
-import type { Edit } from '../plan/edit.ts';
+import { type Edit, isTemporaryAcl } from '../plan/edit.ts';
 import type { EditConflict, EditPlan, PlanNote } from '../plan/edit-plan.ts';
 import type { CheckedPlan } from './check-plan.ts';
 import { writesBytes } from './parts.ts';
@@ -25,7 +25,9 @@ export function reportOf(plan: CheckedPlan, charactersMax: number = Infinity): P
   const counts = { create: 0, set: 0, delete: 0, setAcl: 0 };
   const characters = { ...counts };
   const edits: Pick<Edit, 'type' | 'path'>[] = [];
-  for (const { type, path } of plan.edits) {
+  for (const edit of plan.edits) {
+    if (isTemporaryAcl(edit)) continue;
+    const { type, path } = edit;
     counts[type]++;
     if (characters[type] < charactersMax) edits.push({ type, path });
     characters[type] += path.length;

@@ -1,4 +1,5 @@
 import { type Acl, Perms } from '@meerkat/protocol';
+import { asStored } from './readers.ts';
 
 /** Keeps the root of a subtree unreadable while the subtree is written in several parts. */
 export interface Curtain {
@@ -11,7 +12,5 @@ export interface Curtain {
 
 /** Returns an ACL without READ. It grants nothing new, and its administrators can replace it. */
 export function closedAcl({ acl }: Curtain): Acl[] {
-  const entries = acl.map(({ perms, id }) => ({ perms: perms & ~Perms.read, id }));
-  // Servers remove duplicates, and the result must be recognised later.
-  return [...new Map(entries.map((entry) => [JSON.stringify(entry), entry])).values()];
+  return asStored(acl.map(({ perms, id }) => ({ perms: perms & ~Perms.read, id })));
 }

@@ -2,7 +2,7 @@ import { type Acl, type ErrorCode, parentOf, type Zxid } from '@meerkat/protocol
 import type { LiveZnode, Numbers, Write } from '../tree/live-tree.ts';
 import type { Present } from '../tree/present.ts';
 import type { Curtain } from './curtain.ts';
-import { compareEdits, type Edit, isSameAcl, isSameData } from './edit.ts';
+import { compareEdits, type Edit, isSameAcl, isSameData, isTemporaryAcl } from './edit.ts';
 import { isWider } from './readers.ts';
 
 /** Edits that fit the present state of a running ensemble. */
@@ -88,18 +88,20 @@ export async function fitEdits(
   const childCounts = new Map<string, number>();
   for (const [path, znode] of znodes)
     if (!znode.isEphemeral) childCounts.set(path, znode.childCount);
-  const edits: Edit[] = [];
+  const fitting: Edit[] = [];
   const reasons = new Map<Edit, string>();
   const edited = new Map<string, LiveZnode>();
   for (const edit of wanted.toSorted(compareEdits)) {
-    const znode = znodes.get(edit.path);
+    const live = znodes.get(edit.path);
+    const znode = edited.get(edit.path) ?? live;
     if (isDone(edit, znode)) continue;
     const reason =
       stateConflict(edit, znode) ??
-      (znode && (veto(edit, znode) ?? exposure(edit, edited.get(edit.path) ?? znode))) ??
+      (live && veto(edit, live)) ??
+      (znode && exposure(edit, znode)) ??
       updateChildCounts(edit, childCounts);
     if (reason !== null) reasons.set(edit, reason);
-    else edits.push(edit);
+    else fitting.push(edit);
     if (reason !== null || znode === undefined) continue;
     // No zxid and no version stands for a value that is not written yet.
     if (edit.type === 'set')
@@ -107,13 +109,29 @@ export async function fitEdits(
     if (edit.type === 'setAcl')
       edited.set(edit.path, { ...znode, acl: edit.to, aversion: unwritten });
   }
-  const conflicts = [...reasons].map(([{ path }, reason]) => ({ path, reason }));
-  return { edits, conflicts, reasons, present: znodes };
+  const conflicts = [...reasons]
+    .filter(([edit]) => !isTemporaryAcl(edit))
+    .map(([{ path }, reason]) => ({ path, reason }));
+  return { edits: withoutHalfEdits(fitting, reasons), conflicts, reasons, present: znodes };
+}
+
+/** Leaves the znodes alone that would keep a temporary ACL, and adds their edits to `reasons`. */
+function withoutHalfEdits(edits: Edit[], reasons: Map<Edit, string>): Edit[] {
+  const temporary = new Set(edits.filter(isTemporaryAcl).map(({ path }) => path));
+  const stopped = new Map<string, string>();
+  for (const [{ type, path }, reason] of reasons)
+    if (type === 'setAcl' && temporary.has(path)) stopped.set(path, reason);
+  return edits.filter((edit) => {
+    const reason = stopped.get(edit.path);
+    if (reason !== undefined) reasons.set(edit, reason);
+    return reason === undefined;
+  });
 }
 
 /** Returns why an edit would show a value to clients that could not read it where it comes from. */
 export function exposure(edit: Edit, znode: LiveZnode): string | null {
-  const state = 'states' in edit ? edit.states?.[1] : undefined;
+  if ('content' in edit) return null;
+  const state = edit.states?.[1];
   if (state === undefined) return null;
   if (edit.type === 'set') {
     const hasSameAcl = znode.czxid === state.czxid && znode.aversion === state.aversion;
@@ -123,14 +141,15 @@ export function exposure(edit: Edit, znode: LiveZnode): string | null {
   const hasSameData =
     znode.mzxid === state.mzxid ||
     (znode.data !== undefined && isSameData(edit.path, znode.data, state.data));
-  if (hasSameData || !isWider(state.acl, znode.acl)) return null;
+  if (hasSameData || !isWider(edit.to, znode.acl)) return null;
   return 'has another value than it had under that ACL, which would show it to more clients';
 }
 
 function isDone(edit: Edit, znode: LiveZnode | undefined): boolean {
   if (znode === undefined) return edit.type === 'delete';
   if (znode.isEphemeral || edit.type === 'delete') return false;
-  if (edit.type === 'setAcl') return isSameAcl(znode.acl, edit.to);
+  if (edit.type === 'setAcl')
+    return [edit.to, edit.states?.[1].acl ?? edit.to].some((acl) => isSameAcl(znode.acl, acl));
   if (znode.data === undefined) return false;
   if (edit.type === 'set') return isSameData(edit.path, znode.data, edit.to);
   return (

@@ -1,6 +1,6 @@
 import type { Acl } from '@meerkat/protocol';
 import type { Content, LiveZnode } from '../tree/live-tree.ts';
-import { isMasked, isWider } from './readers.ts';
+import { isMasked, isWider, withCommonReaders } from './readers.ts';
 
 /** A change of one znode. It has the state on both sides, so it can be checked and inverted. */
 export type Edit = { readonly path: string } & (
@@ -44,9 +44,22 @@ export function editsBetween(
     ? [{ type: 'set', path, from: from.data, to: to.data, states }]
     : [];
   if (!hasAcl) return edits;
-  const isEarly = isWider(from.acl, to.acl);
-  const order = hasData && (isEarly || isWider(to.acl, from.acl)) && { isEarly };
-  return [...edits, { type: 'setAcl', path, from: from.acl, to: to.acl, states, ...order }];
+  const setAcl = { type: 'setAcl', path, from: from.acl, to: to.acl, states } as const;
+  const [losesReaders, gainsReaders] = [isWider(from.acl, to.acl), isWider(to.acl, from.acl)];
+  if (!hasData || !(losesReaders || gainsReaders)) return [...edits, setAcl];
+  if (losesReaders !== gainsReaders) return [...edits, { ...setAcl, isEarly: losesReaders }];
+  // A multi cannot set an ACL, so the value changes while only the readers of both can see it.
+  const common = withCommonReaders(from.acl, to.acl);
+  return [
+    ...edits,
+    { ...setAcl, to: common, isEarly: true },
+    { ...setAcl, from: common, isEarly: false },
+  ];
+}
+
+/** Whether an edit sets an ACL that holds only while the value of its znode is written. */
+export function isTemporaryAcl(edit: Edit): boolean {
+  return edit.type === 'setAcl' && !isSameAcl(edit.to, edit.states?.[1].acl ?? edit.to);
 }
 
 /** Returns the edit that takes an edit back. */

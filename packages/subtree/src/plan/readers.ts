@@ -14,14 +14,30 @@ export function isWider(acl: readonly Acl[], other: readonly Acl[]): boolean {
   );
 }
 
+/** Returns an ACL without the readers that another one lacks. Their other permissions stay. */
+export function withCommonReaders(acl: readonly Acl[], other: readonly Acl[]): Acl[] {
+  const entries = acl
+    .map((entry) => (isWider([entry], other) ? { ...entry, perms: entry.perms & ~toRead } : entry))
+    .filter(({ perms }) => perms !== 0);
+  // Servers refuse an empty ACL.
+  return entries.length > 0 ? asStored(entries) : [{ perms: 0, id: anyone }];
+}
+
+/** Removes duplicates, as servers do, so that the ACL is recognized when it is read again. */
+export function asStored(acl: readonly Acl[]): Acl[] {
+  return [...new Map(acl.map((entry) => [JSON.stringify(entry), entry])).values()];
+}
+
 /** Whether a server has hidden the hash in an ACL entry. */
 export function isMasked({ id }: Acl): boolean {
   return id.scheme === 'digest' && id.id.endsWith(':x');
 }
 
-/** A client with ADMIN can give itself READ. */
 function readersOf(acl: readonly Acl[]): string[] {
-  return acl
-    .filter(({ perms }) => (perms & (Perms.read | Perms.admin)) !== 0)
-    .map(({ id }) => `${id.scheme}:${id.id}`);
+  return acl.filter(({ perms }) => (perms & toRead) !== 0).map(({ id }) => `${id.scheme}:${id.id}`);
 }
+
+/** A client with ADMIN can give itself READ. */
+const toRead = Perms.read | Perms.admin;
+
+const anyone = { scheme: 'world', id: 'anyone' };
