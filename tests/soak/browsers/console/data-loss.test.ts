@@ -42,14 +42,13 @@ peerTest(
         },
         () => zk.setAcl(leaf, readAcl).then(move),
       ];
+      await button(dialog, 'Preview').click();
       for (const attempt of attempts) {
-        await button(dialog, 'Preview').click();
         await see(dialog, '2 to create');
-        await attempt();
-        await see(dialog, 'The znode has changed meanwhile.');
+        await Promise.all([page.waitForResponse((response) => !response.ok()), attempt()]);
+        await see(dialog, 'have changed since the preview, so nothing is written');
         assert.equal(await zk.exists('/new'), null);
       }
-      await button(dialog, 'Preview').click();
       await move();
       await untilOpen(page, '/new');
       assert.equal(Buffer.from((await zk.getData('/new/leaf')).data ?? []).toString(), 'late');
