@@ -21,6 +21,12 @@ const starts = {
     };
     return { change, stop: () => cache.close() };
   },
+  async GroupMember(path) {
+    const member = await recipes.GroupMember.join(zk, path, 'measured');
+    const changes = member.changes();
+    await changes.next();
+    return { change: () => changes.next(), stop: () => member.close() };
+  },
   async ServiceProvider(path) {
     const provider = await recipes.ServiceProvider.start(zk, '/', path.slice(1));
     const changes = provider.cache.changes();

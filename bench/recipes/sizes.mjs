@@ -16,7 +16,7 @@ import { sessionTimeoutMs } from './libraries.mjs';
 /** @typedef {{ us: number, bytes: number }} Cost */
 /** @typedef {Awaited<ReturnType<typeof startClient>>} Client */
 
-const allRecipes = ['ChildrenCache', 'ServiceProvider', 'PriorityQueue', 'Mutex'];
+const allRecipes = ['ChildrenCache', 'GroupMember', 'ServiceProvider', 'PriorityQueue', 'Mutex'];
 /** A lock has this many times fewer waiters than the other recipes have znodes. */
 const znodesPerWaiter = 10;
 let trialCount = 0;

@@ -3,6 +3,7 @@ import java.util.concurrent.*;
 import org.apache.curator.framework.*;
 import org.apache.curator.framework.recipes.cache.*;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.nodes.GroupMember;
 import org.apache.curator.framework.recipes.queue.*;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryOneTime;
@@ -53,6 +54,19 @@ public class CuratorSizes {
                 cache.start();
                 seen.acquire(size + 1);
                 return new Started(() -> acquire(seen, 1), cache);
+            }
+            case "GroupMember" -> {
+                var member = new GroupMember(client, path, "measured");
+                // It has no listener of its own, and polling would count as its work.
+                var field = GroupMember.class.getDeclaredField("cache");
+                field.setAccessible(true);
+                ((CuratorCache) field.get(member)).listenable().addListener(CuratorCacheListener.builder().forCreates(node -> seen.release()).build());
+                member.start();
+                seen.acquire(size + 2);
+                return new Started(() -> {
+                    seen.acquire();
+                    return member.getCurrentMembers();
+                }, member);
             }
             case "ServiceProvider" -> {
                 var discovery = ServiceDiscoveryBuilder.builder(Void.class).client(client).basePath("/").build();

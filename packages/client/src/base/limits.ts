@@ -74,6 +74,12 @@ export const recipeLimits = {
   /** The pause before a failed request is repeated. It doubles up to `retryPauseMsMax`. */
   firstRetryPauseMs: 100,
   retryPauseMsMax: 5000,
+  /** The number of refusals in a row after which a recipe warns. Their pauses take 6 to 11 s. */
+  silentRefusalsMax: 8,
+  /** How long a call waits for a quorum, or for a lease of its own client, until it warns. */
+  silentWaitMsMax: 30_000,
+  /** The time until a client repeats a warning of the same kind. */
+  warningPauseMs: 600_000,
   /** The pause of an update that has lost to another writer. */
   updatePauseMsMax: 5000,
   /** The pause of a consumer that has lost an item to another one. */

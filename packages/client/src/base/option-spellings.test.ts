@@ -133,5 +133,7 @@ test('a Stat, and options that several calls share, are no misspelling', async (
   const { stat } = await zk.createWithStat('/a', '', shared);
   await zk.getData('/a', shared);
   await zk.setData('/a', 'x', stat);
-  await (await new Mutex(zk, '/lock', shared).acquire(shared)).release();
+  assert.throws(() => new Mutex(zk, '/lock', shared), /timeoutMs has no effect here/);
+  const unlimited = { ...shared, timeoutMs: undefined };
+  await (await new Mutex(zk, '/lock', unlimited).acquire(shared)).release();
 });

@@ -98,8 +98,10 @@ const numberKeys = '{ version } or { timeoutMs }, or { mode } for a create';
 
 const ofCalls: Spellings = spellingsOf(callRows);
 
+const inCall = 'it in the options of a call that waits';
+
 /** For an object inside of options, or a description, whose keys no other client has. */
-export const ofParts: Spellings = new Map();
+export const ofParts: Spellings = lacking({ signal: inCall, timeoutMs: inCall }, new Map());
 
 /**
  * For a call that lacks an option of similar calls, and would do less than that asks for.
@@ -124,14 +126,23 @@ export const ofReads: Spellings = spellingsOf([...callRows, ['watch', 'watcher']
 
 export const ofTreeDeletions: Spellings = lacking({ version: 'a call of delete or multi' });
 
+const onlySignal = { timeout: 'signal', timeoutMs: 'signal, such as AbortSignal.timeout(ms)' };
+
+/** For a call that only a signal ends, such as `changes`. */
+export const ofUntimedCalls: Spellings = lacking(onlySignal);
+
 export const ofWalks: Spellings = lacking(
-  {
-    timeout: 'signal',
-    timeoutMs: 'signal, such as AbortSignal.timeout(ms)',
-    linearizable: 'a call of sync before the walk',
-  },
+  { ...onlySignal, linearizable: 'a call of sync before the walk' },
   ofUnwatchedReads,
 );
+
+/** For a constructor, or another call that has nothing to wait for. */
+export const ofConstructors: Spellings = lacking({
+  signal: inCall,
+  abortSignal: inCall,
+  timeoutMs: inCall,
+  timeout: inCall,
+});
 
 export const ofCreates: Spellings = spellingsOf([
   ...createRows('persistent', 0),

@@ -15,7 +15,7 @@ export interface ClientPorts {
   readonly resolver?: Resolver;
   /** Starts a GSSAPI exchange with the server on `host`. Without it, GSSAPI fails. */
   readonly kerberos?: (credential: KerberosCredential, host: string) => SaslMechanism;
-  /** Tells the user why a call without a time limit waits. Without it, nobody is told. */
+  /** Tells the user why a call waits for long. Without it, nobody is told. */
   readonly warn?: (message: string) => void;
 }
 

@@ -8,6 +8,7 @@ import {
   ofCreates,
   ofParts,
   ofTreeDeletions,
+  ofUntimedCalls,
   ofWalks,
   validateOptions,
 } from '../base/option-spellings.ts';
@@ -191,7 +192,7 @@ export class ZooKeeper implements AsyncDisposable {
   states(options?: {
     readonly signal?: AbortSignal;
   }): AsyncGenerator<ConnectionState, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     return this.#session.feed.iterate(options?.signal);
   }
 

@@ -15,6 +15,7 @@ import {
   sleep,
   waitForState,
 } from './waits.ts';
+import { warnLater, warnOfWait } from './warnings.ts';
 
 /**
  * The meaning of an error for the work that has met it.
@@ -145,6 +146,10 @@ export async function pauseAfter(
 ): Promise<void> {
   const kind = errorKind(error);
   if (kind === 'unanswered') warnIfNeverConnected(zk);
+  if (kind === 'refused' && failures >= recipeLimits.silentRefusalsMax && hasPorts(zk)) {
+    const message = `A recipe waits, because its request is refused again and again. ${(error as Error).message}`;
+    warnOfWait(zk, 'refused', message);
+  }
   // The client has its own pause before it connects again.
   if (hasPorts(zk) && (failures > 1 || !needsConnection(kind))) {
     const { firstRetryPauseMs, retryPauseMsMax } = recipeLimits;
@@ -168,8 +173,16 @@ export function warnIfNeverConnected(zk: Connection): void {
 const warnedClients = new WeakSet<Connection>();
 
 /** Waits until a read-write server serves the session. @throws like `pauseAfter` */
-export function untilWritable(zk: Connection, signal?: AbortSignal): Promise<void> {
-  return waitForState(zk, ({ status }) => status === 'connected', signal);
+export async function untilWritable(zk: Connection, signal?: AbortSignal): Promise<void> {
+  const message =
+    'A recipe waits, because its server is read-only. Check the quorum of the ensemble';
+  const isReadOnly = zk.state?.status === 'connectedReadOnly';
+  const cancel = isReadOnly && hasPorts(zk) ? warnLater(zk, 'readOnly', message) : null;
+  try {
+    await waitForState(zk, ({ status }) => status === 'connected', signal);
+  } finally {
+    cancel?.();
+  }
 }
 
 async function repeat<T>(

@@ -26,6 +26,14 @@ export type ProblemListener = (problem: Error | null) => void;
  */
 export const problemListeners: WeakMap<AbortSignal, ProblemListener> = new WeakMap();
 
+/** The signals of calls with a time limit. Like `problemListeners`, it reaches nested calls. */
+export const timedSignals: WeakSet<AbortSignal> = new WeakSet();
+
+/** Whether a call has a time limit, or is a step of one that has. */
+export function isTimed({ signal, timeoutMs = Infinity }: RequestOptions): boolean {
+  return timeoutMs !== Infinity || (signal !== undefined && timedSignals.has(signal));
+}
+
 /** How a call treats a result that comes after its time limit or the abort of its signal. */
 export interface LateResult<T> {
   /** Releases a result that no caller has received. */
@@ -42,13 +50,15 @@ export interface LateResult<T> {
  */
 export async function withTimeLimit<T>(
   { ports: { clock } }: HasPorts,
-  { signal, timeoutMs }: RequestOptions,
+  options: RequestOptions,
   timeoutError: (problem: Error | null) => Error,
   run: (signal: AbortSignal) => Promise<T>,
   { undo, mustFinish }: LateResult<T> = {},
 ): Promise<T> {
+  const { signal, timeoutMs } = options;
   signal?.throwIfAborted();
   const controller = new AbortController();
+  if (isTimed(options)) timedSignals.add(controller.signal);
   let problem: Error | null = null;
   problemListeners.set(controller.signal, (error) => {
     problem = error;

@@ -1,5 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry } from '../../requests/retry.ts';
@@ -34,7 +34,7 @@ export class Barrier {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: BarrierOptions = {}) {
-    validateOptions(options, ['acl']);
+    validateOptions(options, ['acl'], ofConstructors);
     validatePath(path, 'create a barrier at');
     this.path = path;
     this.#zk = zk;

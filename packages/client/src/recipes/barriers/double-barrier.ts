@@ -2,7 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
 import { NodeExistsError } from '../../base/errors.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { untimed } from '../../requests/retry.ts';
@@ -61,7 +61,7 @@ export class DoubleBarrier {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `membersMin` is invalid */
   constructor(zk: ZooKeeper, path: string, options: DoubleBarrierOptions) {
-    validateOptions(options, ['membersMin', 'acl']);
+    validateOptions(options, ['membersMin', 'acl'], ofConstructors);
     validatePath(path, 'create a barrier at');
     if (!Number.isInteger(options.membersMin) || options.membersMin < 1) {
       throw badArgument(

@@ -30,7 +30,7 @@ export interface CachedZnodesOptions {
    * the server has them.
    */
   readonly method?: WatchMethod | 'children';
-  /** Selects the znodes below the root, with one-shot watches. Default: all. */
+  /** Selects the children of the root, for a `depthMax` of 1. Default: all. */
   readonly includes?: (path: string) => boolean;
   readonly onChange?: (change: CacheChange) => void;
   /** The cache was stopped, or the session ended with this error. */
@@ -144,18 +144,22 @@ export class CachedZnodes {
     const unfinished = `The cache of ${this.#options.root} was not filled`;
     try {
       await withTimeout(this.#zk, options, unfinished, async (signal) => {
-        if (!this.#hasMethod) {
-          const { root } = this.#options;
-          this.#requests.isRecursive = await hasPersistentWatches(this.#zk, root, signal);
-          this.#hasMethod = true;
-        }
-        this.#readAll();
+        await this.begin(signal);
         await this.whenInStep(signal);
       });
     } catch (error) {
       void this.close();
       throw error;
     }
+  }
+
+  /** As `fill`, without the wait for the reads. @throws SessionExpiredError; the signal's reason */
+  async begin(signal: AbortSignal): Promise<void> {
+    if (!this.#hasMethod) {
+      this.#requests.isRecursive = await hasPersistentWatches(this.#zk, this.#options.root, signal);
+      this.#hasMethod = true;
+    }
+    this.#readAll();
   }
 
   /** Causes a round. With one-shot watches, the first one fills the cache. */
@@ -289,7 +293,7 @@ export class CachedZnodes {
     }
     const level = levelsBelow(path, this.#options.root);
     if (level === 1 && type !== 'nodeDataChanged') this.#isListExplained = true;
-    return level <= 1;
+    return level === 0 || (level === 1 && this.#options.includes?.(path) !== false);
   }
 
   /** Each event leads to a round. With one-shot watches, the event of the parent sees to that. */
@@ -422,9 +426,10 @@ export class CachedZnodes {
     if (!known && !stat && !this.#isRecursive) this.readRoot();
     if (stat === null || levelsBelow(path, root) >= depthMax) return;
     // A hidden deletion offsets a hidden creation only until the deleted znode is compared.
-    const mustList = this.#isRecursive
-      ? stat.numChildren !== this.#countChildren(path, stat.numChildren)
-      : stat.pzxid > comparedZxid && stat.cversion !== 0;
+    const mustList =
+      this.#isRecursive && this.#options.includes === undefined
+        ? stat.numChildren !== this.#countChildren(path, stat.numChildren)
+        : stat.pzxid > comparedZxid && stat.cversion !== 0;
     if (mustList) this.#reads.add(readOf('getChildren', path));
   }
 

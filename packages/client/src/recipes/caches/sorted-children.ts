@@ -2,15 +2,14 @@ import { countLeading } from '../primitives/sorted-arrays.ts';
 import type { CachedNode, ZnodeCopy } from './znode-copy.ts';
 
 /**
- * A value for each child of a cache's root, sorted by the names of the children. A change costs a
- * search, and a copy of the array when that is read.
+ * A value for each child of a cache's root, sorted by the names of the children. A change is only
+ * noted. The next read finds its place by a search.
  */
 export class SortedChildren<T> {
   readonly #copy: ZnodeCopy;
   readonly #valueOf: (node: CachedNode) => T | undefined;
   #paths: string[] = [];
   #values: T[] = [];
-  #result: readonly T[] | null = null;
   /** The children that have changed since the last read; null if all are sorted again. */
   #changed: Set<string> | null = null;
 
@@ -19,19 +18,16 @@ export class SortedChildren<T> {
     this.#copy = copy;
     this.#valueOf = toValue;
     copy.onChildChange((path) => {
-      this.#result = null;
       if (this.#changed !== null && this.#changed.add(path).size > changesMax) this.#changed = null;
     });
   }
 
-  /** A changed list is a new array. */
+  /** A later read changes this array, so a program gets a copy. */
   get values(): readonly T[] {
-    if (this.#result !== null) return this.#result;
     if (this.#changed === null) this.#sortAll();
     else for (const path of this.#changed) this.#update(path);
     this.#changed = new Set();
-    this.#result = this.#values.slice();
-    return this.#result;
+    return this.#values;
   }
 
   #sortAll(): void {

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@meerkat/protocol';
 import { UnimplementedError } from '../../base/errors.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -128,7 +128,7 @@ export class ZnodeCache implements AsyncDisposable {
    * @throws SessionExpiredError
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<CacheChange, void, undefined> {
-    validateOptions(options, ['signal', 'initial', 'lagMax']);
+    validateOptions(options, ['signal', 'initial', 'lagMax'], ofUntimedCalls);
     const { signal, initial = true, lagMax = 10_000 } = options;
     const queue = new EventQueue<CacheChange>({ lagMax, missed: { type: 'missed' } });
     const present = initial ? [...this.#znodes.copy.nodes()] : [];

@@ -2,7 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument, validateTimeout } from '../../base/arguments.ts';
 import { Dispatcher } from '../../base/listeners.ts';
-import { ofParts, validateOptions } from '../../base/option-spellings.ts';
+import { ofParts, ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { ConditionalWriter } from '../primitives/conditional-writer.ts';
 import { EventQueue } from '../primitives/event-queue.ts';
@@ -172,7 +172,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ConfigSnapshot<K>, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     const queue = new EventQueue<ConfigSnapshot<K>>({ lagMax: 1 });
     queue.push(this.current);
     if (this.#closed.signal.aborted) queue.close(null);
@@ -190,7 +190,7 @@ export class ConfigCenter<K extends ConfigKeys> implements AsyncDisposable {
     name: N,
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ConfigValues<K>[N], void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     let previous: { readonly value: unknown } | null = null;
     for await (const { values } of this.changes(options)) {
       if (previous !== null && previous.value === values[name]) continue;

@@ -64,8 +64,14 @@ export class ConfigFollower<K extends ConfigKeys> {
     this.#zk = zk;
     this.#options = following;
     this.#paths = Object.keys(following.keys).map((name) => childPath(following.path, name));
-    const includes = (path: string): boolean => this.#paths.includes(path);
-    this.#cache = new CachedZnodes(zk, { root: following.path, depthMax: 1, includes });
+    const paths = new Set(this.#paths);
+    const includes = (path: string): boolean => paths.has(path);
+    this.#cache = new CachedZnodes(zk, {
+      root: following.path,
+      depthMax: 1,
+      method: 'children',
+      includes,
+    });
   }
 
   /** The latest snapshot; null before the first. */
@@ -122,7 +128,7 @@ export class ConfigFollower<K extends ConfigKeys> {
 
   async #run(signal: AbortSignal): Promise<void> {
     const cache = this.#cache;
-    cache.readRoot();
+    await cache.begin(signal);
     let inexactRounds = 0;
     for (let seen: Error | number = 0; ; ) {
       await cache.condition.until(signal, () => (cache.failure ?? cache.rounds) !== seen);
@@ -170,13 +176,15 @@ export class ConfigFollower<K extends ConfigKeys> {
     const problems = new Map<string, Error>();
     const good = new Map<string, ValidConfig>();
     for (const [index, [name, key]] of Object.entries(this.#options.keys).entries()) {
-      const path = childPath(this.#options.path, name);
+      const path = this.#paths[index] as string;
       const node = found[index];
-      const result = await this.#validate(key, path, node ?? missingValue(path));
+      if (node === undefined && 'default' in key) continue;
+      const result =
+        this.#resultOf(path, node) ?? (await this.#validate(key, path, node as NodeData));
       const before = this.#valid.get(name);
       if (!(result instanceof Error)) {
         good.set(name, result);
-      } else if (node !== undefined || !('default' in key)) {
+      } else {
         const failsStart = this.#current === null && result instanceof NoAuthError;
         if (failsStart || (before === undefined && !('default' in key))) throw result;
         problems.set(name, result);
@@ -189,15 +197,15 @@ export class ConfigFollower<K extends ConfigKeys> {
     this.#options.fallback?.save(good);
   }
 
-  async #validate(
-    key: ConfigKey,
-    path: string,
-    node: NodeData | Error,
-  ): Promise<ValidConfig | Error> {
-    if (node instanceof Error) return node;
-    const { mzxid, version } = node.stat;
+  /** Returns null for a value that has not been validated yet. */
+  #resultOf(path: string, node: Found): ValidConfig | Error | null {
+    if (node === undefined || node instanceof Error) return node ?? missingValue(path);
     const known = this.#validated.get(path);
-    if (known?.mzxid === mzxid) return known.result;
+    return known?.mzxid === node.stat.mzxid ? known.result : null;
+  }
+
+  async #validate(key: ConfigKey, path: string, node: NodeData): Promise<ValidConfig | Error> {
+    const { mzxid, version } = node.stat;
     let result: ValidConfig | Error;
     try {
       result = await validateConfig(key, { stored: parseConfig(node.data, path), version }, path);

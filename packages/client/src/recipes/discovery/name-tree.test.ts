@@ -63,3 +63,20 @@ test('an aborted binding frees the name, and a repeated unbind spares the next h
   await unbound;
   assert.equal(textOf((await mine.resolve('a'))?.value), '2');
 });
+
+test('a binding for the session is lost with the connection, and one for always is not', async () => {
+  const [server, zk] = await serverAndTwoClients();
+  const names = new NameTree(zk, '/names');
+  const [short, long] = [
+    await names.bind('a', 'x'),
+    await names.bind('b', 'x', { lasts: 'always' }),
+  ];
+  const states = (): boolean[] =>
+    [short, long].flatMap(({ isHeld, lost }) => [isHeld, lost.aborted]);
+  assert.deepEqual(states(), [true, false, true, false]);
+  await server.disconnect(zk);
+  assert.deepEqual(states(), [false, true, true, false]);
+  await server.pass(3000);
+  await Promise.all([short.unbind(), long.unbind()]);
+  assert.deepEqual([...states(), await names.resolve('a')], [false, true, false, false, null]);
+});

@@ -8,7 +8,9 @@ import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { LockNode } from '../locks/lock-node.ts';
 import { NameTakenError } from '../primitives/errors.ts';
+import { LeaseState } from '../primitives/lease-state.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import {
   createParents,
@@ -43,7 +45,14 @@ export interface BoundName {
 
 /** A name that this client has bound. */
 export interface NameBinding extends BoundName, AsyncDisposable {
-  /** Frees the name. */
+  /**
+   * Aborts with a `LeaseLostError` when another client may get the name: like that of a lock, as
+   * soon as the connection is lost. Never aborts with `lasts: 'always'`.
+   */
+  readonly lost: AbortSignal;
+  /** True until the name is unbound or `lost` aborts. */
+  readonly isHeld: boolean;
+  /** Frees the name, also after it was lost. */
   unbind(): Promise<void>;
 }
 
@@ -51,7 +60,8 @@ export interface NameBinding extends BoundName, AsyncDisposable {
  * A hierarchy of names, each bound to at most one value.
  *
  * Guarantee: if several clients bind the same name at once, one succeeds and the others fail with
- * `NameTakenError`. A name can have names below it, whether or not it is bound.
+ * `NameTakenError`. A name can have names below it, whether or not it is bound. A binding for the
+ * session is a lease: see `Lease` for its limits.
  *
  * ```ts
  * const names = new NameTree(zk, '/names');
@@ -112,12 +122,15 @@ export class NameTree {
         if (mayExist) unbind().catch(() => {});
         throw error;
       }
-      if (isOwn(znode))
-        return { ...toBoundName(name, znode), unbind, [Symbol.asyncDispose]: unbind };
+      if (isOwn(znode)) {
+        const node = lasts === 'session' ? new LockNode(zk, path, znode.stat.czxid) : null;
+        return await hold(zk, toBoundName(name, znode), node, unbind, signal);
+      }
       const owner = `0x${znode.stat.ephemeralOwner.toString(16)}`;
       throw new NameTakenError(`Cannot bind ${name}: session ${owner} has bound it`);
     };
-    return withTimeout(zk, options, `Name ${name} was not bound`, bind, { undo: unbind });
+    const undo = (binding: NameBinding): Promise<void> => binding.unbind();
+    return withTimeout(zk, options, `Name ${name} was not bound`, bind, { undo });
   }
 
   /** The value of a name; null if it is not bound. */
@@ -160,6 +173,47 @@ export class NameTree {
   #bindingPath(name: string): string {
     return childPath(this.#pathOf(name), bindingName);
   }
+}
+
+/**
+ * Watches the znode of a new binding, and deletes it if that fails.
+ *
+ * @param node null for a binding that outlasts the session
+ */
+async function hold(
+  zk: ZooKeeper,
+  bound: BoundName,
+  node: LockNode | null,
+  deleteZnode: () => Promise<void>,
+  signal: AbortSignal,
+): Promise<NameBinding> {
+  let isBound = true;
+  const unbind = (): Promise<void> => {
+    isBound = false;
+    node?.markReleased();
+    return deleteZnode();
+  };
+  let lease = { lost: new AbortController().signal, isHeld: true };
+  if (node !== null) {
+    await retry(zk, () => node.watch(signal), signal).catch((error: unknown) => {
+      unbind().catch(() => {});
+      throw error;
+    });
+    const state = new LeaseState(zk, node.path, 'disconnected');
+    node.attach(state);
+    lease = state;
+  }
+  return {
+    ...bound,
+    get lost() {
+      return lease.lost;
+    },
+    get isHeld() {
+      return isBound && lease.isHeld;
+    },
+    unbind,
+    [Symbol.asyncDispose]: unbind,
+  };
 }
 
 /** Splits the data of a binding into the line with its id and the value. */

@@ -20,20 +20,31 @@ export interface ProviderStrategy {
 /** Selects the instances in turn. The default, as in Curator. */
 export function roundRobin(): ProviderStrategy {
   let next = 0;
-  return {
-    pick: (instances) => {
-      next %= instances.length;
-      return instances[next++] as ServiceInstance;
-    },
-  };
+  return byPosition((instances) => {
+    next %= instances.length;
+    return instances[next++] as ServiceInstance;
+  });
 }
 
 /** Selects a random instance. */
 export function randomInstance(): ProviderStrategy {
-  return {
-    pick: (instances, { random }) => instances[random.below(instances.length)] as ServiceInstance,
-  };
+  return byPosition(
+    (instances, { random }) => instances[random.below(instances.length)] as ServiceInstance,
+  );
 }
+
+/** Whether a strategy may keep a list, and so needs a copy after each change. */
+export function mayKeepLists(strategy: ProviderStrategy): boolean {
+  return !picksByPosition.has(strategy);
+}
+
+function byPosition(pick: ProviderStrategy['pick']): ProviderStrategy {
+  const strategy = { pick };
+  picksByPosition.add(strategy);
+  return strategy;
+}
+
+const picksByPosition = new WeakSet<ProviderStrategy>();
 
 /** Selects a random instance in proportion to its weight. If all weights are 0, any instance. */
 export function weightedRandom(): ProviderStrategy {

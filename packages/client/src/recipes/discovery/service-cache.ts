@@ -1,5 +1,5 @@
 import { childPath } from '@meerkat/protocol';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type CachedNode, CachedZnodes } from '../caches/cached-znodes.ts';
 import { SortedChildren } from '../caches/sorted-children.ts';
@@ -96,7 +96,7 @@ export class ServiceCache implements AsyncDisposable {
   changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ServiceInstance[], void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     return this.#cache.views(() => this.instances, options.signal);
   }
 

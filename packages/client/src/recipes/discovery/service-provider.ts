@@ -1,10 +1,10 @@
 import { validateTimeout } from '../../base/arguments.ts';
-import { ofParts, validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, ofParts, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { SortedChildren } from '../caches/sorted-children.ts';
 import { NoInstanceError } from '../primitives/errors.ts';
 import type { WaitOptions } from '../primitives/waiting.ts';
-import { type ProviderStrategy, roundRobin } from './provider-strategies.ts';
+import { mayKeepLists, type ProviderStrategy, roundRobin } from './provider-strategies.ts';
 import { ServiceCache } from './service-cache.ts';
 import type { ServiceInstance } from './service-instance.ts';
 
@@ -123,7 +123,7 @@ export class ServiceProvider implements AsyncDisposable {
     call: (instance: ServiceInstance) => Promise<T>,
     options: { readonly attemptsMax?: number } = {},
   ): Promise<T> {
-    validateOptions(options, ['attemptsMax']);
+    validateOptions(options, ['attemptsMax'], ofConstructors);
     const { attemptsMax = 1 } = options;
     const tried = new Set<string>();
     let failed: { readonly error: unknown } | null = null;
@@ -182,18 +182,21 @@ export class ServiceProvider implements AsyncDisposable {
 
   #candidates(): readonly ServiceInstance[] {
     this.#removeOldErrors();
-    const { revision } = this.cache;
-    if (this.#known?.revision !== revision) {
-      const isAnyDown = [...this.#errors.values()].some(({ count }) => count >= this.#errorsMax);
-      const up = ({ values }: SortedChildren<ServiceInstance>): readonly ServiceInstance[] =>
-        isAnyDown ? values.filter((one) => !this.isDown(one)) : values;
-      const [available, inZone] = [up(this.#enabled), up(this.#enabledInZone)];
-      this.#known = { revision, available, preferred: inZone.length > 0 ? inZone : available };
-    }
-    const { available, preferred } = this.#known;
     // A filter may depend on more than the instance, so its result cannot be kept.
     const filter = this.#filter;
-    return filter ? this.#preferZone(available.filter((one) => filter(one))) : preferred;
+    if (filter) return this.#preferZone(this.#up(this.#enabled).filter((one) => filter(one)));
+    const { revision } = this.cache;
+    if (this.#known?.revision !== revision) {
+      const inZone = this.#up(this.#enabledInZone);
+      const all = inZone.length > 0 ? inZone : this.#up(this.#enabled);
+      this.#known = { revision, candidates: mayKeepLists(this.#strategy) ? all.slice() : all };
+    }
+    return this.#known.candidates;
+  }
+
+  #up({ values }: SortedChildren<ServiceInstance>): readonly ServiceInstance[] {
+    const isAnyDown = [...this.#errors.values()].some(({ count }) => count >= this.#errorsMax);
+    return isAnyDown ? values.filter((one) => !this.isDown(one)) : values;
   }
 
   #preferZone(instances: readonly ServiceInstance[]): readonly ServiceInstance[] {
@@ -233,10 +236,7 @@ export class ServiceProvider implements AsyncDisposable {
 
 interface KnownInstances {
   readonly revision: number;
-  /** Enabled, and not down. */
-  readonly available: readonly ServiceInstance[];
-  /** Those of the preferred zone, if it has any. */
-  readonly preferred: readonly ServiceInstance[];
+  readonly candidates: readonly ServiceInstance[];
 }
 
 /** An instance that registers again starts without errors. */

@@ -1,5 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { LockLease } from '../locks/lock-lease.ts';
 import { OrderedLock } from '../locks/ordered-lock.ts';
@@ -34,7 +34,7 @@ export function electionLock(
   name: string,
   options: ElectionOptions,
 ): OrderedLock {
-  validateOptions(options, ['id', 'acl', 'lostWhen']);
+  validateOptions(options, ['id', 'acl', 'lostWhen'], ofConstructors);
   const { id = '', acl, lostWhen } = options;
   return new OrderedLock<Lease>(
     zk,

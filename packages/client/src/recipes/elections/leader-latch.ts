@@ -1,4 +1,4 @@
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { keepTrying, mayPass } from '../../requests/retry.ts';
@@ -60,7 +60,7 @@ export class LeaderLatch implements AsyncDisposable {
 
   /** Joins the election at once. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: ElectionOptions = {}) {
-    validateOptions(options, ['id', 'acl', 'lostWhen']);
+    validateOptions(options, ['id', 'acl', 'lostWhen'], ofConstructors);
     validatePath(path, 'hold an election at');
     this.path = path;
     this.id = options.id ?? '';
@@ -114,7 +114,7 @@ export class LeaderLatch implements AsyncDisposable {
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<LeaderChange, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     const queue = new EventQueue<LeaderChange>({ lagMax: 16 });
     this.#queues.add(queue);
     queue.push({ leadership: this.leadership });

@@ -1,5 +1,5 @@
 import { badArgument } from '../../base/arguments.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry } from '../../requests/retry.ts';
 import { NumbersUsedUpError } from '../primitives/errors.ts';
@@ -38,7 +38,7 @@ export class IdSequence {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `blockSize` is invalid */
   constructor(zk: ZooKeeper, path: string, options: IdSequenceOptions = {}) {
-    validateOptions(options, ['blockSize', 'acl']);
+    validateOptions(options, ['blockSize', 'acl'], ofConstructors);
     const { blockSize = 1 } = options;
     if (!Number.isSafeInteger(blockSize) || blockSize < 1) {
       throw badArgument(

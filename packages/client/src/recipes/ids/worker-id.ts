@@ -7,6 +7,7 @@ import type { MultiOperation } from '../../operations/multi.ts';
 import { retry, untimed } from '../../requests/retry.ts';
 import { electionLock } from '../elections/election-lock.ts';
 import { LockNode } from '../locks/lock-node.ts';
+import { OwnLeases } from '../locks/own-leases.ts';
 import { type Claim, releaseClaim, tryClaim } from '../primitives/claims.ts';
 import type { Lease } from '../primitives/lease.ts';
 import { LeaseState, type LostWhen } from '../primitives/lease-state.ts';
@@ -93,7 +94,8 @@ export class WorkerId implements Lease {
     };
     const run = (signal: AbortSignal): Promise<WorkerId> =>
       retry(zk, () => attempt(signal), signal);
-    return withTimeout(zk, options, `No worker id was free in ${path}`, run, releaseIfLate);
+    const call = withTimeout(zk, options, `No worker id was free in ${path}`, run, releaseIfLate);
+    return OwnLeases.awaitedBy(call, zk, { parent: path, count: workersMax }, options);
   }
 
   get lost(): AbortSignal {

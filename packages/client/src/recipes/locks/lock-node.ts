@@ -18,6 +18,7 @@ import {
 import { deleteEphemeral, unlessMissing } from '../primitives/znodes.ts';
 import { LocalWaiters } from './local-waiters.ts';
 import { type LockOrder, LockQueue, sequenceOf } from './lock-queue.ts';
+import { OwnLeases } from './own-leases.ts';
 
 /** Name and contents of a new lock node. */
 export interface LockNodeOptions {
@@ -190,8 +191,9 @@ export class LockNode {
   /** From now on `lease` is lost when another client deletes the znode. */
   attach(lease: LeaseState): void {
     this.#lease = lease;
-    if (this.#end !== null) lease.lose('its znode was deleted', this.#end);
-    else if (!this.#isWatched) this.#watchAgain();
+    if (this.#end !== null) return lease.lose('its znode was deleted', this.#end);
+    OwnLeases.add(this.#zk, this.path);
+    if (!this.#isWatched) this.#watchAgain();
   }
 
   /**
@@ -327,6 +329,7 @@ export class LockNode {
   }
 
   #finish(reason: Error): Error {
+    if (this.#end === null && this.#lease !== null) OwnLeases.remove(this.#zk, this.path);
     this.#end ??= reason;
     this.#stopListening();
     this.#wake();

@@ -1,7 +1,7 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
@@ -12,6 +12,7 @@ import { releaseIfLate, type WaitOptions, withTimeout } from '../primitives/wait
 import { readChildren, readZnode } from '../primitives/znodes.ts';
 import { type FindPredecessor, LockNode, type LockNodeOptions } from './lock-node.ts';
 import { type LockOrder, LockQueue, sortBySequence } from './lock-queue.ts';
+import { OwnLeases } from './own-leases.ts';
 
 /** Options of locks. */
 export interface LockOptions {
@@ -47,7 +48,7 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
   readonly #options: LockOptions;
 
   constructor(zk: ZooKeeper, path: string, layout: LockLayout<L>, options: LockOptions) {
-    validateOptions(options, ['data', 'acl', 'lostWhen', 'layout']);
+    validateOptions(options, ['data', 'acl', 'lostWhen', 'layout'], ofConstructors);
     validatePath(path, 'lock');
     this.path = path;
     this.#zk = zk;
@@ -67,10 +68,11 @@ export class OrderedLock<L extends Lease = Lease> implements Acquirable<L> {
       return Promise.reject(badArgument(`acquire ${this.path}`, 'timeoutMs', 0, expected));
     }
     const unfinished = `Lock ${this.path} was not acquired`;
-    return this.#withNode(options, unfinished, async (node, signal) => {
+    const call = this.#withNode(options, unfinished, async (node, signal) => {
       await node.waitForTurn(this.#layout, signal);
       return this.#layout.lease(node);
     });
+    return OwnLeases.awaitedBy(call, this.#zk, { parent: this.path, count: 1 }, options);
   }
 
   /** Acquires the lock if it is free, else returns null. Waits for the server only. */

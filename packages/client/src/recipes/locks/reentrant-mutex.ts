@@ -1,7 +1,7 @@
 import { validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
-import { problemListeners } from '../../requests/waits.ts';
+import { isTimed, problemListeners, timedSignals } from '../../requests/waits.ts';
 import type { Lease } from '../primitives/lease.ts';
 import { abortable, releaseIfLate, type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { Mutex, type MutexOptions } from './mutex.ts';
@@ -53,7 +53,7 @@ export class ReentrantMutex {
     const problem = (): Error | null => this.#entries.get(owner)?.problem ?? null;
     const run = async (signal: AbortSignal): Promise<Lease> => {
       for (;;) {
-        const entry = this.#entries.get(owner) ?? this.#enter(owner);
+        const entry = this.#entries.get(owner) ?? this.#enter(owner, options);
         entry.count++;
         try {
           const lease = await abortable(entry.lease, signal);
@@ -70,8 +70,9 @@ export class ReentrantMutex {
     return withTimeout(this.#zk, options, unfinished, run, { ...releaseIfLate, problem });
   }
 
-  #enter(owner: object): Entry {
+  #enter(owner: object, options: WaitOptions): Entry {
     const controller = new AbortController();
+    if (isTimed(options)) timedSignals.add(controller.signal);
     const lease = this.#mutex.acquire({ signal: controller.signal });
     lease.catch(() => {});
     const entry: Entry = { lease, controller, count: 0, problem: null };

@@ -1,6 +1,6 @@
 import { childPath } from '@meerkat/protocol';
 import { badArgument } from '../../base/arguments.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { retry, untimed } from '../../requests/retry.ts';
@@ -10,6 +10,7 @@ import { unlessMissing } from '../primitives/znodes.ts';
 import { LockLease } from './lock-lease.ts';
 import { type FindPredecessor, LockNode } from './lock-node.ts';
 import type { LockOptions } from './ordered-lock.ts';
+import { OwnLeases } from './own-leases.ts';
 
 /** Options of `Semaphore`. */
 export interface SemaphoreOptions extends LockOptions {
@@ -39,7 +40,7 @@ export class Semaphore implements Acquirable {
 
   /** Does not send a request. @throws BadArgumentsError if the path or `leasesMax` is invalid */
   constructor(zk: ZooKeeper, path: string, options: SemaphoreOptions) {
-    validateOptions(options, ['leasesMax', 'data', 'acl', 'lostWhen']);
+    validateOptions(options, ['leasesMax', 'data', 'acl', 'lostWhen'], ofConstructors);
     validatePath(path, 'create a semaphore at');
     validateCount(`create a semaphore at ${path}`, 'leasesMax', options.leasesMax, 0x7fffffff);
     this.path = path;
@@ -81,9 +82,11 @@ export class Semaphore implements Acquirable {
     };
     const run = (signal: AbortSignal): Promise<Lease[]> =>
       retry(this.#zk, () => attempt(signal), signal);
-    return withTimeout(this.#zk, options, unfinished, run, {
+    const call = withTimeout(this.#zk, options, unfinished, run, {
       undo: (leases) => Promise.all(leases.map((lease) => lease.release())),
     });
+    const blocking = { parent: this.#leases, count: this.#options.leasesMax - count + 1 };
+    return OwnLeases.awaitedBy(call, this.#zk, blocking, options);
   }
 
   async #createLeases(count: number, signal: AbortSignal): Promise<Lease[]> {

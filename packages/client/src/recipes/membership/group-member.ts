@@ -1,6 +1,6 @@
 import { childPath, znodeName } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { CachedZnodes } from '../caches/cached-znodes.ts';
@@ -98,7 +98,7 @@ export class GroupMember implements AsyncDisposable {
   changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Map<string, Uint8Array | null>, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     return this.#cache.views(() => this.members, options.signal);
   }
 

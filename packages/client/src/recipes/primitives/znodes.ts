@@ -1,6 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { NodeExistsError, NoNodeError } from '../../base/errors.ts';
-import { ofRecipeCreates, validateOptions } from '../../base/option-spellings.ts';
+import { ofRecipeCreates, ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
 import type { Data } from '../../operations/values.ts';
@@ -62,12 +62,13 @@ export async function createProtected(
  *
  * @throws NoNodeError when the chroot of the client does not exist
  */
-export function createParents(
+export async function createParents(
   zk: ParentAccess,
   path: string,
   options: CreateParentsOptions = {},
 ): Promise<void> {
-  return retry(zk, () => tryCreateParents(zk, path, options), options.signal);
+  validateOptions(options, ['signal'], ofUntimedCalls);
+  await retry(zk, () => tryCreateParents(zk, path, options), options.signal);
 }
 
 /** The result of a request; null if its znode does not exist. */

@@ -1,5 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
-import { lacking, validateOptions } from '../../base/option-spellings.ts';
+import { lacking, ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
@@ -82,4 +82,4 @@ export class SimpleQueue {
   }
 }
 
-const ofSimpleQueues = lacking({ lockPath: 'a WorkQueue' });
+const ofSimpleQueues = lacking({ lockPath: 'a WorkQueue' }, ofConstructors);

@@ -1,6 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { badArgument } from '../../base/arguments.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Data } from '../../operations/values.ts';
 import { LeaseState } from '../primitives/lease-state.ts';
@@ -66,7 +66,7 @@ export abstract class WorkSource {
     dueInMs: (name: string) => number,
     isFifo = false,
   ) {
-    validateOptions(options, ['lockPath', 'acl', 'nowMs']);
+    validateOptions(options, ['lockPath', 'acl', 'nowMs'], ofConstructors);
     this.path = path;
     this.#zk = zk;
     const { lockPath = null, acl = zk.defaultAcl } = options;

@@ -2,7 +2,7 @@ import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
 import { validateTimeout } from '../../base/arguments.ts';
 import { BadArgumentsError, NodeExistsError } from '../../base/errors.ts';
-import { ofParts, validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, ofParts, validateOptions } from '../../base/option-spellings.ts';
 import { pathProblem, validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { cleanUp, isUnanswered, retry, untimed } from '../../requests/retry.ts';
@@ -61,7 +61,7 @@ export class TransactionCoordinator {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: CoordinatorOptions = {}) {
-    validateOptions(options, ['acl']);
+    validateOptions(options, ['acl'], ofConstructors);
     validatePath(path, 'store transactions in');
     this.path = path;
     this.#zk = zk;

@@ -1,5 +1,5 @@
 import type { Acl } from '../../base/acl.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofConstructors, validateOptions } from '../../base/option-spellings.ts';
 import { validatePath } from '../../base/paths.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { NodeData } from '../../operations/data.ts';
@@ -45,7 +45,7 @@ export class AtomicValue {
 
   /** Does not send a request. @throws BadArgumentsError if the path is invalid */
   constructor(zk: ZooKeeper, path: string, options: AtomicOptions = {}) {
-    validateOptions(options, ['acl']);
+    validateOptions(options, ['acl'], ofConstructors);
     validatePath(path, 'store a value in');
     this.path = path;
     this.#zk = zk;

@@ -1,6 +1,6 @@
 import type { Acl } from '../../base/acl.ts';
 import { BadVersionError, NoAuthError } from '../../base/errors.ts';
-import { validateOptions } from '../../base/option-spellings.ts';
+import { ofUntimedCalls, validateOptions } from '../../base/option-spellings.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { type Data, toBytes } from '../../operations/values.ts';
 import { NodeCache } from '../caches/node-cache.ts';
@@ -114,7 +114,7 @@ export class SharedValue implements AsyncDisposable {
   async *changes(
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Versioned<Uint8Array>, void, undefined> {
-    validateOptions(options);
+    validateOptions(options, ['signal'], ofUntimedCalls);
     let publishedMzxid = -2n;
     for await (const { type } of this.#cache.changes(options)) {
       const { current } = this;

@@ -13,6 +13,8 @@ export interface Entry {
   readonly supply?: (other: ZooKeeper, path: string) => Promise<unknown>;
   /** Makes `open` wait until the result is closed. */
   readonly obstruct?: Entry['open'];
+  /** Whether the result of `obstruct` is a lease, which a task may ask for again by mistake. */
+  readonly waitsForLease?: true;
   /** For a recipe that follows znodes: the one that `seen` shows, and its data for a number. */
   readonly follows?: {
     readonly znode: string;
@@ -65,8 +67,12 @@ function exclusive(open: Entry['open']): Entry {
   return { open, obstruct: open };
 }
 
-async function locked(lock: recipes.Mutex | recipes.OrderedLock, limits: Limits): Promise<Opened> {
-  return { ...held(await lock.acquire(limits)), reads: [(each) => lock.participants(each)] };
+function lock(open: Entry['open']): Entry {
+  return { ...exclusive(open), waitsForLease: true };
+}
+
+async function locked(one: recipes.Mutex | recipes.OrderedLock, limits: Limits): Promise<Opened> {
+  return { ...held(await one.acquire(limits)), reads: [(each) => one.participants(each)] };
 }
 
 /** Returns a function for the number in the last of some changes. */
@@ -195,7 +201,7 @@ const instances = {
 
 /** By the exported name. A suffix in parentheses names another way to use the same recipe. */
 export const entries: Readonly<Record<string, Entry>> = {
-  Mutex: exclusive((zk, path, limits) => locked(new recipes.Mutex(zk, path), limits)),
+  Mutex: lock((zk, path, limits) => locked(new recipes.Mutex(zk, path), limits)),
   'Mutex (tryAcquire, lost when expired)': {
     outlastsConnection: true,
     open: async (zk, path, limits) => {
@@ -203,21 +209,22 @@ export const entries: Readonly<Record<string, Entry>> = {
       return lease === null ? {} : held(lease);
     },
   },
-  ReentrantMutex: exclusive(async (zk, path, limits) =>
+  ReentrantMutex: lock(async (zk, path, limits) =>
     held(await new recipes.ReentrantMutex(zk, path).acquire({ ...limits, owner: {} })),
   ),
-  ReadWriteLock: exclusive((zk, path, limits) =>
+  ReadWriteLock: lock((zk, path, limits) =>
     locked(new recipes.ReadWriteLock(zk, path).write, limits),
   ),
   'ReadWriteLock (read)': {
+    waitsForLease: true,
     open: (zk, path, limits) => locked(new recipes.ReadWriteLock(zk, path).read, limits),
     obstruct: (other, path) => locked(new recipes.ReadWriteLock(other, path).write, {}),
   },
-  MultiLock: exclusive(async (zk, path, limits) => {
+  MultiLock: lock(async (zk, path, limits) => {
     const locks = ['a', 'b'].map((name) => new recipes.Mutex(zk, `${path}/${name}`));
     return held(await new recipes.MultiLock(zk, locks).acquire(limits));
   }),
-  Semaphore: exclusive(async (zk, path, limits) =>
+  Semaphore: lock(async (zk, path, limits) =>
     held(await new recipes.Semaphore(zk, path, { leasesMax: 1 }).acquire(limits)),
   ),
   LeaderLatch: exclusive(async (zk, path, limits) => {
@@ -232,7 +239,7 @@ export const entries: Readonly<Record<string, Entry>> = {
       reads: [(each) => latch.candidates(each)],
     };
   }),
-  LeaderSelector: exclusive((zk, path, limits) => {
+  LeaderSelector: lock((zk, path, limits) => {
     const selector = new recipes.LeaderSelector(zk, path);
     return new Promise((resolve, reject) => {
       const job = (lease: recipes.Lease): Promise<void> =>
@@ -324,7 +331,7 @@ export const entries: Readonly<Record<string, Entry>> = {
   ),
   IdSequence: calls(recipes.IdSequence, (ids, limits) => ids.next(limits)),
   WorkerId: {
-    ...exclusive(async (zk, path, limits) =>
+    ...lock(async (zk, path, limits) =>
       held(await recipes.WorkerId.claim(zk, path, { ...limits, workersMax: 1 })),
     ),
     crowd: (zk, path, count) => times(count, () => recipes.WorkerId.claim(zk, path)),
@@ -344,6 +351,7 @@ export const entries: Readonly<Record<string, Entry>> = {
       const [names, name] = [new recipes.NameTree(zk, path), newName(zk)];
       const binding = await names.bind(name, 'x', limits);
       return {
+        claims: () => binding.isHeld,
         close: () => binding.unbind(),
         reads: [
           (each) => names.resolve(name, each),
@@ -387,7 +395,6 @@ export const entries: Readonly<Record<string, Entry>> = {
     },
   },
   ConfigCenter: {
-    listsChildren: true,
     needsNoRoom: true,
     follows: { znode: '/colour', encode: (number) => `"${number}"` },
     open: async (zk, path, limits) => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { BadArgumentsError } from '../../base/errors.ts';
-import type { WaitOptions } from '../../recipes/index.ts';
+import { type WaitOptions, WaitTimeoutError } from '../../recipes/index.ts';
 import { optionTakers } from './option-takers.ts';
-import { open, type Rules } from './steps.ts';
+import { limitMs, open, type Rules } from './steps.ts';
 import { observe } from './trial.ts';
 
 /** Which options a recipe rejects. */
@@ -17,6 +17,39 @@ export const optionRules: Rules = {
       );
     for (const call of [...reads, ...waits])
       await assert.rejects(async () => trial.run(call(200 as never)), BadArgumentsError);
+  },
+
+  'a recipe obeys or rejects a time limit and a signal, wherever it takes options': async (
+    trial,
+    _,
+    name,
+  ) => {
+    const signal = AbortSignal.abort(new WaitTimeoutError('aborted'));
+    for (const [call, required] of optionTakers[name] ?? []) {
+      // A call that reads the time limit rejects this one.
+      for (const limits of [{ timeoutMs: -5 }, { signal }]) {
+        const options = { ...required, ...limits } as never;
+        const outcome = observe((async () => call(trial.zk, trial.path, options))());
+        await trial.pass(0);
+        const { error, value } = outcome;
+        const hasEndedChanges = (value as IteratorResult<unknown> | undefined)?.done === true;
+        const isRight = error instanceof BadArgumentsError || error === signal.reason;
+        assert.ok(
+          isRight || hasEndedChanges,
+          `${String(call)} ignores ${Object.keys(limits).join()}`,
+        );
+      }
+    }
+  },
+
+  'the changes of a recipe reject a time limit': async (trial, entry) => {
+    const { running } = await open(trial, entry);
+    if (running === undefined || !('changes' in running)) return;
+    const recipe = running as { changes(options: object): AsyncIterator<unknown> };
+    await assert.rejects(
+      async () => recipe.changes({ timeoutMs: limitMs }).next(),
+      /expected signal/,
+    );
   },
 
   'a recipe rejects a misspelling of each option that it reads': async (trial, entry, name) => {

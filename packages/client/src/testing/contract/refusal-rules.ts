@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { NoAuthError, QuotaExceededError } from '../../base/errors.ts';
+import { recipeLimits } from '../../base/limits.ts';
 import type { Opened } from './entries.ts';
 import { closeAndCheck, limitMs, open, type Rules, recoveryMs, setFollowed } from './steps.ts';
 import { hasEnded, observe, sessionTimeoutMs, type Trial } from './trial.ts';
@@ -32,6 +33,45 @@ export const refusalRules: Rules = {
     assert.equal(hasEnded(outcome), entry.needsNoRoom === true);
     await makeRoom();
     await closeAndCheck(trial, await trial.run(opening, recoveryMs));
+  },
+
+  'a call of a recipe says once why a refusal lasts, and nothing of a short one': async (
+    trial,
+    entry,
+  ) => {
+    if (entry.needsNoRoom) return;
+    await trial.fill();
+    observe(entry.open(trial.zk, trial.path, {}));
+    await trial.pass(3000);
+    assert.equal(trial.warnings.length, 0, 'it warns early');
+    await trial.pass(25_000);
+    assert.equal(trial.warnings.length, 1, 'it does not warn once');
+    assert.match(trial.warnings.join(), /quota/i);
+  },
+
+  'a call of a recipe says that it waits for its own client, and gets its turn': async (
+    trial,
+    entry,
+  ) => {
+    if (entry.waitsForLease !== true) return;
+    const { zk, other, path } = trial;
+    const warningsOf = async (
+      holder: typeof zk,
+      waitMs: number,
+      limits = {},
+    ): Promise<string[]> => {
+      const obstacle = await trial.run(entry.obstruct?.(holder, path, {}));
+      const opening = entry.open(zk, path, limits);
+      await trial.pass(waitMs);
+      await trial.run(obstacle?.close?.());
+      await closeAndCheck(trial, await trial.run(opening));
+      return trial.warnings;
+    };
+    const longMs = recipeLimits.silentWaitMsMax + 1000;
+    assert.deepEqual(await warningsOf(other, longMs), []);
+    assert.deepEqual(await warningsOf(zk, longMs - 2000), []);
+    assert.deepEqual(await warningsOf(zk, longMs, { timeoutMs: 2 * longMs }), []);
+    assert.match((await warningsOf(zk, longMs)).join(), /its own client has not released/);
   },
 
   'a forbidden call of a recipe fails, and works when it is allowed': async (trial, entry) => {
