@@ -4,8 +4,7 @@ import { frameLengthBytes } from '../connections/client-request.ts';
 import type { ConnectionTable } from '../connections/connection-table.ts';
 import { writeNotification } from '../connections/notification.ts';
 import type { ReplicaState } from '../transactions/replica-state.ts';
-import type { EventSink } from '../transactions/watch-trigger.ts';
-import type { ZnodeChange } from '../tree/tree.ts';
+import type { ChangedPath, EventSink } from '../transactions/watch-trigger.ts';
 import type { DispatchHost } from './dispatch-host.ts';
 import { mayLearnOfAcl, mayLearnPath } from './reads/recursive-events.ts';
 
@@ -56,7 +55,7 @@ export class EventDelivery implements EventSink {
   }
 
   /** See `EventSink`. Only a watcher that gains or loses the permission to read gets a notice. */
-  onAclChanged(change: ZnodeChange, before: readonly Acl[], after: readonly Acl[]): void {
+  onAclChanged(change: ChangedPath, before: readonly Acl[], after: readonly Acl[]): void {
     const { bytes, path, zxid } = change;
     const { permissions, watches } = this.#state;
     const watchers = watches.watchersAround(bytes, path.start, path.end);

@@ -154,7 +154,7 @@ export interface EventSink {
   /** Closes the connection of a watcher that cannot get all events of a transaction. */
   disconnect(watcher: WatcherId): void;
   /** Sends the access notices for a new ACL. */
-  onAclChanged(change: ZnodeChange, before: readonly Acl[], after: readonly Acl[]): void;
+  onAclChanged(change: ChangedPath, before: readonly Acl[], after: readonly Acl[]): void;
   deliver(
     watcher: WatcherId,
     type: EventType,
@@ -169,3 +169,6 @@ export interface EventSink {
 
 /** The array that contains a path, and a view of it. */
 export type PathSource = Pick<ZnodeChange, 'bytes' | 'view'>;
+
+/** The path of a change, and its transaction. */
+export type ChangedPath = Pick<ZnodeChange, 'bytes' | 'path' | 'zxid'>;
