@@ -85,7 +85,7 @@ peerTest(
 /** Returns the first request with this method that `act` causes. It waits until it is continued. */
 async function hold(page: Page, method: string, act: () => Promise<void>): Promise<Route> {
   let held: Route | undefined;
-  await page.route(/\/(multi|znodes\/\w+)$/, async (route) => {
+  await page.route(/\/(move|znodes\/\w+)(\?.*)?$/, async (route) => {
     if (held === undefined && route.request().method() === method) held = route;
     else await route.fallback();
   });
