@@ -151,7 +151,10 @@ async function measureTurns(zk, client, { recipe, size, path }) {
  */
 async function startClient(library, address) {
   const script = fileURLToPath(new URL('sized-client.mjs', import.meta.url));
-  const java = library === 'java' ? await javaArguments('CuratorSizes', 'curator-5.9') : null;
+  // The list of a large queue is longer than the replies that Java's client accepts by default.
+  const properties = { 'jute.maxbuffer': 64 << 20 };
+  const java =
+    library === 'java' ? await javaArguments('CuratorSizes', 'curator-5.9', properties) : null;
   // With all of its compilers, and with collections that leave no garbage in the heap.
   const start = java
     ? ['-XX:MarkSweepDeadRatio=0', ...java.filter((one) => !one.includes('TieredStop'))]
