@@ -46,8 +46,8 @@ export class ZooKeeperError extends Error {
   /** The path of the failed operation as the caller gave it, null when it has none. */
   readonly path: string | null;
   /**
-   * True when the outcome is unknown: the connection was lost, or the call timed out, after the
-   * request was sent. Read the znode to find out.
+   * True when the outcome is unknown: the connection was lost, the call timed out, or the client
+   * ended, after the request was sent. Read the znode to find out.
    */
   readonly mayHaveHappened: boolean;
   /** For a failed `multi`, how each operation ended; else null. */

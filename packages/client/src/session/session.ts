@@ -422,6 +422,7 @@ export class Session implements ConnectionOwner, DialerOwner, DeadlineOwner {
   #rejectAfterEnd(request: PendingRequest): void {
     const { operation, path } = request;
     const isClosed = this.#closePromise !== null;
-    request.reject(sessionEndedError(this.state, operation.action, path, isClosed));
+    const error = sessionEndedError(this.state, operation.action, path, isClosed);
+    request.reject(Object.assign(error, { mayHaveHappened: !request.neverSent }));
   }
 }

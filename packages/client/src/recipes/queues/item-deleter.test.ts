@@ -73,6 +73,35 @@ test('a take returns its item if its time and its session end after a lost reply
   assert.equal(zk.state.status, 'expired');
 });
 
+test('a take returns its item if the client is closed and the reply is lost', async () => {
+  const { server, zk, queue } = await start();
+  server.loseNext(OpCode.multi, 'reply');
+  server.onRequest = (opcode) => {
+    if (opcode === OpCode.multi) void zk.close();
+  };
+  assert.equal(textOf(await server.run(queue.take())), 'a');
+  assert.equal(server.children('/q').length, 1);
+});
+
+test('a take fails if the client is closed before it has sent the deletion', async () => {
+  const { server, zk, queue } = await start();
+  server.onRequest = (opcode) => {
+    if (opcode === OpCode.getData) void zk.close();
+  };
+  assert.equal(await server.run(outcome(queue.take())), 'SessionExpiredError');
+  assert.equal(server.children('/q').length, 2);
+});
+
+test('a put may have happened only if it was sent before the client was closed', async () => {
+  const { server, zk, queue } = await start();
+  server.answerDelayMs = 100;
+  const sent = assert.rejects(queue.put('c'), { mayHaveHappened: true });
+  await server.pass(0);
+  await zk.close({ keepSession: true });
+  await Promise.all([sent, assert.rejects(queue.put('d'), { mayHaveHappened: false })]);
+  assert.equal(server.children('/q').length, 3);
+});
+
 test('a cancelled take leaves an item in the queue if its deletion was lost', async () => {
   const { server, queue } = await start();
   server.loseNext(OpCode.multi, 'request');

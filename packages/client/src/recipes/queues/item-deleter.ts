@@ -1,11 +1,16 @@
 import { childPath } from '@meerkat/protocol';
 import type { Acl } from '../../base/acl.ts';
-import { BadVersionError, NoNodeError, QuotaExceededError } from '../../base/errors.ts';
+import {
+  BadVersionError,
+  NoNodeError,
+  QuotaExceededError,
+  ZooKeeperError,
+} from '../../base/errors.ts';
 import type { Stat } from '../../base/stat.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { MultiOperation } from '../../operations/multi.ts';
 import type { RequestOptions } from '../../requests/request.ts';
-import { errorKind, isUnanswered, retry, untimed } from '../../requests/retry.ts';
+import { errorKind, retry, untimed } from '../../requests/retry.ts';
 import { createParents } from '../../znodes/create-parents.ts';
 import { deleteEphemeral, uuid } from '../primitives/znodes.ts';
 
@@ -125,7 +130,7 @@ async function send(
   try {
     await request();
   } catch (error) {
-    const isUnknown = isUnanswered(error) && error.mayHaveHappened;
+    const isUnknown = error instanceof ZooKeeperError && error.mayHaveHappened;
     if (isUnknown && (await hasHappened().catch(() => true))) return;
     taker.mayHaveItem = false;
     taker.signal.throwIfAborted();
