@@ -20,10 +20,17 @@ import {
 import {
   checkSeries,
   clientLiveTree,
+  editsBetween,
+  fitEdits,
   type LiveTree,
+  Present,
+  persistent,
   planCopy,
   planDeletion,
   planMove,
+  planResume,
+  planRollBack,
+  startOfJournal,
   Written,
 } from '@meerkat/subtree';
 import { hash } from '#packages/server/dist/admin/writes/plan-digest.js';
@@ -296,6 +303,47 @@ describe('a change of a subtree does what its preview said', () => {
     const again = await undo({ from, to });
     assert.deepEqual([again.plan.edits, again.conflicts], [[], []]);
     await Promise.all([ann.close(), cay.close()]);
+  });
+
+  /** Returns the plan that gives a new znode of ann and bob to ann and cay, with another value. */
+  async function planHandOver(tree: LiveTree, path: string) {
+    const from = {
+      data: Buffer.from('of bob'),
+      acl: [...aclFor('ann:a'), ...aclFor('bob:b', 'r')],
+    };
+    await zk.create(path, from.data, { acl: from.acl });
+    const present = await Present.synced(tree);
+    await present.read([path]);
+    const before = { ...persistent, data: from.data, acl: present.znodes.get(path)?.acl ?? [] };
+    const readers = aclFor('cay:c').map(({ perms, ...id }) => ({ perms, id }));
+    const acl = [...before.acl.slice(0, 1), ...readers];
+    const edits = editsBetween(path, before, { ...persistent, data: Buffer.from('of cay'), acl });
+    const curtain = { path, acl: before.acl.slice(0, 1), isClosed: false };
+    const plan = { ...(await fitEdits(edits, present)), minimums: new Map(), notes: [], curtain };
+    return { ...startOfJournal(plan), save: () => {} };
+  }
+
+  test('a resumed undo gives no temporary ACL to a root that it skips', async () => {
+    const tree = clientLiveTree(zk, 1_048_575);
+    const journal = await planHandOver(tree, '/skipped');
+    assert.deepEqual((await planResume(tree, journal)).curtain, journal.plan.curtain);
+    await zk.setData('/skipped', 'newer');
+    const { edits, curtain, conflicts } = await planResume(tree, journal);
+    assert.deepEqual([edits, curtain], [[], null]);
+    assert.doesNotMatch(JSON.stringify(conflicts), /temporary/);
+  });
+
+  test('an interrupted undo says which znode keeps a temporary ACL', async () => {
+    const tree = clientLiveTree(zk, 1_048_575);
+    const begun = await planHandOver(tree, '/half');
+    const journal = { ...begun, progress: { ...begun.progress, written: 1, sent: 1 } };
+    await zk.setAcl('/half', aclFor('ann:a'));
+    await zk.setData('/half', 'newer');
+    for (const plan of [planResume, planRollBack]) {
+      const { edits, conflicts } = await plan(tree, journal);
+      assert.deepEqual(edits, []);
+      assert.match(conflicts.at(-1)?.reason ?? '', /keeps a temporary ACL/);
+    }
   });
 
   test('an undo does not open a znode that has got a newer value', async () => {

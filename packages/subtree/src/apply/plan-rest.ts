@@ -28,10 +28,14 @@ export async function planResume(tree: LiveTree, journal: Journal): Promise<Rest
   const progress = await examineLastPart(journal, present);
   const curtain = await lookBehindCurtain(present, { plan, progress }, rootWrites(plan, progress));
   const rest = await fitRest(plan, progress, present, (edit, now) => changedSince(plan, edit, now));
-  const hasRoot =
-    curtain !== null &&
-    (present.znodes.has(curtain.path) || rest.edits.some(({ path }) => path === curtain.path));
-  return { ...rest, curtain: hasRoot ? curtain : null };
+  return { ...rest, curtain: curtain !== null && fitsRoot(curtain, rest) ? curtain : null };
+}
+
+/** A curtain leaves its ACL behind, so the root must have that one, or get it from an edit. */
+function fitsRoot({ path, acl }: Curtain, { present, edits }: EditPlan): boolean {
+  const root = present.get(path);
+  if (root !== undefined && isSameAcl(root.acl, acl)) return true;
+  return edits.some((edit) => edit.path === path && (!root || edit.type === 'setAcl'));
 }
 
 /**

@@ -2,7 +2,14 @@ import { type Acl, type ErrorCode, parentOf, type Zxid } from '@meerkat/protocol
 import type { LiveZnode, Numbers, Write } from '../tree/live-tree.ts';
 import type { Present } from '../tree/present.ts';
 import type { Curtain } from './curtain.ts';
-import { compareEdits, type Edit, isSameAcl, isSameData, isTemporaryAcl } from './edit.ts';
+import {
+  compareEdits,
+  type Edit,
+  invertEdit,
+  isSameAcl,
+  isSameData,
+  isTemporaryAcl,
+} from './edit.ts';
 import { isWider } from './readers.ts';
 
 /** Edits that fit the present state of a running ensemble. */
@@ -100,7 +107,7 @@ export async function fitEdits(
       (live && veto(edit, live)) ??
       (znode && exposure(edit, znode)) ??
       updateChildCounts(edit, childCounts);
-    if (reason !== null) reasons.set(edit, reason);
+    if (reason !== null) reasons.set(edit, reason + temporaryAclText(edit, live));
     else fitting.push(edit);
     if (reason !== null || znode === undefined) continue;
     // No zxid and no version stands for a value that is not written yet.
@@ -113,6 +120,15 @@ export async function fitEdits(
     .filter(([edit]) => !isTemporaryAcl(edit))
     .map(([{ path }, reason]) => ({ path, reason }));
   return { edits: withoutHalfEdits(fitting, reasons), conflicts, reasons, present: znodes };
+}
+
+/** Returns the end of a reason if the edit would have replaced a temporary ACL; else ''. */
+function temporaryAclText(edit: Edit, live: LiveZnode | undefined): string {
+  const isLeft =
+    edit.type === 'setAcl' &&
+    isTemporaryAcl(invertEdit(edit)) &&
+    isSameAcl(live?.acl ?? [], edit.from);
+  return isLeft ? '. It keeps a temporary ACL with fewer readers until you set another' : '';
 }
 
 /** Leaves the znodes alone that would keep a temporary ACL, and adds their edits to `reasons`. */
