@@ -464,7 +464,7 @@ export class ZooKeeper implements AsyncDisposable {
     });
   }
 
-  /** @internal For the caches. */
+  /** @internal For the recipes. */
   get accessNotices(): AccessNotices {
     return this.#session.watches.accessNotices;
   }

@@ -54,10 +54,8 @@ test('a slow request of a recipe is not repeated after requestTimeoutMs', async 
   server.answerDelayMs = 500;
   server.handled.clear();
   await server.run(new Mutex(zk, '/m').acquire(), 1000);
-  assert.deepEqual(
-    [...server.handled],
-    [OpCode.create2, OpCode.exists].map((code) => [code, 1]),
-  );
+  // One `exists` asks for access notices.
+  assert.deepEqual(Object.fromEntries(server.handled), { [OpCode.create2]: 1, [OpCode.exists]: 2 });
 });
 
 test('a forbidden latch leads when it is permitted, unless it has thrown the error', async () => {

@@ -10,7 +10,7 @@ import { LeaseLostError } from '../primitives/errors.ts';
 import { isInContact, type LeaseState } from '../primitives/lease-state.ts';
 import { validateSequenceNumber } from '../primitives/sequence-numbers.ts';
 import {
-  onWatchesLost,
+  onWatchInDoubt,
   removeWatch,
   waitForCallback,
   waitForChange,
@@ -74,7 +74,7 @@ export class LockNode {
     this.name = znodeName(path);
     this.#zk = zk;
     this.#parent = parentOf(path);
-    this.#stopListening = onWatchesLost(zk, () => this.#watchAgain());
+    this.#stopListening = onWatchInDoubt(zk, path, () => this.#watchAgain());
   }
 
   /**

@@ -72,7 +72,8 @@ test('a free lock takes four requests, and one with a wait about five', async ()
     await server.run(Promise.all(Array.from({ length: callers }, use)));
     return [...server.handled.values()].reduce((sum, count) => sum + count);
   };
-  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [3, 4, 29]);
+  // The first lock of a parent needs no list. The first of a connection asks for access notices.
+  assert.deepEqual([await requestsOf(1), await requestsOf(1), await requestsOf(6)], [4, 4, 29]);
   assert.equal(server.watches, 0);
 });
 

@@ -134,7 +134,10 @@ class WriteLockLease extends LockLease implements WriteLease {
       if (!(error instanceof NodeExistsError)) throw error;
     }
     const node = new LockNode(this.#zk, path);
-    await node.watch();
+    await node.watch().catch((error: unknown) => {
+      node.markReleased();
+      throw error;
+    });
     return new LockLease(this.#zk, node, lostWhen);
   }
 }

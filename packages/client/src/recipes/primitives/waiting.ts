@@ -90,8 +90,8 @@ export async function waitForWatch(
     hasFired = false;
     return read(watcher);
   };
+  const stopListening = onWatchInDoubt(zk, path, onFired);
   const reading = retry(zk, attempt, signal);
-  const stopListening = onWatchesLost(zk, onFired);
   try {
     return (await abortable(reading, signal)) ? await abortable(fired, signal) : undefined;
   } finally {
@@ -137,14 +137,22 @@ export function removeWatch(
 }
 
 /**
- * Calls back after each reconnection that has lost the watches, which is the case when the client's
- * option `rearmWatches` is false. Returns a function that unsubscribes.
+ * Calls back when a watch on a znode may miss its event: at an access notice, and after each
+ * reconnection if the client's option `rearmWatches` is false. Call it before the read that sets
+ * the watch. Returns a function that unsubscribes.
  */
-export function onWatchesLost(zk: ZooKeeper, callback: () => void): () => void {
-  if (zk.rearmsWatches) return () => {};
-  return zk.onState((state) => {
+export function onWatchInDoubt(zk: ZooKeeper, path: string, callback: () => void): () => void {
+  const stopNotices = zk.accessNotices.listen(path, (noticed) => {
+    if (noticed === path) callback();
+  });
+  if (zk.rearmsWatches) return stopNotices;
+  const stopStates = zk.onState((state) => {
     if (isConnected(state)) callback();
   });
+  return () => {
+    stopNotices();
+    stopStates();
+  };
 }
 
 /** Runs operations one at a time, in order. A timeout covers the time in the queue, too. */

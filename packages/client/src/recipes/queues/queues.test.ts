@@ -277,7 +277,8 @@ test('parallel consumers of a priority queue share one check for urgent items', 
   const queue = new PriorityQueue(zk, '/q');
   for (let count = 0; count < 10; count++) await queue.put(0, 'x');
   await Promise.all(Array.from({ length: 10 }, () => queue.take()));
-  assert.equal(server.handled.get(OpCode.exists), 1);
+  // The other one asks for access notices.
+  assert.equal(server.handled.get(OpCode.exists), 2);
 });
 
 test('consumers that have lost an item let the winner go first, and replace it when it is busy', async () => {

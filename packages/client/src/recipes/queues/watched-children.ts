@@ -5,7 +5,7 @@ import type { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ChildrenAndStat } from '../../operations/children.ts';
 import { untimed } from '../../requests/retry.ts';
 import { createParents } from '../../znodes/create-parents.ts';
-import { onWatchesLost, removeWatch } from '../primitives/waiting.ts';
+import { onWatchInDoubt, removeWatch } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
 
 /** The children of a znode, read on demand and kept until their watch fires. */
@@ -35,9 +35,10 @@ export class WatchedChildren {
       this.forget();
       this.#onChange();
     };
+    const stopListening = onWatchInDoubt(this.#zk, this.path, watch);
     const list = this.#list(watch);
     list.catch(watch);
-    this.#current = { list, watch, stopListening: onWatchesLost(this.#zk, watch) };
+    this.#current = { list, watch, stopListening };
     return list;
   }
 

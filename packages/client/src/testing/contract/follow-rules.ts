@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { NoAuthError } from '../../base/errors.ts';
 import { recipeLimits } from '../../base/limits.ts';
-import { createFollowed, open, type Rules, recoveryMs, setFollowed } from './steps.ts';
+import {
+  closeAndCheck,
+  createFollowed,
+  open,
+  type Rules,
+  recoveryMs,
+  setFollowed,
+} from './steps.ts';
 import { observe } from './trial.ts';
 
 /** How a recipe follows znodes. */
@@ -33,6 +40,40 @@ export const followRules: Rules = {
     await trial.run(trial.zk.addAuth('digest', 'other:secret'));
     await trial.pass(recoveryMs);
     assert.deepEqual([seen(), claims?.() ?? true, running.problem], [2, true, null]);
+  },
+
+  'a waiting call of a recipe fails when an ACL hides its events': async (trial, entry) => {
+    if (trial.hidesChanges || entry.obstruct === undefined) return;
+    await trial.run(entry.obstruct(trial.other, trial.path, {}));
+    const outcome = observe(entry.open(trial.zk, trial.path, {}));
+    await trial.pass(1000);
+    await trial.forbid();
+    await trial.pass(1000);
+    assert.ok(outcome.error instanceof NoAuthError, 'it waits in silence');
+  },
+
+  'a recipe claims no znode whose deletion an ACL has hidden': async (trial, entry) => {
+    if (trial.hidesChanges) return;
+    const { claims } = await open(trial, entry);
+    const own = await trial.ephemerals();
+    if (claims === undefined || own.length === 0) return;
+    await trial.forbid();
+    for (const path of own) await trial.other.delete(path);
+    await trial.pass(1000);
+    assert.ok(!claims(), 'it still claims');
+  },
+
+  'a new identity ends neither the wait nor the claim of a recipe': async (trial, entry) => {
+    const obstacle = await trial.run(entry.obstruct?.(trial.other, trial.path, {}));
+    const opening = entry.open(trial.zk, trial.path, {});
+    await trial.pass(1000);
+    await trial.run(trial.zk.addAuth('digest', 'first:secret'));
+    await trial.run(obstacle?.close?.());
+    const opened = await trial.run(opening);
+    await trial.run(trial.zk.addAuth('digest', 'second:secret'));
+    await trial.pass(1000);
+    assert.ok(opened.claims?.() !== false, 'it has given up');
+    await closeAndCheck(trial, opened);
   },
 
   'a recipe does not poll a server that has access notices': async (trial, entry) => {
