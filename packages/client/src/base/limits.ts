@@ -94,4 +94,8 @@ export const recipeLimits = {
   cacheCompareZnodesMax: 1000,
   /** The number of new items that a priority queue remembers. After more, it lists its items. */
   queueNewItemsMax: 10_000,
+  /** The number of items that are not due, above which a delay queue follows single ones. */
+  queueLaterItemsMax: 200,
+  /** How long it goes on following them while no worker waits. */
+  queueFollowMsMin: 60_000,
 } as const;

@@ -12,7 +12,8 @@ import { numbersUsedUp } from '../primitives/sequence-numbers.ts';
 import { type WaitOptions, withTimeout } from '../primitives/waiting.ts';
 import { readChildren, readZnode, syncAndRead, unlessMissing } from '../primitives/znodes.ts';
 import { ItemDeleter, type Taker } from './item-deleter.ts';
-import { type QueueLayout, QueueOrder } from './queue-order.ts';
+import type { QueueLayout } from './queue-layout.ts';
+import { QueueOrder } from './queue-order.ts';
 
 /** An item that was taken from a queue. */
 export interface TakenItem {

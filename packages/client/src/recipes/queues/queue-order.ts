@@ -1,4 +1,3 @@
-import type { Acl } from '../../base/acl.ts';
 import { NoAuthError } from '../../base/errors.ts';
 import { recipeLimits } from '../../base/limits.ts';
 import type { Stat } from '../../base/stat.ts';
@@ -9,21 +8,9 @@ import { countLeading } from '../primitives/sorted-arrays.ts';
 import { abortable, SerialExecutor, sleep } from '../primitives/waiting.ts';
 import { unlessMissing } from '../primitives/znodes.ts';
 import { NewItems } from './new-items.ts';
+import { QueueItems } from './queue-items.ts';
+import type { QueueLayout } from './queue-layout.ts';
 import { WatchedChildren } from './watched-children.ts';
-
-/** Location and order of a queue's znodes. */
-export interface QueueLayout {
-  readonly path: string;
-  /** The prefix of the items' names. Other children are ignored. */
-  readonly prefix: string;
-  readonly acl: Acl;
-  /** The parent of the lock znodes of items in work; null: an item is deleted when it is taken. */
-  readonly lockPath: string | null;
-  /** False if a new item can come before those that are due. */
-  readonly isFifo: boolean;
-  /** The time until an item is due, ms; 0 if it is due. */
-  readonly dueInMs: (name: string) => number;
-}
 
 /**
  * Tells the consumers of one queue object which item to try next. They share one list of names and
@@ -32,7 +19,7 @@ export interface QueueLayout {
 export class QueueOrder {
   readonly #zk: ZooKeeper;
   readonly #layout: QueueLayout;
-  readonly #items: WatchedChildren;
+  readonly #items: QueueItems;
   readonly #locks: WatchedChildren | null;
   readonly #newItems: NewItems;
   readonly #waiters = new SerialExecutor();
@@ -60,7 +47,7 @@ export class QueueOrder {
     this.#layout = layout;
     const { path, lockPath, acl } = layout;
     const wake = (): void => this.#wake();
-    this.#items = new WatchedChildren(zk, path, acl, wake);
+    this.#items = new QueueItems(zk, layout, wake);
     this.#newItems = new NewItems(zk, path);
     this.#locks = lockPath === null ? null : new WatchedChildren(zk, lockPath, acl, wake);
   }
@@ -89,7 +76,8 @@ export class QueueOrder {
     } finally {
       if (--this.#consumers === 0) {
         this.#missMs = 0;
-        this.#removeWatches();
+        this.#items.release();
+        this.#locks?.forget();
       }
     }
   }
@@ -98,13 +86,9 @@ export class QueueOrder {
   reset(): void {
     this.#names = [];
     this.#misses = 0;
-    this.#removeWatches();
-    this.#wake();
-  }
-
-  #removeWatches(): void {
     this.#items.forget();
     this.#locks?.forget();
+    this.#wake();
   }
 
   async #try<T>(name: string, tryTake: (name: string) => Promise<T | null>): Promise<T | null> {
@@ -136,7 +120,7 @@ export class QueueOrder {
       if (await this.#isOutdated(signal)) this.#names = [];
       this.#checkedCalls = calls;
     }
-    const read = ({ path }: WatchedChildren): Promise<ChildrenAndStat | null> =>
+    const read = ({ path }: Parent): Promise<ChildrenAndStat | null> =>
       unlessMissing(this.#zk.getChildrenWithStat(path, { ...untimed, signal }));
     while (this.#names.length === 0) {
       if (waits) await this.#listOrWait(signal);
@@ -176,7 +160,7 @@ export class QueueOrder {
   }
 
   /** Fills `#names`. Returns the time until the first free item is due, ms; Infinity for none. */
-  async #list(read: (parent: WatchedChildren) => Promise<ChildrenAndStat | null>): Promise<number> {
+  async #list(read: (parent: Parent) => Promise<ChildrenAndStat | null>): Promise<number> {
     const { prefix, dueInMs } = this.#layout;
     const parent = await read(this.#items);
     const items = parent?.children.filter((name) => name.startsWith(prefix)) ?? [];
@@ -220,6 +204,8 @@ export class QueueOrder {
     return sleep(this.#zk, this.#zk.ports.random.below(Math.ceil(spanMs)), signal);
   }
 }
+
+type Parent = Pick<WatchedChildren, 'path' | 'read'>;
 
 /** After more misses in a row, plus one for `namesPerRequest` names, a new list is cheaper. */
 const missesMin = 3;
