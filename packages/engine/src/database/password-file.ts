@@ -11,7 +11,6 @@ import {
   parseFields,
   type RecoveryReport,
   readSideFile,
-  recordedChain,
   requireKnownFormat,
 } from '../storage/index.ts';
 
@@ -48,7 +47,7 @@ export function loadPasswords(
     return `${path} is damaged. A leader sends its own. If this server leads instead, the clients lose their sessions when they reconnect`;
   }
   // A program that has written logs beside the chain has given its clients public passwords.
-  const mayBePublic = !stored.isPublic && report.lastZxid >= 0 && recordedChain(report) === null;
+  const mayBePublic = !stored.isPublic && report.lastZxid >= 0 && report.chain === null;
   passwords.adopt({ ...stored, isChanging: stored.isChanging || mayBePublic });
   return null;
 }

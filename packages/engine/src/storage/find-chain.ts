@@ -75,7 +75,7 @@ export function recoveredChain(report: RecoveryReport): Chain {
 }
 
 /** Returns the recorded chain, closed, if it leads from the snapshot to the end; else null. */
-export function recordedChain({ chain, snapshot, replay, lastZxid }: RecoveryReport): Chain | null {
+function recordedChain({ chain, snapshot, replay, lastZxid }: RecoveryReport): Chain | null {
   if (chain === null || chain.startZxid > (snapshot?.zxid ?? 0)) return null;
   const last = replay?.logs.find(({ firstZxid }) => firstZxid === chain.logs.at(-1)?.firstZxid);
   const closed = last && last.lastZxid >= chainEnd(chain) ? withEnd(chain, last.lastZxid) : chain;

@@ -88,6 +88,25 @@ for (const [name, options] of Object.entries<ScriptedClusterOptions>({
   });
 }
 
+for (const [name, disturb] of Object.entries<(cluster: ScriptedCluster) => void>({
+  'a snapshot of an epoch without a write': (cluster) => {
+    for (const { replica } of cluster.members) replica?.beginSnapshot();
+    cluster.advance(1000);
+  },
+  'an epoch without a write': () => {},
+})) {
+  test(`a restart after ${name} opens no session to a computed password`, () => {
+    const cluster = new ScriptedCluster().start();
+    const owner = cluster.open(cluster.leader, { timeOut });
+    assert.equal(owner.call(...create('/a')).err, ErrorCode.ok);
+    cluster.crash(cluster.members);
+    disturb(cluster.start());
+    cluster.crash(cluster.members);
+    assertNobodyComputes(cluster.start());
+    assert.ok(resumes(cluster, cluster.leader, owner.session));
+  });
+}
+
 test("the password of one session is no other's, and each of its bytes counts", () => {
   const cluster = new ScriptedCluster({ voters: 1 }).start();
   const member = cluster.member(1);
